@@ -18,7 +18,7 @@ const page = textOfFile("ARCHITECTURE.md");
 const namesIn = (cell: string): string[] => [...cell.matchAll(/`(.*?)`/g)].map(([, name = ""]) => name);
 
 /** The rows of the table that lists the folders of `packages/replica`. */
-const rows = [...page.matchAll(/^\| `([a-z/]+)\/` \| .* \| (.*) \| (.*) \|$/gm)].map(
+const rows = [...page.matchAll(/^\| `([a-z/-]+)\/` \| .* \| (.*) \| (.*) \|$/gm)].map(
   ([, folder = "", doors = "", scenarios = ""]) => ({ folder, doors: namesIn(doors), scenarios: namesIn(scenarios) }),
 );
 

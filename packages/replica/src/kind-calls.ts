@@ -10,12 +10,12 @@ import type {
   PastOptions,
 } from "./api/history.js";
 import type { LiveResult, QueryPlan } from "./api/query.js";
-import { asksForPast, HistoryReads } from "./content/past/history-reads.js";
-import { KindReader } from "./content/query/kind-reader.js";
-import type { KindQueryOptions } from "./content/query/parsed-query.js";
-import type { Queries } from "./content/query/queries.js";
-import type { TotalsOptions, TotalsRow } from "./content/query/totals-query.js";
-import type { EntryKindWriter, ProgramTransaction } from "./content/write/kind-writer.js";
+import { asksForPast, HistoryReads } from "./history/read/history-reads.js";
+import { KindReader } from "./query/kind-reader.js";
+import type { KindQueryOptions } from "./query/parsed-query.js";
+import type { Queries } from "./query/queries.js";
+import type { TotalsOptions, TotalsRow } from "./query/totals-query.js";
+import type { EntryKindWriter, ProgramTransaction } from "./transaction/kind-writer.js";
 
 /** Implements `replica.kinds.NAME`. Each write runs in its own transaction. */
 export class KindCalls extends KindReader<Queries> {

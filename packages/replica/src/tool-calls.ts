@@ -5,12 +5,12 @@ import type { QueryOptions } from "./api/query.js";
 import type { Replica } from "./api/replica.js";
 import type { Schema } from "./api/schema.js";
 import { AREA } from "./api/site.js";
-import { cursorAfter } from "./content/query/query-source.js";
-import type { EntryVisitor } from "./content/read/entry-reader.js";
 import type { KindCalls } from "./kind-calls.js";
+import { cursorAfter } from "./query/query-source.js";
+import type { EntryVisitor } from "./read/entry-reader.js";
 import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
 import type { MemberLinks } from "./replication/link/member-links.js";
-import { isOfKind, kindView, ownOf, withoutPlaceholders } from "./schema/view/kind-view.js";
+import { isOfKind, kindView, ownOf, withoutPlaceholders } from "./view/kind-view.js";
 
 /** Gives tools access to one kind of any application. Attributes use their stored names. */
 export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {

@@ -4,13 +4,13 @@ import type { Where } from "./api/query.js";
 import type { Replica } from "./api/replica.js";
 import { ReplicaError } from "./api/replica-error.js";
 import type { Schema } from "./api/schema.js";
-import { compareGroups, type Group, GroupTotals } from "./content/query/group-totals.js";
-import type { ParsedQuery } from "./content/query/parsed-query.js";
-import type { Queries } from "./content/query/queries.js";
-import { type GroupingOptions, groupingOf } from "./content/query/totals-query.js";
+import { compareGroups, type Group, GroupTotals } from "./query/group-totals.js";
+import type { ParsedQuery } from "./query/parsed-query.js";
+import type { Queries } from "./query/queries.js";
+import { type GroupingOptions, groupingOf } from "./query/totals-query.js";
 import type { ReplicaHandle } from "./replica-handle.js";
-import { isOfKind } from "./schema/view/kind-view.js";
 import { attributesByKind } from "./tool-calls.js";
+import { isOfKind } from "./view/kind-view.js";
 
 /** The options of `totalsOfEntries`. */
 export interface EntryTotalsOptions {

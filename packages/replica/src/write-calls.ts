@@ -3,15 +3,15 @@ import type { EntryKinds } from "./api/entry-kinds.js";
 import type { Replica } from "./api/replica.js";
 import { ReplicaError } from "./api/replica-error.js";
 import type { Transaction, TransactOptions } from "./api/transaction.js";
-import { resolveConflict } from "./content/conflict/resolve-conflict.js";
-import { closedError } from "./content/query/queries.js";
-import { actorWith } from "./content/records/actor.js";
-import { revert } from "./content/revert/revert.js";
-import type { ProgramTransaction } from "./content/write/kind-writer.js";
-import type { Writer } from "./content/write/writer.js";
+import { resolveConflict } from "./conflict/resolve-conflict.js";
+import { mapValues } from "./constraint/constraints.js";
+import { actorWith } from "./history/record/actor.js";
+import { revert } from "./history/revert/revert.js";
 import { KindCalls } from "./kind-calls.js";
+import { closedError } from "./query/queries.js";
 import type { ReplicaServices } from "./replica-services.js";
-import { mapValues } from "./schema/constraint/constraints.js";
+import type { ProgramTransaction } from "./transaction/kind-writer.js";
+import type { Writer } from "./transaction/writer.js";
 
 /** The methods of a replica that write entries, and that the history records under one actor. */
 export type WriteCalls = Pick<Replica, "create" | "modify" | "delete" | "transact" | "resolveConflict" | "revert">;

@@ -2,7 +2,7 @@ import { type Lineage, NO_LINEAGE, type Ruv, type RuvRow, type Seen, type Server
 import type { Operation } from "@concordat/storage";
 import type { Database } from "../database/database.js";
 import { historyOperation, withdrawnOperation } from "../database/rows.js";
-import { commitsAfter, withdrawnClaims } from "../history/own-history.js";
+import { commitsAfter, withdrawnClaims } from "../lineage/own-history.js";
 
 /** The maximum number of commits that are kept for each withdrawn history. */
 const COMMITS_KEPT_MAX = 10_000;

@@ -12,9 +12,9 @@ import {
   visibleKind,
   writtenRegister,
 } from "@concordat/crdt";
+import { type ShownValue, uniqueValuesOf } from "../constraint/ruled-values.js";
+import { readUniqueRows } from "../constraint/unique-index.js";
 import type { Database } from "../database/database.js";
-import { type ShownValue, uniqueValuesOf } from "../schema/constraint/ruled-values.js";
-import { readUniqueRows } from "../schema/constraint/unique-index.js";
 
 /**
  * Makes sure that the entries in `into` keep their unique values when another domain is merged into it. The earliest

@@ -11,7 +11,7 @@ import {
   type Uuid,
   withoutElsewhere,
 } from "@concordat/crdt";
-import { WriteBatch } from "../content/write/write-batch.js";
+import { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
 import { ALL_ENTRIES } from "../database/key-space.js";
 import { pagesIn } from "../database/snapshot-reads.js";

@@ -23,14 +23,14 @@ import {
 import { compareKeys, type Operation } from "@concordat/storage";
 import type { PartnerOptions } from "../api/partner.js";
 import type { RefreshProgress } from "../api/replica-status.js";
-import type { BulkRows } from "../content/schema/bulk-rows.js";
-import type { SchemaInForce } from "../content/schema/schema-in-force.js";
-import { type TooLargeEntry, WriteBatch } from "../content/write/write-batch.js";
+import { type TooLargeEntry, WriteBatch } from "../batch/write-batch.js";
 import { CommitBuilder } from "../database/commit-builder.js";
 import type { Database } from "../database/database.js";
 import { ROWS_DESCRIPTION } from "../database/meta.js";
 import { lastEntryOf } from "../database/snapshot-reads.js";
 import { stateOfRecord } from "../database/stored-state.js";
+import type { BulkRows } from "../reindex/bulk-rows.js";
+import type { SchemaInForce } from "../reindex/schema-in-force.js";
 import { joinedParts, mergeStates } from "../replication/consumer/apply-entries.js";
 import type { BegunStream } from "../replication/consumer/pull-request.js";
 import { ReceivedEntry } from "../replication/consumer/step-group.js";
@@ -38,7 +38,7 @@ import type { LinkedContext } from "../replication/link/partner-links.js";
 import type { Session } from "../replication/session/session.js";
 import { PauseForReaders } from "../runtime/pause-for-readers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import { purgeOperations } from "../schema/view/derived-rows.js";
+import { purgeOperations } from "../view/derived-rows.js";
 import type { ReplacingContext } from "./replacement-lock.js";
 
 export interface RefreshCopyContext extends ReplacingContext, LinkedContext {

@@ -3,18 +3,18 @@
 import type { Uuid } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { describe, expect, it } from "vitest";
-import { creationKeyOf } from "../content/records/creation-key.js";
-import type { EntryChange } from "../content/records/entry-change.js";
-import { packRecords } from "../content/records/pack-records.js";
-import { ownTransaction } from "../content/write/entry-transaction.js";
 import { type RevertMark, recordState } from "../database/history-record.js";
 import { transactionIdOf } from "../database/record-uuid.js";
+import { creationKeyOf } from "../history/record/creation-key.js";
+import type { EntryChange } from "../history/record/entry-change.js";
+import { packRecords } from "../history/record/pack-records.js";
 import { defineKinds } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { actorsAt, DAY_MS, purgeAfter, writeAs } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";
 import { follow, give } from "../testing/sites.js";
 import { heal, SCHEMA, type TestNode } from "../testing/test-topology.js";
+import { ownTransaction } from "../transaction/entry-transaction.js";
 
 const JOB = { by: "app job" };
 const FIXED = "00000000-0000-4000-8000-000000000001" as Uuid;

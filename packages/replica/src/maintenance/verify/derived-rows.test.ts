@@ -3,6 +3,8 @@ import { randomUuid, UUID_BYTES, type Uuid, uuidToBytes } from "@concordat/crdt"
 import { joinedBytes } from "@concordat/protocol";
 import { memoryStorage, type Operation, type Storage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { isMany } from "../../constraint/indexed-values.js";
+import { holdersOfRow, holdersRow } from "../../constraint/unique-index.js";
 import {
   conflictKey,
   contestedKey,
@@ -18,8 +20,6 @@ import {
 import { uuidsIn } from "../../database/rows.js";
 import type { Schema } from "../../index.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import { isMany } from "../../schema/constraint/indexed-values.js";
-import { holdersOfRow, holdersRow } from "../../schema/constraint/unique-index.js";
 import {
   changed,
   type ExposedStorage,

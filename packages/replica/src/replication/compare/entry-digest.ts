@@ -1,7 +1,7 @@
 import { type EntryState, newestChangesByServer, withoutMarks } from "@concordat/crdt";
 import { DIGEST_ATTRIBUTES_MAX, type DigestEntry } from "@concordat/protocol";
 import type { CreateHash } from "../../api/ports.js";
-import { neutralRecord } from "../../content/read/neutral-record.js";
+import { neutralRecord } from "../../read/neutral-record.js";
 import { sha256Of } from "../../runtime/sha256-of.js";
 
 /** Digests are truncated to these lengths on the wire. */

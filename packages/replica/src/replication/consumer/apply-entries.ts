@@ -1,5 +1,5 @@
 import { type EntryState, mergeEntry, type ServerUuid, sameCreation } from "@concordat/crdt";
-import type { WriteBatch } from "../../content/write/write-batch.js";
+import type { WriteBatch } from "../../batch/write-batch.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import type { ReceivedEntry } from "./step-group.js";
 

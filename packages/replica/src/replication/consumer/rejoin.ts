@@ -11,8 +11,8 @@ import {
   type Uuid,
 } from "@concordat/crdt";
 import { type Cursor, NOTHING_SCANNED, placeOfCursor } from "@concordat/protocol";
-import type { Creation } from "../../content/write/batch-entries.js";
-import type { WriteBatch } from "../../content/write/write-batch.js";
+import type { Creation } from "../../batch/batch-entries.js";
+import type { WriteBatch } from "../../batch/write-batch.js";
 import type { CommitBuilder } from "../../database/commit-builder.js";
 import type { Database } from "../../database/database.js";
 import { entriesBetween, uuidAtEnd } from "../../database/key-space.js";

@@ -7,7 +7,7 @@ import {
   ProtocolError,
 } from "@concordat/protocol";
 import { rulesToSend } from "../../database/rule-list.js";
-import type { Restamping } from "../../history/restamping.js";
+import type { Restamping } from "../../lineage/restamping.js";
 import { within } from "../../runtime/abort-scope.js";
 import { Mutex } from "../../runtime/mutex.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";

@@ -15,7 +15,7 @@ import {
   type ServerUuid,
   settledDeletion,
 } from "@concordat/crdt";
-import type { WriteBatch } from "../../content/write/write-batch.js";
+import type { WriteBatch } from "../../batch/write-batch.js";
 import type { Database } from "../../database/database.js";
 import { isHistoryRecord } from "../../database/history-record.js";
 import { newServerUuid } from "../../database/site-state.js";

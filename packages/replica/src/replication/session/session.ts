@@ -10,8 +10,8 @@ import {
 } from "@concordat/protocol";
 import type { ConnectionPeer } from "../../api/certificate-exchange.js";
 import type { PartnerOptions } from "../../api/partner.js";
-import type { ClocksContext } from "../../history/partner-clocks.js";
-import type { Rollbacks } from "../../history/rollbacks.js";
+import type { ClocksContext } from "../../lineage/partner-clocks.js";
+import type { Rollbacks } from "../../lineage/rollbacks.js";
 import { onAbort } from "../../runtime/on-abort.js";
 import { sha256Of } from "../../runtime/sha256-of.js";
 import { receivingLimits } from "./chunk-limits.js";

@@ -1,8 +1,8 @@
 import { type EntryState, isUnseen, liveCreations, type Seen, type Uuid } from "@concordat/crdt";
-import { parentOf, parentRulesOf } from "../../content/write/parents.js";
-import type { WriteBatch } from "../../content/write/write-batch.js";
+import { parentOf, parentRulesOf } from "../../areas/parents.js";
+import type { WriteBatch } from "../../batch/write-batch.js";
+import { referrersOf } from "../../constraint/dangling-references.js";
 import { isIn, mayGive, type Placement, placementOf } from "../../database/area.js";
-import { referrersOf } from "../../schema/constraint/dangling-references.js";
 import type { KnownSite } from "./site-rights.js";
 
 /**

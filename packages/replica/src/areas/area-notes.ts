@@ -1,0 +1,57 @@
+import {
+  APART,
+  type ChangeId,
+  compareChangeIds,
+  type EntryState,
+  type NamedKind,
+  type Uuid,
+  type Value,
+  type ValueBytes,
+  versionsOf,
+} from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
+import { FOLLOWS } from "../constraint/retimed-value.js";
+import { writeNamed } from "../merge-type/kind-writes.js";
+import { withArea } from "./area-writes.js";
+
+/** Returns `child` moved into the area of `parent` by the change `at`. */
+export const inAreaOf = (child: EntryState, parent: EntryState, attribute: string, at: ChangeId): EntryState => {
+  const area = parent.attributes.get(attribute)?.register;
+  const note = { kind: FOLLOWS, value: [parent.uuid, area?.changeId.ts ?? 0] };
+  return withNotedArea(child, attribute, area?.value, note, at);
+};
+
+/**
+ * Returns the time of the parent's area that `child` has followed, in microseconds. It is 0 if the child's current area
+ * was written by an earlier version, or for another parent.
+ */
+export const followedMicros = (child: EntryState, parent: Uuid, attribute: string): number => {
+  const { named, register } = child.attributes.get(attribute) ?? {};
+  const notes = named?.get(FOLLOWS);
+  if (notes === undefined || register === undefined) return 0;
+  const current = versionsOf(notes).find(({ changeId }) => compareChangeIds(changeId, register.changeId) === 0);
+  const note = current?.value && readValue(current.value);
+  return Array.isArray(note) && note[0] === parent ? Number(note[1]) : 0;
+};
+
+/** Marks `creation`, so that it is not joined with creations of the same uuid in other areas. */
+export const markedApart = (creation: EntryState, attribute: string, at: ChangeId): EntryState => {
+  const area = creation.attributes.get(attribute)?.register?.value;
+  return withNotedArea(creation, attribute, area, { kind: APART, value: true }, at);
+};
+
+/**
+ * Writes the area and a note in one change. Released nodes would take a note that is newer than the area for a value of
+ * an unknown merge type, and could then no longer write the area.
+ */
+const withNotedArea = (
+  entry: EntryState,
+  attribute: string,
+  area: ValueBytes | undefined,
+  note: { readonly kind: NamedKind; readonly value: Value },
+  at: ChangeId,
+): EntryState => {
+  const { attributes } = withArea(entry, attribute, area, at);
+  const state = writeNamed(attributes.get(attribute), note.kind, encodeValue(note.value), at);
+  return { ...entry, attributes: new Map(attributes).set(attribute, state) };
+};

@@ -1,0 +1,92 @@
+import {
+  apartBy,
+  asElsewhere,
+  type ChangeId,
+  compareChangeIds,
+  type EntryState,
+  isElsewhere,
+  liveCreations,
+  type Uuid,
+  type ValueBytes,
+  writtenRegister,
+} from "@concordat/crdt";
+import { encodeValue, type SiteRights } from "@concordat/protocol";
+import { ReplicaError } from "../api/replica-error.js";
+import type { WriteBatch } from "../batch/write-batch.js";
+import { isIn, mayGive, placementOf } from "../database/area.js";
+import { withKeptMarks } from "../merge-type/kind-writes.js";
+
+/**
+ * Checks a write at a site, and returns the state to store. A new entry without an area gets the first area that the
+ * site writes. See section 10 of the data model.
+ *
+ * @throws ReplicaError `area_not_writable` if the site may not write the entry's area, or may not move the entry to its
+ * new area.
+ */
+export const writtenAtSite = (batch: WriteBatch, state: EntryState, site: SiteRights, at: ChangeId): EntryState => {
+  const { attribute, writes } = site;
+  const held = batch.held(state);
+  const isBare = held === undefined && writes[0] !== undefined && !state.attributes.has(attribute);
+  const filled = isBare ? withArea(state, attribute, encodeValue(writes[0] as string), at) : state;
+  const others = liveCreations(batch.creationsOf(state.conflictOf ?? state.uuid));
+  for (const creation of [held ?? filled, ...others]) {
+    const placement = placementOf(creation, attribute);
+    if (isIn(writes, placement) && !isElsewhere(creation)) continue;
+    const where = placement.area === undefined ? "no area" : `the area ${JSON.stringify(placement.area)}`;
+    const own = writes.length === 0 ? "is read-only" : `can only write to ${writes.join(", ")}`;
+    const isNew = held === undefined && creation === filled && writes.length > 0;
+    const message = isNew
+      ? `The new entry ${state.uuid} would be in ${where}, but this site ${own}. Set "${attribute}" to such an area, or send the write to a full node.`
+      : `Entry ${state.uuid} is in ${where}, but this site ${own}. Send the write to a full node.`;
+    throw new ReplicaError("area_not_writable", message, { entry: state.uuid });
+  }
+  const to = placementOf(filled, attribute);
+  if (filled.kind === "live" && !mayGive(site, to)) {
+    const move = to.area === undefined ? "be left without an area" : `be moved to the area ${JSON.stringify(to.area)}`;
+    const allowed = [...writes, ...(site.gives ?? [])].join(", ");
+    const message = `Entry ${state.uuid} cannot ${move}, because this site may only move entries to ${allowed}. Send the write to a full node.`;
+    throw new ReplicaError("area_not_writable", message, { entry: state.uuid });
+  }
+  return filled;
+};
+
+/**
+ * If the change `at` has moved a staged entry, writes the new area into its other creations too, because each creation
+ * replicates by its own area. Creations that are deleted or kept apart are skipped. A site hides an entry that it has
+ * moved out of its areas.
+ */
+export const completeMove = (batch: WriteBatch, uuid: Uuid, attribute: string, at: ChangeId): void => {
+  const creations = batch.creationsOf(batch.nameOf(uuid));
+  const moves = creations.flatMap((one) => one.attributes.get(attribute)?.register ?? []);
+  const written = moves.filter(({ changeId }) => compareChangeIds(changeId, at) === 0);
+  if (written.length === 0) return;
+  const value = written.find((one) => one.value !== undefined)?.value;
+  const site = batch.database.site?.rights;
+  for (const creation of creations) {
+    const register = creation.attributes.get(attribute)?.register;
+    const isWritten = register !== undefined && written.includes(register);
+    if ((creation.kind === "tombstone" || apartBy(creation)) && !isWritten) continue;
+    const isDone = isWritten && value !== undefined && register.value === value;
+    const moved = isDone ? creation : withArea(creation, attribute, value, at);
+    if (site && !isIn(site.reads, placementOf(moved, attribute))) batch.stage(asElsewhere(moved));
+    else if (!isDone) batch.stage(moved);
+  }
+};
+
+/**
+ * Returns `entry` moved to another area by a writer that has seen all of it. Removing the area leaves a marker that is
+ * never purged, because it proves that the entry moved.
+ */
+export const withArea = (
+  entry: EntryState,
+  attribute: string,
+  value: ValueBytes | undefined,
+  at: ChangeId,
+): EntryState => {
+  const before = entry.attributes.get(attribute);
+  const had = before?.register;
+  const register =
+    had && compareChangeIds(had.changeId, at) === 0 ? { ...had, value } : writtenRegister(had, at, value);
+  const state = { ...before, register };
+  return { ...entry, attributes: new Map(entry.attributes).set(attribute, value ? state : withKeptMarks(state, at)) };
+};

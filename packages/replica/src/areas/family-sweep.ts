@@ -1,0 +1,97 @@
+import type { Uuid } from "@concordat/crdt";
+import { messageOf } from "../api/replica-error.js";
+import { ownChangeIn } from "../batch/own-change.js";
+import { WriteBatch } from "../batch/write-batch.js";
+import type { Database } from "../database/database.js";
+import { entriesAfter, uuidAtEnd } from "../database/key-space.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+import { pageOf } from "../database/snapshot-reads.js";
+import { withShown } from "../database/united-rows.js";
+import { hexadecimal } from "../runtime/hexadecimal.js";
+import { retryDelayMs } from "../runtime/retry-delay.js";
+import { sha256Of } from "../runtime/sha256-of.js";
+import { FAMILIES_PLACED, moveChildren } from "./keep-places.js";
+import { parentRulesOf } from "./parents.js";
+
+export interface SweepContext extends ReplicaContext {
+  /** Returns the area attribute, if the cluster has sites and this node may write. */
+  readonly placing: () => string | undefined;
+}
+
+/** Everything on which the place of a child depends, other than the entries. */
+interface Circumstances extends Pick<Database, "index" | "rules"> {
+  readonly database: Database;
+  readonly attribute: string | undefined;
+}
+
+/**
+ * Moves existing children to the area of their parent. Each commit keeps its own entries in place, but children can
+ * be out of place when `belongs` is first declared, when the first site joins, and after a refresh. The sweep then
+ * reads all entries once, in the background and one page per commit.
+ */
+export class FamilySweep {
+  #last: Circumstances | undefined;
+
+  constructor(private readonly context: SweepContext) {}
+
+  /** Starts a sweep if one may be needed. This is cheap, and does nothing unless the circumstances have changed. */
+  check(): void {
+    if (this.#last && this.#isCurrent(this.#last)) return;
+    const database = this.context.database();
+    const now = { database, index: database.index, rules: database.rules, attribute: this.context.placing() };
+    this.#last = now;
+    // Grandchildren are found through the reference rows, which must be complete.
+    const hasRows = now.index.rows === "whole" && now.index.constraints.former === undefined;
+    if (now.attribute !== undefined && hasRows && !database.site && parentRulesOf(database).size > 0)
+      void this.#sweep(now, now.attribute);
+  }
+
+  #isCurrent({ attribute, database, index, rules }: Circumstances): boolean {
+    const { closing, database: served, placing } = this.context;
+    const isSameSchema = database.index === index && database.rules === rules;
+    return !closing.aborted && served() === database && isSameSchema && placing() === attribute;
+  }
+
+  /** Ends when all children are in place, or when the circumstances change. Never rejects. */
+  async #sweep(circumstances: Circumstances, attribute: string): Promise<void> {
+    const { clock, closing, log, writeLock } = this.context;
+    const sweepPage = async (after: Uuid | undefined): Promise<Uuid | undefined> => {
+      const { database } = circumstances;
+      const fingerprint = fingerprintOf(circumstances);
+      if (!this.#isCurrent(circumstances) || (await FAMILIES_PLACED.read(database.store)) === fingerprint)
+        return undefined;
+      const { rows, more } = await withShown(database, (shown) => pageOf(shown, entriesAfter(after)));
+      const uuids = rows.map(({ key }) => uuidAtEnd(key));
+      const batch = new WriteBatch(database);
+      await moveChildren(batch, uuids, attribute, ownChangeIn(batch));
+      if (!more) batch.builder.addOperations([FAMILIES_PLACED.write(fingerprint)]);
+      await batch.commit();
+      return more ? uuids.at(-1) : undefined;
+    };
+    let reached: Uuid | undefined;
+    for (let failures = 0; !closing.aborted; ) {
+      try {
+        reached = await writeLock.run(() => sweepPage(reached));
+        if (reached === undefined) return;
+        failures = 0;
+      } catch (error) {
+        failures += 1;
+        log.debug("children_not_moved", `Could not move children to the area of their parent: ${messageOf(error)}`, {
+          failures,
+        });
+        await clock.sleep(retryDelayMs(failures, this.context), closing);
+      }
+    }
+  }
+}
+
+/** Includes the times of the statements, so that a rule that was removed and declared again causes another sweep. */
+const fingerprintOf = ({ attribute, index, rules }: Circumstances): string => {
+  const statements = Object.entries(rules).filter(([, [, , { belongs }]]) => belongs);
+  const text = JSON.stringify([
+    attribute,
+    hexadecimal(index.constraints.description),
+    statements.map(([name, [atMicros]]) => `${name} ${atMicros}`).sort(),
+  ]);
+  return hexadecimal(sha256Of(index.createHash, new TextEncoder().encode(text)));
+};

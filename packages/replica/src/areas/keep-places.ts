@@ -1,0 +1,139 @@
+import {
+  apartBy,
+  type ChangeId,
+  type EntryState,
+  liveCreations,
+  sameValue,
+  type Uuid,
+  versionsOf,
+} from "@concordat/crdt";
+import { readEntryKind } from "@concordat/protocol";
+import { ownChangeIn } from "../batch/own-change.js";
+import type { WriteBatch } from "../batch/write-batch.js";
+import { referrersOf } from "../constraint/dangling-references.js";
+import { placementOf, placementOfRecord } from "../database/area.js";
+import { jsonRow } from "../database/meta.js";
+import { followedMicros, inAreaOf, markedApart } from "./area-notes.js";
+import { parentOf, parentRulesOf } from "./parents.js";
+
+/** Identifies the rules under which all children are known to be in place. Without it, `FamilySweep` checks them. */
+export const FAMILIES_PLACED = jsonRow<string>("families-placed");
+
+/**
+ * Adds the writes with which a full node keeps the entries of `batch` in their areas. Creations of one UUID in
+ * different areas stay apart, and children move to the area of their parent. Nothing is written where the areas already
+ * agree, so nodes do not answer each other's moves. See section 10 of the data model.
+ *
+ * @param attribute the area attribute; `undefined` if this node knows no sites, or may not write.
+ */
+export const keepPlaces = async (batch: WriteBatch, attribute: string | undefined): Promise<void> => {
+  const { database } = batch;
+  const hasFamilies = parentRulesOf(database).size > 0;
+  if (!batch.writes || database.site || !(hasFamilies || database.hasUnited)) return;
+  if (attribute === undefined) {
+    if (hasFamilies) batch.builder.addOperations([FAMILIES_PLACED.write(undefined)]);
+    return;
+  }
+  const replaced = batch.replaced();
+  await batch.load(replaced.map(([uuid]) => uuid));
+  const written = [...new Set(replaced.map(([uuid]) => batch.nameOf(uuid)))];
+  const ownChange = ownChangeIn(batch);
+  if (database.hasUnited) for (const uuid of written) keepApart(batch, batch.creationsOf(uuid), attribute, ownChange);
+  if (!hasFamilies) return;
+  const moved = replaced.filter(([uuid, record]) => hasMoved(batch, uuid, record, attribute));
+  const children = await referrersOf(
+    database,
+    moved.map(([uuid]) => batch.nameOf(uuid)),
+  );
+  await moveChildren(batch, [...new Set([...written, ...children])], attribute, ownChange);
+};
+
+/**
+ * Marks each of the `creations` of one uuid that is in another area than the creation that counts as the entry. That
+ * is a creation without an area if there is one, and otherwise the earliest one other than `newcomer`.
+ */
+export const keepApart = (
+  batch: WriteBatch,
+  creations: readonly EntryState[],
+  attribute: string,
+  ownChange: () => ChangeId,
+  newcomer?: EntryState,
+): void => {
+  if (creations.length < 2) return;
+  const areaOf = (creation: EntryState) => creation.attributes.get(attribute)?.register;
+  const unmarked = liveCreations(creations).filter((creation) => apartBy(creation) === undefined);
+  const first = unmarked.find((one) => areaOf(one) === undefined) ?? unmarked.find((one) => one !== newcomer);
+  if (first === undefined) return;
+  for (const creation of unmarked) {
+    const area = areaOf(creation);
+    if (area && !sameValue(area.value, areaOf(first)?.value))
+      batch.stage(markedApart(creation, attribute, ownChange()));
+  }
+};
+
+/** Moves each of `entries` that is not in the area of its parent, and then the descendants of those that moved. */
+export const moveChildren = async (
+  batch: WriteBatch,
+  entries: readonly Uuid[],
+  attribute: string,
+  ownChange: () => ChangeId,
+): Promise<void> => {
+  const { database } = batch;
+  // The reference rows lack the children that this batch writes, so these are found through their own references.
+  const childrenByParent = new Map<Uuid, Set<Uuid>>();
+  for (let generation = entries; generation.length > 0; ) {
+    await batch.load(generation);
+    const links = generation.flatMap((child) => {
+      const parent = parentOf(database, batch.shown(child))?.uuid;
+      return parent ? [{ child, parent }] : [];
+    });
+    await batch.load(links.map(({ parent }) => parent));
+    const moved: Uuid[] = [];
+    for (const { child, parent } of links) {
+      const name = batch.nameOf(parent);
+      childrenByParent.set(name, (childrenByParent.get(name) ?? new Set()).add(child));
+      if (!isOutOfPlace(batch, child, parent, attribute) || (await isOwnAncestor(batch, child))) continue;
+      const [target, at] = [batch.shown(parent) as EntryState, ownChange()];
+      for (const creation of liveCreations(batch.creationsOf(child)))
+        batch.stage(inAreaOf(creation, target, attribute, at));
+      moved.push(child);
+    }
+    const known = moved.flatMap((parent) => [...(childrenByParent.get(parent) ?? [])]);
+    generation = [...new Set([...known, ...(await referrersOf(database, moved))])];
+  }
+};
+
+/** Whether the children of the entry at `uuid` may have to move, compared with the `record` that the batch replaces. */
+const hasMoved = (batch: WriteBatch, uuid: Uuid, record: Uint8Array | undefined, attribute: string): boolean => {
+  const entry = batch.current(uuid) as EntryState;
+  if (record === undefined || readEntryKind(record) !== entry.kind) return true;
+  const before = placementOfRecord(record, batch.database.table.servers, attribute);
+  const after = placementOf(entry, attribute);
+  return before.area !== after.area || before.movedMicros !== after.movedMicros;
+};
+
+const isOutOfPlace = (batch: WriteBatch, childUuid: Uuid, parentUuid: Uuid, attribute: string): boolean => {
+  const [child, parent] = [batch.shown(childUuid), batch.shown(parentUuid)];
+  if (child === undefined || parent?.kind !== "live") return false;
+  const [own, wanted] = [child, parent].map(({ attributes }) => attributes.get(attribute)?.register);
+  // Losing values count too, so that two nodes that have followed different moves leave no conflict behind.
+  const areas = own ? versionsOf(own).map(({ value }) => value) : [undefined];
+  if (areas.every((area) => sameValue(area, wanted?.value))) return false;
+  // The child has followed a move of the parent that has not arrived here yet.
+  if (followedMicros(child, parent.uuid, attribute) > (wanted?.changeId.ts ?? 0)) return false;
+  // If the parent's uuid was created in several areas, the reference does not say which creation it means.
+  return !batch.creationsOf(parent.uuid).some(apartBy);
+};
+
+/** Entries in a cycle stay where they are, because two nodes would swap their areas endlessly. */
+const isOwnAncestor = async (batch: WriteBatch, uuid: Uuid): Promise<boolean> => {
+  const visited = new Set<Uuid>();
+  for (let next: Uuid | undefined = uuid; next !== undefined; ) {
+    await batch.load([next]);
+    const name: Uuid = batch.nameOf(next);
+    if (visited.has(name)) return name === uuid;
+    visited.add(name);
+    next = parentOf(batch.database, batch.shown(name))?.uuid;
+  }
+  return false;
+};

@@ -1,0 +1,70 @@
+import { type ChangeId, type EntryState, parseUuid, type Uuid } from "@concordat/crdt";
+import { readValue } from "@concordat/protocol";
+import { KIND } from "../api/entry-kinds.js";
+import type { Database } from "../database/database.js";
+import type { RuleList } from "../database/rule-list.js";
+import { visibleValue } from "../merge-type/visible-value.js";
+
+/** A `belongs` rule: the reference by which the entries of one kind name their parent. */
+export interface ParentRule {
+  /** The stored name of the reference. */
+  readonly attribute: string;
+  /** Whether a child is deleted together with its parent. */
+  readonly cascades: boolean;
+}
+
+/** The `belongs` rules by kind. The key `undefined` stands for entries that name no kind. */
+export type ParentRules = ReadonlyMap<string | undefined, ParentRule>;
+
+/** The parent that an entry names, whether or not this node has it. */
+export interface Parent extends ParentRule {
+  readonly uuid: Uuid;
+  /** The change that wrote the reference. */
+  readonly changeId: ChangeId;
+}
+
+const RULES_BY_LIST = new WeakMap<RuleList, ParentRules>();
+
+/**
+ * Returns the `belongs` rules in the domain's list. The application's own kinds do not count, because two nodes that
+ * disagreed about an entry's parent would move the entry back and forth.
+ */
+export const parentRulesOf = ({ rules }: Pick<Database, "rules">): ParentRules => {
+  const known = RULES_BY_LIST.get(rules) ?? readParentRules(rules);
+  RULES_BY_LIST.set(rules, known);
+  return known;
+};
+
+/** Returns the rule for entries whose attribute `kind` has the value `kind`. */
+export const parentRuleFor = (database: Database, kind: unknown): ParentRule | undefined =>
+  kind === undefined || typeof kind === "string" ? parentRulesOf(database).get(kind) : undefined;
+
+/** Returns the parent that `entry` names. A deleted entry has none. */
+export const parentOf = (database: Database, entry: EntryState | undefined): Parent | undefined => {
+  if (entry?.kind !== "live" || parentRulesOf(database).size === 0) return undefined;
+  const kind = entry.attributes.get(KIND);
+  const rule = parentRuleFor(database, kind && visibleValue(kind, undefined));
+  const reference = rule && entry.attributes.get(rule.attribute)?.register;
+  const value = reference?.value && readValue(reference.value);
+  const uuid = typeof value === "string" ? parseUuid(value) : undefined;
+  return rule && reference && uuid && { ...rule, uuid, changeId: reference.changeId };
+};
+
+/**
+ * Extracts the `belongs` rules as `schemaOfRules` does. If a kind has several, the first by attribute name counts.
+ * Entries without a kind belong to the kind that was most recently declared as `unnamed`.
+ */
+const readParentRules = (list: RuleList): ParentRules => {
+  const byKind = new Map<string | undefined, ParentRule>();
+  let unnamed: { readonly kind: string; readonly atMicros: number } | undefined;
+  for (const [place, [atMicros, , rules]] of Object.entries(list).sort(([a], [b]) => (a < b ? -1 : 1))) {
+    const end = place.indexOf("\0");
+    const [kind, attribute] = [place.slice(0, end), place.slice(end + 1)];
+    if (kind === "") continue;
+    if (attribute === KIND && rules.default === kind && atMicros > (unnamed?.atMicros ?? -1))
+      unnamed = { kind, atMicros };
+    if (rules.belongs && !byKind.has(kind)) byKind.set(kind, { attribute, cascades: rules.belongs === "cascade" });
+  }
+  const ofUnnamed = unnamed && byKind.get(unnamed.kind);
+  return ofUnnamed ? byKind.set(undefined, ofUnnamed) : byKind;
+};

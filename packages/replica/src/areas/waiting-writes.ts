@@ -1,0 +1,73 @@
+import { type EntryState, mergeEntry, newestChangeOfEntry, type ServerUuid, type Uuid } from "@concordat/crdt";
+import { encodeEntry, readEntry } from "@concordat/protocol";
+import type { WriteBatch } from "../batch/write-batch.js";
+import type { Database } from "../database/database.js";
+import { readNotes } from "../database/notes.js";
+import { ServerTable } from "../database/server-table.js";
+import { hexadecimal, hexadecimalBytes } from "../runtime/hexadecimal.js";
+
+/**
+ * The changes of one creation that a site has sent, and that its rights do not allow as far as this full node knows.
+ * They keep their change IDs, so that they count once even if they also arrive from another node. See section 10 of the
+ * data model.
+ */
+export interface WaitingWrite {
+  /** The origin of the site. */
+  readonly origin: string;
+  readonly state: EntryState;
+}
+
+/** The prefix of the notes that hold waiting writes. Notes are local to a database, and are never replicated. */
+export const WAITING = "x.concordat/waiting/";
+
+/** Returns the name of the note for one creation and the site with the given tag. */
+export const waitingName = (tag: string, { conflictOf, createdAt, uuid }: EntryState): string =>
+  `${waitingFor(conflictOf ?? uuid)}${createdAt.ts}.${tag}`;
+
+/** Returns the prefix of the notes for one entry. */
+export const waitingFor = (uuid: Uuid): string => `${WAITING}${uuid}.`;
+
+/** Decodes the text of a note. */
+export const waitingOf = (note: string): WaitingWrite => {
+  const [origin, servers, record] = JSON.parse(note) as [string, ServerUuid[], string];
+  return { origin, state: readEntry(hexadecimalBytes(record), servers) };
+};
+
+/** Reads the waiting writes with the given names, including those that `batch` has added or removed. */
+export const readWaiting = async (
+  batch: WriteBatch,
+  names: readonly string[],
+): Promise<(WaitingWrite | undefined)[]> => {
+  const stored = await readNotes(batch.database.store, names);
+  const notes = names.map((name, at) => (batch.notes.has(name) ? batch.notes.get(name) : stored[at]));
+  return notes.map((note) => (note === undefined ? undefined : waitingOf(note)));
+};
+
+/**
+ * Merges `write` into the note `name`. It never replaces the note, which may hold the last copy of other changes.
+ *
+ * @returns whether the note has gained a change.
+ */
+export const keepWaiting = async (batch: WriteBatch, name: string, write: WaitingWrite): Promise<boolean> => {
+  const [before] = await readWaiting(batch, [name]);
+  const state = before ? mergeEntry(before.state, write.state) : write.state;
+  // A later rejection overwrites these changes, so its change id must be later than theirs.
+  batch.builder.raiseClock(newestChangeOfEntry(state).ts);
+  if (state === before?.state) return false;
+  const table = new ServerTable([]);
+  const record = hexadecimal(encodeEntry(state, table.indexOf));
+  batch.notes.set(name, JSON.stringify([write.origin, table.servers, record]));
+  CHANGED.add(batch.database);
+  return true;
+};
+
+/** Removes a waiting write, as part of the batch or transaction to which `notes` belong. */
+export const removeWaiting = ({ database, notes }: Pick<WriteBatch, "database" | "notes">, name: string): void => {
+  notes.set(name, undefined);
+  CHANGED.add(database);
+};
+
+const CHANGED = new WeakSet<Database>();
+
+/** Returns whether a waiting write was added, changed or removed since the last call. Call it after a commit. */
+export const takeWaitingChange = (database: Database): boolean => CHANGED.delete(database);

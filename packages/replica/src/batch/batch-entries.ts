@@ -1,0 +1,141 @@
+import { type EntryState, sameBytes, sameCreation, type Uuid, uuidFromBytes } from "@concordat/crdt";
+import type { DeclaredMerges } from "../database/constraint-index.js";
+import type { Database } from "../database/database.js";
+import { derivedKey, entryKey, togetherKey } from "../database/key-space.js";
+import { type UnitedRow, unitedRowOf } from "../database/united-rows.js";
+import { shownEntry } from "../merge-type/shown-state.js";
+import { EntrySlot } from "./entry-slot.js";
+
+/** The fields that distinguish one creation of a UUID from another. */
+export type Creation = Pick<EntryState, "uuid" | "createdAt" | "conflictOf">;
+
+/** Caches the entries that a batch has read, with the batch's own writes applied. */
+export class BatchEntries {
+  protected readonly slots = new Map<Uuid, EntrySlot>();
+  /** For each UUID that was created more than once, the derived UUIDs under which its later creations are stored. */
+  protected readonly later = new Map<Uuid, Set<Uuid>>();
+  /** The stored combined rows of the UUIDs that have been looked up. */
+  protected readonly united = new Map<Uuid, UnitedRow | undefined>();
+  /** Maps a derived UUID that a later creation no longer uses to the entry's real UUID. */
+  readonly #former = new Map<Uuid, Uuid>();
+
+  constructor(readonly database: Database) {}
+
+  /** Loads the entries that are not cached yet, together with all other creations of their UUIDs. */
+  async load(uuids: readonly Uuid[]): Promise<void> {
+    await this.#loadStored(uuids);
+    if (!this.database.hasUnited) return;
+    const absent = uuids.filter((uuid) => this.slots.get(uuid)?.stored === undefined);
+    for (const [uuid, row] of await this.#read(absent, derivedKey))
+      if (row) this.#former.set(uuid, uuidFromBytes<Uuid>(row));
+    await this.loadCreations(uuids.map((uuid) => this.nameOf(uuid)));
+  }
+
+  /** Loads one entry like `load`, but returns a promise only if it actually has to wait. */
+  loadOne(uuid: Uuid): Promise<void> | undefined {
+    if (!this.database.hasUnited && this.slots.has(uuid)) return undefined;
+    const { store, hasUnited } = this.database;
+    if (!store.readNow || hasUnited) return this.load([uuid]);
+    const value = store.readNow(entryKey(uuid), (buffer, length) => buffer?.slice(0, length));
+    return value instanceof Promise ? value.then((read) => this.#take(uuid, read)) : this.#take(uuid, value);
+  }
+
+  /** Caches a row, unless the batch has written that entry during the read. */
+  #take(uuid: Uuid, value: Uint8Array | undefined): undefined {
+    if (!this.slots.has(uuid)) this.slots.set(uuid, new EntrySlot(this.database, value));
+  }
+
+  /** Loads the entries that `held` and `add` need for these creations. */
+  loadFor(states: readonly Creation[]): Promise<void> {
+    return this.load(states.flatMap(({ uuid, conflictOf }) => (conflictOf ? [uuid, conflictOf] : [uuid])));
+  }
+
+  /** Returns this batch's state of the same creation, whichever UUID it is stored under. */
+  held(creation: Creation): EntryState | undefined {
+    return this.creationsOf(creation.conflictOf ?? creation.uuid).find((state) => sameCreation(state, creation));
+  }
+
+  /** Returns all creations of a UUID, which must be loaded. */
+  creationsOf(name: Uuid): EntryState[] {
+    if (this.later.has(name)) return this.placesOf(name).flatMap((uuid) => this.current(uuid) ?? []);
+    // Every write comes here, and `flatMap` is slow.
+    const only = this.current(name);
+    return only ? [only] : [];
+  }
+
+  /** Returns the UUIDs under which the creations of a loaded UUID are stored. */
+  protected placesOf(name: Uuid): Uuid[] {
+    return [name, ...[...(this.later.get(name) ?? [])].sort()];
+  }
+
+  /** Records that a later creation of `name` is stored under `uuid`, or will be. */
+  protected noteLater(name: Uuid, uuid: Uuid): void {
+    this.database.hasUnited = true;
+    this.later.set(name, (this.later.get(name) ?? new Set()).add(uuid));
+  }
+
+  protected async loadCreations(names: readonly Uuid[]): Promise<void> {
+    const missing = [...new Set(names)].filter((name) => !this.united.has(name));
+    for (const [name, value] of await this.#read(missing, togetherKey)) {
+      const row = value && unitedRowOf(value);
+      this.united.set(name, row);
+      for (const uuid of row?.later ?? []) this.noteLater(name, uuid);
+    }
+    await this.#loadStored(missing.flatMap((name) => this.placesOf(name)));
+  }
+
+  async #loadStored(uuids: readonly Uuid[]): Promise<void> {
+    const missing = uuids.filter((uuid) => !this.slots.has(uuid));
+    for (const [uuid, value] of await this.#read(missing, entryKey)) this.#take(uuid, value);
+  }
+
+  /** Reads one row for each of `uuids`, in a single call. */
+  async #read(uuids: readonly Uuid[], keyOf: (uuid: Uuid) => Uint8Array) {
+    const values = uuids.length === 0 ? [] : await this.database.store.getMany(uuids.map(keyOf));
+    return uuids.map((uuid, at) => [uuid, values[at]] as const);
+  }
+
+  /**
+   * Returns the UUID by which readers know a loaded entry. For a later creation, that is the UUID that it was created
+   * with.
+   */
+  nameOf(uuid: Uuid): Uuid {
+    return this.slots.get(uuid)?.lostUuid ?? this.#former.get(uuid) ?? uuid;
+  }
+
+  /** Returns the combined entry of a loaded UUID, including this batch's writes. No values are hidden. */
+  shown(uuid: Uuid): EntryState | undefined {
+    const name = this.nameOf(uuid);
+    return this.later.has(name) ? shownEntry(this.creationsOf(name), this.merges) : this.current(name);
+  }
+
+  /** Returns the state that is stored under a loaded UUID, including this batch's writes. */
+  current(uuid: Uuid): EntryState | undefined {
+    return this.slots.get(uuid)?.current;
+  }
+
+  /** Returns whether exactly this record is stored under a loaded UUID. It decodes nothing. */
+  holds(uuid: Uuid, record: Uint8Array): boolean {
+    const slot = this.slots.get(uuid);
+    return slot?.stored !== undefined && slot.write === undefined && sameBytes(slot.stored.record, record);
+  }
+
+  /**
+   * Returns the state like `current`, but may decode only the part that is needed to merge `incoming`. The merged part
+   * can be staged like a complete state.
+   */
+  currentFor(incoming: EntryState): EntryState | undefined {
+    return this.slots.get(incoming.uuid)?.currentFor(incoming);
+  }
+
+  /** Returns the entries that this batch writes, as readers will see them. A removed entry maps to `undefined`. */
+  staged(): Map<Uuid, EntryState | undefined> {
+    const states = new Map<Uuid, EntryState | undefined>();
+    for (const [uuid, { write }] of this.slots) if (write) states.set(this.nameOf(uuid), this.shown(uuid));
+    return states;
+  }
+
+  protected get merges(): DeclaredMerges {
+    return this.database.index.constraints.merges;
+  }
+}

@@ -1,0 +1,121 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  compareChangeIds,
+  deletedEntry,
+  type EntryState,
+  type LiveEntry,
+  liveCreations,
+  type RegisterState,
+  type Version,
+  valuesIn,
+  versionsOf,
+  writtenBeside,
+} from "@concordat/crdt";
+import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
+import {
+  changeElements,
+  shownKeys,
+  sumOf,
+  withCounted,
+  withElements,
+  withWhole,
+  writeKey,
+  writeNamed,
+} from "../merge-type/kind-writes.js";
+import { JOINT } from "../merge-type/shown-state.js";
+import { replacedAttribute } from "./write-attribute.js";
+
+/**
+ * Distributes a change to a combined entry over its live creations, and returns the creations that change. New values
+ * go into the first one, and the values that they replace are removed from the others. A deletion deletes all of them.
+ * See section 3 of the data model.
+ */
+export const changedCreations = (
+  creations: readonly EntryState[],
+  before: LiveEntry,
+  after: EntryState,
+  changeId: ChangeId,
+  merges: DeclaredMerges,
+): EntryState[] => {
+  const written = [...after.attributes]
+    .filter(([name, state]) => state !== before.attributes.get(name))
+    .map(([name, state]) => [name, writtenBy(changeId, before.attributes.get(name) ?? {}, state)] as const);
+  return liveCreations(creations).flatMap((creation, index): EntryState[] => {
+    const attributes = new Map(creation.attributes);
+    for (const [name, one] of written) {
+      const state = attributes.get(name);
+      const next = index === 0 ? addedTo(state, one) : state && replacedIn(state, one, merges.get(name));
+      if (next) attributes.set(name, next);
+    }
+    if (after.kind === "tombstone") return [deletedEntry({ ...creation, attributes }, changeId)];
+    const isChanged = [...attributes].some(([name, state]) => creation.attributes.get(name) !== state);
+    return isChanged ? [{ ...creation, attributes }] : [];
+  });
+};
+
+/** Extracts what one change has written to an attribute. */
+const writtenBy = (changeId: ChangeId, before: AttributeState, after: AttributeState) => {
+  const isOwn = (one: { readonly changeId: ChangeId }): boolean => compareChangeIds(one.changeId, changeId) === 0;
+  const ownIn = (register: RegisterState): Version[] => versionsOf(register).filter(isOwn);
+  const valuesOf = <Name>(registers: Iterable<readonly [Name, RegisterState]> = []) =>
+    [...registers].flatMap(([name, register]) => ownIn(register).map(({ value }) => [name, value] as const));
+  const elements = [...(after.set?.elements ?? [])].filter(([, element]) => isOwn(element));
+  return {
+    changeId,
+    /** A value that replaces everything in the attribute, of any merge type. */
+    whole: after.register && ownIn(after.register)[0],
+    /**
+     * The losing values that `whole` does not replace, because a conflict resolution leaves them as separate conflicts.
+     */
+    waiting: after.register?.siblings ?? [],
+    added: elements.filter(([, { present }]) => present).map(([key]) => key),
+    removed: elements.filter(([, { present }]) => !present).map(([key]) => key),
+    keys: valuesOf(after.map?.keys),
+    named: valuesOf(after.named).filter(([kind]) => kind !== JOINT),
+    counted: after.counter?.totals.get(changeId.server)?.ts === changeId.ts ? sumOf(after) - sumOf(before) : undefined,
+  };
+};
+
+type Written = ReturnType<typeof writtenBy>;
+
+const addedTo = (state: AttributeState | undefined, written: Written): AttributeState | undefined => {
+  const { changeId, whole, added, removed, keys, named, counted } = written;
+  let after = state;
+  if (whole === undefined) {
+    if (removed.length > 0) after = changeElements(after, removed, [], changeId);
+    // Write the elements even if this creation has them, because the change may have removed and re-added them.
+    if (added.length > 0) after = withElements(after ?? {}, added, { changeId, present: true });
+    for (const [key, value] of keys) after = writeKey(after, key, value, changeId);
+    if (counted !== undefined) after = withCounted(after, counted, changeId);
+  } else if (state || whole.value) after = overwritten(state ?? {}, whole.value, written);
+  for (const [kind, value] of named) after = writeNamed(after, kind, value, changeId);
+  return after;
+};
+
+/**
+ * Removes the values that a change replaces from one creation. The causal context comes only from this creation,
+ * because the others may reach a partner later, or never.
+ */
+const replacedIn = (state: AttributeState, written: Written, declared: DeclaredMerge): AttributeState | undefined => {
+  const { changeId, whole, removed, keys, named } = written;
+  // Losing values are removed too, because the writer has superseded them.
+  if (whole && hasValue(state.register)) return overwritten(state, undefined, written);
+  if (whole) return replacedAttribute(state, undefined, { changeId, merge: declared ?? "register" });
+  let after = removed.length > 0 ? changeElements(state, removed, [], changeId) : state;
+  for (const [key] of keys) if (hasValue(shownKeys(after).get(key))) after = writeKey(after, key, undefined, changeId);
+  for (const [kind] of named)
+    if (hasValue(after?.named?.get(kind))) after = writeNamed(after, kind, undefined, changeId);
+  return after;
+};
+
+const overwritten = (state: AttributeState, value: Version["value"], written: Written): AttributeState => {
+  const { changeId, waiting } = written;
+  const versions = state.register ? versionsOf(state.register) : [];
+  const left = versions.filter((one) => waiting.some((other) => compareChangeIds(one.changeId, other.changeId) === 0));
+  if (!state.register || left.length === 0) return withWhole(state, value, changeId);
+  if (value === undefined && left.length === versions.length) return state;
+  return { ...state, register: writtenBeside(state.register, left, changeId, value) };
+};
+
+const hasValue = (register: RegisterState | undefined): boolean => valuesIn(register).length > 0;

@@ -1,0 +1,74 @@
+import type { EntryState, Uuid } from "@concordat/crdt";
+import { readEntryKind, readLostUuid } from "@concordat/protocol";
+import type { Database } from "../database/database.js";
+import { type StoredEntry, storedEntryOf } from "../database/rows.js";
+import { partFor, stateOfRecord } from "../database/stored-state.js";
+
+/** What a batch writes under one UUID. */
+export interface SlotWrite {
+  /** The new record, or `undefined` to remove the entry. */
+  readonly record: Uint8Array | undefined;
+  /** The decoded record. If only part of the stored entry was decoded, this is the corresponding part. */
+  state: EntryState | undefined;
+  /**
+   * `put` moves the entry to the end of the feed, and `in place` does not. `plain` is a put that affects no derived
+   * rows.
+   */
+  readonly kind: "put" | "in place" | "plain";
+}
+
+/** Holds the stored and the written state of one UUID in a batch. States are decoded on demand. */
+export class EntrySlot {
+  readonly stored: (StoredEntry & { readonly kind: EntryState["kind"] }) | undefined;
+  write: SlotWrite | undefined;
+  /** The decoded stored entry, or only the part that is needed to merge `#partFor`. */
+  #before: EntryState | undefined;
+  #partFor: EntryState | undefined;
+
+  /** @param value the stored row, or `undefined` if there is none. */
+  constructor(
+    private readonly database: Database,
+    value: Uint8Array | undefined,
+  ) {
+    if (value === undefined) return;
+    const { sequence, record } = storedEntryOf(value);
+    this.stored = { sequence, record, kind: readEntryKind(record) };
+  }
+
+  get before(): EntryState | undefined {
+    if (this.stored) this.#before ??= stateOfRecord(this.database, this.stored.record);
+    return this.#before;
+  }
+
+  /** The state including the batch's write. Like `before`, it may be only part of the entry. */
+  get known(): EntryState | undefined {
+    const { write } = this;
+    if (write === undefined) return this.before;
+    if (write.record) write.state ??= stateOfRecord(this.database, write.record);
+    return write.state;
+  }
+
+  get current(): EntryState | undefined {
+    if (this.#partFor) {
+      this.#partFor = undefined;
+      this.#before = undefined;
+      if (this.write) this.write.state = undefined;
+    }
+    return this.known;
+  }
+
+  /** Returns the state like `current`, but may decode only the part that is needed to merge `incoming`. */
+  currentFor(incoming: EntryState): EntryState | undefined {
+    if (this.stored && this.#before === undefined && this.write === undefined) {
+      this.#before = partFor(this.database, this.stored.record, incoming);
+      this.#partFor = this.#before && incoming;
+    }
+    return this.#partFor === incoming ? this.known : this.current;
+  }
+
+  /** The entry's real UUID, if this is a later creation that is stored under a derived UUID. */
+  get lostUuid(): Uuid | undefined {
+    const record = this.write?.record ?? this.stored?.record;
+    return record && readLostUuid(record);
+  }
+}

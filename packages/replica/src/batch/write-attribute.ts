@@ -1,0 +1,303 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  type ElementKey,
+  elementBytes,
+  elementKey,
+  type MergeKind,
+  type NamedKind,
+  newestChangeOf,
+  type ShownNamed,
+  sameBytes,
+  sameValue,
+  shownNamed,
+  type Value,
+  type ValueBytes,
+  valuesIn,
+  visibleKind,
+  writtenRegister,
+} from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
+import type { AttributeChange, Attributes, ClientCount } from "../api/entry.js";
+import { isRecord } from "../api/is-record.js";
+import { type DefinedKind, isDefinedKind } from "../api/merge-kind.js";
+import { ReplicaError } from "../api/replica-error.js";
+import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
+import { countedIn } from "../merge-type/client-counts.js";
+import {
+  addToCounter,
+  changeElements,
+  presentElements,
+  shownKeys,
+  withWhole,
+  writeCounts,
+  writeKeys,
+  writeNamed,
+} from "../merge-type/kind-writes.js";
+import { hasOtherKinds, isAlone, shownState } from "../merge-type/shown-state.js";
+import { encodedValue, joinedValue, visibleValue } from "../merge-type/visible-value.js";
+import { hasLostValues } from "../view/shown-conflicts.js";
+
+/** The context in which a local change writes one attribute. */
+export interface AttributeWrite {
+  readonly changeId: ChangeId;
+  readonly merge: MergeKind | DefinedKind;
+  /** The merge type that the attribute currently holds, if the schema does not declare it as a set, map or counter. */
+  readonly held?: MergeKind | NamedKind | DefinedKind | undefined;
+  /**
+   * The hidden values. They are kept when the change removes the values that it does not mention, because the writer
+   * could not see them.
+   */
+  readonly hidden?: ReadonlySet<ElementKey> | undefined;
+}
+
+/**
+ * Returns the state of an attribute after a change, or `state` itself if nothing changes.
+ *
+ * @throws ReplicaError `invalid_change`.
+ */
+export type WriteAttribute = (
+  state: AttributeState | undefined,
+  change: AttributeChange,
+  write: AttributeWrite,
+) => AttributeState | undefined;
+
+/**
+ * Replaces the attribute with `value`, or removes it. `value` is never interpreted as a change, because a map may have
+ * a key named `set`.
+ */
+export const replacedAttribute: WriteAttribute = (state, value, write) => {
+  const { changeId, hidden, merge } = write;
+  if (value === undefined) return state && removeShown(state, write);
+  if (isDefinedKind(merge)) return writeUsers(state, merge, value as Value, changeId, true);
+  if (merge === "set" && !Array.isArray(value))
+    throw invalid("A set must be written as an array. modify also accepts { add: […], remove: […] }.");
+  if (merge === "map" && !isRecord(value))
+    throw invalid("A map must be written as an object. modify also accepts { set: {…}, remove: […] }.");
+  if (merge === "counter" && isOnly(value, "by", "step", "total"))
+    return writeCounts(state, [countOf(value)], changeId);
+  if (merge === "counter" && !Number.isSafeInteger(value))
+    throw invalid("A counter must be written as an integer. modify also accepts { increment: n }.");
+  const keys = merge === "map" && Object.entries(value).filter(([, one]) => one !== undefined);
+  return writeWhole(state, merge, (keys ? Object.fromEntries(keys) : value) as Value, changeId, hidden);
+};
+
+/**
+ * Applies `change` according to the attribute's merge type, which may interpret it as `{ add }`, `{ set }` or `{
+ * increment }`.
+ */
+export const changedAttribute: WriteAttribute = (state, change, write) => {
+  const { changeId, merge, held = merge } = write;
+  if (isDefinedKind(merge) && change !== undefined) return writeUsers(state, merge, change as Value, changeId, false);
+  if (held === "set" && isOnly(change, "add", "remove")) {
+    const { add = [], remove = [] }: Members = change;
+    if (!Array.isArray(add) || !Array.isArray(remove)) throw invalid("`add` and `remove` must be arrays.");
+    return changeElements(state, keysOf(remove), keysOf(add), changeId);
+  }
+  if (held === "map" && isOnly(change, "set", "remove")) {
+    const { set = {}, remove = [] }: Members = change;
+    const areKeys = Array.isArray(remove) && remove.every((key) => typeof key === "string");
+    if (!isRecord(set) || !areKeys) throw invalid("`set` must be an object, and `remove` must be an array of keys.");
+    return writeKeys(state, remove, set as Attributes, changeId);
+  }
+  if (held === "counter" && isOnly(change, "increment")) {
+    const { increment }: Members = change;
+    if (!Number.isSafeInteger(increment)) throw invalid("The increment of a counter must be an integer.");
+    return addToCounter(state, increment as number, changeId);
+  }
+  if (held === "counter" && isOnly(change, "by", "step", "total"))
+    return writeCounts(state, [countOf(change)], changeId);
+  if (merge === "register" && (isOnly(change, "add", "remove") || isOnly(change, "increment")))
+    throw invalid(
+      "The attribute is a register, so it needs a plain value. To use add, remove or increment, declare its merge type in the schema.",
+    );
+  return replacedAttribute(state, change, write);
+};
+
+type Members = Readonly<Record<string, unknown>>;
+
+const countOf = ({ by, step, total }: Members): ClientCount => {
+  const isCount = typeof by === "string" && by !== "" && Number.isSafeInteger(total);
+  if (isCount && Number.isSafeInteger(step) && (step as number) >= 0) return { by, step, total } as ClientCount;
+  throw invalid("`by` must be a non-empty string, `step` a non-negative integer, and `total` an integer.");
+};
+
+/** Returns whether `value` is a non-empty object that has no members other than `names`. */
+const isOnly = (value: unknown, ...names: string[]): value is Members => {
+  const own = isRecord(value) ? Object.keys(value) : [];
+  return own.length > 0 && own.every((name) => names.includes(name));
+};
+
+const invalid = (message: string): ReplicaError => new ReplicaError("invalid_change", message);
+
+/**
+ * Writes a complete value. Writing the current value changes nothing, and so does not resolve a conflict. If the
+ * attribute has values of other merge types, the new value replaces them all. Otherwise only the differences are
+ * written.
+ */
+const writeWhole = (
+  state: AttributeState | undefined,
+  merge: MergeKind,
+  value: Value,
+  changeId: ChangeId,
+  hidden = NO_ELEMENTS,
+): AttributeState | undefined => {
+  const spared = merge === "set" ? presentElements(state).filter((key) => hidden.has(key)) : undefined;
+  const elements = spared ? new Set([...keysOf(value as readonly Value[]), ...spared].sort()) : NO_ELEMENTS;
+  if (state && hasOtherKinds(state, merge)) {
+    const whole = merge === "set" ? [...elements].map((key) => readValue(elementBytes(key))) : value;
+    const isEmpty = (merge === "set" || merge === "map") && Object.keys(whole).length === 0;
+    const shown = visibleValue(state, merge);
+    const before = shown === undefined ? undefined : encodeValue(shown);
+    const after = isEmpty ? undefined : encodeValue(whole);
+    if (sameValue(before, after)) return state;
+    const hasParts = (merge === "set" || merge === "map") && before !== undefined && after !== undefined;
+    if (!hasParts || hasLostValues(state, merge)) return withWhole(state, after, changeId);
+  }
+  switch (merge) {
+    case "register": {
+      const [bytes, current] = [encodeValue(value), state?.register?.value];
+      if (current && isShown(state, merge) && sameBytes(current, bytes)) return state;
+      return { ...state, register: writtenRegister(state?.register, changeId, bytes) };
+    }
+    case "set":
+      return changeElements(state, presentElements(state), [...elements], changeId);
+    case "map":
+      return writeKeys(state, [...shownKeys(state).keys()], value as Attributes, changeId);
+    case "counter":
+      return addToCounter(state, (value as number) - countedIn(state ?? {}), changeId);
+  }
+};
+
+const isShown = (state: AttributeState | undefined, kind: MergeKind | NamedKind): boolean =>
+  state === undefined || (visibleKind(state) ?? kind) === kind;
+
+const keysOf = (elements: readonly Value[]): ElementKey[] =>
+  elements.map((element) => elementKey(encodeValue(element)));
+
+const NO_ELEMENTS: ReadonlySet<ElementKey> = new Set();
+
+/**
+ * Removes every value that the writer can see, of any merge type. Hidden values are kept. See section 2 of the data
+ * model.
+ */
+const removeShown = (state: AttributeState, write: AttributeWrite): AttributeState | undefined => {
+  const { changeId, hidden = NO_ELEMENTS } = write;
+  const unread = shownNamed(state);
+  if (unread) return writeNamed(state, unread.kind, undefined, changeId);
+  if (!isAlone(state, undefined)) return removeSeveral(state, write);
+  const merge = visibleKind(state);
+  if (merge === "set" || merge === "map" || merge === "counter")
+    return writeWhole(state, merge, EMPTY[merge], changeId, hidden);
+  const value = state.register?.value;
+  if (value === undefined || hidden.has(elementKey(value))) return state;
+  return { ...state, register: writtenRegister(state.register, changeId, undefined) };
+};
+
+const EMPTY = { set: [], map: {}, counter: 0 } as const;
+
+const removeSeveral = (state: AttributeState, { changeId, hidden, merge }: AttributeWrite): AttributeState => {
+  const shown = visibleValue(state, merge);
+  // A removed counter reads as 0, so there is nothing left to remove.
+  if (shown === undefined || (merge === "counter" && shown === 0)) return state;
+  const isHidden = (value: Value): boolean => hidden?.has(elementKey(encodeValue(value))) ?? false;
+  if (!Array.isArray(shown)) return isHidden(shown) ? state : withWhole(state, undefined, changeId);
+  const left = shown.filter(isHidden);
+  if (left.length === shown.length) return state;
+  return withWhole(state, left.length === 0 ? undefined : encodeValue(left), changeId);
+};
+
+/**
+ * Writes a value of a custom merge type. It stores the join of all current versions and the written value, so that
+ * every node sees the join of all writes since the last removal. Nothing is written if the value does not change.
+ *
+ * @param isWhole whether `written` is the complete desired value, and not a change.
+ */
+const writeUsers = (
+  state: AttributeState | undefined,
+  merge: DefinedKind,
+  written: Value,
+  changeId: ChangeId,
+  isWhole: boolean,
+): AttributeState => {
+  const [first, ...others] = valuesIn(state?.named?.get(merge.name));
+  const isCurrent = first !== undefined && isShown(state, merge.name);
+  const stored = first && joinedValue(merge, [first, ...others]);
+  const shown = state && !isCurrent ? valueOfOtherKind(state, merge) : undefined;
+  const current = stored !== undefined && shown !== undefined ? merge.join(stored, shown) : (stored ?? shown);
+  if (state && isCurrent && isWhole && sameBytes(encodeValue(merge.show(current)), encodeValue(written))) return state;
+  const base = current ?? merge.empty;
+  const value = encodedValue(merge, merge.join(base, merge.change(base, written, changeId)));
+  if (state && isCurrent && sameBytes(value, encodedValue(merge, current))) return state;
+  return writeNamed(state, merge.name, value, changeId);
+};
+
+/**
+ * Converts the attribute's current value from another merge type, if the custom type accepts it. The conversion uses
+ * that value's change ID, so that it counts once even if two nodes convert it.
+ */
+const valueOfOtherKind = <T>(state: AttributeState, merge: DefinedKind<T>): T | undefined => {
+  const [value, changeId] = [visibleValue(state, undefined), newestChangeOf(state)];
+  if (value === undefined || changeId === undefined) return undefined;
+  try {
+    return merge.change(merge.empty, value, changeId);
+  } catch {
+    return undefined;
+  }
+};
+
+/**
+ * Copies the visible values of `attributes` for a new entry, as if the change `changeId` had written them all.
+ *
+ * @throws ReplicaError `unknown_merge_kind`, as `oneValue` does.
+ */
+export const visibleCopy = (
+  attributes: ReadonlyMap<string, AttributeState>,
+  changeId: ChangeId,
+  merges: DeclaredMerges,
+): Map<string, AttributeState> => {
+  const copies = new Map<string, AttributeState>();
+  for (const [name, stored] of attributes) {
+    const state = shownState(stored, merges.get(name));
+    const [named, value] = [shownNamed(state), visibleValue(state, undefined)];
+    if (named === undefined && value === undefined) continue;
+    const copy = named
+      ? writeNamed(undefined, named.kind, oneValue(name, named, merges.get(name)), changeId)
+      : replacedAttribute(undefined, value, { changeId, merge: visibleKind(state) as MergeKind });
+    if (copy) copies.set(name, copy);
+  }
+  return copies;
+};
+
+/**
+ * Overwrites everything in `state`, so that the attribute has the value that it had in the earlier state `before`.
+ *
+ * @throws ReplicaError `unknown_merge_kind`, as `oneValue` does.
+ */
+export const revertedAttribute = (
+  name: string,
+  { state, before = {} }: { readonly state: AttributeState; readonly before: AttributeState | undefined },
+  changeId: ChangeId,
+  merge: DeclaredMerge,
+): AttributeState => {
+  const named = shownNamed(shownState(before, merge));
+  if (named) return writeNamed(state, named.kind, oneValue(name, named, merge), changeId);
+  const value = visibleValue(before, merge);
+  return withWhole(state, value === undefined ? undefined : encodeValue(value), changeId);
+};
+
+/**
+ * Reduces the versions of an attribute with a custom merge type to one value. Several versions can be joined only if
+ * the schema has that type.
+ *
+ * @throws ReplicaError `unknown_merge_kind`.
+ */
+const oneValue = (attribute: string, { kind, values }: ShownNamed, known: DeclaredMerge): ValueBytes => {
+  const [value, ...others] = values;
+  if (others.length === 0) return value;
+  if (typeof known === "object" && known.name === kind) return encodedValue(known, joinedValue(known, values));
+  throw new ReplicaError(
+    "unknown_merge_kind",
+    `Attribute ${JSON.stringify(attribute)} has ${values.length} values that cannot be merged, because this node does not know the merge type ${kind}. Resolve the conflict on a node that has this merge type, or keep the winner.`,
+  );
+};

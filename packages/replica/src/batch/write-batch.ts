@@ -1,0 +1,317 @@
+import {
+  asConflict,
+  type ChangeId,
+  creationsApart,
+  deletedEntry,
+  type EntryState,
+  liveCreations,
+  misplacedAmong,
+  newestChangeOfEntry,
+  randomUuid,
+  sameCreation,
+  type Uuid,
+  underOtherUuid,
+  uuidToBytes,
+} from "@concordat/crdt";
+import { encodeEntry, type IncomingWrites, overwrittenRecord } from "@concordat/protocol";
+import type { Operation } from "@concordat/storage";
+import { referrersOf } from "../constraint/dangling-references.js";
+import { UniqueChanges } from "../constraint/unique-index.js";
+import { CommitBuilder } from "../database/commit-builder.js";
+import { counterBaseOperations } from "../database/counter-base.js";
+import type { Database } from "../database/database.js";
+import { isHistoryRecord } from "../database/history-record.js";
+import { derivedKey, entryKey, togetherKey } from "../database/key-space.js";
+import { noteOperations } from "../database/notes.js";
+import { stateOf } from "../database/stored-state.js";
+import { unitedRowBytes } from "../database/united-rows.js";
+import { inTurns } from "../runtime/in-turns.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { conflictOperation, purgeOperations, RowChanges } from "../view/derived-rows.js";
+import { hasConflicts, isPlainUnder } from "../view/shown-conflicts.js";
+import { BatchEntries } from "./batch-entries.js";
+import { changedCreations } from "./changed-creations.js";
+import { EntrySlot, type SlotWrite } from "./entry-slot.js";
+
+export interface TooLargeEntry {
+  readonly uuid: Uuid;
+  readonly bytes: number;
+}
+
+/**
+ * Collects the entries that local transactions or merges write in one commit, and derives their index rows. An entry
+ * must be loaded before it is written.
+ */
+export class WriteBatch extends BatchEntries {
+  /** The underlying commit, for version vector rows, cursors and the clock. */
+  readonly builder: CommitBuilder;
+  /** The batch's changes to unique values. It is `undefined` if the schema has no unique attributes. */
+  readonly claims: UniqueChanges | undefined;
+  /** The notes to write, by name. `undefined` removes a note. */
+  readonly notes = new Map<string, string | undefined>();
+  writes = false;
+  /** The first entry that was not written because it is too large. */
+  tooLarge: TooLargeEntry | undefined;
+  /** The random UUIDs that this batch has generated. No stored entry can refer to them. */
+  readonly #drawn = new Set<Uuid>();
+
+  /** @param recordBytesMax a record above this size is not written, and is reported in `tooLarge`. */
+  constructor(
+    database: Database,
+    private readonly recordBytesMax = Number.POSITIVE_INFINITY,
+  ) {
+    super(database);
+    this.builder = new CommitBuilder(database);
+    this.claims = database.index.constraints.claimed.length > 0 ? new UniqueChanges(database.index) : undefined;
+  }
+
+  /** Adds a creation that this node does not have yet. It is stored under a derived UUID if its own is taken. */
+  add(state: EntryState): void {
+    const isFree = this.current(state.conflictOf ?? state.uuid) === undefined;
+    this.stage(isFree === (state.conflictOf === undefined) ? state : underOtherUuid(state));
+  }
+
+  /**
+   * Writes the combined entry that the change `changeId` has produced. The entry must be loaded, and its unique values
+   * must already be recorded.
+   *
+   * @param record the encoding of `after`.
+   */
+  stageShown(after: EntryState, record: Uint8Array, changeId: ChangeId): void {
+    const before = this.shown(after.uuid);
+    const creations = before ? this.creationsOf(after.uuid) : [];
+    if (before && !sameCreation(before, after)) {
+      for (const one of liveCreations(creations)) this.stage(deletedEntry(one, changeId), undefined, true);
+      this.add(after);
+    } else if (before?.kind !== "live" || !this.later.has(after.uuid)) this.stage(after, record, true);
+    else for (const one of changedCreations(creations, before, after, changeId, this.merges)) this.stage(one);
+  }
+
+  /** Generates a random UUID, which can be written without being loaded. */
+  drawUuid(): Uuid {
+    const uuid = randomUuid(this.database.random.bytes(16));
+    this.#drawn.add(uuid);
+    this.slots.set(uuid, new EntrySlot(this.database, undefined));
+    return uuid;
+  }
+
+  /** Writes `state` under its UUID, which must be loaded. */
+  stage(state: EntryState, record: Uint8Array = this.encode(state), areClaimsNoted = false): void {
+    if (record.length > this.recordBytesMax) {
+      this.tooLarge ??= { uuid: state.uuid, bytes: record.length };
+      return;
+    }
+    this.#replace(state.uuid, { record, state, kind: "put" }, areClaimsNoted);
+    this.builder.raiseClock(newestChangeOfEntry(state).ts);
+  }
+
+  /** Replaces the entry at `uuid` with `state`, which may have a different UUID. */
+  async restage(uuid: Uuid, state: EntryState): Promise<void> {
+    await this.load([uuid, state.uuid]);
+    if (state.uuid !== uuid) this.remove(uuid);
+    this.stage(state);
+  }
+
+  /**
+   * Tries to merge `writes` into a loaded entry without decoding it.
+   *
+   * @param newestMicros the time of the newest change in `writes`.
+   * @returns false if the entry has to be decoded and merged in the usual way.
+   */
+  overwrite(uuid: Uuid, writes: IncomingWrites, newestMicros: number): boolean {
+    const slot = this.slots.get(uuid);
+    if (slot?.stored === undefined || slot.write || this.later.has(uuid)) return false;
+    const record = overwrittenRecord(slot.stored.record, writes, this.database.index.constraints.named);
+    if (record === undefined || record.length > this.recordBytesMax) return false;
+    slot.write = { record, state: undefined, kind: "plain" };
+    this.writes = true;
+    this.builder.raiseClock(newestMicros);
+    return true;
+  }
+
+  /** Encodes the state of a loaded entry. Unchanged parts are copied from the stored record. */
+  encode(state: EntryState): Uint8Array {
+    const slot = this.slots.get(state.uuid);
+    const before = slot?.before;
+    const base = slot?.stored && before && { state: before, record: slot.stored.record };
+    return encodeEntry(state, this.database.table.indexOf, base);
+  }
+
+  /**
+   * Writes what remains of an entry after a purge. The entry keeps its feed position, because partners and readers need
+   * not be told.
+   */
+  rewrite(state: EntryState): void {
+    this.#replace(state.uuid, { record: this.encode(state), state, kind: "in place" });
+  }
+
+  /** Removes the row of a loaded entry, without leaving a tombstone. */
+  remove(uuid: Uuid): void {
+    this.#replace(uuid, { record: undefined, state: undefined, kind: "in place" });
+  }
+
+  /**
+   * Commits the batch durably, and returns the number of entries that were written or removed, without history records.
+   */
+  async commit(): Promise<number> {
+    const { builder, claims, database } = this;
+    const joined = await this.#joinedWrites();
+    for (const name of joined) this.#order(name);
+    const rows = new RowChanges(database.index);
+    let written = 0;
+    await inTurns(database.store, this.slots, ([uuid, slot]) => {
+      const { stored, write } = slot;
+      if (write === undefined) return;
+      const { record, state } = write;
+      const subject = record ? state : slot.before;
+      const isRecord = subject !== undefined && isHistoryRecord(subject);
+      if (!isRecord) written += 1;
+      if (record) {
+        // The fields are listed explicitly, because an object spread would cost more than the rest of the loop.
+        const entry = { uuid, kind: state?.kind ?? "live", record, state, stored };
+        if (write.kind === "in place" && stored) builder.rewriteEntry(entry, stored);
+        else builder.putEntry(entry);
+      } else if (stored) builder.removeEntry(uuid, stored);
+      if (write.kind === "plain") return;
+      const before = slot.before;
+      if (before && !record && database.hasUnited) builder.addOperations([this.#otherName(before)]);
+      const isJoined = joined.size > 0 && joined.has(this.nameOf(uuid));
+      // A plain or missing entry has no purge, counter or conflict rows.
+      if (!this.#isPlain(before) || !this.#isPlain(state)) {
+        builder.addOperations(purgeOperations(uuid, before, state));
+        builder.addOperations(counterBaseOperations(database, uuid, before, state));
+        const [had, has] = isJoined ? [] : [hasConflicts(before, this.merges), hasConflicts(state, this.merges)];
+        if (had !== has) builder.addOperations([conflictOperation(uuid, has === true)]);
+      }
+      if (isJoined) return;
+      if (state && this.#drawn.has(uuid)) rows.create(state);
+      else rows.replace(uuid, before, state);
+    });
+    const joinedCreations = joined.size === 0 ? database.joinedCreations : this.#followJoined(joined, rows);
+    builder.addOperations(await rows.operations(database.store));
+    if (claims) {
+      await claims.load(database.store);
+      await inTurns(database.store, claims.changed, (key) => builder.addOperations(claims.operationsFor(key)));
+    }
+    await this.#showAnew(rows.targets);
+    builder.addOperations(noteOperations(this.notes));
+    await builder.commit();
+    if (database.areaNews.isWatched) database.areaNews.note(this.#records(), database.table.servers);
+    database.joinedCreations = joinedCreations;
+    return written;
+  }
+
+  /** Returns the uuids that this batch writes, each with the stored record that it replaces. */
+  replaced(): (readonly [Uuid, Uint8Array | undefined])[] {
+    return [...this.slots].flatMap(([uuid, { stored, write }]) =>
+      write?.record ? [[uuid, stored?.record] as const] : [],
+    );
+  }
+
+  /** Returns the old and new records of all written entries. */
+  #records(): (Uint8Array | undefined)[] {
+    return [...this.slots.values()].flatMap(({ stored, write }) => (write ? [stored?.record, write.record] : []));
+  }
+
+  /** Returns the UUIDs that have several creations, at least one of which this batch writes. */
+  async #joinedWrites(): Promise<ReadonlySet<Uuid>> {
+    const names = new Set<Uuid>();
+    if (!this.database.hasUnited) return names;
+    for (const [uuid, slot] of this.slots) {
+      const lost = slot.write && slot.lostUuid;
+      if (lost) names.add(lost);
+      else if (slot.write && this.later.has(uuid)) names.add(uuid);
+    }
+    await this.loadCreations([...names]);
+    return names;
+  }
+
+  /** Moves the creations of a UUID so that the earliest one is stored under the UUID itself. */
+  #order(name: Uuid): void {
+    const misplaced = misplacedAmong(this.creationsOf(name));
+    for (const { uuid } of misplaced) this.remove(uuid);
+    for (const state of misplaced.map(underOtherUuid))
+      this.#replace(state.uuid, { record: this.encode(state), state, kind: "put" });
+    this.database.movedCreations += misplaced.length;
+  }
+
+  /** Keeps a later creation findable by its derived UUID after it has moved to the real UUID. */
+  #otherName(removed: EntryState): Operation {
+    const name = removed.conflictOf && this.held(removed) && uuidToBytes(removed.conflictOf);
+    return { key: derivedKey((removed.conflictOf ? removed : asConflict(removed)).uuid), value: name };
+  }
+
+  /**
+   * Writes the combined entry of each UUID and its derived rows. Returns the new number of live creations that are part
+   * of another entry.
+   */
+  #followJoined(names: ReadonlySet<Uuid>, rows: RowChanges): number {
+    let joined = this.database.joinedCreations;
+    for (const name of names) {
+      const row = this.united.get(name);
+      const holder = this.slots.get(name);
+      const before = row ? stateOf(this.database, row.shown) : holder?.before;
+      const after = this.shown(name);
+      const creations = this.creationsOf(name);
+      const later = creations.flatMap(({ uuid, conflictOf }) => (conflictOf ? [uuid] : []));
+      const now = { later, joined: Math.max(0, creations.filter(({ kind }) => kind === "live").length - 1) };
+      const value = after && now.later.length > 0 ? unitedRowBytes(now, this.encode(after)) : undefined;
+      this.builder.addOperations([{ key: togetherKey(name), value }]);
+      for (const uuid of this.placesOf(name)) {
+        // A single creation can only have a deletion conflict. All other conflicts belong to the combined entry.
+        const [creation, shown] = [this.current(uuid), uuid === name ? after : undefined];
+        const states = [creation?.kind === "tombstone" && creation, shown?.kind === "live" && shown];
+        const hasConflict = states.some((state) => state && hasConflicts(state, this.merges));
+        const hasApart = uuid === name && creationsApart(creations).length > 0;
+        this.builder.addOperations([conflictOperation(uuid, hasConflict || hasApart)]);
+      }
+      // Rewrite the entry's own row, so that a storage adapter that mirrors entries sees it again.
+      if (row && !value && holder?.stored && !holder.write)
+        this.builder.rewriteEntry({ ...holder.stored, uuid: name, stored: holder.stored }, holder.stored);
+      rows.replace(name, before, after);
+      // The first creation's unique values may have been recorded before another creation arrived, so replace those
+      // too.
+      this.claims?.replace(name, before, after);
+      this.claims?.replace(name, this.current(name), after);
+      joined += now.joined - (row?.joined ?? 0);
+    }
+    return joined;
+  }
+
+  /** Moves entries to the end of the feed if this batch changes their hidden values without writing them. */
+  async #showAnew(targets: readonly Uuid[]): Promise<void> {
+    const anew = await referrersOf(this.database, targets);
+    for (const uuid of this.claims?.settledAnew(this.database.index.constraints.uniquePolicy) ?? []) anew.add(uuid);
+    const others = [...anew].filter((uuid) => this.slots.get(uuid)?.write === undefined);
+    for (let start = 0; start < others.length; start += REPLICA_LIMITS.entriesReadMax) {
+      const uuids = others.slice(start, start + REPLICA_LIMITS.entriesReadMax);
+      const places = this.database.hasUnited ? await this.#storedPlaces(uuids) : uuids;
+      const values = await this.database.store.getMany(places.map(entryKey));
+      for (const [at, uuid] of places.entries()) this.builder.moveEntry(uuid, values[at]);
+    }
+  }
+
+  /**
+   * Returns, for each UUID, the UUID under which one of its creations is stored. Creations that the batch writes are
+   * skipped.
+   */
+  async #storedPlaces(uuids: readonly Uuid[]): Promise<Uuid[]> {
+    await this.load(uuids);
+    const places = uuids.map((uuid) => this.placesOf(uuid).find((place) => this.slots.get(place)?.stored));
+    return places.filter((place) => place !== undefined && this.slots.get(place)?.write === undefined) as Uuid[];
+  }
+
+  #replace(uuid: Uuid, write: SlotWrite, areClaimsNoted = false): void {
+    const slot = this.slots.get(uuid) ?? new EntrySlot(this.database, undefined);
+    const lost = write.state?.conflictOf ?? slot.lostUuid;
+    if (lost) this.noteLater(lost, uuid);
+    else if (!areClaimsNoted) this.claims?.replace(uuid, slot.known, write.state);
+    slot.write = write;
+    this.slots.set(uuid, slot);
+    this.writes = true;
+  }
+
+  #isPlain(state: EntryState | undefined): boolean {
+    return state === undefined || isPlainUnder(state, this.merges);
+  }
+}

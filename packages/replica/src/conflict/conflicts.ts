@@ -1,0 +1,132 @@
+import { parseUuid, type Uuid } from "@concordat/crdt";
+import { pageLimit, uuidArgument } from "../api/arguments.js";
+import type { Conflict, ConflictPage, ConflictsOptions } from "../api/conflict.js";
+import { WAITING, waitingFor } from "../areas/waiting-writes.js";
+import { doubtfulReferences } from "../constraint/dangling-references.js";
+import {
+  CLAIM_KEY_BYTES,
+  referencesOf,
+  targetsOf,
+  uniqueValuesOf,
+  type ValueKey,
+  valueKeyBytes,
+} from "../constraint/ruled-values.js";
+import type { Database } from "../database/database.js";
+import {
+  behind,
+  conflictKey,
+  contestedKey,
+  invalidKey,
+  noteKey,
+  notesFrom,
+  referenceKey,
+  SPACES,
+} from "../database/key-space.js";
+import { pagesOf, withSnapshot } from "../database/snapshot-reads.js";
+import { creationsOf, readStates } from "../database/stored-state.js";
+import { shownIn } from "../database/united-rows.js";
+import { invalidEntries, referenceConflicts, uniqueConflicts } from "./constraint-conflicts.js";
+import { type ConflictReading, entryConflicts } from "./entry-conflicts.js";
+import { noteOfWaiting, waitingConflicts } from "./waiting-conflicts.js";
+
+/** The key ranges that point to conflicts, in the order in which conflicts are listed. */
+const SOURCES = {
+  entry: { range: SPACES.conflict, conflictsOf: entryConflicts },
+  unique: { range: SPACES.contested, conflictsOf: uniqueConflicts },
+  reference: { range: SPACES.reference, conflictsOf: referenceConflicts },
+  invalid: { range: SPACES.invalid, conflictsOf: invalidEntries },
+  waiting: { range: notesFrom(WAITING), conflictsOf: waitingConflicts },
+} as const;
+
+type Source = keyof typeof SOURCES;
+
+const IN_ORDER = Object.keys(SOURCES) as Source[];
+
+export const listConflicts = async (database: Database, options: ConflictsOptions): Promise<ConflictPage> => {
+  const limit = pageLimit(options.limit);
+  const uuid = options.uuid && uuidArgument(options.uuid);
+  return reading(database, async (context) => {
+    if (uuid !== undefined) return { conflicts: await conflictsOfEntry(context, uuid), next: undefined };
+    const conflicts: Conflict[] = [];
+    for await (const conflict of conflictsAfter(context, options.after)) {
+      if (options.cause !== undefined && conflict.cause !== options.cause) continue;
+      if (conflicts.length === limit) return { conflicts, next: conflicts.at(-1)?.id };
+      conflicts.push(conflict);
+    }
+    return { conflicts, next: undefined };
+  });
+};
+
+/** Returns the conflict with this ID, or `undefined` if it is unknown or already resolved. */
+export const findConflict = async (database: Database, id: string): Promise<Conflict | undefined> => {
+  const place = placeOf(id);
+  const found = place && (await reading(database, (context) => conflictsAt(context, place.source, [place.key])));
+  return found?.find((conflict) => conflict.id === id);
+};
+
+const reading = <T>(database: Database, read: (context: ConflictReading) => Promise<T>): Promise<T> => {
+  const { index } = database;
+  return withSnapshot(database.store, (stored) => read({ database, index, stored, shown: shownIn(database, stored) }));
+};
+
+async function* conflictsAfter(context: ConflictReading, after = ""): AsyncGenerator<Conflict> {
+  const place = placeOf(after);
+  if (place) yield* (await conflictsAt(context, place.source, [place.key])).filter(({ id }) => id > after);
+  for (const source of IN_ORDER.slice(place && IN_ORDER.indexOf(place.source)))
+    for await (const keys of keysAfter(context, source, source === place?.source ? place.key : undefined))
+      yield* await SOURCES[source].conflictsOf(context, keys);
+}
+
+async function* keysAfter(
+  { database, index, stored, shown }: ConflictReading,
+  source: Source,
+  key: Uint8Array | undefined,
+): AsyncGenerator<readonly Uint8Array[]> {
+  if (source === "reference") yield* doubtfulReferences(database, shown, index, key);
+  else for await (const rows of pagesOf(stored, behind(SOURCES[source].range, key))) yield rows.map((row) => row.key);
+}
+
+/** Returns the conflicts in which an entry is the winner or a loser. */
+const conflictsOfEntry = async (context: ConflictReading, uuid: Uuid): Promise<Conflict[]> => {
+  const { index } = context.database;
+  const [state] = await readStates(context.database, [uuid], context.shown);
+  const creations = await creationsOf(context.database, context.stored, state?.uuid ?? uuid);
+  const claims = [...uniqueValuesOf(state, index).keys()];
+  const targets = [...targetsOf(referencesOf(state, index.constraints))];
+  const keys: Record<Source, Uint8Array[]> = {
+    entry: creations.map((creation) => conflictKey(creation.uuid)),
+    unique: claims.map((claim) => contestedKey(valueKeyBytes(claim))),
+    reference: targets.map((target) => referenceKey(target, uuid)),
+    invalid: [invalidKey(uuid)],
+    waiting: [],
+  };
+  for await (const rows of pagesOf(context.stored, notesFrom(waitingFor(uuid))))
+    keys.waiting.push(...rows.map(({ key }) => key));
+  const conflicts: Conflict[] = [];
+  for (const source of IN_ORDER) conflicts.push(...(await conflictsAt(context, source, keys[source])));
+  return conflicts;
+};
+
+const conflictsAt = async (context: ConflictReading, source: Source, keys: Uint8Array[]): Promise<Conflict[]> => {
+  const rows = await context.stored.getMany(keys);
+  const present = keys.filter((_, at) => rows[at] !== undefined);
+  return present.length === 0 ? [] : SOURCES[source].conflictsOf(context, present);
+};
+
+/**
+ * Returns the key of the row that points to a conflict. A conflict ID starts with the conflict's kind and the parts of
+ * that key.
+ */
+const placeOf = (id: string): { readonly source: Source; readonly key: Uint8Array } | undefined => {
+  const [kind = "", first = "", second = ""] = id.split(".");
+  if (kind === "unique" && CLAIM_KEY.test(first))
+    return { source: kind, key: contestedKey(valueKeyBytes(first as ValueKey)) };
+  const [uuid, other] = [parseUuid(first), parseUuid(second)];
+  if (uuid === undefined) return undefined;
+  if (kind === "waiting") return { source: kind, key: noteKey(noteOfWaiting(id)) };
+  if (kind === "invalid") return { source: kind, key: invalidKey(uuid) };
+  if (kind === "reference") return other && { source: kind, key: referenceKey(uuid, other) };
+  return ["creation", "deletion", "overwrite"].includes(kind) ? { source: "entry", key: conflictKey(uuid) } : undefined;
+};
+
+const CLAIM_KEY = new RegExp(`^[0-9a-f]{${2 * CLAIM_KEY_BYTES}}$`);

@@ -1,0 +1,121 @@
+import {
+  type AttributeState,
+  deletedAtOf,
+  newestChangeOfEntry,
+  parseUuid,
+  settleUnique,
+  type UniqueClaim,
+  type Uuid,
+} from "@concordat/crdt";
+import { readValue } from "@concordat/protocol";
+import type { Conflict, ConflictSide } from "../api/conflict.js";
+import { ruledAttribute } from "../constraint/constraints.js";
+import { readTargets, referencesOf, uniqueValuesOf, valueKeyOfBytes } from "../constraint/ruled-values.js";
+import { readUniqueRows } from "../constraint/unique-index.js";
+import { violationsOf, violationText } from "../constraint/violations.js";
+import { uuidAtEnd, uuidsOfReferenceKey } from "../database/key-space.js";
+import { readStates } from "../database/stored-state.js";
+import { standingsOf } from "../merge-type/shown-state.js";
+import { contentView } from "../view/entry-view.js";
+import { type ConflictsAt, conflictNames, deletedEntryOf } from "./entry-conflicts.js";
+
+/** Builds the conflicts over unique values. `rows` are the keys of the contested values. */
+export const uniqueConflicts: ConflictsAt = async ({ database, shown }, rows) => {
+  const { constraints } = database.index;
+  const keys = rows.map((key) => valueKeyOfBytes(key.subarray(1)));
+  const claimants = await readUniqueRows(shown, keys);
+  const uuids = [...claimants.values()].flatMap((claims) => [...claims.keys()]);
+  const states = new Map((await readStates(database, uuids, shown)).map((state) => [state?.uuid, state]));
+  return keys.flatMap((key) => {
+    const { holder, masked } = settleUnique([...(claimants.get(key)?.values() ?? [])], constraints.uniquePolicy);
+    const [first] = masked;
+    const claim = first && uniqueValuesOf(states.get(first.uuid), database.index).get(key);
+    if (first === undefined || claim === undefined) return [];
+    const value = readValue(claim.bytes);
+    const side = ({ uuid, changeId }: UniqueClaim): ConflictSide => ({ uuid, changeId, value });
+    const { name, isHidden, isKept } = ruledAttribute(claim.attribute, constraints);
+    const place = holder
+      ? `Entry ${holder.uuid} had the value first, so it is hidden in the others.`
+      : "The value is hidden in all of them.";
+    const all = `Entry ${holder?.uuid ?? first.uuid} had the value first. Give the others a different value.`;
+    const count = masked.length + (holder ? 1 : 0);
+    return {
+      ...conflictNames("unique", [key], [key]),
+      uuid: first.uuid,
+      attribute: name,
+      key: undefined,
+      message: `${count} entries have the same value for the unique attribute ${JSON.stringify(name)}. ${isHidden ? place : all}`,
+      winner: holder && side(holder),
+      losers: masked.map(side),
+      resolutions: isKept ? [] : holder ? (["keep-winner", "keep-loser"] as const) : (["keep-loser"] as const),
+    };
+  });
+};
+
+export const referenceConflicts: ConflictsAt = async ({ database, stored, shown }, keys) => {
+  const { constraints } = database.index;
+  const pairs = keys.map(uuidsOfReferenceKey);
+  const targets = await readTargets(database, shown, new Set(pairs.map(({ target }) => target)));
+  const dangling = pairs.filter(({ target }) => !targets.has(target));
+  const referrers = dangling.map(({ referrer }) => referrer);
+  const states = await readStates(database, referrers, shown);
+  const missing = [...new Set(dangling.map(({ target }) => target))];
+  const deleted = new Map<Uuid | undefined, { readonly target: ConflictSide }>();
+  for (const [at, state] of (await readStates(database, missing, shown)).entries()) {
+    if (state?.kind !== "tombstone") continue;
+    const content = contentView((await deletedEntryOf(database, stored, state)).entry.attributes, constraints.merges);
+    deleted.set(missing[at], { target: { uuid: state.uuid, changeId: deletedAtOf(state), ...content } });
+  }
+  return dangling.flatMap(({ target, referrer }, at) =>
+    referencesOf(states[at], constraints)
+      .flatMap(({ attribute, bytes, changeId, target: named }): Conflict | [] => {
+        const { name, isHidden } = ruledAttribute(attribute, constraints);
+        if (named !== target || isAccepted(states[at]?.attributes.get(name), target)) return [];
+        const remedy = isHidden
+          ? "The reference is hidden until that entry exists."
+          : "Change the reference, or wait for that entry to arrive.";
+        return {
+          ...conflictNames("reference", [target, referrer, name], [target]),
+          uuid: referrer,
+          attribute: name,
+          key: undefined,
+          message: `${JSON.stringify(name)} of entry ${referrer} refers to ${target}, which was deleted or has not been replicated yet. ${remedy}`,
+          winner: undefined,
+          losers: [{ uuid: referrer, changeId, value: readValue(bytes) }],
+          ...deleted.get(target),
+          resolutions: ["keep-winner"],
+        };
+      })
+      .sort((left, right) => (left.id < right.id ? -1 : 1)),
+  );
+};
+
+/** Returns whether a conflict resolution has decided to keep the dangling reference to `target`. */
+const isAccepted = (state: AttributeState | undefined, target: Uuid): boolean =>
+  state !== undefined &&
+  standingsOf(state).some(([value, , , , isMeant]) => isMeant && parseUuid(String(value)) === target);
+
+export const invalidEntries: ConflictsAt = async ({ database, shown }, keys) => {
+  const { constraints } = database.index;
+  const uuids = keys.map(uuidAtEnd);
+  const states = await readStates(database, uuids, shown);
+  return uuids.flatMap((uuid, at) => {
+    const state = states[at];
+    const violations = violationsOf(state, constraints);
+    if (state === undefined || violations.length === 0) return [];
+    const attributes = violations.map(({ attribute }) => attribute);
+    const what = violations.map(violationText).join("; ");
+    const loser = { uuid, changeId: newestChangeOfEntry(state), ...contentView(state.attributes, constraints.merges) };
+    return {
+      ...conflictNames("invalid", [uuid], attributes),
+      uuid,
+      attribute: undefined,
+      key: undefined,
+      violations,
+      message: `Entry ${uuid} violates the schema: ${what}. Correct the entry to resolve this conflict.`,
+      winner: undefined,
+      losers: [loser],
+      resolutions: [],
+    };
+  });
+};

@@ -1,0 +1,181 @@
+import {
+  type ChangeId,
+  creationsApart,
+  deletedAtOf,
+  deletedWith,
+  type EntryState,
+  type LiveEntry,
+  lostUpdates,
+  newestChangeOfEntry,
+  type OverwriteConflict,
+  type Tombstone,
+  undeletedEntry,
+  type Version,
+  withoutMarks,
+} from "@concordat/crdt";
+import { readValue } from "@concordat/protocol";
+import type { Snapshot } from "@concordat/storage";
+import type { Conflict, ConflictKind, ConflictSide } from "../api/conflict.js";
+import { fitsType } from "../api/entry-kinds.js";
+import { ruledAttribute } from "../constraint/constraints.js";
+import { uniqueValuesOf } from "../constraint/ruled-values.js";
+import type { ConstraintIndex, Constraints, DeclaredMerges, RowRules } from "../database/constraint-index.js";
+import type { Database } from "../database/database.js";
+import { uuidAtEnd } from "../database/key-space.js";
+import { creationsOf, readStates } from "../database/stored-state.js";
+import type { RowSource } from "../database/united-rows.js";
+import { ASSIGNED } from "../merge-type/counter-assignments.js";
+import { partedKind, shownEntry, takesValue } from "../merge-type/shown-state.js";
+import { kindOfEntry, visibleValue } from "../merge-type/visible-value.js";
+import { contentView } from "../view/entry-view.js";
+import { shownConflicts } from "../view/shown-conflicts.js";
+
+/** The snapshot from which conflicts are read. */
+export interface ConflictReading {
+  readonly database: Database;
+  /** The database's constraints, as they were just before the snapshot was taken. */
+  readonly index: ConstraintIndex;
+  readonly stored: Snapshot;
+  /** A view of the same snapshot in which the creations of each UUID are combined into one entry. */
+  readonly shown: Snapshot;
+}
+
+/** Builds the conflicts that the rows with these keys point to, sorted by key and ID. */
+export type ConflictsAt = (reading: ConflictReading, keys: readonly Uint8Array[]) => Promise<Conflict[]>;
+
+/**
+ * Builds the conflicts inside entries, in the order of `keys`. These are updates that lost to a deletion, creations in
+ * different areas, and overwritten values.
+ */
+export const entryConflicts: ConflictsAt = async ({ database, stored, shown }, keys) => {
+  const { constraints } = database.index;
+  const uuids = keys.map(uuidAtEnd);
+  const creations = await readStates(database, uuids, stored);
+  const entries = database.hasUnited ? await readStates(database, uuids, shown) : creations;
+  const conflicts: Conflict[] = [];
+  for (const [at, uuid] of uuids.entries()) {
+    const [creation, entry] = [creations[at], entries[at]];
+    const gone = creation?.kind === "tombstone" ? await deletedEntryOf(database, stored, creation) : undefined;
+    // The conflict is listed once, under the first creation that has updates which the deletion had not seen.
+    const lost = gone?.deleted.find((one) => lostUpdates(one));
+    if (gone && lost?.uuid === uuid) conflicts.push(deletionView(lost, gone.entry, constraints.merges));
+    if (entry?.kind !== "live" || entry.uuid !== uuid) continue;
+    const apart = database.hasUnited ? creationsApart(await creationsOf(database, stored, uuid)) : [];
+    if (apart.length > 0) conflicts.push(apartView(entry, apart, constraints.merges));
+    conflicts.push(...overwriteViews(entry, database.index));
+  }
+  return conflicts;
+};
+
+/**
+ * Returns the creations that were deleted together with `tombstone`, and the entry as it would be without the deletion.
+ */
+export const deletedEntryOf = async (database: Database, stored: RowSource, tombstone: Tombstone) => {
+  const creations = await creationsOf(database, stored, tombstone.conflictOf ?? tombstone.uuid);
+  const deleted = deletedWith(tombstone, creations);
+  return { deleted, entry: shownEntry(deleted.map(undeletedEntry), database.index.constraints.merges) as LiveEntry };
+};
+
+/** Builds the conflicts over values of an entry that were overwritten concurrently, sorted by ID. */
+const overwriteViews = (entry: LiveEntry, index: RowRules): Conflict[] =>
+  shownConflicts(entry, mergesOf(entry, index.constraints))
+    .flatMap((conflict) => (conflict.kind === "overwrite" ? [overwriteView(entry, conflict, index)] : []))
+    .sort((left, right) => (left.id < right.id ? -1 : 1));
+
+/**
+ * Returns the merge types for an entry. Its own kind's merge type is added wherever that can combine the concurrently
+ * written values.
+ */
+const mergesOf = ({ attributes }: LiveEntry, constraints: Constraints): DeclaredMerges => {
+  const own = Object.entries(kindOfEntry(attributes, constraints)?.stored ?? {}).flatMap(([name, rules]) => {
+    const [state, merge] = [attributes.get(name), partedKind(rules.merge)];
+    const value = state && merge && visibleValue(state, merge);
+    return merge && value !== undefined && fitsType(value, rules) ? [[name, merge] as const] : [];
+  });
+  return own.length === 0 ? constraints.merges : new Map([...constraints.merges, ...own]);
+};
+
+/** Describes a uuid whose creations in different areas are kept as separate entries. */
+const apartView = (entry: LiveEntry, apart: readonly EntryState[], merges: DeclaredMerges): Conflict => {
+  const { uuid } = entry;
+  const side = (one: EntryState) => ({ uuid, changeId: one.createdAt, ...contentView(one.attributes, merges) });
+  return {
+    ...conflictNames("creation", [uuid], [uuid]),
+    uuid,
+    attribute: undefined,
+    key: undefined,
+    message: `Entry ${uuid} was created in several areas. Each site continues with its own entry, and only one is visible here. Use save with a unique key instead of a fixed uuid.`,
+    winner: side(entry),
+    losers: apart.map(side),
+    resolutions: [],
+  };
+};
+
+/**
+ * Builds a deletion conflict. The conflict's `id` contains the UUID under which the tombstone is stored, and its `uuid`
+ * is the UUID that readers use for the entry.
+ */
+const deletionView = (deleted: Tombstone, entry: LiveEntry, merges: DeclaredMerges): Conflict => {
+  const { uuid } = entry;
+  const changeId = newestChangeOfEntry(withoutMarks(entry) ?? entry);
+  return {
+    ...conflictNames("deletion", [deleted.uuid], wonBy(deletedAtOf(deleted))),
+    uuid,
+    attribute: undefined,
+    key: undefined,
+    message: `Entry ${uuid} was modified on one node while it was deleted on another. The deletion won.`,
+    winner: { uuid, changeId: deletedAtOf(deleted), attributes: undefined },
+    losers: [{ uuid, changeId, ...contentView(entry.attributes, merges) }],
+    resolutions: ["keep-winner", "keep-loser", "restore"],
+  };
+};
+
+const overwriteView = (state: LiveEntry, conflict: OverwriteConflict, index: RowRules): Conflict => {
+  const { attribute, key, winner, losers } = conflict;
+  const { constraints } = index;
+  const { uuid } = state;
+  const side = ({ changeId, value }: Version): ConflictSide => ({ uuid, changeId, value: value && readValue(value) });
+  const place = `${key === undefined ? "Attribute" : `Key ${JSON.stringify(key)} of`} ${JSON.stringify(attribute)}`;
+  // The loser cannot be restored as a second entry if that entry would need the same required unique values.
+  const isOneOnly = [...uniqueValuesOf(state, index).values()].some((claim) => {
+    const { isKept, name } = ruledAttribute(claim.attribute, constraints);
+    return isKept && name !== attribute;
+  });
+  const kind = partedKind(constraints.merges.get(attribute)) ?? "register";
+  const isFitting = losers.every(({ value }) => key !== undefined || !value || takesValue(kind, readValue(value)));
+  const stored = state.attributes.get(attribute) ?? {};
+  const isAssigned =
+    stored.named?.has(ASSIGNED) && winner.value && readValue(winner.value) !== visibleValue(stored, "counter");
+  const forLoser = isOneOnly ? (["keep-loser"] as const) : (["keep-loser", "restore"] as const);
+  return {
+    ...conflictNames("overwrite", [uuid, attribute, key ?? []].flat(), wonBy(winner.changeId)),
+    uuid,
+    attribute,
+    key,
+    message: isAssigned
+      ? `The counter ${JSON.stringify(attribute)} was set on several nodes at once, and its value includes all of those changes. Resolve the conflict, or set the counter again, to correct it.`
+      : `${place} was written concurrently on different nodes. The latest write won.`,
+    winner: side(winner),
+    losers: losers.map(side),
+    resolutions: isFitting ? ["keep-winner", ...forLoser] : ["keep-winner"],
+  };
+};
+
+/** Builds the ID and the cause of a conflict. `id` must start with the parts of the key of the conflict's row. */
+export const conflictNames = (kind: ConflictKind, id: readonly string[], cause: readonly string[]) => ({
+  id: [kind, ...id.map(encodeName)].join("."),
+  cause: [kind, ...cause.map(encodeName)].join("."),
+  kind,
+});
+
+/** The cause of a deletion or an overwrite is the change that won. */
+const wonBy = ({ server, ts }: ChangeId): string[] => [server, String(ts)];
+
+/**
+ * Escapes a name for use in shells and paths. Every byte except letters, digits, `-` and `_` becomes `~` and two
+ * hexadecimal digits.
+ */
+const encodeName = (name: string): string =>
+  encodeURIComponent(name)
+    .replace(/[.!'()*~]/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`)
+    .replaceAll("%", "~");

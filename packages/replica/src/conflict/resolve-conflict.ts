@@ -1,0 +1,207 @@
+import {
+  type AttributeState,
+  deletedEntry,
+  type EntryState,
+  elementKey,
+  hashedUuid,
+  settledRegister,
+  type Tombstone,
+  type Uuid,
+  type ValueBytes,
+  visibleKind,
+} from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import { expectOnlyOptions } from "../api/arguments.js";
+import type { Conflict, ConflictResolution, ConflictSide } from "../api/conflict.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { visibleCopy } from "../batch/write-attribute.js";
+import { ruledAttribute } from "../constraint/constraints.js";
+import { uniqueValuesOf } from "../constraint/ruled-values.js";
+import { readUniqueRows } from "../constraint/unique-index.js";
+import { readStates } from "../database/stored-state.js";
+import { ASSIGNED } from "../merge-type/counter-assignments.js";
+import { withElements, withWhole, writeKey } from "../merge-type/kind-writes.js";
+import { hasOtherKinds, shownState } from "../merge-type/shown-state.js";
+import { sha256Of } from "../runtime/sha256-of.js";
+import type { EntryTransaction } from "../transaction/entry-transaction.js";
+import { withAssignment, withStandings } from "../transaction/write-notes.js";
+import { findConflict, listConflicts } from "./conflicts.js";
+import { deletedEntryOf } from "./entry-conflicts.js";
+import { resolveWaiting } from "./waiting-conflicts.js";
+
+type Action = ConflictResolution["action"];
+
+/**
+ * Resolves one conflict, or all conflicts of a cause to which `action` applies. The resolution is a change that has
+ * seen all sides, so it resolves the conflict on every node that receives it. All earlier writes must already be
+ * committed.
+ *
+ * @returns the entry that holds the kept value or lost a reference. It is `undefined` if a deletion was kept, or if
+ * several conflicts were resolved one by one.
+ * @throws ReplicaError `conflict_not_found`, or `invalid_change` if the action does not apply.
+ */
+export const resolveConflict = async (
+  transaction: EntryTransaction,
+  id: string,
+  resolution: ConflictResolution,
+): Promise<Uuid | undefined> => {
+  expectOnlyOptions(resolution, { action: true, loser: true });
+  const { action, loser = 0 } = resolution;
+  const { database } = transaction;
+  transaction.resolvesConflict = true;
+  const conflict = await findConflict(database, id);
+  const conflicts = conflict ? [conflict] : (await listConflicts(database, { cause: id })).conflicts;
+  const [first] = conflicts;
+  if (first === undefined)
+    throw new ReplicaError("conflict_not_found", `Conflict ${id} does not exist. It may already have been resolved.`);
+  if (action === "bring-back" && first.target)
+    return resolveDeletion(transaction, await transaction.stateOf(first.target.uuid), action);
+  const settled = conflicts.filter(({ losers, resolutions }) => losers[loser] && resolutions.includes(action));
+  if (settled.length === 0) throw notSettledBy(first, action, loser);
+  let result: Uuid | undefined;
+  for (const one of settled) result = await settle(transaction, one, action, one.losers[loser] as ConflictSide);
+  return conflicts.length === 1 ? result : undefined;
+};
+
+const settle = async (
+  transaction: EntryTransaction,
+  conflict: Conflict,
+  action: Action,
+  chosen: ConflictSide,
+): Promise<Uuid | undefined> => {
+  const { attribute = "", id, kind, losers, winner } = conflict;
+  const { constraints, database } = transaction;
+  if (kind === "waiting") return resolveWaiting(transaction, id, action === "keep-loser");
+  if (kind === "deletion") {
+    const [creation] = await readStates(database, [id.split(".")[1] as Uuid]);
+    return resolveDeletion(transaction, creation, action);
+  }
+  const kept = action === "keep-loser" ? chosen : winner;
+  if (kind === "overwrite") return resolveOverwrite(transaction, conflict, kept, action === "restore" && chosen);
+  const { reference, schema } = constraints;
+  // A dangling reference is kept if it is visible or required. Otherwise it is removed.
+  const isAccepted = kind === "reference" && (!reference.includes(attribute) || schema[attribute]?.required === true);
+  for (const side of [winner, ...losers]) {
+    if (side?.value === undefined) continue;
+    const { uuid, value } = side;
+    await transaction.rewrite(uuid, (entry) => {
+      const written = settledValue(transaction, entry, attribute, encodeValue(value), isAccepted || side === kept);
+      return withSettled(transaction, entry, attribute, written, isAccepted);
+    });
+  }
+  return (kept ?? chosen).uuid;
+};
+
+const notSettledBy = ({ id, resolutions, losers }: Conflict, action: string, loser: number): ReplicaError => {
+  if (action === "bring-back")
+    return new ReplicaError(
+      "invalid_change",
+      `Conflict ${id} has no deleted entry to bring back. If the entry was purged, create it again.`,
+    );
+  const known = losers[loser]
+    ? `Conflict ${id} cannot be resolved with ${action}. Use one of: ${resolutions.join(", ")}.`
+    : `Conflict ${id} has no loser with the index ${loser}. The index must be from 0 to ${losers.length - 1}.`;
+  const byWriting = `Conflict ${id} can only be resolved by writing to the entry. The conflict's message says what is wrong.`;
+  return new ReplicaError("invalid_change", resolutions.length === 0 ? byWriting : known);
+};
+
+/**
+ * Confirms a deletion, or brings the entry back under its UUID. Optional unique values that other entries have taken
+ * since are dropped.
+ */
+const resolveDeletion = async (
+  transaction: EntryTransaction,
+  tombstone: EntryState | undefined,
+  action: Action,
+): Promise<Uuid | undefined> => {
+  const { changeId, database } = transaction;
+  const { deleted, entry } = await deletedEntryOf(database, database.store, tombstone as Tombstone);
+  for (const one of deleted) await transaction.setCreation(deletedEntry(one, changeId));
+  return action === "keep-winner" ? undefined : restore(transaction, entry, entry.uuid);
+};
+
+/** Resolves a conflict over an overwritten value. If `restored` is set, that loser becomes a new entry. */
+const resolveOverwrite = async (
+  transaction: EntryTransaction,
+  conflict: Conflict,
+  kept: ConflictSide | undefined,
+  restored: ConflictSide | false,
+): Promise<Uuid> => {
+  const { attribute = "", id, key, uuid } = conflict;
+  const { changeId, database } = transaction;
+  /** Returns the entry with the value of `side`, written so that it supersedes all sides. */
+  const withValue = (entry: EntryState, side: ConflictSide | undefined): EntryState => {
+    const state = entry.attributes.get(attribute) ?? {};
+    const bytes = side?.value === undefined ? undefined : encodeValue(side.value);
+    const written = key === undefined ? withWhole(state, bytes, changeId) : writeKey(state, key, bytes, changeId);
+    const isCounter = key === undefined && state.named?.has(ASSIGNED);
+    return withSettled(transaction, entry, attribute, isCounter ? withAssignment(state, written, changeId) : written);
+  };
+  const before = (await transaction.stateOf(uuid)) as EntryState;
+  await transaction.rewrite(uuid, (entry) => withValue(entry, kept));
+  if (!restored) return uuid;
+  // The UUID is derived from the conflict, so that two nodes that restore the same loser create one entry.
+  const name = new TextEncoder().encode(`${id} ${restored.changeId.server} ${restored.changeId.ts}`);
+  const copy = hashedUuid(sha256Of(database.index.createHash, name));
+  return restore(transaction, withValue(before, restored), copy, attribute);
+};
+
+/**
+ * Creates a copy of `entry` under `uuid`. Unique values that other entries have are dropped, unless they are required
+ * or belong to the attribute `restored`. Those are kept, and become conflicts.
+ */
+const restore = async (
+  transaction: EntryTransaction,
+  entry: EntryState,
+  uuid: Uuid,
+  restored?: string,
+): Promise<Uuid> => {
+  const { changeId, constraints, database } = transaction;
+  const claims = uniqueValuesOf(entry, database.index);
+  const claimants = await readUniqueRows(database.store, [...claims.keys()]);
+  const attributes = new Map(entry.attributes);
+  for (const [key, { attribute, bytes }] of claims) {
+    const { name, isKept } = ruledAttribute(attribute, constraints);
+    const isTaken = [...(claimants.get(key)?.keys() ?? [])].some((other) => other !== uuid);
+    if (isTaken && !isKept && name !== restored)
+      attributes.set(name, settledValue(transaction, { attributes }, name, bytes, false));
+  }
+  return transaction.createCopy(visibleCopy(attributes, changeId, constraints.merges), uuid);
+};
+
+/**
+ * Returns `entry` with `state` in `attribute`. A value that was already visible keeps its original age, even though
+ * `state` rewrites it.
+ *
+ * @param isAccepted whether references in the attribute are kept although their targets are gone.
+ */
+const withSettled = (
+  { changeId, constraints: { merges } }: EntryTransaction,
+  entry: EntryState,
+  attribute: string,
+  state: AttributeState,
+  isAccepted = false,
+): EntryState => {
+  if (state === entry.attributes.get(attribute)) return entry;
+  const noted = withStandings(entry, attribute, state, { changeId, merges, isAccepted });
+  return { ...entry, attributes: new Map(entry.attributes).set(attribute, noted) };
+};
+
+/**
+ * Rewrites or removes one value. Other values that had lost to it are kept, because they are separate conflicts.
+ * Rewriting the value makes it conflict with a concurrent removal on another node.
+ */
+const settledValue = (
+  { changeId, constraints }: EntryTransaction,
+  { attributes }: Pick<EntryState, "attributes">,
+  attribute: string,
+  bytes: ValueBytes,
+  isKept: boolean,
+): AttributeState => {
+  const state = attributes.get(attribute) ?? {};
+  if (visibleKind(shownState(state, constraints.merges.get(attribute))) === "set")
+    return withElements(state, [elementKey(bytes)], { changeId, present: isKept });
+  if (state.register && !hasOtherKinds(state, "register"))
+    return { ...state, register: settledRegister(state.register, isKept ? undefined : bytes, changeId) };
+  return withWhole(state, isKept ? bytes : undefined, changeId);
+};

@@ -1,0 +1,136 @@
+import {
+  type ChangeId,
+  deletedEntry,
+  type EntryState,
+  isUnseen,
+  joinedEntry,
+  newestChangeOfEntry,
+  newestChangesByServer,
+  sameCreation,
+  seenIn,
+  type Uuid,
+  underOtherUuid,
+} from "@concordat/crdt";
+import type { Conflict, ConflictSide } from "../api/conflict.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { readWaiting, removeWaiting, WAITING, waitingOf } from "../areas/waiting-writes.js";
+import { revertedAttribute, visibleCopy } from "../batch/write-attribute.js";
+import type { DeclaredMerges } from "../database/constraint-index.js";
+import type { Database } from "../database/database.js";
+import { nameOfNoteKey } from "../database/key-space.js";
+import { SiteOffers } from "../database/site-offers.js";
+import { creationsOf } from "../database/stored-state.js";
+import type { RowSource } from "../database/united-rows.js";
+import type { EntryTransaction } from "../transaction/entry-transaction.js";
+import { contentView } from "../view/entry-view.js";
+import { type ConflictsAt, conflictNames } from "./entry-conflicts.js";
+
+/** The two sides of a waiting write. */
+export interface Sides {
+  /** The creation as this node has it; `undefined` if the site has created it. */
+  readonly held: EntryState | undefined;
+  /** The creation with the site's changes; `undefined` if it was deleted and purged here. */
+  readonly merged: EntryState | undefined;
+}
+
+/** Lists the waiting writes that would change an entry. All waiting writes of one site have the same cause. */
+export const waitingConflicts: ConflictsAt = async ({ database, stored }, keys) => {
+  const { merges } = database.index.constraints;
+  const conflicts: Conflict[] = [];
+  for (const [at, row] of (await stored.getMany(keys)).entries()) {
+    if (row === undefined) continue;
+    const { origin, state } = waitingOf(new TextDecoder().decode(row));
+    const { held, merged } = await sidesOf(database, stored, state);
+    if (merged === undefined || merged === held) continue;
+    const uuid = state.conflictOf ?? state.uuid;
+    const name = nameOfNoteKey(keys[at] as Uint8Array);
+    const [, createdMicros = "", tag = ""] = name.slice(WAITING.length).split(".");
+    const side = (entry: EntryState): ConflictSide => ({
+      uuid,
+      changeId: newestChangeOfEntry(entry),
+      ...(entry.kind === "live" && contentView(entry.attributes, merges)),
+    });
+    conflicts.push({
+      ...conflictNames("waiting", [uuid, createdMicros, tag], [tag]),
+      uuid,
+      attribute: undefined,
+      key: undefined,
+      message: `The site ${origin} sent changes to entry ${uuid} that its rights do not allow, as far as this node knows. Accept them with keep-loser, or reject them with keep-winner.`,
+      winner: held && side(held),
+      losers: [side(merged)],
+      resolutions: ["keep-winner", "keep-loser"],
+    });
+  }
+  return conflicts;
+};
+
+/** Returns the name of the note that holds the waiting write with the conflict id `id`. */
+export const noteOfWaiting = (id: string): string => `${WAITING}${id.slice(id.indexOf(".") + 1)}`;
+
+/**
+ * Accepts or rejects a waiting write. Both decisions merge the site's changes, because another node may have applied
+ * them, and this node must cover them eventually. A rejection then writes the previous values again.
+ *
+ * @returns the uuid of the entry, unless it is deleted afterwards.
+ * @throws ReplicaError `invalid_change` if the changes are later than this node's clock, `unknown_merge_kind`.
+ */
+export const resolveWaiting = async (
+  transaction: EntryTransaction,
+  id: string,
+  isAccepted: boolean,
+): Promise<Uuid | undefined> => {
+  const { batch, database } = transaction;
+  const [waiting] = await readWaiting(batch, [noteOfWaiting(id)]);
+  if (waiting === undefined) return undefined;
+  const { held, merged } = await sidesOf(database, database.store, waiting.state);
+  removeWaiting(transaction, noteOfWaiting(id));
+  // The site's next offer is what lets this node cover the changes.
+  SiteOffers.forget(database);
+  if (merged === undefined) return undefined;
+  await batch.loadFor([merged]);
+  for (const [server, ts] of newestChangesByServer(waiting.state)) batch.builder.noteUncovered(server, ts);
+  await (isAccepted ? transaction.setCreation(merged) : reject(transaction, held, merged));
+  return (isAccepted ? merged : held)?.kind === "live" ? (merged.conflictOf ?? merged.uuid) : undefined;
+};
+
+/** Compares the changes in `sent` with what this node has. */
+export const sidesOf = async (database: Database, stored: RowSource, sent: EntryState): Promise<Sides> => {
+  const creations = await creationsOf(database, stored, sent.conflictOf ?? sent.uuid);
+  const held = creations.find((creation) => sameCreation(creation, sent));
+  const ours = seenIn(database.state.ruv);
+  if (held) return { held, merged: joinedEntry(held, sent, { ours, theirs: () => 0 }) };
+  if (!isUnseen(sent.createdAt, ours)) return { held, merged: undefined };
+  // Only one creation is stored under the uuid itself.
+  const isUuidFree = creations.every(({ conflictOf }) => conflictOf !== undefined);
+  return { held, merged: isUuidFree === (sent.conflictOf === undefined) ? sent : underOtherUuid(sent) };
+};
+
+/** Stores `merged`, and undoes the site's changes in it, so that readers see `held` again. */
+const reject = async (
+  transaction: EntryTransaction,
+  held: EntryState | undefined,
+  merged: EntryState,
+): Promise<void> => {
+  const { changeId, constraints } = transaction;
+  const uuid = merged.conflictOf ?? merged.uuid;
+  // The clock was raised when the write arrived, but a restore or a refresh may have lowered it since.
+  if (newestChangeOfEntry(merged).ts >= changeId.ts) {
+    const message = `The waiting changes to entry ${uuid} are later than this node's clock, so they cannot be rejected yet. Check the clock, and try again.`;
+    throw new ReplicaError("invalid_change", message, { entry: uuid });
+  }
+  if (held?.kind === "live" && merged.kind === "live")
+    return transaction.setCreation(reverted(merged, held, changeId, constraints.merges));
+  await transaction.setCreation(deletedEntry(merged, changeId));
+  // A deletion is final for its creation, so the entry returns as a new creation of the same uuid.
+  if (held?.kind === "live")
+    await transaction.createCopy(visibleCopy(held.attributes, changeId, constraints.merges), uuid);
+};
+
+const reverted = (merged: EntryState, held: EntryState, changeId: ChangeId, merges: DeclaredMerges): EntryState => {
+  const attributes = new Map(merged.attributes);
+  for (const [name, state] of merged.attributes) {
+    const before = held.attributes.get(name);
+    if (state !== before) attributes.set(name, revertedAttribute(name, { state, before }, changeId, merges.get(name)));
+  }
+  return { ...merged, attributes };
+};

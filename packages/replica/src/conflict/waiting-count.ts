@@ -1,0 +1,109 @@
+import type { Uuid } from "@concordat/crdt";
+import type { WaitingWrites } from "../api/replica-status.js";
+import { takeWaitingChange, WAITING, waitingOf } from "../areas/waiting-writes.js";
+import { placementOf } from "../database/area.js";
+import type { Database } from "../database/database.js";
+import { nameOfNoteKey, notesFrom } from "../database/key-space.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+import { SiteOffers } from "../database/site-offers.js";
+import { pagesOf, withSnapshot } from "../database/snapshot-reads.js";
+import { AbortScope } from "../runtime/abort-scope.js";
+import { sidesOf } from "./waiting-conflicts.js";
+
+/** The shortest pause between two counts that other commits cause. Each stored write adds a millisecond to it. */
+const PAUSE_MS = 1_000;
+
+export interface WaitingContext extends Pick<ReplicaContext, "clock" | "closing" | "database"> {
+  /** Returns the area attribute, if the cluster has sites and this node may write. */
+  readonly placing: () => string | undefined;
+  /** Makes the link to a site send a new request. */
+  readonly reconnect: (origin: string) => void;
+}
+
+interface StoredWrite {
+  readonly origin: string;
+  /** Describes where this node has the entry, and changes with each move. */
+  readonly place: string | undefined;
+}
+
+/**
+ * Counts the `waiting` conflicts for the status. Any commit can resolve one, by bringing the same changes from another
+ * full node. So while writes wait, they are counted again after commits, with a pause that limits the cost.
+ *
+ * If an entry has moved since the previous count, or its write has been resolved, the site is asked to offer its writes
+ * again at once. This node can then apply or cover them without waiting for the next periodic offer.
+ */
+export class WaitingCount {
+  /** The result of the latest count; `undefined` if nothing waits. */
+  current: WaitingWrites | undefined;
+  #database: Database | undefined;
+  #isOutdated = false;
+  #isUrgent = false;
+  #isRunning = false;
+  #pause: AbortScope | undefined;
+
+  /** The stored waiting writes at the latest count, by the names of their notes. */
+  #stored: ReadonlyMap<string, StoredWrite> = new Map();
+
+  constructor(private readonly context: WaitingContext) {}
+
+  /** Counts for the first time. Call it before the replica is used. */
+  async start(): Promise<void> {
+    this.#database = this.context.database();
+    await this.#count();
+  }
+
+  /** Call it after each commit, and after the database has been replaced. */
+  noteCommit(): void {
+    const database = this.context.database();
+    const hasChanged = takeWaitingChange(database) || database !== this.#database;
+    this.#database = database;
+    this.#isUrgent ||= hasChanged;
+    this.#isOutdated ||= hasChanged || this.#stored.size > 0;
+    if (hasChanged) this.#pause?.abort();
+    if (this.#isOutdated && !this.#isRunning) void this.#countWhileOutdated();
+  }
+
+  async #countWhileOutdated(): Promise<void> {
+    const { clock, closing } = this.context;
+    this.#isRunning = true;
+    while (this.#isOutdated && !closing.aborted) {
+      this.#isOutdated = false;
+      this.#isUrgent = false;
+      // If the store fails, the previous result stays, and the count is repeated after the pause.
+      await this.#count().catch(() => {
+        this.#isOutdated = true;
+      });
+      if (this.#isUrgent || (this.#stored.size === 0 && !this.#isOutdated)) continue;
+      this.#pause = new AbortScope([closing]);
+      await clock.sleep(PAUSE_MS + this.#stored.size, this.#pause.signal, true);
+      this.#pause.release();
+    }
+    this.#isRunning = false;
+  }
+
+  async #count(): Promise<void> {
+    const database = this.context.database();
+    const [entries, sites] = [new Set<Uuid>(), new Set<string>()];
+    const stored = new Map<string, StoredWrite>();
+    await withSnapshot(database.store, async (snapshot) => {
+      for await (const rows of pagesOf(snapshot, notesFrom(WAITING)))
+        for (const { key, value } of rows) {
+          const { origin, state } = waitingOf(new TextDecoder().decode(value));
+          const { held, merged } = await sidesOf(database, snapshot, state);
+          const place = held && JSON.stringify(placementOf(held, this.context.placing() ?? ""));
+          stored.set(nameOfNoteKey(key), { origin, place });
+          if (merged === undefined || merged === held) continue;
+          entries.add(state.conflictOf ?? state.uuid);
+          sites.add(origin);
+        }
+    });
+    const changed = [...this.#stored].filter(
+      ([name, { place }]) => !stored.has(name) || stored.get(name)?.place !== place,
+    );
+    if (changed.length > 0) SiteOffers.forget(database);
+    for (const origin of new Set(changed.map(([, write]) => write.origin))) this.context.reconnect(origin);
+    this.#stored = stored;
+    this.current = entries.size === 0 ? undefined : { entries: entries.size, sites: [...sites].sort() };
+  }
+}

@@ -1,0 +1,191 @@
+import type { UniquePolicy, Value } from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
+import { type ColumnUse, columnName, isColumn, isColumnOf, pairOfColumn } from "../api/column.js";
+import {
+  type EntryKind,
+  type EntryKinds,
+  everyKindOf,
+  KIND,
+  type KindAttribute,
+  type StoredSchema,
+} from "../api/entry-kinds.js";
+import { isRecord } from "../api/is-record.js";
+import { isDefinedKind } from "../api/merge-kind.js";
+import { type AttributeSchema, isTyped, mergeKindOf, type Schema } from "../api/schema.js";
+import { isValueType } from "../api/value-type.js";
+import type { Constraints, FormerKinds } from "../database/constraint-index.js";
+import { hasValidator } from "./violations.js";
+
+/** Compiles the `attributes` option and the kinds into the constraints that reads and writes use. */
+export const constraintsOf = (
+  schema: Schema,
+  uniquePolicy: UniquePolicy,
+  entryKinds?: EntryKinds,
+  former?: FormerKinds,
+): Constraints => {
+  const names = Object.keys(schema).sort();
+  const hiding = names.filter((name) => !schema[name]?.isListed);
+  const having = (rule: "unique" | "reference"): string[] => hiding.filter((name) => schema[name]?.[rule]);
+  const merges = hiding.flatMap((name) => {
+    const merge = mergeKindOf(schema, name);
+    return merge === "register" ? [] : [[name, merge] as const];
+  });
+  const dates = new Set(hiding.filter((name) => schema[name]?.type === "date"));
+  const own: EntryKinds = {
+    byName: entryKinds?.byName ?? new Map(),
+    unnamed: entryKinds?.unnamed,
+    every: everyKindOf(schema),
+  };
+  const all = [own, former?.kinds, former?.next];
+  const declared = all.flatMap((kinds) => [...(kinds?.byName.values() ?? [])]);
+  const ofEvery = all.flatMap((kinds) => [...(kinds?.every?.attributes.values() ?? [])]);
+  const ofKinds = declared.flatMap(({ attributes }) => [...attributes.values()]);
+  const columns = new Set([
+    ...declared.map(({ name }) => columnName("member", name)),
+    ...[...ofKinds, ...ofEvery].flatMap((attribute) => attribute.columns),
+  ]);
+  const columnsOf = (...uses: readonly ColumnUse[]): string[] =>
+    [...columns].filter((column) => uses.some((use) => isColumnOf(use, column)));
+  // Only custom merge types of kinds apply to all entries. With built-in types, the newest change decides.
+  const kinds = new Map([
+    ...merges,
+    ...ofKinds.flatMap(({ stored, rules: { merge } }) => (isDefinedKind(merge) ? [[stored, merge] as const] : [])),
+  ]);
+  const keyed = [...ofKinds, ...ofEvery].flatMap(({ key = [], indexParts = [] }) =>
+    [...key, ...indexParts].map(({ stored }) => stored),
+  );
+  const [unique, reference] = [having("unique"), having("reference")];
+  const counted = ofKinds.filter(({ stored, rules }) => rules.merge === "counter" && !Object.hasOwn(schema, stored));
+  const counters = entryKinds && { entryKinds, names: new Set(counted.map(({ stored }) => stored)) };
+  return {
+    merges: Object.assign(kinds, dates.size > 0 && { dates }, counted.length > 0 && counters && { counters }),
+    indexed: columnsOf("member", "index"),
+    ordered: columnsOf("ordered"),
+    compound: columnsOf("compound"),
+    unique,
+    reference,
+    claimed: [...unique, ...columnsOf("unique")],
+    referring: [...reference, ...columnsOf("reference")],
+    entryKinds,
+    declared: own,
+    former,
+    schema,
+    isTyped: isTyped(schema),
+    named: new Set([
+      ...names.filter((name) => Object.entries(schema[name] ?? {}).some(([rule, one]) => rule !== "merge" && one)),
+      ...merges.filter(([, merge]) => !isDefinedKind(merge)).map(([name]) => name),
+      ...(entryKinds ? [KIND] : []),
+      ...ofKinds.map(({ stored }) => stored),
+      ...keyed,
+      ...ofEvery.filter(({ columns }) => columns.length > 0).map(({ stored }) => stored),
+    ]),
+    ruling: new Set([
+      ...names.filter((name) => FLAGS.some((rule) => schema[name]?.[rule])),
+      ...(declared.length > 0 ? [KIND] : []),
+      ...ofKinds.filter((one) => one.columns.length > 0 || one.rules.required).map(({ stored }) => stored),
+      ...keyed,
+    ]),
+    uniquePolicy,
+    description: descriptionOf(storedSchemaOf(schema, entryKinds)),
+  };
+};
+
+const FLAGS = ["index", "ordered", "unique", "reference", "required"] as const;
+
+/** Returns whether the schema has validators. These are application code, and may have changed since the last start. */
+export const hasValidators = ({ schema, entryKinds }: Pick<Constraints, "schema" | "entryKinds">): boolean =>
+  [{ schema }, ...(entryKinds?.byName.values() ?? [])].some((one) => Object.values(one.schema).some(hasValidator));
+
+/** Returns whether the schema can hide stored values from readers. */
+export const masksAnything = ({ unique, reference }: Constraints): boolean => unique.length > 0 || reference.length > 0;
+
+/** An attribute that has index or constraint rows, identified by its stored name. */
+export interface RuledAttribute {
+  readonly name: string;
+  /** Whether the attribute's value must not be removed to resolve a conflict. */
+  readonly isKept: boolean;
+  readonly isHidden: boolean;
+  /** The other attributes of its composite key, if it declares one. */
+  readonly uniqueWith?: readonly string[] | undefined;
+}
+
+/** Looks up an attribute by its name or by the name of one of its columns. */
+export const ruledAttribute = (name: string, { declared, schema }: Constraints): RuledAttribute => {
+  if (!isColumn(name)) return { name, isKept: schema[name]?.required === true, isHidden: true };
+  const [kind, own] = pairOfColumn(name);
+  const attribute = (kind === "" ? declared.every : declared.byName.get(kind))?.attributes.get(own);
+  // No single value can be removed to free a composite key.
+  const isKept = attribute?.rules.required === true || attribute?.key !== undefined;
+  return { name: attribute?.stored ?? own, isKept, isHidden: false, uniqueWith: attribute?.rules.uniqueWith };
+};
+
+/**
+ * The version of the index rows. Until 0.2.0, the rows for `attributes` used the attribute names, and entries that
+ * lacked a required attribute had no rows for their kind.
+ */
+export const ROWS_VERSION = 2;
+
+/**
+ * The version of rows that include compound indexes. Releases up to 0.4.0 do not maintain these indexes. They find an
+ * unknown version and rebuild all rows, so they never leave an outdated compound index behind.
+ */
+export const COMPOUND_ROWS_VERSION = 3;
+
+type CompoundIndexes = readonly (readonly [kind: string, attribute: string, indexWith: readonly string[]])[];
+
+/**
+ * Keeps compound indexes apart from the kinds, because the tools of earlier releases reject a rule they do not know.
+ */
+const descriptionOf = (schema: StoredSchema): Uint8Array => {
+  const all = Object.entries(schema.kinds ?? {});
+  const indexes: CompoundIndexes = all.flatMap(([kind, own]) =>
+    Object.entries(own).flatMap(([name, { indexWith }]) => (indexWith ? [[kind, name, indexWith] as const] : [])),
+  );
+  if (indexes.length === 0) return encodeValue({ ...schema, rows: ROWS_VERSION } as unknown as Value);
+  const kinds = mapValues(all, (own) => mapValues(Object.entries(own), ({ indexWith: _, ...rules }) => rules));
+  return encodeValue({ ...schema, kinds, rows: COMPOUND_ROWS_VERSION, indexes } as unknown as Value);
+};
+
+/** Returns the parts of a schema that the index rows depend on, without validators or custom merge types. */
+export const storedSchemaOf = (schema: Schema, entryKinds: EntryKinds | undefined): StoredSchema => {
+  const stored = {
+    attributes: mapValues(Object.entries(schema), describedRules),
+    ...(entryKinds && { kinds: mapValues(entryKinds.byName, describedKind) }),
+    ...(entryKinds?.unnamed !== undefined && { unnamed: entryKinds.unnamed }),
+  };
+  return stored as unknown as StoredSchema;
+};
+
+/** Decodes a stored schema description. Older versions stored none, or one without `rows`. */
+export const describedBy = (description?: Uint8Array): Partial<StoredSchema> & { readonly rows?: number } => {
+  const value = description && readValue(description);
+  if (!isRecord(value)) return {};
+  const { indexes = [], ...schema } = value as Partial<StoredSchema> & { readonly indexes?: CompoundIndexes };
+  for (const [kind, name, indexWith] of indexes) Object.assign(schema.kinds?.[kind]?.[name] ?? {}, { indexWith });
+  return schema;
+};
+
+const describedRules = (rules: AttributeSchema): Readonly<Record<string, Value>> => ({
+  ...(isValueType(rules.type) && { type: rules.type }),
+  ...(rules.uniqueWith && { uniqueWith: [...rules.uniqueWith] }),
+  ...(rules.indexWith && { indexWith: [...rules.indexWith] }),
+  ...(rules.initial && { initial: rules.initial }),
+  ...(rules.history === false && { history: false }),
+  ...(rules.belongs && { belongs: rules.belongs }),
+  ...(typeof rules.merge === "string" && rules.merge !== "register" && { merge: rules.merge }),
+  ...Object.fromEntries([...FLAGS, "isListed" as const].filter((flag) => rules[flag]).map((flag) => [flag, true])),
+});
+
+const describedKind = ({ attributes, targets }: EntryKind) =>
+  mapValues(attributes, ({ name, stored, rules, default: instead }): Partial<Record<keyof KindAttribute, Value>> => {
+    const reference = targets.get(name);
+    return {
+      ...describedRules(rules),
+      ...(reference !== undefined && { reference }),
+      ...(stored !== name && { stored }),
+      ...(instead !== undefined && { default: instead }),
+    };
+  });
+
+export const mapValues = <V, T>(all: Iterable<readonly [string, V]>, of: (value: V) => T): Record<string, T> =>
+  Object.fromEntries([...all].map(([name, value]) => [name, of(value)]));

@@ -1,0 +1,117 @@
+import {
+  type AttributeState,
+  type ElementKey,
+  elementBytes,
+  elementKey,
+  UUID_BYTES,
+  type Value,
+} from "@concordat/crdt";
+import { encodeValue, joinedBytes } from "@concordat/protocol";
+import { type KeyRange, type Operation, prefixRange } from "@concordat/storage";
+import type { CreateHash } from "../api/ports.js";
+import type { DeclaredMerge } from "../database/constraint-index.js";
+import { indexKey, memberKey, NOTHING, NUMBER_BYTES, numberBytes, readNumber } from "../database/key-space.js";
+import { shownState } from "../merge-type/shown-state.js";
+import { visibleValue } from "../merge-type/visible-value.js";
+import { remembered } from "../runtime/remembered.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { encodeIndexed } from "./indexed-encoding.js";
+import { valueKeyBytes, valueKeyOf } from "./ruled-values.js";
+
+export { encodeIndexed };
+
+/** An encoded value that is identical exactly for values that are equal. */
+export type IndexedValue = ElementKey;
+
+/** Returns the elements of an array, or any other value as a single element. */
+export const elementsOf = (value: Value): readonly Value[] =>
+  Array.isArray(value) ? (value as readonly Value[]) : [value];
+
+/** Returns whether two values are equal. Numbers and bigints are compared by value. */
+export const isSameValue = (element: Value, value: Value): boolean => {
+  if (element === value) return true;
+  if (typeof element === "string" || typeof value === "string") return false;
+  return indexedValueOf(element) === indexedValueOf(value);
+};
+
+const keysOfLists = new WeakMap<readonly Value[], ReadonlySet<IndexedValue>>();
+
+/**
+ * Returns whether `value` equals any of `values`. The list is cached as a set, so it must not be modified afterwards.
+ */
+export const isAmong = (value: Value, values: readonly Value[]): boolean => {
+  if (!keysOfLists.has(values)) keysOfLists.set(values, new Set(values.map(indexedValueOf)));
+  return keysOfLists.get(values)?.has(indexedValueOf(value)) === true;
+};
+
+const indexedValueOf = (value: Value): IndexedValue => elementKey(encodeIndexed(value));
+
+/** Returns the encoded values under which an attribute is indexed, including hidden ones. It usually avoids copying. */
+export const indexedBytes = (stored: AttributeState | undefined, declared: DeclaredMerge): readonly Uint8Array[] => {
+  const state = stored && shownState(stored, declared);
+  const value = state?.register?.value;
+  if (value && isOwnIndexed(value[0] as number)) return [value];
+  const keys = [...(state?.set?.elements ?? [])].filter(([, { present }]) => present).map(([key]) => key);
+  if (state?.set && keys.every((key) => key.charCodeAt(0) !== FLOAT64)) return keys.map(elementBytes);
+  // Values of custom merge types are not indexed.
+  const shown = state && visibleValue(state, undefined);
+  return shown === undefined ? [] : [...new Set(elementsOf(shown).map(indexedValueOf))].map(elementBytes);
+};
+
+const FLOAT64 = 0xcb;
+
+/**
+ * Returns whether a register's value is indexed under exactly its stored bytes. That excludes arrays, and all 64-bit
+ * floats, because a bigint could equal one.
+ *
+ * @param first the first byte of the encoded value. See "Values" in docs/internals/protocol.md.
+ */
+export const isOwnIndexed = (first: number): boolean =>
+  first !== FLOAT64 && (first & 0xf0) !== 0x90 && first !== 0xdc && first !== 0xdd;
+
+/** Keys up to this size contain the value itself, because hashing would take longer than reading the row. */
+const PLAIN_BYTES_MAX = 64;
+
+const PLAIN = Uint8Array.of(1);
+const HASHED = Uint8Array.of(0);
+
+export const encodedName = remembered(encodeValue);
+
+/** Returns the key of the index row for an encoded value. No such key is a prefix of another. */
+export const indexKeyOf = (attribute: string, value: Uint8Array, createHash: CreateHash): Uint8Array => {
+  const text = encodedName(attribute);
+  return text.length + value.length <= PLAIN_BYTES_MAX
+    ? indexKey(PLAIN, text, value)
+    : indexKey(HASHED, valueKeyBytes(valueKeyOf({ attribute, bytes: value }, createHash)));
+};
+
+/** The index rows of an attribute whose keys end with the value itself. */
+export const plainIndexRows = (attribute: string): KeyRange => prefixRange(indexKey(PLAIN, encodedName(attribute)));
+
+/** The index rows of long values, for all attributes. */
+export const HASHED_INDEX_ROWS: KeyRange = prefixRange(indexKey(HASHED));
+
+/**
+ * Returns the operations that store the entries of one indexed value.
+ *
+ * Up to a limit, the row `key` lists their UUIDs in order, so that one read finds them. Beyond it, that row holds only
+ * their count and each entry gets a member row, so that a change never rewrites a long row. Member rows are not removed
+ * here.
+ *
+ * @param others the number of further entries that already have member rows.
+ */
+export const rowsOfValue = (key: Uint8Array, uuids: readonly Uint8Array[], others = 0): Operation[] => {
+  if (fitsRow(others + uuids.length)) return [{ key, value: uuids.length === 0 ? undefined : joinedBytes(uuids) }];
+  const members = uuids.map((uuid) => ({ key: memberKey(key, uuid), value: NOTHING }));
+  return [{ key, value: numberBytes(others + uuids.length) }, ...members];
+};
+
+export const isMany = (row: Uint8Array): boolean => row.length === NUMBER_BYTES;
+
+/** Returns the number of entries that an index row lists or counts. */
+export const entriesOfRow = (row: Uint8Array | undefined): number => {
+  if (row === undefined) return 0;
+  return isMany(row) ? readNumber(row, 0) : row.length / UUID_BYTES;
+};
+
+export const fitsRow = (entries: number): boolean => entries <= REPLICA_LIMITS.indexRowEntriesMax;

@@ -1,0 +1,161 @@
+import type { Value } from "@concordat/crdt";
+import { decodeText, encodeValue } from "@concordat/protocol";
+import { compareKeys, prefixRange } from "@concordat/storage";
+import type { ValueComparison } from "../api/query.js";
+import { NOTHING } from "../database/key-space.js";
+
+const UTF8 = new TextEncoder();
+
+/** Only this many bytes of a value are indexed. Longer values with the same prefix sort by UUID. */
+const ORDERED_BYTES_MAX = 256;
+
+/** The first byte of a sort key. Values of different types sort in this order. */
+const KIND = { boolean: 0x10, number: 0x20, text: 0x30, bytes: 0x40, other: 0x50 } as const;
+
+/**
+ * Encodes `value` as a sort key whose byte order is the order of the values: false before true, numbers by value, and
+ * strings by code point. No key is a prefix of another, so a UUID can be appended.
+ */
+export const orderedValue = (value: Value): Uint8Array => {
+  if (typeof value === "string") return orderedAscii(value) ?? ofAnyLength(KIND.text, UTF8.encode(value));
+  if (typeof value === "number" || typeof value === "bigint") return orderedNumber(value);
+  if (typeof value === "boolean") return Uint8Array.of(KIND.boolean, value ? 1 : 0);
+  return value instanceof Uint8Array ? ofAnyLength(KIND.bytes, value) : ofAnyLength(KIND.other, encodeValue(value));
+};
+
+/** Whether `readOrdered` returns exactly `value` for its encoding. */
+export const isDecodable = (value: Value): boolean =>
+  typeof value === "string" ? isWholeInOrder(value) : typeof value === "number" || typeof value === "boolean";
+
+/** Returns where the encoding that starts at `start` ends. A single zero stands for no value. */
+export const orderedEnd = (bytes: Uint8Array, start: number): number => {
+  const kind = bytes[start];
+  if (kind === KIND.number) return start + NUMBER_LENGTH;
+  if (kind === 0 || kind === KIND.boolean) return start + (kind === 0 ? 1 : 2);
+  // The end is two zeros, and an escaped zero is followed by a one. Any other byte rules out two positions at once.
+  for (let at = start + 2; at < bytes.length; at += bytes[at] === 0 ? 1 : 2)
+    if (bytes[at] === 0 && bytes[at - 1] === 0) return at + 1;
+  return bytes.length + END.length;
+};
+
+/** The size of the encoding of a stored date. */
+export const ORDERED_DATE_BYTES = 1 + "2026-01-01T00:00:00.000Z".length + 2;
+
+/** Returns whether the encoding that starts at `start` is that of a string. */
+export const isOrderedText = (bytes: Uint8Array, start: number): boolean => bytes[start] === KIND.text;
+
+const FLOAT = new DataView(new ArrayBuffer(8));
+
+/** Decodes a value for which `isDecodable` holds. Returns `undefined` for the zero that stands for no value. */
+export const readOrdered = (bytes: Uint8Array, start: number, end: number): Value | undefined => {
+  const kind = bytes[start];
+  if (kind === KIND.text) {
+    const text = decodeText(bytes, start + 1, end - END.length);
+    return text.includes("\0") ? text.replaceAll("\0\u0001", "\0") : text;
+  }
+  if (kind !== KIND.number) return kind === KIND.boolean ? bytes[start + 1] === 1 : undefined;
+  const high = int32At(bytes, start + 1);
+  const low = int32At(bytes, start + 5);
+  const isNegative = high >= 0;
+  FLOAT.setInt32(0, isNegative ? ~high : high & 0x7fff_ffff);
+  FLOAT.setInt32(4, isNegative ? ~low : low);
+  return FLOAT.getFloat64(0);
+};
+
+const int32At = (bytes: Uint8Array, at: number): number =>
+  ((bytes[at] as number) << 24) |
+  ((bytes[at + 1] as number) << 16) |
+  ((bytes[at + 2] as number) << 8) |
+  (bytes[at + 3] as number);
+
+type Comparison = ValueComparison<Value>;
+
+/** A range of sort keys that includes `from` and excludes `to`. */
+export interface ValueRange {
+  readonly from: Uint8Array;
+  readonly to: Uint8Array;
+}
+
+/**
+ * Returns the range of sort keys for a comparison. It contains every match, and possibly some long values with the same
+ * prefix.
+ */
+export const rangeOf = ({ eq, gt, gte, lt, lte, startsWith }: Comparison): ValueRange => {
+  const bounds: ValueRange[] = [];
+  if (eq !== undefined) bounds.push(equalTo(eq));
+  if (gte !== undefined) bounds.push({ ...sameKind(gte), from: orderedValue(gte) });
+  if (gt !== undefined) bounds.push({ ...sameKind(gt), from: isWholeInOrder(gt) ? equalTo(gt).to : orderedValue(gt) });
+  if (lte !== undefined) bounds.push({ ...sameKind(lte), to: equalTo(lte).to });
+  if (lt !== undefined) bounds.push({ ...sameKind(lt), to: isWholeInOrder(lt) ? orderedValue(lt) : equalTo(lt).to });
+  if (startsWith !== undefined) bounds.push(beginningWith(orderedValue(startsWith).subarray(0, -END.length)));
+  return bounds.reduce(narrowed, { from: NOTHING, to: Uint8Array.of(0xff) });
+};
+
+export const isRangeExact = ({ eq, in: some, gt, gte, lt, lte, startsWith, contains }: Comparison): boolean =>
+  some === undefined &&
+  contains === undefined &&
+  [eq, gt, gte, lt, lte, startsWith].every((operand) => operand === undefined || isWholeInOrder(operand));
+
+/** Returns the range of all keys with this prefix. It always has an end, because no key starts with 0xff. */
+const beginningWith = (prefix: Uint8Array): ValueRange => prefixRange(prefix) as ValueRange;
+const equalTo = (value: Value): ValueRange => beginningWith(orderedValue(value));
+const sameKind = (value: Value): ValueRange => beginningWith(orderedValue(value).slice(0, 1));
+
+const narrowed = (left: ValueRange, right: ValueRange): ValueRange => ({
+  from: compareKeys(left.from, right.from) < 0 ? right.from : left.from,
+  to: compareKeys(left.to, right.to) < 0 ? left.to : right.to,
+});
+
+const isWholeInOrder = (value: Value): boolean => {
+  if (typeof value === "string")
+    return 3 * value.length < ORDERED_BYTES_MAX || UTF8.encode(value).length < ORDERED_BYTES_MAX;
+  return typeof value !== "object" || (value instanceof Uint8Array && value.length < ORDERED_BYTES_MAX);
+};
+
+const END = Uint8Array.of(0, 0);
+
+/**
+ * Encodes a variable-length value. Zero bytes are escaped, so that two zeros mark the end and sort before any longer
+ * value.
+ */
+const ofAnyLength = (kind: number, whole: Uint8Array): Uint8Array => {
+  const bytes = whole.subarray(0, ORDERED_BYTES_MAX);
+  const zeros = bytes.reduce((count, byte) => (byte === 0 ? count + 1 : count), 0);
+  const ordered = new Uint8Array(1 + bytes.length + zeros + END.length);
+  ordered[0] = kind;
+  let at = 1;
+  for (const byte of bytes) {
+    ordered[at++] = byte;
+    if (byte === 0) ordered[at++] = 1;
+  }
+  return ordered;
+};
+
+/** Encodes a string that needs no escaping or truncation, and returns `undefined` for any other. */
+const orderedAscii = (text: string): Uint8Array | undefined => {
+  if (text.length > ORDERED_BYTES_MAX) return undefined;
+  const ordered = new Uint8Array(1 + text.length + END.length);
+  ordered[0] = KIND.text;
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at);
+    if (code === 0 || code >= 0x80) return undefined;
+    ordered[1 + at] = code;
+  }
+  return ordered;
+};
+
+const NUMBER_LENGTH = 11;
+
+/** Encodes a number as the nearest double, followed by the remainder for a bigint that a double cannot represent. */
+const orderedNumber = (value: number | bigint): Uint8Array => {
+  const bytes = new Uint8Array(NUMBER_LENGTH);
+  const nearest = Number(value);
+  bytes[0] = KIND.number;
+  FLOAT.setFloat64(0, nearest === 0 ? 0 : nearest);
+  for (let at = 0; at < 8; at += 1) bytes[1 + at] = nearest < 0 ? ~FLOAT.getUint8(at) : FLOAT.getUint8(at);
+  if (!(nearest < 0)) bytes[1] = (bytes[1] as number) | 0x80;
+  const rest = typeof value === "bigint" ? Number(value - BigInt(nearest)) : 0;
+  bytes[9] = (0x8000 + rest) >> 8;
+  bytes[10] = 0x8000 + rest;
+  return bytes;
+};

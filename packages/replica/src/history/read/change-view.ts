@@ -1,0 +1,58 @@
+import { sameValue, type Uuid } from "@concordat/crdt";
+import type { RecordedChange } from "../../api/history.js";
+import type { EntryChange } from "../record/entry-change.js";
+import type { EntryContent } from "../record/places.js";
+import type { EntryRules } from "../record/record-rules.js";
+import { attributesOf, type TypedValues, valuesAt } from "./past-entry.js";
+import { typeOfRow } from "./timeline.js";
+
+/**
+ * Converts a change to the form that applications see.
+ *
+ * @param whole all values of an entry that was created or deleted, if they are still known.
+ */
+export const changeView = (uuid: Uuid, change: EntryChange, rules: EntryRules, whole?: TypedValues): RecordedChange => {
+  const { kind } = rules;
+  if (change.action !== "changed") {
+    const values = whole?.attributes ?? {};
+    const merges = Object.fromEntries([...(whole?.types ?? [])].filter(([name]) => Object.hasOwn(values, name)));
+    return change.action === "deleted"
+      ? { uuid, kind, action: "deleted", before: values, after: {}, merges }
+      : { uuid, kind, action: "created", before: {}, after: values, merges };
+  }
+  const places = change.places.filter(({ type, before, after }) => type === "custom" || !sameValue(before, after));
+  const [before, after] = [new Map<string, number>(), new Map<string, number>()];
+  for (const count of change.counts) {
+    before.set(count.attribute, count.before);
+    after.set(count.attribute, (after.get(count.attribute) ?? count.before) + count.amount);
+  }
+  return {
+    uuid,
+    kind,
+    action: "changed",
+    before: attributesOf(
+      places.map((place) => [place, place.before]),
+      before,
+      rules,
+    ),
+    after: attributesOf(
+      places.map((place) => [place, place.after]),
+      after,
+      rules,
+    ),
+    merges: Object.fromEntries([...places, ...change.counts].map((row) => [row.attribute, typeOfRow(row)])),
+  };
+};
+
+/** Returns the recorded attributes that an entry has now, or had when it was deleted. */
+export const currentValues = (content: EntryContent, rules: EntryRules): TypedValues => {
+  const entry = {
+    uuid: content.shown.uuid,
+    creations: content.creations,
+    content,
+    rules,
+    changes: [],
+    oldestMicros: 0,
+  };
+  return valuesAt(entry, content, Number.POSITIVE_INFINITY);
+};

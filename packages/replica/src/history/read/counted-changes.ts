@@ -1,0 +1,162 @@
+import {
+  apartBy,
+  causalChangesOf,
+  compareChangeIds,
+  type EntryState,
+  isKnownTo,
+  isUnseen,
+  type Seen,
+  type ServerUuid,
+  sameValue,
+  type Version,
+  versionsOf,
+} from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import { placementOf } from "../../database/area.js";
+import type { HistoryRecord, RecordArea } from "../../database/history-record.js";
+import { type CreationKey, creationKeyFrom, creationKeyOf, numbersOfKey } from "../record/creation-key.js";
+import { CONFIRMATION, type EntryChange } from "../record/entry-change.js";
+import type { EntryContent } from "../record/places.js";
+import { lifetimesOf } from "./lifetimes.js";
+
+/** What one record says about one entry. */
+export interface LoggedChange extends EntryChange {
+  readonly record: HistoryRecord;
+  /** Those of its `creations` that were deleted and created again without this change. */
+  readonly lostIn?: readonly CreationKey[];
+}
+
+export const microsOf = ({ record }: LoggedChange): number => record.changeId.ts;
+
+export const isRevert = ({ record }: LoggedChange): boolean => record.revert !== undefined;
+
+interface Held {
+  readonly creations: readonly EntryState[];
+  readonly content: EntryContent | undefined;
+}
+
+/**
+ * Selects the recorded changes of an entry that count, and corrects their timestamps. See section 11 of the data model.
+ *
+ * @param changes all recorded changes of the entry, oldest first.
+ * @param seen what the version vector of this node covers.
+ */
+export const countedChanges = (changes: readonly LoggedChange[], entry: Held, seen: Seen): LoggedChange[] => {
+  const known = knownIn(entry.creations);
+  // A record can arrive before its changes, and the changes of a site may be waiting or may never be applied.
+  const inForce = changes.filter(({ record }) => !isUnseen(record.changeId, seen) || !isUnseen(record.changeId, known));
+  // Anything older than the creations that are left belongs to an earlier entry with this UUID, which has been purged.
+  const arrived = inForce.filter(
+    (change) =>
+      entry.creations.length === 0 || entry.creations.some(({ createdAt }) => createdAt.ts <= microsOf(change)),
+  );
+  const ofFullNodes = arrived.filter(({ record }) => record.area === undefined);
+  const { content } = entry;
+  // Creations in different areas are different entries, and the record of a full node does not say which one it means.
+  const isAmbiguous = entry.creations.some(apartBy);
+  const counted = arrived.filter(({ record }) =>
+    record.area
+      ? content === undefined || wasInArea(record, record.area, content.shown, isAmbiguous ? [] : ofFullNodes)
+      : !isAmbiguous,
+  );
+  return withoutLostWrites(withCorrectedTimes(counted, entry), entry);
+};
+
+/** Returns, for each server, the time of its newest change that the creations hold or have replaced. */
+const knownIn = (creations: readonly EntryState[]): Seen => {
+  const newest = new Map<ServerUuid, number>();
+  const note = (server: ServerUuid, ts: number): unknown => newest.set(server, Math.max(ts, newest.get(server) ?? 0));
+  for (const creation of creations)
+    for (const { changeId, context } of causalChangesOf(creation)) {
+      note(changeId.server, changeId.ts);
+      for (const [server, ts] of context) note(server, ts);
+    }
+  return (server) => newest.get(server) ?? 0;
+};
+
+/**
+ * Returns whether the entry was in the area of a site's record. A site can make up records, so the evidence must come
+ * from the entry itself or from the record of a full node.
+ */
+const wasInArea = (
+  { changeId }: HistoryRecord,
+  { attribute, name }: RecordArea,
+  entry: EntryState,
+  ofFullNodes: readonly LoggedChange[],
+): boolean => {
+  const { area, changes, movedMicros } = placementOf(entry, attribute);
+  if (area === name) return true;
+  // A full node has accepted the move by which this very transaction gave the entry away.
+  if (movedMicros > 0 && changes.some((change) => compareChangeIds(change, changeId) === 0)) return true;
+  const value = encodeValue(name);
+  return ofFullNodes.some(
+    (move) =>
+      microsOf(move) > changeId.ts &&
+      move.places.some((place) => place.attribute === attribute && sameValue(place.before, value)),
+  );
+};
+
+/**
+ * Empties the changes that went to a former creation, and that the entry did not get when it was created again. Their
+ * writers had not heard of the deletion yet.
+ */
+const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held): LoggedChange[] => {
+  if (creations.length < 2) return changes;
+  const lifetimes = lifetimesOf(creations, changes);
+  const former = lifetimes.flatMap(({ creation, untilMicros }) => {
+    if (creation.kind === "live" || content?.creations.includes(creation)) return [];
+    const key = creationKeyOf(creation.createdAt);
+    const birth = changes.findLast(({ action, creations }) => action === "returned" && creations.includes(key));
+    const rebornMicros = birth ? microsOf(birth) : lifetimes.find((one) => one.sinceMicros >= untilMicros)?.sinceMicros;
+    if (rebornMicros === undefined) return [];
+    // A revert or a conflict resolution repeats the deletion over the updates that it brings back.
+    const isCopied = birth !== undefined && (isRevert(birth) || birth.record.resolvesConflict);
+    return [{ key, rebornMicros, isCopied, deletions: versionsOf(creation.deletion) }];
+  });
+  const births = new Set(creations.map(({ createdAt }) => creationKeyOf(createdAt)));
+  const lastDeletions = content?.shown.kind === "tombstone" ? versionsOf(content.shown.deletion) : [];
+  return changes.map((change) => {
+    const { changeId } = change.record;
+    const isThis = (version: Version): boolean => compareChangeIds(version.changeId, changeId) === 0;
+    if (change.action === "returned" || births.has(creationKeyOf(changeId)) || lastDeletions.some(isThis))
+      return change;
+    const lostIn = former
+      .filter(({ key, rebornMicros, isCopied, deletions }) => {
+        if (!change.creations.includes(key)) return false;
+        if (change.action === "deleted") return changeId.ts > rebornMicros && deletions.some(isThis);
+        return changeId.ts > rebornMicros || (isCopied && !deletions.some((one) => isKnownTo(one, changeId)));
+      })
+      .map(({ key }) => key);
+    if (lostIn.length === 0) return change;
+    if (lostIn.length === change.creations.length) return { ...CONFIRMATION, record: change.record };
+    return { ...change, lostIn, counts: lostIn.includes(change.creations[0] ?? "") ? [] : change.counts };
+  });
+};
+
+/**
+ * Converts the times inside records whose timestamps were corrected, which still refer to the former timestamps. No time
+ * inside a record can be as late as the record itself.
+ */
+const withCorrectedTimes = (changes: readonly LoggedChange[], { creations }: Held): LoggedChange[] => {
+  const held = creations.map(({ createdAt }) => createdAt);
+  const corrected = new Map(changes.map(({ record }) => [record.stampMicros, record.changeId.ts]));
+  corrected.delete(0);
+  return changes.map((change) => {
+    const timeOf = (micros: number): number =>
+      Math.min((change.record.stampMicros > 0 ? corrected.get(micros) : undefined) ?? micros, microsOf(change) - 1);
+    const correctedKey = (key: CreationKey): CreationKey => {
+      const [micros, server] = numbersOfKey(key);
+      const corrected = creationKeyFrom(timeOf(micros), server);
+      // A correction or the healing of a fork may also have given the creation another server.
+      const candidates = held.filter(({ ts }) => ts === timeOf(micros)).map(creationKeyOf);
+      return candidates.length === 1 ? (candidates[0] as CreationKey) : corrected;
+    };
+    const places = change.places.map((place) => ({
+      ...place,
+      beforeMicros: timeOf(place.beforeMicros),
+      beforeByCreation: place.beforeByCreation?.map(({ value, micros }) => ({ value, micros: timeOf(micros) })),
+      originMicros: timeOf(place.originMicros),
+    }));
+    return { ...change, creations: change.creations.map(correctedKey), places };
+  });
+};

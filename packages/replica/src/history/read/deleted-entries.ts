@@ -1,0 +1,69 @@
+import { expectOnlyOptions, pageLimit } from "../../api/arguments.js";
+import type { DeletedEntriesOptions, DeletedEntriesPage, DeletedEntry } from "../../api/history.js";
+import { ReplicaError } from "../../api/replica-error.js";
+import type { HistoryRecord } from "../../database/history-record.js";
+import { printableActor } from "../record/actor.js";
+import { currentValues } from "./change-view.js";
+import { readEntryLog, readHeldEntry } from "./entry-log.js";
+import { FILTER_OPTIONS, filterAfter, invalidCursor, matchingTransactions, parseFilter } from "./history-filter.js";
+import type { HistoryLog } from "./history-log.js";
+import { PAGE_LIMIT } from "./list-history.js";
+import { nameOf } from "./transaction-view.js";
+
+/**
+ * Lists the entries that are still deleted, by the transactions that deleted them, newest first. A cursor consists of
+ * the ID of a transaction, the position of one of its records, and the number of that record's entries to skip.
+ *
+ * @throws ReplicaError `invalid_argument`, `transaction_not_found`.
+ */
+export const listDeletedEntries = async (
+  log: HistoryLog,
+  options: DeletedEntriesOptions,
+): Promise<DeletedEntriesPage> => {
+  expectOnlyOptions(options, { ...FILTER_OPTIONS, kind: true, limit: true, after: true });
+  const { kind, after } = options;
+  if (kind !== undefined && typeof kind !== "string")
+    throw new ReplicaError("invalid_argument", '"kind" must be a string.');
+  const limit = pageLimit(options.limit ?? PAGE_LIMIT);
+  const [, startId, startPosition, startIndex] = after === undefined ? [] : (CURSOR.exec(after) ?? []);
+  if (after !== undefined && startId === undefined) throw invalidCursor();
+  const filter = { ...filterAfter({ ...parseFilter(options), isNewestFirst: true }, startId), after: undefined };
+  const entries: DeletedEntry[] = [];
+  for await (const { id, records } of matchingTransactions(log, filter)) {
+    if (startId !== undefined && id > startId) continue;
+    for (const record of records) {
+      if (id === startId && record.position < Number(startPosition)) continue;
+      const skipped = id === startId && record.position === Number(startPosition) ? Number(startIndex) : 0;
+      for await (const [index, entry] of deletedBy(log, record, skipped, kind)) {
+        if (entries.length >= limit) return { entries, next: `${id}.${record.position}.${index}` };
+        entries.push(entry);
+      }
+    }
+  }
+  return { entries, next: undefined };
+};
+
+const CURSOR = /^([^.]+)\.(\d+)\.(\d+)$/;
+
+/** Yields the entries whose latest deletion is in `record`, each with its index in the record. */
+async function* deletedBy(log: HistoryLog, record: HistoryRecord, skipped: number, kind: string | undefined) {
+  if ((await log.detailsOf(record)).deleted === 0) return;
+  const deletion = { ...nameOf(record.id), changeId: record.changeId, by: printableActor(record.actor) };
+  let index = -1;
+  for await (const [uuid, { action }] of log.changesIn(record)) {
+    index += 1;
+    if (index < skipped || action !== "deleted") continue;
+    const entry = await readHeldEntry(log, uuid);
+    const { content, rules } = entry;
+    if (content?.shown.kind !== "tombstone" || (kind !== undefined && rules.kind !== kind)) continue;
+    const latest = (await readEntryLog(log, entry)).changes.findLast((change) => change.action !== "changed");
+    if (latest?.record.uuid !== record.uuid) continue;
+    const deleted: DeletedEntry = {
+      uuid,
+      kind: rules.kind,
+      attributes: currentValues(content, rules).attributes,
+      deletion,
+    };
+    yield [index, deleted] as const;
+  }
+}

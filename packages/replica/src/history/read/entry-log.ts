@@ -1,0 +1,71 @@
+import { compareChangeIds, type EntryState, seenIn, type Uuid } from "@concordat/crdt";
+import type { HistoryRecord } from "../../database/history-record.js";
+import { creationsOf } from "../../database/stored-state.js";
+import type { EntryChange } from "../record/entry-change.js";
+import { contentOf, type EntryContent, everVisible } from "../record/places.js";
+import type { EntryRules } from "../record/record-rules.js";
+import { countedChanges, type LoggedChange } from "./counted-changes.js";
+import type { HistoryLog } from "./history-log.js";
+
+/** One entry as this node holds it. */
+export interface HeldEntry {
+  readonly uuid: Uuid;
+  /** All creations of the UUID that have ever been visible, whether live or deleted. */
+  readonly creations: readonly EntryState[];
+  /** It is `undefined` if the entry is unknown, has been purged, or has left the areas of this site. */
+  readonly content: EntryContent | undefined;
+  readonly rules: EntryRules;
+}
+
+/** An entry, with everything that the records say about it. */
+export interface EntryLog<C extends LoggedChange = LoggedChange> extends HeldEntry {
+  /** The recorded changes that count, oldest first. */
+  readonly changes: readonly C[];
+  /** The time of the oldest record on this node. Any earlier record has expired. */
+  readonly oldestMicros: number;
+}
+
+export const heldEntryOf = (log: HistoryLog, uuid: Uuid, held: readonly EntryState[]): HeldEntry => {
+  const creations = everVisible(held);
+  const content = contentOf(creations, log.database.index.constraints.merges);
+  return { uuid, creations, content, rules: log.rules.forEntry(content) };
+};
+
+/** Reads an entry. The derived UUID of a later creation stands for the entry's real UUID. */
+export const readHeldEntry = async (log: HistoryLog, uuid: Uuid): Promise<HeldEntry> => {
+  const creations = await creationsOf(log.database, log.snapshot, uuid);
+  const name = creations[0]?.conflictOf;
+  return name && name !== uuid ? readHeldEntry(log, name) : heldEntryOf(log, uuid, creations);
+};
+
+/** Reads all records of an entry. The cost does not depend on the number of other records. */
+export const readEntryLog = async (log: HistoryLog, entry: HeldEntry): Promise<EntryLog> => {
+  const records = new Map((await creationRecordsOf(log, entry)).map((record) => [record.uuid, record]));
+  for await (const page of log.recordsMentioning(entry.uuid))
+    for (const record of page) records.set(record.uuid, record);
+  const all: LoggedChange[] = [];
+  for (const record of records.values()) {
+    const change = await log.changeIn(record, entry.uuid);
+    if (change) all.push({ ...recordedPart(change, entry.rules), record });
+  }
+  all.sort((left, right) => compareChangeIds(left.record.changeId, right.record.changeId));
+  const changes = entry.rules.isExcluded ? [] : countedChanges(all, entry, seenIn(log.ruv));
+  return { ...entry, changes, oldestMicros: await log.oldestMicros() };
+};
+
+export const creationRecordsOf = async (log: HistoryLog, { uuid, creations }: HeldEntry): Promise<HistoryRecord[]> => {
+  const records: HistoryRecord[] = [];
+  for (const { createdAt } of creations) {
+    const record = await log.creationRecord(uuid, createdAt);
+    if (record && !records.some((known) => known.uuid === record.uuid)) records.push(record);
+  }
+  return records;
+};
+
+/** Leaves out the attributes with the rule `history: false`, which the writing node may not have known yet. */
+export const recordedPart = ({ action, creations, places, counts }: EntryChange, rules: EntryRules): EntryChange => ({
+  action,
+  creations,
+  places: places.filter(({ attribute }) => rules.isRecorded(attribute)),
+  counts: counts.filter(({ attribute }) => rules.isRecorded(attribute)),
+});

@@ -1,0 +1,258 @@
+import { type ChangeId, type Ruv, UUID_BYTES, type Uuid, uuidToBytes } from "@concordat/crdt";
+import { joinedBytes } from "@concordat/protocol";
+import type { Snapshot } from "@concordat/storage";
+import { ReplicaError } from "../../api/replica-error.js";
+import type { Database } from "../../database/database.js";
+import { type HistoryRecord, parseHistoryRecord, parsePiece } from "../../database/history-record.js";
+import { entryKey, mentionKey, uuidAtEnd } from "../../database/key-space.js";
+import {
+  firstRecordUuidAt,
+  isRecordUuid,
+  microsOfRecord,
+  recordsBetween,
+  recordUuidFrom,
+  transactionIdOf,
+} from "../../database/record-uuid.js";
+import { type Head, storedEntryOf, uuidsIn } from "../../database/rows.js";
+import { pagesOf } from "../../database/snapshot-reads.js";
+import { withStatedSnapshot } from "../../database/stated-snapshot.js";
+import { readStates, stateOf } from "../../database/stored-state.js";
+import { bufferOf } from "../../runtime/hexadecimal.js";
+import { CREATION, type EntryChange } from "../record/entry-change.js";
+import { CREATION_RECORDS_MAX } from "../record/pack-records.js";
+import { NO_DETAILS, parseDetails, parseItem, type RecordDetails } from "../record/record-details.js";
+import { RecordRules } from "../record/record-rules.js";
+
+/** The records of one transaction that this node has. There is at least one. */
+export interface LoggedTransaction {
+  readonly id: Uuid;
+  readonly records: readonly [HistoryRecord, ...HistoryRecord[]];
+  /** The feed number at which the last of the records arrived. */
+  readonly sequence: number;
+}
+
+/** A span of time in microseconds, including both ends, and the direction in which it is read. */
+export interface TimeSpan {
+  readonly sinceMicros: number;
+  readonly untilMicros: number;
+  readonly isNewestFirst?: boolean;
+}
+
+export const ALL_TIME: TimeSpan = { sinceMicros: 0, untilMicros: Number.MAX_SAFE_INTEGER - 1 };
+
+/**
+ * Runs `read` on the history in a new snapshot.
+ *
+ * @throws ReplicaError `not_indexed` if the rows that index the history could not be built.
+ */
+export const withHistoryLog = <T>(database: Database, read: (log: HistoryLog) => Promise<T>): Promise<T> =>
+  withStatedSnapshot(database, ({ snapshot, ruv, head }) => {
+    if (database.state.history) return read(new HistoryLog(database, snapshot, ruv, head));
+    throw new ReplicaError(
+      "not_indexed",
+      "The index of the history could not be built. Free up disk space, and the next purge builds it.",
+    );
+  });
+
+/** Reads the history records in one snapshot, and caches what it has decoded. */
+export class HistoryLog {
+  readonly rules: RecordRules;
+  readonly #records = new Map<Uuid, HistoryRecord | undefined>();
+  readonly #details = new WeakMap<HistoryRecord, RecordDetails>();
+  readonly #transactions = new Map<Uuid, LoggedTransaction | undefined>();
+  readonly #firstRecords = new Map<string, readonly HistoryRecord[]>();
+  readonly #marks = new Map<Uuid, readonly { readonly turn: number; readonly area: string | undefined }[]>();
+  readonly #turnsInRecords = new WeakMap<HistoryRecord, ReadonlyMap<Uuid, number>>();
+  #oldestMicros: Promise<number | undefined> | undefined;
+
+  constructor(
+    readonly database: Database,
+    readonly snapshot: Snapshot,
+    readonly ruv: Ruv,
+    readonly head: Head,
+  ) {
+    this.rules = RecordRules.of(database);
+  }
+
+  /** Returns the time of the oldest record, or infinity if there is none. */
+  async oldestMicros(): Promise<number> {
+    this.#oldestMicros ??= this.firstMicrosFrom(0);
+    return (await this.#oldestMicros) ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Returns the time of the first record at or after `micros`. */
+  async firstMicrosFrom(micros: number): Promise<number | undefined> {
+    for await (const rows of pagesOf(this.snapshot, recordsBetween(micros, ALL_TIME.untilMicros), 1)) {
+      const uuid = rows.map(({ key }) => uuidAtEnd(key)).find(isRecordUuid);
+      if (uuid) return microsOfRecord(uuid);
+    }
+    return undefined;
+  }
+
+  /** Yields the transactions in a span of time, sorted by ID. */
+  async *transactionsIn({
+    sinceMicros,
+    untilMicros,
+    isNewestFirst = false,
+  }: TimeSpan): AsyncGenerator<LoggedTransaction> {
+    let simultaneous: StoredRecord[] = [];
+    const range = { ...recordsBetween(sinceMicros, untilMicros), reverse: isNewestFirst };
+    for await (const rows of pagesOf(this.snapshot, range)) {
+      for (const { value } of rows) {
+        const record = parseHistoryRecord(stateOf(this.database, value));
+        if (record === undefined) continue;
+        if (simultaneous[0] && simultaneous[0].record.changeId.ts !== record.changeId.ts) {
+          yield* transactionsOf(simultaneous, isNewestFirst);
+          simultaneous = [];
+        }
+        simultaneous.push({ record, sequence: storedEntryOf(value).sequence });
+      }
+    }
+    yield* transactionsOf(simultaneous, isNewestFirst);
+  }
+
+  async transaction(id: Uuid): Promise<LoggedTransaction | undefined> {
+    if (!this.#transactions.has(id)) {
+      const micros = microsOfRecord(id);
+      this.#transactions.set(id, undefined);
+      for await (const one of this.transactionsIn({ sinceMicros: micros, untilMicros: micros }))
+        this.#transactions.set(one.id, one);
+    }
+    return this.#transactions.get(id);
+  }
+
+  /** Yields the records that mention an entry or a transaction, in pages and sorted by UUID. */
+  async *recordsMentioning(uuid: Uuid, span = ALL_TIME, rowsMax?: number): AsyncGenerator<readonly HistoryRecord[]> {
+    const keyAt = (micros: number): Uint8Array => mentionKey(uuidToBytes(uuid), 0, firstRecordUuidAt(micros));
+    const range = {
+      from: keyAt(span.sinceMicros),
+      to: keyAt(span.untilMicros + 1),
+      reverse: span.isNewestFirst === true,
+    };
+    for await (const rows of pagesOf(this.snapshot, range, rowsMax))
+      yield await this.#recordsAt(rows.map(({ key }) => uuidAtEnd(key)));
+  }
+
+  /** Returns the record that lists `uuid` as created at `createdAt`. Such a record has no mention row for the entry. */
+  async creationRecord(uuid: Uuid, createdAt: ChangeId): Promise<HistoryRecord | undefined> {
+    if (createdAt.ts < (await this.oldestMicros())) return undefined;
+    const name = `${createdAt.ts} ${createdAt.server}`;
+    const records = this.#firstRecords.get(name) ?? (await this.#readFirstRecords(createdAt));
+    this.#firstRecords.set(name, records);
+    return records.find(({ created }) => indexIn(created, uuid) !== undefined);
+  }
+
+  async #readFirstRecords(changeId: ChangeId): Promise<readonly HistoryRecord[]> {
+    const id = transactionIdOf(changeId);
+    let records = await this.#recordsAt(
+      Array.from({ length: CREATION_RECORDS_MAX }, (_, at) => recordUuidFrom(id, at)),
+    );
+    // After a fork was healed, the transaction has another writer than the one that its ID was derived from.
+    if (records.length === 0)
+      for await (const one of this.transactionsIn({ sinceMicros: changeId.ts, untilMicros: changeId.ts }))
+        records = records.concat(one.records);
+    return records;
+  }
+
+  /** Returns what `record` says about one entry. */
+  async changeIn(record: HistoryRecord, uuid: Uuid): Promise<EntryChange | undefined> {
+    const index = indexIn(record.written, uuid);
+    if (index === undefined) return indexIn(record.created, uuid) === undefined ? undefined : CREATION;
+    const item = (await this.detailsOf(record)).items[index];
+    return item && parseItem(item, this.database.limits);
+  }
+
+  /** Yields what `record` says about each of its entries. */
+  async *changesIn(record: HistoryRecord): AsyncGenerator<readonly [Uuid, EntryChange]> {
+    for (const uuid of uuidsIn(record.created)) yield [uuid, CREATION];
+    const { items } = await this.detailsOf(record);
+    for (const [index, uuid] of uuidsIn(record.written).entries()) {
+      const change = items[index] && parseItem(items[index], this.database.limits);
+      if (change) yield [uuid, change];
+    }
+  }
+
+  /** Decodes the details of `record`. They are empty while one of its pieces is missing. */
+  async detailsOf(record: HistoryRecord): Promise<RecordDetails> {
+    const details = this.#details.get(record) ?? (await this.#readDetails(record));
+    this.#details.set(record, details);
+    return details;
+  }
+
+  async #readDetails(record: HistoryRecord): Promise<RecordDetails> {
+    const pieces: Uint8Array[] = [];
+    for (let distance = -record.pieces; distance < 0; distance += 1) {
+      const [state] = await readStates(this.database, [recordUuidFrom(record.uuid, distance)], this.snapshot);
+      const piece = state && parsePiece(state, record);
+      if (piece === undefined) return NO_DETAILS;
+      pieces.push(piece);
+    }
+    return parseDetails(pieces.length === 0 ? record.details : joinedBytes([...pieces, record.details]));
+  }
+
+  /**
+   * Returns how often the transaction of `record` has been undone and put in force again. It is undone if the turn is
+   * odd. The revert of a site counts only for records in the same area.
+   */
+  async turnOf({ id, area }: Pick<HistoryRecord, "id" | "area">): Promise<number> {
+    const marks = this.#marks.get(id) ?? (await this.#readMarks(id));
+    this.#marks.set(id, marks);
+    return marks.reduce(
+      (highest, mark) => ((mark.area ?? area?.name) === area?.name ? Math.max(highest, mark.turn) : highest),
+      0,
+    );
+  }
+
+  async #readMarks(id: Uuid) {
+    const marks: { turn: number; area: string | undefined }[] = [];
+    for await (const records of this.recordsMentioning(id))
+      for (const record of records) {
+        const turns = this.#turnsInRecords.get(record) ?? new Map(record.marks.map((mark) => [mark.id, mark.turn]));
+        this.#turnsInRecords.set(record, turns);
+        marks.push({ turn: turns.get(id) ?? 0, area: record.area?.name });
+      }
+    return marks;
+  }
+
+  async #recordsAt(uuids: readonly Uuid[]): Promise<HistoryRecord[]> {
+    const missing = uuids.filter((uuid) => !this.#records.has(uuid));
+    const values = missing.length === 0 ? [] : await this.snapshot.getMany(missing.map(entryKey));
+    for (const [at, uuid] of missing.entries()) {
+      const value = values[at];
+      this.#records.set(uuid, value && parseHistoryRecord(stateOf(this.database, value)));
+    }
+    return uuids.flatMap((uuid) => this.#records.get(uuid) ?? []);
+  }
+}
+
+export const isUndoneAt = (turn: number): boolean => turn % 2 === 1;
+
+interface StoredRecord {
+  readonly record: HistoryRecord;
+  readonly sequence: number;
+}
+
+/** Groups records with the same time by transaction. A record that only claims to belong to another one is dropped. */
+const transactionsOf = (stored: readonly StoredRecord[], isNewestFirst: boolean): LoggedTransaction[] => {
+  const byId = new Map<Uuid, { id: Uuid; records: [HistoryRecord, ...HistoryRecord[]]; sequence: number }>();
+  for (const { record, sequence } of isNewestFirst ? stored.toReversed() : stored) {
+    const known = byId.get(record.id);
+    if (known === undefined) byId.set(record.id, { id: record.id, records: [record], sequence });
+    else if (haveSameAuthor(known.records[0], record)) {
+      known.records.push(record);
+      known.sequence = Math.max(known.sequence, sequence);
+    }
+  }
+  return [...byId.values()].sort((left, right) => (left.id < right.id === isNewestFirst ? 1 : -1));
+};
+
+const haveSameAuthor = (one: HistoryRecord, other: HistoryRecord): boolean =>
+  one.actor === other.actor && one.revert === other.revert && (one.area === undefined) === (other.area === undefined);
+
+/** Returns the position of `uuid` in a list of UUIDs with 16 bytes each. */
+const indexIn = (list: Uint8Array, uuid: Uuid): number | undefined => {
+  const [buffer, sought] = [bufferOf(list), uuidToBytes(uuid)];
+  for (let at = buffer.indexOf(sought); at >= 0; at = buffer.indexOf(sought, at + 1))
+    if (at % UUID_BYTES === 0) return at / UUID_BYTES;
+  return undefined;
+};

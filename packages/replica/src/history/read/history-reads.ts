@@ -1,0 +1,113 @@
+import type { Uuid, Value } from "@concordat/crdt";
+import { expectMembers, expectOnlyOptions, uuidArgument } from "../../api/arguments.js";
+import type { Attributes } from "../../api/entry.js";
+import { type EntryKind, KIND } from "../../api/entry-kinds.js";
+import { storedValue } from "../../api/given-value.js";
+import type {
+  DeletedEntriesOptions,
+  DeletedEntriesPage,
+  HistoryOptions,
+  HistoryPage,
+  PastEntry,
+  PastLookup,
+  PastOptions,
+  RecordedChange,
+} from "../../api/history.js";
+import { isRecord } from "../../api/is-record.js";
+import { setOwn } from "../../merge-type/visible-value.js";
+import type { Queries } from "../../query/queries.js";
+import { isNamed, ownOf, setShown } from "../../view/kind-view.js";
+import { listDeletedEntries } from "./deleted-entries.js";
+import { readHeldEntry } from "./entry-log.js";
+import { LAST_MICROSECOND, parseTime } from "./history-filter.js";
+import { type HistoryLog, withHistoryLog } from "./history-log.js";
+import { listHistory, parseHistoryQuery } from "./list-history.js";
+import { readPastEntry } from "./past-entry.js";
+
+/** Returns whether the second argument of a read asks for an earlier time. `map` passes an index there. */
+export const asksForPast = (options: unknown): options is PastOptions =>
+  options !== undefined && isRecord(options) && Object.keys(options).length > 0;
+
+/** Serves the reads of the history, for entries of every kind or through one kind. */
+export class HistoryReads {
+  constructor(private readonly queries: Pick<Queries, "current">) {}
+
+  async lookup(uuid: Uuid, options: PastOptions): Promise<PastLookup> {
+    expectOnlyOptions(options, { at: true });
+    const micros = parseTime("at", options.at, LAST_MICROSECOND);
+    return this.#read((log) => readPastEntry(log, uuidArgument(uuid), micros));
+  }
+
+  async get(uuid: Uuid, options: PastOptions, of?: EntryKind): Promise<PastEntry | undefined> {
+    const found = await this.lookup(uuid, options);
+    if (found.kind !== "live") return undefined;
+    const { entry } = found;
+    if (of === undefined) return entry;
+    return isNamed(of, ownOf(entry.attributes, KIND))
+      ? { ...entry, attributes: wholeOfKind(entry.attributes, of) }
+      : undefined;
+  }
+
+  async history(options: HistoryOptions = {}): Promise<HistoryPage> {
+    const query = parseHistoryQuery(options);
+    return this.#read((log) => listHistory(log, query));
+  }
+
+  /** Lists the history of one entry with the attribute names of its kind. It is empty for an entry of another kind. */
+  async historyOfKind(uuid: Uuid, options: HistoryOptions = {}, of: EntryKind): Promise<HistoryPage> {
+    expectMembers(options, "options");
+    const query = parseHistoryQuery({ ...options, entry: uuidArgument(uuid) });
+    return this.#read(async (log) => {
+      const { rules } = await readHeldEntry(log, uuidArgument(uuid));
+      if (rules.kind !== of.name) return { transactions: [], next: undefined };
+      const { transactions, next } = await listHistory(log, query);
+      const converted = transactions.map((one) => ({
+        ...one,
+        entries: one.entries.map((change) => changeOfKind(change, of)),
+      }));
+      return { transactions: converted, next };
+    });
+  }
+
+  async deletedEntries(options: DeletedEntriesOptions = {}, of?: EntryKind): Promise<DeletedEntriesPage> {
+    expectMembers(options, "options");
+    const page = await this.#read((log) => listDeletedEntries(log, of ? { ...options, kind: of.name } : options));
+    if (of === undefined) return page;
+    return {
+      ...page,
+      entries: page.entries.map((entry) => ({ ...entry, attributes: wholeOfKind(entry.attributes, of) })),
+    };
+  }
+
+  #read<T>(read: (log: HistoryLog) => Promise<T>): Promise<T> {
+    return this.queries.current((database) => withHistoryLog(database, read));
+  }
+}
+
+/** Keeps the values that `kind` declares and accepts, under their declared names. */
+const partOfKind = (stored: Partial<Attributes>, kind: EntryKind): Attributes => {
+  const attributes: Record<string, Value> = {};
+  for (const [name, value] of Object.entries(stored)) {
+    const attribute = kind.byStored.get(name);
+    const shown = value === undefined ? undefined : attribute?.shown(storedValue(value));
+    if (attribute && shown !== undefined) setOwn(attributes, attribute.name, shown);
+  }
+  return attributes;
+};
+
+/** Like `partOfKind`, but adds the defaults. */
+const wholeOfKind = (stored: Attributes, kind: EntryKind): Attributes => {
+  const values = partOfKind(stored, kind);
+  const attributes: Record<string, Value> = {};
+  for (const attribute of kind.attributes.values()) setShown(attributes, attribute, ownOf(values, attribute.name));
+  return attributes;
+};
+
+const changeOfKind = (change: RecordedChange, kind: EntryKind): RecordedChange => {
+  const merges = Object.entries(change.merges).flatMap(([stored, type]) => {
+    const name = kind.byStored.get(stored)?.name;
+    return name === undefined ? [] : [[name, type] as const];
+  });
+  const [before, after] = [partOfKind(change.before, kind), partOfKind(change.after, kind)];
+  return { ...change, before, after, merges: Object.fromEntries(merges) };
+};

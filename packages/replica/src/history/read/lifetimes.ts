@@ -1,0 +1,49 @@
+import { deletedAtOf, type EntryState, versionsOf } from "@concordat/crdt";
+import { creationKeyOf } from "../record/creation-key.js";
+import type { EntryChange } from "../record/entry-change.js";
+
+/** When one creation of a UUID was live, in microseconds. `untilMicros` is infinite if it still is. */
+export interface Lifetime {
+  readonly creation: EntryState;
+  readonly sinceMicros: number;
+  readonly untilMicros: number;
+}
+
+interface TimedChange extends Pick<EntryChange, "action" | "creations"> {
+  readonly record: { readonly changeId: { readonly ts: number } };
+}
+
+/** Returns the lifetimes of the creations of a UUID, earliest first. `changes` must be sorted oldest first. */
+export const lifetimesOf = (creations: readonly EntryState[], changes: readonly TimedChange[]): Lifetime[] => {
+  const lifetimes = creations.map((creation): Lifetime => {
+    const sinceMicros = creation.createdAt.ts;
+    if (creation.kind === "live") return { creation, sinceMicros, untilMicros: Number.POSITIVE_INFINITY };
+    const key = creationKeyOf(creation.createdAt);
+    const deletions = changes
+      .filter((change) => change.action === "deleted" && change.creations.includes(key))
+      .map(({ record }) => record.changeId.ts);
+    // The tombstone may name only a later change, which has repeated the deletion to resolve a conflict.
+    const isOriginal = versionsOf(creation.deletion).some(({ changeId }) => deletions.includes(changeId.ts));
+    const original = isOriginal ? undefined : deletions.find((micros) => micros > sinceMicros);
+    return {
+      creation,
+      sinceMicros,
+      untilMicros: Math.min(deletedAtOf(creation).ts, original ?? Number.POSITIVE_INFINITY),
+    };
+  });
+  return lifetimes.sort((left, right) => left.sinceMicros - right.sinceMicros);
+};
+
+/**
+ * Returns whether several creations were live at once. The newest recorded value of such an entry is not always the
+ * one that readers saw.
+ */
+export const haveOverlapped = (lifetimes: readonly Lifetime[]): boolean =>
+  lifetimes.some((one, at) => lifetimes.slice(0, at).some((earlier) => earlier.untilMicros > one.sinceMicros));
+
+/**
+ * Returns whether some node has seen several creations as one entry. Their lifetimes need not overlap for that, because
+ * the node may have lacked a deletion.
+ */
+export const wereCombined = (lifetimes: readonly Lifetime[], changes: readonly TimedChange[]): boolean =>
+  haveOverlapped(lifetimes) || changes.some(({ creations }) => creations.length > 1);

@@ -1,0 +1,245 @@
+import { elementKey, type ServerUuid, sameValue, type Value, type ValueBytes } from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
+import { isRecord } from "../../api/is-record.js";
+import type { ClientStep, CountChange, PlaceChange } from "../record/entry-change.js";
+import {
+  type AttributeType,
+  counterIn,
+  type EntryContent,
+  heldVersions,
+  type Place,
+  type PlaceVersion,
+  PRESENT,
+  typeOf,
+} from "../record/places.js";
+import { isRevert, type LoggedChange, microsOf } from "./counted-changes.js";
+import type { EntryLog } from "./entry-log.js";
+import { haveOverlapped, lifetimesOf } from "./lifetimes.js";
+
+/** A value that a place is known to have had, or its removal. */
+export interface KnownValue<C> {
+  readonly micros: number;
+  readonly server?: ServerUuid;
+  readonly value: ValueBytes | undefined;
+  /**
+   * The change that wrote the value. A value without one is older than the records, belongs to a creation, or was
+   * written by a node that keeps no records.
+   */
+  readonly change?: C;
+  /** Set if a revert has undone the value, and the record of the transaction that wrote it has expired since. */
+  readonly isPermanentlyUndone?: boolean;
+}
+
+export interface PlaceTimeline<C> extends Place {
+  readonly current: ValueBytes | undefined;
+  /** All known values, newest first. */
+  readonly values: readonly KnownValue<C>[];
+  /** The recorded writes, oldest first. */
+  readonly writes: readonly Write<C, PlaceChange>[];
+}
+
+/** An amount that was added to a counter. Several nodes may have recorded the same step of a client. */
+export interface KnownCount<C> extends CountChange {
+  readonly changes: readonly [C, ...C[]];
+}
+
+export interface CounterTimeline<C> {
+  readonly attribute: string;
+  readonly current: number | undefined;
+  readonly counts: readonly KnownCount<C>[];
+}
+
+/** The values of an entry over time, as far as the entry and its records tell them. */
+export interface Timeline<C> {
+  readonly types: ReadonlyMap<string, AttributeType>;
+  readonly places: readonly PlaceTimeline<C>[];
+  readonly counters: readonly CounterTimeline<C>[];
+}
+
+/**
+ * Builds the timeline of an entry.
+ *
+ * @param isRelevant selects the changes that the caller wants to look behind. If one of them replaced a set, a map or a
+ * counter by a plain value, the attribute is read as that type.
+ */
+export const timelineOf = <C extends LoggedChange>(
+  { changes, creations, oldestMicros, rules }: EntryLog<C>,
+  content: EntryContent,
+  isRelevant: (change: C) => boolean,
+): Timeline<C> => {
+  const writes = new Map<string, Write<C>[]>();
+  for (const name of content.creations.flatMap(({ attributes }) => [...attributes.keys()]))
+    if (rules.isRecorded(name)) writes.set(name, []);
+  for (const change of changes)
+    for (const row of [...change.places, ...change.counts]) append(writes, row.attribute, { change, row });
+  const hasOverlap = haveOverlapped(lifetimesOf(creations, changes));
+  const types = new Map<string, AttributeType>();
+  const places: PlaceTimeline<C>[] = [];
+  const counters: CounterTimeline<C>[] = [];
+  for (const [attribute, all] of writes) {
+    const [state, declared] = [content.attributes.get(attribute), rules.mergeOf(attribute)];
+    const shown = typeOf(declared, [state]);
+    const hints = all
+      .filter(({ change }) => state === undefined || isRelevant(change))
+      .map(({ row }) => typeOfRow(row));
+    const type = shown === "register" ? (hints.findLast((hint) => hint !== "register") ?? shown) : shown;
+    types.set(attribute, type);
+    if (type === "counter") {
+      counters.push({ attribute, current: counterIn(state), counts: distinctCounts(all) });
+      continue;
+    }
+    const held = heldVersions(content, { attribute, type }, declared);
+    const hasPartialRemovals = hasOverlap || (state?.register !== undefined && (type === "set" || type === "map"));
+    const byPart = new Map<string, Write<C, PlaceChange>[]>([...held.keys()].map((part) => [part, []]));
+    for (const { change, row } of all)
+      for (const one of placesAs(row, type)) append(byPart, one.part, { change, row: one });
+    for (const [part, written] of byPart) {
+      const versions = held.get(part) ?? [];
+      const known = knownValues(versions, written, oldestMicros);
+      const values = [...(hasPartialRemovals ? unhiddenValues(known, written, versions[0]) : []), ...known].sort(
+        newestFirst,
+      );
+      places.push({ attribute, type, part, current: versions[0]?.value, values, writes: written });
+    }
+  }
+  return { types, places, counters };
+};
+
+export const typeOfRow = (row: PlaceChange | CountChange): AttributeType => ("amount" in row ? "counter" : row.type);
+
+export interface Write<C, Row = PlaceChange | CountChange> {
+  readonly change: C;
+  readonly row: Row;
+}
+
+const append = <K, V>(lists: Map<K, V[]>, key: K, value: V): void => {
+  const list = lists.get(key);
+  if (list) list.push(value);
+  else lists.set(key, [value]);
+};
+
+/** Collects the values of one place from the entry, and from the records before and after each write. */
+const knownValues = <C extends LoggedChange>(
+  held: readonly PlaceVersion[],
+  writes: readonly Write<C, PlaceChange>[],
+  oldestMicros: number,
+): KnownValue<C>[] => {
+  const values = new Map<number, KnownValue<C>[]>();
+  const add = (known: KnownValue<C>): void => {
+    const isRepeated = values.get(known.micros)?.some(({ value }) => sameValue(value, known.value));
+    if (known.change || !isRepeated) append(values, known.micros, known);
+  };
+  for (const { change, row } of writes)
+    add({ micros: microsOf(change), server: change.record.changeId.server, value: row.after, change });
+  for (const { changeId, value } of held) add({ micros: changeId.ts, server: changeId.server, value });
+  const last = writes.at(-1);
+  // The value has been removed without a record, and the purge has dropped the trace of that removal.
+  if (held.length === 0 && last?.row.after) add({ micros: microsOf(last.change) + 1, value: undefined });
+  const isExpiredUndone = expiredUndoneIn(writes, oldestMicros);
+  const addEarlier = (micros: number, value: ValueBytes | undefined): void =>
+    add({ micros, value, isPermanentlyUndone: isExpiredUndone(micros) });
+  for (const { change, row } of writes) if (isRevert(change)) addEarlier(row.originMicros, row.after);
+  for (const { row } of writes) addEarlier(row.beforeMicros, row.before);
+  return [...values.values()].flat();
+};
+
+/**
+ * Returns a test for the times of the values that were undone, and whose records have expired. The last revert that went
+ * back beyond the oldest record shows which values those are.
+ */
+export const expiredUndoneIn = (writes: readonly Write<LoggedChange, PlaceChange>[], oldestMicros: number) => {
+  const last = writes.findLast(({ change, row }) => isRevert(change) && row.originMicros < oldestMicros);
+  return (micros: number): boolean => last !== undefined && last.row.originMicros < micros && micros < oldestMicros;
+};
+
+/**
+ * Repeats each value that was still visible after a removal, just after that removal. A removal in one creation does not
+ * hide the value of another creation. Removing a plain value does not hide a concurrent set element or map key either.
+ * The evidence is the current value, and the value that each writer saw.
+ */
+const unhiddenValues = <C extends LoggedChange>(
+  known: readonly KnownValue<C>[],
+  writes: readonly Write<C, PlaceChange>[],
+  current: PlaceVersion | undefined,
+): KnownValue<C>[] => {
+  const sightings = writes.map(({ change, row }) => [row.before, row.beforeMicros, microsOf(change)] as const);
+  if (current) sightings.push([current.value, current.changeId.ts, Number.POSITIVE_INFINITY]);
+  return sightings.flatMap(([seen, writtenMicros, seenMicros]) => {
+    const original = known.find(({ micros, value }) => micros === writtenMicros && sameValue(value, seen));
+    const removals = known.filter(({ micros, value }) => !value && micros > writtenMicros && micros < seenMicros);
+    const removedMicros = Math.max(...removals.map(({ micros }) => micros));
+    return seen && original && removals.length > 0
+      ? [{ ...original, micros: Math.min(removedMicros + 1, seenMicros - 1) }]
+      : [];
+  });
+};
+
+/** Sorts like change IDs. A value whose server is unknown loses to the others with the same time. */
+export const newestFirst = (left: KnownValue<unknown>, right: KnownValue<unknown>): number => {
+  const [leftServer, rightServer] = [left.server ?? "", right.server ?? ""];
+  return right.micros - left.micros || (leftServer === rightServer ? 0 : leftServer < rightServer ? 1 : -1);
+};
+
+/** Converts a write to the type of the attribute. A node with another schema may have written a set or a map whole. */
+const placesAs = (row: PlaceChange | CountChange, type: Place["type"]): readonly PlaceChange[] => {
+  if ("amount" in row) return [];
+  if (row.type === type) return [row];
+  if (row.type !== "register" || type === "custom") return [];
+  const [before, after] = [partsOf(row.before, type), partsOf(row.after, type)];
+  const byCreation = row.beforeByCreation?.map(({ value, micros }) => ({ values: partsOf(value, type), micros }));
+  const all = [before, after, ...(byCreation ?? []).map(({ values }) => values)];
+  return [...new Set(all.flatMap((values) => [...values.keys()]))].map((part) => ({
+    ...row,
+    type,
+    part,
+    before: before.get(part),
+    beforeByCreation: byCreation?.map(({ values, micros }) => ({ value: values.get(part), micros })),
+    after: after.get(part),
+  }));
+};
+
+const partsOf = (bytes: ValueBytes | undefined, type: Place["type"]): Map<string, ValueBytes> => {
+  if (bytes === undefined) return new Map();
+  const value = readValue(bytes);
+  if (type === "set")
+    return new Map([value].flat().map((element) => [elementKey(encodeValue(element as Value)), PRESENT]));
+  return new Map(Object.entries(isRecord(value) ? value : {}).map(([key, one]) => [key, encodeValue(one as Value)]));
+};
+
+/** Lists the amounts that were added to a counter. One step of a client counts once, whichever nodes recorded it. */
+const distinctCounts = <C extends LoggedChange>(writes: readonly Write<C>[]): KnownCount<C>[] => {
+  const counts: KnownCount<C>[] = [];
+  const byClient = new Map<string, Write<C, CountChange & { readonly client: ClientStep }>[]>();
+  for (const { change, row } of writes) {
+    const count = countOf(row);
+    if (count?.client) append(byClient, count.client.by, { change, row: { ...count, client: count.client } });
+    else if (count) counts.push({ ...count, changes: [change] });
+  }
+  for (const steps of byClient.values()) {
+    const byStep = new Map<number, typeof steps>();
+    for (const write of steps) append(byStep, write.row.client.step, write);
+    let previous: ClientStep | undefined;
+    for (const [, same] of [...byStep].sort(([left], [right]) => left - right)) {
+      const { row } = same.reduce((best, one) =>
+        one.row.client.previousStep > best.row.client.previousStep ? one : best,
+      );
+      // A node that lacked the previous step has added that step's amount too.
+      const amount =
+        previous && previous.step > row.client.previousStep ? row.client.total - previous.total : row.amount;
+      counts.push({ ...row, amount, changes: same.map(({ change }) => change) as [C, ...C[]] });
+      previous = row.client;
+    }
+  }
+  return counts;
+};
+
+/** Converts a write to a count. A node with another schema may have written the counter as a plain number. */
+const countOf = (row: PlaceChange | CountChange): CountChange | undefined => {
+  if ("amount" in row) return row;
+  if (row.type !== "register") return undefined;
+  const [before, after] = [row.before, row.after].map((bytes) => {
+    const value = bytes && readValue(bytes);
+    return Number.isSafeInteger(value) ? (value as number) : 0;
+  }) as [number, number];
+  return { attribute: row.attribute, before, amount: after - before, isAssignment: true, client: undefined };
+};

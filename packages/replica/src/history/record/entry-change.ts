@@ -1,0 +1,190 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  causalChangesOfAttribute,
+  compareChangeIds,
+  type EntryState,
+  sameCreation,
+  sameValue,
+  type ValueBytes,
+} from "@concordat/crdt";
+import { countedRowsOf } from "../../merge-type/client-counts.js";
+import { ASSIGNED } from "../../merge-type/counter-assignments.js";
+import { type CreationKey, creationKeyOf } from "./creation-key.js";
+import { counterIn, type EntryContent, heldVersions, type Place, typeOf, versionsByPart } from "./places.js";
+import type { EntryRules } from "./record-rules.js";
+
+/** A `returned` entry was created over its tombstone. A `created` one is new, and holds its first values itself. */
+export type EntryAction = "changed" | "created" | "returned" | "deleted";
+
+/** What one transaction did to one entry. */
+export interface EntryChange {
+  readonly action: EntryAction;
+  /**
+   * The creations that formed the entry on the writing node, earliest first. New values went to the first
+   * one. For an entry that was created again, these are the creations that it replaces.
+   */
+  readonly creations: readonly CreationKey[];
+  readonly places: readonly PlaceChange[];
+  readonly counts: readonly CountChange[];
+}
+
+export interface PlaceChange extends Place {
+  readonly before: ValueBytes | undefined;
+  /** When `before` was written. It is 0 if the place had never been written. */
+  readonly beforeMicros: number;
+  /** If the change has several `creations`, what each of them held. `before` is their combination. */
+  readonly beforeByCreation?: readonly FormerValue[] | undefined;
+  readonly after: ValueBytes | undefined;
+  /** For a revert, when `after` was originally written. It is 0 for other transactions. */
+  readonly originMicros: number;
+}
+
+export interface FormerValue {
+  readonly value: ValueBytes | undefined;
+  /** When the value was written or removed. It is 0 if the place had never been written. */
+  readonly micros: number;
+}
+
+export interface CountChange {
+  readonly attribute: string;
+  /** The value of the counter before the transaction. */
+  readonly before: number;
+  readonly amount: number;
+  /** Whether the counter was set to a number, and not incremented. */
+  readonly isAssignment: boolean;
+  /** Set if the amount is the new part of a client's running total. */
+  readonly client: ClientStep | undefined;
+}
+
+export interface ClientStep {
+  readonly by: string;
+  readonly step: number;
+  /** The last step of this client that the writing node had, or -1. */
+  readonly previousStep: number;
+  readonly total: number;
+}
+
+export const CREATION: EntryChange = { action: "created", creations: [], places: [], counts: [] };
+
+/** A write that changed no value, such as the confirmation of a conflict's winner. */
+export const CONFIRMATION: EntryChange = { action: "changed", creations: [], places: [], counts: [] };
+
+/**
+ * Compares an entry before and after the transaction `changeId`. Returns `undefined` if the transaction wrote nothing
+ * that is recorded. Changes by others that the transaction only merged are left out, because they have their own
+ * records.
+ */
+export const entryChangeOf = (
+  before: EntryContent | undefined,
+  after: EntryState,
+  changeId: ChangeId,
+  rules: EntryRules,
+): EntryChange | undefined => {
+  const isOwn = (other: ChangeId | undefined): boolean =>
+    other !== undefined && compareChangeIds(other, changeId) === 0;
+  const action = actionOf(before?.shown, after, isOwn);
+  if (action === undefined || before === undefined) return action && CREATION;
+  const isReplaced = !sameCreation(before.shown, after) && isOwn(after.createdAt);
+  // No reader has seen the values of a creation that this transaction has also deleted.
+  const names = isReplaced
+    ? new Set(action === "deleted" ? [] : [...before.attributes.keys(), ...after.attributes.keys()])
+    : after.attributes.keys();
+  const creations =
+    before.creations.length === 1
+      ? before.creations
+      : before.creations.toSorted((left, right) => compareChangeIds(left.createdAt, right.createdAt));
+  const places: PlaceChange[] = [];
+  const counts: CountChange[] = [];
+  let isWritten = action !== "changed" || isReplaced;
+  for (const attribute of names) {
+    const [had, has] = [before.attributes.get(attribute), after.attributes.get(attribute)];
+    if (had === has || !rules.isRecorded(attribute) || !(isReplaced || hasChange(has, isOwn))) continue;
+    isWritten = true;
+    const declared = rules.mergeOf(attribute);
+    const type = typeOf(declared, [had, has]);
+    if (type === "counter") {
+      const isAssignment = isReplaced || isOwn(has?.register?.changeId) || isOwn(has?.named?.get(ASSIGNED)?.changeId);
+      counts.push(...countChanges(attribute, had, has, isAssignment));
+      continue;
+    }
+    const [old, now] = [heldVersions(before, { attribute, type }, declared), versionsByPart(has, type, declared)];
+    const byCreation =
+      creations.length > 1
+        ? creations.map(({ attributes }) => versionsByPart(attributes.get(attribute), type, declared))
+        : undefined;
+    for (const part of old.keys()) if (!now.has(part)) now.set(part, []);
+    for (const [part, [written]] of now) {
+      const held = old.get(part)?.[0];
+      const isSame = held?.changeId.ts === written?.changeId.ts && sameValue(held?.value, written?.value);
+      const isForeign = written !== undefined && !isReplaced && !isOwn(written.changeId);
+      // A new creation lacks the removals of the old one, so the record is the only place that remembers them.
+      const isEmpty = !held?.value && !written?.value && type !== "custom" && !isReplaced;
+      if (isSame || isForeign || isEmpty) continue;
+      const beforeMicros = held?.changeId.ts ?? 0;
+      const beforeByCreation = byCreation?.map((parts): FormerValue => {
+        const version = parts.get(part)?.[0];
+        return { value: version?.value, micros: version?.changeId.ts ?? 0 };
+      });
+      places.push({
+        attribute,
+        type,
+        part,
+        before: held?.value,
+        beforeMicros,
+        beforeByCreation,
+        after: written?.value,
+        originMicros: 0,
+      });
+    }
+  }
+  return isWritten
+    ? { action, creations: creations.map(({ createdAt }) => creationKeyOf(createdAt)), places, counts }
+    : undefined;
+};
+
+type IsOwn = (changeId: ChangeId | undefined) => boolean;
+
+const actionOf = (before: EntryState | undefined, after: EntryState, isOwn: IsOwn): EntryAction | undefined => {
+  if (before?.kind === "live") {
+    if (after.kind === "live") return "changed";
+    return isOwn(after.deletion.changeId) ? "deleted" : undefined;
+  }
+  if (after.kind !== "live" || !isOwn(after.createdAt)) return undefined;
+  return before ? "returned" : "created";
+};
+
+const hasChange = (state: AttributeState | undefined, isOwn: IsOwn): boolean => {
+  if (isOwn(state?.register?.changeId)) return true;
+  for (const { changeId } of causalChangesOfAttribute(state ?? {})) if (isOwn(changeId)) return true;
+  return false;
+};
+
+/** Splits the change of a counter into the steps of clients, which other nodes may record too, and the rest. */
+const countChanges = (
+  attribute: string,
+  had: AttributeState | undefined,
+  has: AttributeState | undefined,
+  isAssignment: boolean,
+): CountChange[] => {
+  const before = counterIn(had) ?? 0;
+  let rest = (counterIn(has) ?? 0) - before;
+  const counts: CountChange[] = [];
+  const known = countedRowsOf(had ?? {});
+  for (const [key, [step, total]] of countedRowsOf(has ?? {})) {
+    const [previousStep, previousTotal] = known.get(key) ?? [-1, 0];
+    if (!key.startsWith("+") || step <= previousStep) continue;
+    const amount = total - previousTotal;
+    counts.push({
+      attribute,
+      before,
+      amount,
+      isAssignment: false,
+      client: { by: key.slice(1), step, previousStep, total },
+    });
+    rest -= amount;
+  }
+  return rest !== 0 || isAssignment
+    ? [...counts, { attribute, before, amount: rest, isAssignment, client: undefined }]
+    : counts;
+};

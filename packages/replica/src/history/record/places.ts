@@ -1,0 +1,137 @@
+import {
+  type AttributeState,
+  compareChangeIds,
+  deletedAtOf,
+  deletedWith,
+  type EntryState,
+  isElsewhere,
+  liveCreations,
+  type MergeKind,
+  newestChangeOf,
+  sameCreation,
+  type ValueBytes,
+  type Version,
+  versionsOf,
+  visibleKind,
+} from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import { isDefinedKind } from "../../api/merge-kind.js";
+import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
+import { partedKind, shownEntry, shownState } from "../../merge-type/shown-state.js";
+import { visibleValue } from "../../merge-type/visible-value.js";
+
+/** The merge type by which the history treats an attribute. */
+export type AttributeType = MergeKind | "custom";
+
+/** A part of an entry that is overwritten as a whole: a register, one element of a set, or one key of a map. */
+export interface Place {
+  readonly attribute: string;
+  readonly type: Exclude<AttributeType, "counter">;
+  /** The `ElementKey` of an element, or the key of a map. It is empty for the other types. */
+  readonly part: string;
+}
+
+export const placeKey = ({ attribute, part }: Pick<Place, "attribute" | "part">): string =>
+  `${attribute.length} ${attribute}${part}`;
+
+/** The value of the place of an element that is in its set. */
+export const PRESENT: ValueBytes = encodeValue(true);
+
+export type PlaceVersion = Pick<Version, "changeId" | "value">;
+
+/** What an entry holds, or held when it was deleted. */
+export interface EntryContent {
+  /** The entry as readers see it, which may be a tombstone. */
+  readonly shown: EntryState;
+  /** The creations that form the entry: the live ones, or else those that were deleted last. */
+  readonly creations: readonly EntryState[];
+  readonly attributes: ReadonlyMap<string, AttributeState>;
+}
+
+/** Leaves out the creations that their own transaction deleted. No reader has seen them, and they have no record. */
+export const everVisible = (creations: readonly EntryState[]): readonly EntryState[] => {
+  const wasVisible = (one: EntryState): boolean =>
+    one.kind === "live" || compareChangeIds(one.createdAt, deletedAtOf(one)) !== 0;
+  return creations.every(wasVisible) ? creations : creations.filter(wasVisible);
+};
+
+/** Combines the creations of a UUID. Returns `undefined` if there are none, or if the entry has left a site's areas. */
+export const contentOf = (held: readonly EntryState[], merges: DeclaredMerges): EntryContent | undefined => {
+  const all = everVisible(held);
+  const shown = all.length === 1 && !all[0]?.conflictOf ? all[0] : shownEntry(all, merges);
+  if (shown === undefined || isElsewhere(shown)) return undefined;
+  if (all.length === 1) return { shown, creations: all, attributes: shown.attributes };
+  if (shown.kind === "live") return { shown, creations: liveCreations(all), attributes: shown.attributes };
+  const creations = deletedWith(shown, all).filter((one) => sameCreation(one, shown) || !isElsewhere(one));
+  const undeleted = creations.map(({ deletion: _, ...creation }): EntryState => ({ ...creation, kind: "live" }));
+  return { shown, creations, attributes: (shownEntry(undeleted, merges) as EntryState).attributes };
+};
+
+/**
+ * Returns the declared type of an attribute, or else the first type other than `register` that one of `states` shows.
+ */
+export const typeOf = (declared: DeclaredMerge, states: readonly (AttributeState | undefined)[]): AttributeType => {
+  if (isDefinedKind(declared)) return "custom";
+  const parted = partedKind(declared);
+  if (parted) return parted;
+  for (const state of states) {
+    const kind = (state && visibleKind(shownState(state, undefined))) ?? "register";
+    if (kind === "set" || kind === "map" || kind === "counter") return kind;
+    if (kind !== "register" && !kind.startsWith("x.concordat/")) return "custom";
+  }
+  return "register";
+};
+
+/** Returns the concurrent versions of each place of an attribute, newest first, by `Place.part`. */
+export const versionsByPart = (
+  state: AttributeState | undefined,
+  type: Place["type"],
+  declared: DeclaredMerge,
+): Map<string, readonly PlaceVersion[]> => {
+  const parts = new Map<string, readonly PlaceVersion[]>();
+  if (state === undefined) return parts;
+  if (type === "custom") {
+    const changeId = newestChangeOf(state);
+    return changeId ? parts.set("", [{ changeId, value: customValueOf(state, declared) }]) : parts;
+  }
+  const { register, set, map } = shownState(state, type);
+  if (type === "register" && register) parts.set("", versionsOf(register));
+  if (type === "map") for (const [key, one] of map?.keys ?? []) parts.set(key, versionsOf(one));
+  if (type === "set")
+    for (const [key, { changeId, present }] of set?.elements ?? [])
+      parts.set(key, [{ changeId, value: present ? PRESENT : undefined }]);
+  return parts;
+};
+
+/** Like `versionsByPart`, but adds the removals that the combination of several creations leaves out. */
+export const heldVersions = (
+  { attributes, creations }: EntryContent,
+  { attribute, type }: Omit<Place, "part">,
+  declared: DeclaredMerge,
+): Map<string, readonly PlaceVersion[]> => {
+  const parts = versionsByPart(attributes.get(attribute), type, declared);
+  if (creations.length === 1) return parts;
+  for (const creation of creations)
+    for (const [part, [removal]] of versionsByPart(creation.attributes.get(attribute), type, declared)) {
+      const [held] = parts.get(part) ?? [];
+      if (removal === undefined || removal.value || held?.value) continue;
+      if (held === undefined || compareChangeIds(removal.changeId, held.changeId) > 0) parts.set(part, [removal]);
+    }
+  return parts;
+};
+
+/** Returns the value of a counter, or `undefined` if the attribute holds no number. */
+export const counterIn = (state: AttributeState | undefined): number | undefined => {
+  const value = state && visibleValue(state, "counter");
+  return typeof value === "number" ? value : undefined;
+};
+
+const customValueOf = (state: AttributeState, declared: DeclaredMerge): ValueBytes | undefined => {
+  const value = visibleValue(state, declared);
+  try {
+    return value === undefined ? undefined : encodeValue(value);
+  } catch {
+    // A custom merge type may show a value that cannot be stored, which must not make the write fail.
+    return undefined;
+  }
+};

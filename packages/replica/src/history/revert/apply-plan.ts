@@ -1,0 +1,89 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  deletedEntry,
+  type ElementKey,
+  type EntryState,
+  type LiveEntry,
+} from "@concordat/crdt";
+import { visibleCopy } from "../../batch/write-attribute.js";
+import type { DeclaredMerges } from "../../database/constraint-index.js";
+import { COUNTED, carriedCounts } from "../../merge-type/client-counts.js";
+import { changeElements, withWhole, writeCounts, writeKey, writeNamed } from "../../merge-type/kind-writes.js";
+import { countedOnce } from "../../transaction/entry-transaction.js";
+import type { EntryContent } from "../record/places.js";
+import type { EntryPlan } from "./plan-entry.js";
+
+/**
+ * Returns the state of an entry after a plan that does not keep it. Values are written as they were stored, without the
+ * transforms of the schema, which have already been applied to them.
+ *
+ * @throws ReplicaError `invalid_change` or `unknown_merge_kind`.
+ */
+export const plannedState = (
+  plan: EntryPlan,
+  content: EntryContent,
+  changeId: ChangeId,
+  merges: DeclaredMerges,
+): EntryState => {
+  const { shown } = content;
+  if (plan.action === "delete") return deletedEntry(shown, changeId);
+  const changed = withPlaces(content.attributes, plan, changeId);
+  const entry =
+    shown.kind === "live" ? { ...shown, attributes: changed } : returnedEntry(shown, changed, plan, changeId, merges);
+  const attributes = new Map(entry.attributes);
+  for (const [name, totals] of plan.counts) {
+    const state = writeCounts(attributes.get(name), totals, changeId);
+    if (state) attributes.set(name, state);
+  }
+  return { ...entry, attributes };
+};
+
+const withPlaces = (
+  before: EntryContent["attributes"],
+  { places }: EntryPlan,
+  changeId: ChangeId,
+): Map<string, AttributeState> => {
+  const attributes = new Map(before);
+  const sets = new Map<string, { readonly add: ElementKey[]; readonly remove: ElementKey[] }>();
+  for (const { attribute, type, part, value, isDifferent } of places) {
+    if (!isDifferent) continue;
+    const state = attributes.get(attribute) ?? {};
+    if (type === "register") attributes.set(attribute, withWhole(state, value, changeId));
+    else if (type === "map") attributes.set(attribute, writeKey(state, part, value, changeId));
+    else {
+      const elements = sets.get(attribute) ?? { add: [], remove: [] };
+      elements[value ? "add" : "remove"].push(part as ElementKey);
+      sets.set(attribute, elements);
+    }
+  }
+  for (const [attribute, { add, remove }] of sets) {
+    const state = changeElements(attributes.get(attribute), remove, add, changeId);
+    if (state) attributes.set(attribute, state);
+  }
+  return attributes;
+};
+
+/** Creates a deleted entry again. Two nodes that do so at once create one entry, whose counters count once. */
+const returnedEntry = (
+  { uuid }: EntryState,
+  values: ReadonlyMap<string, AttributeState>,
+  { types }: EntryPlan,
+  changeId: ChangeId,
+  declared: DeclaredMerges,
+): LiveEntry => {
+  const merges = new Map(declared);
+  for (const [name, type] of types) if (type !== "register" && type !== "custom") merges.set(name, type);
+  const copy = visibleCopy(values, changeId, merges);
+  const entry = countedOnce(
+    { kind: "live", uuid, createdAt: changeId, conflictOf: undefined, attributes: copy },
+    changeId,
+    true,
+  );
+  const attributes = new Map(entry.attributes);
+  for (const [name, state] of entry.attributes) {
+    const counts = state.counter && carriedCounts(values.get(name) ?? {}, changeId);
+    if (counts) attributes.set(name, writeNamed(state, COUNTED, counts, changeId));
+  }
+  return { ...entry, attributes };
+};

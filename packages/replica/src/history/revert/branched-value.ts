@@ -1,0 +1,112 @@
+import { DEFAULT_MICROS, sameValue } from "@concordat/crdt";
+import { isRevert, microsOf } from "../read/counted-changes.js";
+import type { EntryLog } from "../read/entry-log.js";
+import { expiredUndoneIn, type KnownValue, newestFirst, type PlaceTimeline } from "../read/timeline.js";
+import { type CreationKey, creationKeyOf } from "../record/creation-key.js";
+import type { FormerValue } from "../record/entry-change.js";
+import { type EntryContent, versionsByPart } from "../record/places.js";
+import { isValueInForce, type JudgedChange } from "./existence.js";
+import type { Lineage } from "./lineage.js";
+
+/*
+ * This file finds the value in force of one place, in an entry that disconnected nodes have created several times. Each
+ * creation has its own values, and they are combined as a read combines them. See sections 3 and 11 of the data model.
+ */
+
+type Known = KnownValue<JudgedChange>;
+
+const NEVER_WRITTEN: Known = { micros: 0, value: undefined };
+
+/**
+ * Returns the value that a place is to have, or `undefined` if the records do not explain the value that it has now.
+ */
+export const branchedValueOf = (
+  place: PlaceTimeline<JudgedChange>,
+  { oldestMicros, rules }: EntryLog<JudgedChange>,
+  content: EntryContent,
+  lineage: Lineage,
+): Known | undefined => {
+  const { attribute, type, part, writes } = place;
+  const held = new Map<CreationKey, Known[]>();
+  for (const { attributes, createdAt } of content.creations) {
+    const versions = versionsByPart(attributes.get(attribute), type, rules.mergeOf(attribute)).get(part) ?? [];
+    const values = versions.map(({ changeId, value }) => ({ micros: changeId.ts, server: changeId.server, value }));
+    held.set(creationKeyOf(createdAt), values);
+  }
+  const isExpiredUndone = expiredUndoneIn(writes, oldestMicros);
+  const known = new Map(
+    lineage.members.map((creation) => [creation, valuesIn(creation, place, held.get(creation), lineage)]),
+  );
+  const newest = lineage.current.flatMap((creation) => known.get(creation)?.toSorted(newestFirst)[0] ?? []);
+  if (!sameValue(combined(newest).value, place.current)) return undefined;
+
+  // A revert may be the only remaining source of the value that it has restored.
+  const times = new Set([0, ...[...known.values()].flat().map(({ micros }) => micros)]);
+  for (const { change, row } of writes)
+    if (isRevert(change) && !times.has(row.originMicros))
+      known.get(lineage.targetOf(change) ?? "")?.push({ micros: row.originMicros, value: row.after });
+
+  const inForce = new Map<CreationKey, Known>();
+  const combinedOf = (creations: readonly CreationKey[]): Known =>
+    combined(creations.flatMap((one) => inForce.get(one) ?? []));
+  for (const [creation, values] of known) {
+    const own = values.filter((one) => isValueInForce(one) && !isExpiredUndone(one.micros));
+    const birth = lineage.birthOf(creation);
+    // A creation that a revert made, or that is undone, continues with the values of its parents.
+    if (birth && (isRevert(birth) || birth.isUndone)) own.push(combinedOf(birth.creations));
+    inForce.set(creation, own.sort(newestFirst)[0] ?? NEVER_WRITTEN);
+  }
+  return combinedOf(lineage.current);
+};
+
+/** Combines one value of each creation. A removal hides only the default values of the other creations. */
+const combined = (values: readonly Known[]): Known => {
+  const sorted = values.toSorted(newestFirst);
+  return sorted.find(({ micros, value }) => value && micros !== DEFAULT_MICROS) ?? sorted[0] ?? NEVER_WRITTEN;
+};
+
+/**
+ * Collects the values that a place has had in one creation.
+ *
+ * @param held the versions that the creation holds, if it is a current one.
+ */
+const valuesIn = (
+  creation: CreationKey,
+  { writes }: PlaceTimeline<JudgedChange>,
+  held: readonly Known[] | undefined,
+  lineage: Lineage,
+): Known[] => {
+  const own = writes.flatMap(({ change, row }) => {
+    const index = change.creations.indexOf(creation);
+    const isTarget = lineage.targetOf(change) === creation;
+    if ((index < 0 && !isTarget) || change.lostIn?.includes(creation)) return [];
+    const before: FormerValue | undefined =
+      index < 0 ? undefined : (row.beforeByCreation?.[index] ?? { micros: row.beforeMicros, value: row.before });
+    // A row that is not in the record was converted from a plain value, which replaces the whole set.
+    const addsElement = row.type === "set" && row.after !== undefined && change.places.includes(row);
+    // Any other write removes the place from the creations that are not its target.
+    const isWritten = isTarget || !(addsElement || lineage.isBirth(change));
+    return [{ change, before, isWritten, value: isTarget ? row.after : undefined }];
+  });
+  const values: Known[] = [];
+  // The next value that a later writer saw in the creation, or else the value that the creation still holds.
+  let survivor: FormerValue | undefined = held?.[0]?.value && held[0];
+  for (const { change, before, isWritten, value } of own.toReversed()) {
+    const micros = microsOf(change);
+    // Where the writer saw nothing to remove, it has left no trace, so a value that it had not seen survives.
+    const isMissed =
+      !value && before && !before.value && survivor && before.micros < survivor.micros && survivor.micros < micros;
+    if (isWritten && !isMissed) values.push({ micros, server: change.record.changeId.server, value, change });
+    if (before?.value) survivor = before;
+  }
+  // The value has been removed without a record, and the purge has dropped the trace of that removal.
+  if (held?.length === 0 && values[0]?.value) values.push({ micros: values[0].micros + 1, value: undefined });
+  const byTime = new Map(values.map((one) => [one.micros, one]));
+  const others = [...(held ?? []), ...own.flatMap(({ before }) => (before?.micros ? before : []))];
+  const isRecorded = ({ micros, value }: Known): boolean =>
+    byTime.has(micros) && sameValue(byTime.get(micros)?.value, value);
+  // The server breaks the tie between the first values of two creations of the same microsecond.
+  const createdAt = lineage.createdAtOf(creation);
+  const withServer = (one: Known): Known => (one.micros === createdAt?.ts ? { server: createdAt.server, ...one } : one);
+  return [...values, ...others.filter((one) => !isRecorded(one)).map(withServer)];
+};

@@ -1,0 +1,124 @@
+import { APART, causalChangesOfAttribute, type NamedKind, versionsOf } from "@concordat/crdt";
+import { FOLLOWS } from "../../constraint/retimed-value.js";
+import { isRevert, type LoggedChange, microsOf } from "../read/counted-changes.js";
+import type { EntryLog } from "../read/entry-log.js";
+import { lifetimesOf } from "../read/lifetimes.js";
+import type { KnownValue } from "../read/timeline.js";
+import type { EntryContent } from "../record/places.js";
+
+/** A recorded change, with the state of its transaction once the revert has marked it. */
+export interface JudgedChange extends LoggedChange {
+  /** Whether this revert undoes the transaction, or puts it in force again. */
+  readonly isSelected: boolean;
+  readonly isUndone: boolean;
+}
+
+/**
+ * Returns whether a value is in force. What a revert wrote is no value of its own, because it repeats an earlier one.
+ */
+export const isValueInForce = ({ change, isPermanentlyUndone }: KnownValue<JudgedChange>): boolean =>
+  !isPermanentlyUndone && !(change && (change.isUndone || isRevert(change)));
+
+/** What a revert does about the existence of an entry. */
+export type Existence =
+  | "stays live"
+  | "stays deleted"
+  | "is deleted"
+  | "returns"
+  /** The revert would delete the entry, but somebody else has written to it since. */
+  | "is kept live"
+  /** The revert would change the entry or bring it back, but somebody else has deleted it. */
+  | "is kept deleted";
+
+/**
+ * Decides whether an entry exists after a revert. That changes only through a selected creation or deletion, and only in
+ * the direction of that change. The function is pure.
+ */
+export const existenceOf = (entry: EntryLog<JudgedChange>, content: EntryContent): Existence => {
+  const { shown } = content;
+  const recorded = new Set(entry.changes.map(microsOf));
+  const lifetimes = lifetimesOf(entry.creations, entry.changes);
+  // A deletion did not end the entry if the deleting node lacked one of its creations.
+  const isOutlived = (micros: number): boolean =>
+    lifetimes.some(({ sinceMicros, untilMicros }) => sinceMicros < micros && micros < untilMicros);
+  // Creations and deletions without a record are never undone, so nothing before such a deletion matters.
+  const ends = lifetimes.map(({ untilMicros }) => untilMicros).filter(Number.isFinite);
+  const startMicros = Math.max(0, ...ends.filter((micros) => !recorded.has(micros) && !isOutlived(micros)));
+  const events = entry.changes.filter(
+    (change) =>
+      !isRevert(change) &&
+      microsOf(change) > startMicros &&
+      (isCreation(change) || (change.action === "deleted" && !isOutlived(microsOf(change)))),
+  );
+  const ending = events.findLast((change) => change.isSelected && !bringsEntry(change));
+  const isBrought = events.some((change) => change.isSelected && bringsEntry(change));
+  const last = events.findLast(({ isUndone }) => !isUndone);
+  const lastMicros = last ? microsOf(last) : startMicros;
+  // A creation is no event if it has no record, or if its transaction deleted the former creation first.
+  const hasLaterCreation = lifetimes.some(
+    ({ sinceMicros }) => sinceMicros > lastMicros && isInForceAt(entry.changes, sinceMicros),
+  );
+  const existsInForce = hasLaterCreation || (last ? last.action !== "deleted" : events[0]?.action === "deleted");
+  // Later work keeps an entry even if its creation is undone.
+  const revival = entry.changes.find((change) => microsOf(change) > lastMicros && isCreation(change));
+  const isNeeded = existsInForce || (revival !== undefined && isWrittenSince(entry, microsOf(revival), recorded));
+  if (shown.kind === "live") {
+    if (ending === undefined || (isBrought && existsInForce)) return "stays live";
+    const sinceMicros = ending.action === "deleted" ? shown.createdAt.ts : microsOf(ending);
+    return isNeeded || isWrittenSince(entry, sinceMicros, recorded) ? "is kept live" : "is deleted";
+  }
+  const isRevertible = versionsOf(shown.deletion).every(({ changeId }) => recorded.has(changeId.ts));
+  if (isBrought && isRevertible && isNeeded) return "returns";
+  return ending ? "stays deleted" : "is kept deleted";
+};
+
+/**
+ * Returns when somebody last created the entry again after a deletion, or 0. Whoever does that gives all of its values,
+ * so nothing older counts.
+ */
+export const recreatedMicros = ({ changes, creations }: EntryLog<JudgedChange>): number => {
+  const lifetimes = lifetimesOf(creations, changes);
+  // The creating node may not have had the tombstone, in which case its record says `created`.
+  const rebirths = lifetimes
+    .map(({ sinceMicros }) => sinceMicros)
+    .filter((micros, at) => at > 0 && lifetimes.slice(0, at).every(({ untilMicros }) => untilMicros <= micros))
+    .filter((micros) => isInForceAt(changes, micros));
+  const returned = changes.findLast((change) => change.action === "returned" && isInForce(change));
+  return Math.max(returned ? microsOf(returned) : 0, ...rebirths);
+};
+
+const isInForce = (change: JudgedChange): boolean => !isRevert(change) && !change.isUndone;
+
+/** Returns whether the write at `micros` is in force. A write without a record always is. */
+const isInForceAt = (changes: readonly JudgedChange[], micros: number): boolean =>
+  changes.every((change) => microsOf(change) !== micros || isInForce(change));
+
+/** A creation that is in force brings the entry, and so does a deletion that is undone. */
+const bringsEntry = ({ action, isUndone }: JudgedChange): boolean => (action === "deleted") === isUndone;
+
+const isCreation = ({ action }: LoggedChange): boolean => action === "created" || action === "returned";
+
+/** The notes with which a full node writes an area on its own. Those writes are nobody's work. */
+const AREA_NOTES: readonly NamedKind[] = [FOLLOWS, APART];
+
+/** Returns whether the entry has a write after `sinceMicros` that is in force, with or without a record. */
+const isWrittenSince = (
+  { changes, creations }: EntryLog<JudgedChange>,
+  sinceMicros: number,
+  recorded: ReadonlySet<number>,
+): boolean => {
+  const work = changes.filter((change) => !isRevert(change) && !change.isUndone && change.action !== "deleted");
+  if (work.some((change) => microsOf(change) > sinceMicros)) return true;
+  const isUnrecorded = (micros: number): boolean => micros > sinceMicros && !recorded.has(micros);
+  const moved = new Set<string>();
+  for (const [name, state] of creations.flatMap(({ attributes }) => [...attributes])) {
+    const notes = AREA_NOTES.flatMap((kind) => state.named?.get(kind) ?? []).flatMap(versionsOf);
+    if (notes.length > 0) moved.add(name);
+    for (const { changeId } of causalChangesOfAttribute(state))
+      if (isUnrecorded(changeId.ts) && !notes.some((note) => note.changeId.ts === changeId.ts)) return true;
+  }
+  // A write without a record may since have been overwritten by one that is undone.
+  return changes.some(({ places }) =>
+    places.some(({ attribute, beforeMicros }) => isUnrecorded(beforeMicros) && !moved.has(attribute)),
+  );
+};

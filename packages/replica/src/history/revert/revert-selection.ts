@@ -1,0 +1,85 @@
+import type { Uuid } from "@concordat/crdt";
+import { ReplicaError } from "../../api/replica-error.js";
+import type { HistoryRecord } from "../../database/history-record.js";
+import { shortIdOf } from "../../database/record-uuid.js";
+import { uuidsIn } from "../../database/rows.js";
+import type { RevertStep } from "../../transaction/entry-transaction.js";
+import { matchingTransactions, type TransactionFilter } from "../read/history-filter.js";
+import { type HistoryLog, isUndoneAt } from "../read/history-log.js";
+
+/** The work of one revert. */
+export interface RevertSelection {
+  /** The transactions that the filter matched, oldest first. */
+  readonly matched: readonly Uuid[];
+  /** The turn that the revert gives to each transaction that it undoes or puts in force again. */
+  readonly turns: ReadonlyMap<Uuid, number>;
+  readonly marks: RevertStep["marks"];
+  /** Whether the marks change the state of a transaction. If they do not, an earlier run has already written them. */
+  readonly hasNewTurns: boolean;
+  /** The entries that those transactions wrote. Entries that were written later come first. */
+  readonly entries: readonly Uuid[];
+}
+
+/**
+ * Finds the transactions that a revert turns.
+ *
+ * @throws ReplicaError `invalid_argument`, `transaction_not_found`.
+ */
+export const selectRevert = async (log: HistoryLog, filter: TransactionFilter): Promise<RevertSelection> => {
+  const matched: Uuid[] = [];
+  const targets = new Map<Uuid, Target>();
+  for await (const { id, records } of matchingTransactions(log, { ...filter, isNewestFirst: true })) {
+    const { revert } = records[0];
+    // Otherwise running the same command twice would revert the first run.
+    if (revert && filter.names === undefined) continue;
+    matched.push(id);
+    // The oldest selected transaction decides, because the revert returns to the state before it.
+    if (revert) for (const [marked, target] of await targetsOfRevert(log, revert)) targets.set(marked, target);
+    else targets.set(id, { records, undoes: true });
+  }
+  const writable = log.database.site?.rights.writes;
+  const turns = new Map<Uuid, number>();
+  const marks: RevertStep["marks"][number][] = [];
+  const entries = new Set<Uuid>();
+  let hasNewTurns = false;
+  for (const [id, { records, undoes }] of [...targets].sort(([left], [right]) => (left < right ? 1 : -1))) {
+    const marked = writable ? records.filter(({ area }) => area && writable.includes(area.name)) : records;
+    const before: number[] = [];
+    for (const record of marked) before.push(await log.turnOf(record));
+    const highest = before.reduce((one, other) => Math.max(one, other), 0);
+    const turn = isUndoneAt(highest) === undoes ? highest : highest + 1;
+    hasNewTurns ||= before.some((one) => isUndoneAt(one) !== undoes);
+    turns.set(id, turn);
+    for (const area of new Set(marked.map((record) => writable && record.area?.name))) marks.push({ id, turn, area });
+    for (const { created, written } of records.toReversed())
+      for (const uuid of [...uuidsIn(created), ...uuidsIn(written)].reverse()) entries.add(uuid);
+  }
+  return { matched: matched.reverse(), turns, marks: marks.reverse(), hasNewTurns, entries: [...entries] };
+};
+
+interface Target {
+  readonly records: readonly HistoryRecord[];
+  readonly undoes: boolean;
+}
+
+/** Reverting a revert turns over each of its marks. */
+const targetsOfRevert = async (log: HistoryLog, revert: Uuid): Promise<Map<Uuid, Target>> => {
+  const targets = new Map<Uuid, Target>();
+  for (const { area, marks } of await recordsOf(log, revert, revert))
+    for (const { id, turn } of marks) {
+      // A site can make up marks, so they count only for the records in its area.
+      const records = (await recordsOf(log, id, revert)).filter((one) => !area || one.area?.name === area.name);
+      const all = [...(targets.get(id)?.records ?? []), ...records.filter((one) => one.revert === undefined)];
+      if (all.length > 0) targets.set(id, { records: all, undoes: !isUndoneAt(turn) });
+    }
+  return targets;
+};
+
+const recordsOf = async (log: HistoryLog, id: Uuid, revert: Uuid): Promise<readonly HistoryRecord[]> => {
+  const transaction = await log.transaction(id);
+  if (transaction) return transaction.records;
+  throw new ReplicaError(
+    "transaction_not_found",
+    `The revert ${shortIdOf(revert)} cannot be reverted, because the history has no transaction ${shortIdOf(id)}. Its record may have expired, or may not have reached this node yet.`,
+  );
+};

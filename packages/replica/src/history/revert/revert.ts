@@ -1,0 +1,161 @@
+import { nextTimestamp, type Uuid } from "@concordat/crdt";
+import { expectMembers, expectOnlyOptions } from "../../api/arguments.js";
+import type { HistoryFilter, RecordedChange, RevertOptions, RevertOutcome, SkippedEntry } from "../../api/history.js";
+import { ReplicaError } from "../../api/replica-error.js";
+import { WriteBatch } from "../../batch/write-batch.js";
+import type { Database } from "../../database/database.js";
+import { isHistoryOn } from "../../database/history-settings.js";
+import { transactionIdOf } from "../../database/record-uuid.js";
+import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
+import { EntryTransaction } from "../../transaction/entry-transaction.js";
+import { changesOf, type WrittenChange } from "../../transaction/record-transaction.js";
+import { stageTransaction } from "../../transaction/stage-transaction.js";
+import type { Writer, WriterContext } from "../../transaction/writer.js";
+import { changeView, currentValues } from "../read/change-view.js";
+import { FILTER_OPTIONS, parseEntriesMax, parseFilter } from "../read/history-filter.js";
+import { withHistoryLog } from "../read/history-log.js";
+import { nameOf } from "../read/transaction-view.js";
+import { contentOf } from "../record/places.js";
+import { RecordRules } from "../record/record-rules.js";
+import { type RevertSelection, selectRevert } from "./revert-selection.js";
+import { revertEntries } from "./revert-step.js";
+
+export interface RevertContext {
+  readonly writing: WriterContext;
+  /** Returns the writer. It throws if the replica is closed or read-only. */
+  readonly writable: () => Writer;
+  /** Runs a read on the current database, and repeats it if that database is closed meanwhile. */
+  readonly read: <T>(work: (database: Database) => Promise<T>) => Promise<T>;
+  readonly actor: string;
+}
+
+const ENTRIES_MAX = 100;
+
+/** Implements `Replica.revert`, and throws the errors that it lists. */
+export const revert = async (
+  context: RevertContext,
+  given: HistoryFilter,
+  options: RevertOptions,
+): Promise<RevertOutcome> => {
+  expectMembers(given, "filter");
+  expectOnlyOptions(given, FILTER_OPTIONS);
+  expectOnlyOptions(options, { dryRun: true, by: true, entriesMax: true, onProgress: true, signal: true });
+  const filter = parseFilter(given);
+  const entriesMax = parseEntriesMax(options.entriesMax, ENTRIES_MAX);
+  if (Object.values(given).every((condition) => condition === undefined))
+    throw new ReplicaError(
+      "invalid_argument",
+      "A revert needs at least one condition: transactions, by, since or until.",
+    );
+  const select = async (database: Database): Promise<Revert> => {
+    expectHistory(database);
+    return new Revert(await withHistoryLog(database, (log) => selectRevert(log, filter)), entriesMax);
+  };
+  if (options.dryRun)
+    return context.read(async (database) => (await select(database)).run(rehearsal(context, database), options));
+  context.writable();
+  const run: RunStep = async (work) => {
+    const { actor } = context;
+    const { result } = await context
+      .writable()
+      .transact((one) => one.calls.run(() => work(one)), { actor, readsStore: true });
+    return result;
+  };
+  return (await context.read(select)).run(run, options);
+};
+
+const expectHistory = ({ rules }: Database): void => {
+  if (isHistoryOn(rules)) return;
+  throw new ReplicaError(
+    "history_off",
+    "History is turned off, so nothing can be reverted. Turn it on to record future changes.",
+  );
+};
+
+type RunStep = <T>(work: (transaction: EntryTransaction) => Promise<T>) => Promise<T>;
+
+/** Runs the steps of a dry run in a batch that is never committed, so that each step sees the earlier ones. */
+const rehearsal = ({ actor, writing }: RevertContext, database: Database): RunStep => {
+  const batch = new WriteBatch(database);
+  return (work) =>
+    writing.writeLock.run(async () => {
+      const ts = nextTimestamp(writing.clock.wallMicros(), batch.builder.clockMicros);
+      const transaction = new EntryTransaction(writing, batch, { ts, server: database.writerUuid }, actor);
+      const result = await work(transaction);
+      await stageTransaction(transaction);
+      return result;
+    });
+};
+
+/** One run of a revert. */
+class Revert {
+  /** The ID of the first step that wrote anything. That step has the marks. */
+  #id: Uuid | undefined;
+  readonly #counts = { returned: 0, changed: 0, deleted: 0, skipped: 0 };
+  readonly #entries: RecordedChange[] = [];
+  readonly #skipped: SkippedEntry[] = [];
+
+  constructor(
+    private readonly selection: RevertSelection,
+    private readonly entriesMax: number,
+  ) {}
+
+  async run(runStep: RunStep, { dryRun, onProgress, signal }: RevertOptions): Promise<RevertOutcome> {
+    const { entries, hasNewTurns, matched } = this.selection;
+    const { recordEntriesMax } = REPLICA_LIMITS;
+    let done = 0;
+    for (let pending = entries; pending.length > 0 || (hasNewTurns && this.#id === undefined); ) {
+      const blocked: SkippedEntry[] = [];
+      for (let start = 0; start === 0 || start < pending.length; start += recordEntriesMax) {
+        signal?.throwIfAborted();
+        const uuids = pending.slice(start, start + recordEntriesMax);
+        const obstacles = await runStep((transaction) => this.#step(transaction, uuids));
+        blocked.push(...obstacles);
+        done += uuids.length - obstacles.length;
+        onProgress?.({ done, total: entries.length });
+      }
+      // A later step may have freed a unique value or removed a reference, so blocked entries are tried again.
+      const isStuck = blocked.length === pending.length;
+      if (isStuck) for (const entry of blocked) this.#skip(entry);
+      pending = isStuck ? [] : blocked.map(({ uuid }) => uuid);
+    }
+    if (done < entries.length) onProgress?.({ done: entries.length, total: entries.length });
+    return {
+      revert: this.#id && !dryRun ? nameOf(this.#id) : undefined,
+      transactions: matched.map(nameOf),
+      ...this.#counts,
+      entries: this.#entries,
+      skippedEntries: this.#skipped,
+    };
+  }
+
+  /** Reverts some entries in `transaction`, and returns those that are blocked. */
+  async #step(transaction: EntryTransaction, uuids: readonly Uuid[]): Promise<readonly SkippedEntry[]> {
+    const { changeId, database } = transaction;
+    const { hasNewTurns, marks, turns } = this.selection;
+    expectHistory(database);
+    const { skipped, blocked, origins } = await revertEntries(transaction, uuids, turns);
+    for (const entry of skipped) this.#skip(entry);
+    const isFirst = this.#id === undefined;
+    if (isFirst && hasNewTurns) transaction.announce();
+    if (!transaction.wrote) return blocked;
+    this.#id ??= transactionIdOf(changeId);
+    transaction.revertStep = { id: this.#id, marks: isFirst ? marks : [], origins };
+    for (const change of await changesOf(transaction)) this.#note(change, RecordRules.of(database));
+    return blocked;
+  }
+
+  #note({ uuid, change, before, after }: WrittenChange, allRules: RecordRules): void {
+    const { action } = change;
+    this.#counts[action === "created" ? "returned" : action] += 1;
+    if (this.#entries.length >= this.entriesMax) return;
+    const rules = allRules.forEntry(after);
+    const whole = action === "deleted" ? before : action === "changed" ? undefined : contentOf([after], rules.merges);
+    this.#entries.push(changeView(uuid, change, rules, whole && currentValues(whole, rules)));
+  }
+
+  #skip(entry: SkippedEntry): void {
+    this.#counts.skipped += 1;
+    if (this.#skipped.length < this.entriesMax) this.#skipped.push(entry);
+  }
+}

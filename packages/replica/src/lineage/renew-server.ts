@@ -1,0 +1,222 @@
+import {
+  type CounterTotal,
+  type EntryState,
+  extendLineage,
+  NO_LINEAGE,
+  newestChangesByServer,
+  type Reannouncement,
+  type RuvRow,
+  reannouncedEntry,
+  type ServerUuid,
+} from "@concordat/crdt";
+import type { Operation } from "@concordat/storage";
+import { WriteBatch } from "../batch/write-batch.js";
+import { retimedValue } from "../constraint/retimed-value.js";
+import type { CommitBuilder } from "../database/commit-builder.js";
+import { type CounterBase, readCounterBases } from "../database/counter-base.js";
+import { type Database, EMPTY_ROW } from "../database/database.js";
+import { RecordRestamping } from "../database/history-record.js";
+import { SPACES } from "../database/key-space.js";
+import { identityOperations } from "../database/meta.js";
+import { COMMIT_NAME_BYTES, historyOperation, withdrawnOperation } from "../database/rows.js";
+import { newServerUuid } from "../database/site-state.js";
+import { feedPagesBetween, removalsOf, withSnapshot } from "../database/snapshot-reads.js";
+import { stateOf } from "../database/stored-state.js";
+import { withStream } from "../database/uncovered-changes.js";
+import { foundingOf, otherHistoryTimes, ownCommitBefore } from "./own-history.js";
+
+export interface Renewal {
+  /** The fork point, in microseconds. Changes up to this time stay under the former server UUID. */
+  readonly after: number;
+  /** Whether the fork point is only a guess, so that other nodes may also have some later changes. */
+  readonly isGuess: boolean;
+  /**
+   * Maps future timestamps to corrected ones, preserving their order. By default, timestamps are kept. If it is set, no
+   * other node has any of the moved changes, and no change has the time `after`.
+   */
+  readonly timeOf?: ((ts: number) => number) | undefined;
+  /** The writers whose changes move to the new server UUID, in the order in which they wrote. */
+  readonly writers: readonly ServerUuid[];
+  /** Whether the writers have a second history, of which partners may have passed some changes on to this node. */
+  readonly isFork?: boolean;
+}
+
+interface RenewedServer {
+  readonly renamed: Database;
+  /** The number of entries whose changes were republished. */
+  readonly entries: number;
+}
+
+/**
+ * Gives the replica a new server UUID in one commit, after a fork, a restore, or a clock that was ahead. The caller
+ * must hold the write lock. See section 6 of the data model.
+ *
+ * Local changes after the fork point are republished under the new UUID. If there are any, the rows of their writers in
+ * the version vector are lowered to the common history, and all cursors are dropped, so that this node pulls the other
+ * history like any other changes.
+ */
+export const renewServer = async (database: Database, renewal: Renewal): Promise<RenewedServer> => {
+  const { agreements, identity, latestWriter, state, store } = database;
+  const { after, isGuess, timeOf, writers } = renewal;
+  const to = newServerUuid(database.random, database.site?.rights);
+  const batch = new WriteBatch(database);
+  const { builder } = batch;
+  const timed = (ts: number): number => (ts > after && timeOf ? timeOf(ts) : ts);
+  const { moved, knownUntil } = await reannounce(batch, renewal, { after, to, timeOf: timed });
+  const rows = writers.map((writer) => state.ruv.get(writer) ?? EMPTY_ROW);
+  const row = {
+    seen: Math.max(0, ...rows.map(({ seen }) => seen)),
+    purged: Math.max(0, ...rows.map(({ purged }) => purged)),
+  };
+  const withdrawn = new Map(database.withdrawn);
+  for (const from of row.seen > after ? writers : []) {
+    builder.setRow(from, await rowUntil(database, from, { after, knownUntil }));
+    builder.addOperations([withdrawnOperation(from, after)]);
+    withdrawn.set(from, after);
+  }
+  if (row.seen > after) builder.addOperations(await removalsOf(store, SPACES.cursor));
+  if (isGuess) unclaimOthers(builder, writers, after);
+  // No partner can be assumed to have what lies beyond the lowered rows.
+  if (isGuess || row.seen > after) builder.setUnclaimed(withStream(state.unclaimed, latestWriter, true));
+  // No other node has seen the deletions that were purged after the fork point, so the new UUID inherits that purge
+  // time.
+  const purged = row.purged > after ? timed(row.purged) : 0;
+  const seen = timed(row.seen);
+  if (timeOf) builder.resetClock(seen);
+  if (moved > 0 || purged > 0) {
+    const first = firstOwnRow(database, to, { sinceMicros: timed(after + 1), seen });
+    builder.setRow(to, { ...first.row, purged });
+    builder.addOperations([first.operation]);
+  }
+  // The agreements were about the former UUID, so discard them.
+  agreements.takeOperations();
+  for (const range of [SPACES.agreed, SPACES.counter]) builder.addOperations(await removalsOf(store, range));
+  builder.addOperations(identityOperations({ ...identity, serverUuid: to }));
+  await batch.commit();
+  return { renamed: database.renamed(to, withdrawn), entries: moved };
+};
+
+/**
+ * Moves the changes after the fork point to the new server UUID. The returned `knownUntil` is earlier than the fork
+ * point if a counter's value at that point is unknown.
+ */
+const reannounce = async (
+  batch: WriteBatch,
+  renewal: Renewal,
+  how: Required<Pick<Reannouncement, "after" | "to" | "timeOf">>,
+): Promise<{ readonly moved: number; readonly knownUntil: number }> => {
+  const { database } = batch;
+  const { writers, isFork } = renewal;
+  const isAhead = renewal.timeOf !== undefined;
+  const [first] = writers;
+  if (first === undefined) return { moved: 0, knownUntil: how.after };
+  const forkCommit = await ownCommitBefore(database, first, how.after + 1);
+  const namedValueOf: Reannouncement["namedValueOf"] = (kind, value) => retimedValue(kind, value, how.timeOf);
+  const otherTimes = new Map<ServerUuid, (ts: number) => boolean>();
+  for (const from of isFork ? writers : []) otherTimes.set(from, await otherHistoryTimes(database, from, how.after));
+  const records = new RecordRestamping();
+  let moved = 0;
+  let knownUntil = how.after;
+  await withSnapshot(database.store, async (snapshot) => {
+    const { sequence } = database.state.head;
+    for await (const rows of feedPagesBetween(snapshot, forkCommit?.sequence ?? 0, sequence)) {
+      const states = rows.flatMap(({ entry }) => (entry ? [stateOf(database, entry)] : []));
+      const bases = await readCounterBases(database, states, first);
+      for (const before of states) {
+        let state = before;
+        for (const [at, from] of writers.entries()) {
+          const baseOf = (attribute: string): CounterBase | undefined => {
+            if (isAhead) {
+              const kept = from === first ? before.attributes.get(attribute)?.counter?.totals.get(from) : undefined;
+              return endedBase(before, how.after, kept);
+            }
+            // A later writer had not counted anything at the fork point.
+            return from === first ? baseUntil(bases(before.uuid, attribute), how.after) : emptyBase(how.after);
+          };
+          const one = {
+            ...how,
+            from,
+            earlier: writers.slice(0, at),
+            namedValueOf,
+            isOfOtherHistory: otherTimes.get(from),
+          };
+          state = reannouncedEntry(state, { ...one, baseOf: (name) => counted(baseOf(name)) }) ?? state;
+          for (const attribute of splitCounters(before, one))
+            knownUntil = Math.min(knownUntil, baseOf(attribute)?.until ?? before.createdAt.ts - 1);
+        }
+        if (state === before) continue;
+        // The lowered rows do not cover the changes of the other history until a partner has sent them again.
+        for (const [server, ts] of isFork ? newestChangesByServer(state) : [])
+          if (otherTimes.has(server) && ts > how.after) batch.builder.noteUncovered(server, ts);
+        await batch.restage(before.uuid, records.restamped(before, state));
+        moved += 1;
+      }
+    }
+  });
+  return { moved, knownUntil };
+};
+
+/** Returns the base only if it predates the fork point. A later total belongs to just one of the histories. */
+const baseUntil = (base: CounterBase | undefined, after: number): CounterBase | undefined =>
+  base && base.total.ts <= after ? base : undefined;
+
+/**
+ * Returns the base for correcting timestamps. Other nodes may have any earlier total, so the former UUID ends with a
+ * new total at `after`. The amounts that it keeps count once, even if a copy of this disk corrects them too.
+ *
+ * @param kept the amounts that stay with the former UUID. By default, the new UUID takes the whole count.
+ */
+const endedBase = ({ createdAt }: EntryState, after: number, kept?: CounterTotal): CounterBase | undefined => {
+  const { increments = 0, decrements = 0 } = kept ?? {};
+  return createdAt.ts > after ? undefined : { total: { ts: after, increments, decrements }, until: after };
+};
+
+const emptyBase = (until: number): CounterBase => ({ total: { ts: 0, increments: 0, decrements: 0 }, until });
+
+const counted = (base: CounterBase | undefined): CounterTotal | undefined =>
+  base && base.total.ts > 0 ? base.total : undefined;
+
+const splitCounters = ({ attributes }: EntryState, { from, after }: { from: ServerUuid; after: number }): string[] =>
+  [...attributes].filter(([, { counter }]) => (counter?.totals.get(from)?.ts ?? 0) > after).map(([name]) => name);
+
+/**
+ * Lowers the rows of other servers to the fork point, so that their changes are pulled again. Other nodes may have
+ * applied them to a creation that has now moved, and they must reach the right entry.
+ */
+const unclaimOthers = (builder: CommitBuilder, writers: readonly ServerUuid[], after: number): void => {
+  for (const [server, { seen, purged }] of builder.database.state.ruv) {
+    if (writers.includes(server) || seen <= after) continue;
+    builder.noteUncovered(server, seen);
+    builder.setRow(server, { seen: Math.max(after, purged), purged, lineage: NO_LINEAGE });
+  }
+};
+
+/**
+ * Returns the old UUID's row, lowered to the fork point. If `knownUntil` is earlier, the row is lowered further, but
+ * not below the founding of the domain or below what has been purged.
+ */
+const rowUntil = async (
+  database: Database,
+  writer: ServerUuid,
+  { after, knownUntil }: { readonly after: number; readonly knownUntil: number },
+): Promise<RuvRow> => {
+  const { seen, purged } = database.state.ruv.get(writer) ?? EMPTY_ROW;
+  const founded = (await foundingOf(database, writer))?.lineage.at ?? 0;
+  const until = Math.max(knownUntil, Math.min(after, Math.max(founded, purged)));
+  const commit = await ownCommitBefore(database, writer, until + 1);
+  return { seen: Math.min(seen, until), purged: Math.min(purged, until), lineage: commit?.lineage ?? NO_LINEAGE };
+};
+
+/**
+ * Returns the first version vector row of a new server UUID, and the operation that records its commit. The commit's
+ * last change is at `seen`.
+ */
+export const firstOwnRow = (
+  { random, state, table }: Database,
+  server: ServerUuid,
+  { sinceMicros, seen }: { readonly sinceMicros: number; readonly seen: number },
+): { readonly row: RuvRow; readonly operation: Operation } => {
+  const lineage = extendLineage(NO_LINEAGE, seen, random.bytes(COMMIT_NAME_BYTES));
+  const commit = { lineage, sinceMicros, sequence: state.head.sequence };
+  return { row: { seen, purged: 0, lineage }, operation: historyOperation(table.indexOf(server), commit) };
+};

@@ -1,0 +1,81 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  counterValue,
+  type NamedKind,
+  type ValueBytes,
+  valuesIn,
+} from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
+import type { ClientCount } from "../api/entry.js";
+
+/**
+ * A hidden note next to a counter that clients update with their own running totals. A server adds the new part of a
+ * total to the counter like any increment, and records that here. If two servers add the same part, the note cancels
+ * the duplicate. See section 2 of the data model.
+ */
+export const COUNTED: NamedKind = "x.concordat/counted";
+
+/**
+ * The rows of the note. `+client` holds that client's total, and `-server` holds the negated sum that the server has
+ * added for clients.
+ */
+export type Rows = Map<string, readonly [step: number, amount: number]>;
+
+export const countedRowsOf = ({ named }: AttributeState): Rows => mergedRows(valuesIn(named?.get(COUNTED)));
+
+/** Merges encoded rows. For each key, the row with the highest step wins. */
+export const mergedRows = (values: readonly ValueBytes[]): Rows => {
+  const rows: Rows = new Map();
+  for (const value of values)
+    for (const [key, ...row] of readValue(value) as unknown as readonly (readonly [string, number, number])[]) {
+      const [step, amount] = rows.get(key) ?? [-1, 0];
+      if (row[0] > step || (row[0] === step && row[1] > amount)) rows.set(key, row);
+    }
+  return rows;
+};
+
+export const sumOfRows = (rows: Rows): number => [...rows.values()].reduce((sum, [, amount]) => sum + amount, 0);
+
+export const encodeRows = (rows: Rows) => encodeValue([...rows].map(([key, row]) => [key, ...row]));
+
+/** Returns a counter's value, corrected so that a total that a client sent twice counts once. */
+export const countedIn = (state: AttributeState): number =>
+  (state.counter ? counterValue(state.counter) : 0) + sumOfRows(countedRowsOf(state));
+
+/**
+ * Returns the amount that the totals of clients add, and the updated note. Returns `undefined` if each of these steps,
+ * or a later one, is already known.
+ */
+export const newInCounts = (state: AttributeState, counts: readonly ClientCount[], { server }: ChangeId) => {
+  const rows = countedRowsOf(state);
+  let amount: number | undefined;
+  for (const { by, step, total } of counts) {
+    const [known, before] = rows.get(`+${by}`) ?? [-1, 0];
+    if (step <= known) continue;
+    amount = (amount ?? 0) + (total - before);
+    rows.set(`+${by}`, [step, total]);
+  }
+  if (amount === undefined) return undefined;
+  const [serverStep, added] = rows.get(`-${server}`) ?? [0, 0];
+  return { amount, value: encodeRows(rows.set(`-${server}`, [serverStep + 1, added - amount])) };
+};
+
+/**
+ * Returns the note for a copy of a counter that starts at its current value, so that the clients' totals are not
+ * counted again there. Returns `undefined` if no client has sent a total.
+ */
+export const carriedCounts = (state: AttributeState, { ts }: ChangeId) => {
+  const rows: Rows = new Map([...countedRowsOf(state)].filter(([key]) => key.startsWith("+")));
+  return rows.size === 0 ? undefined : encodeRows(rows.set("", [ts, -sumOfRows(rows)]));
+};
+
+/**
+ * Returns the note for a counter that is overwritten by a plain value, which cancels the correction. Returns
+ * `undefined` if there is none.
+ */
+export const settledCounts = (state: AttributeState, { ts }: ChangeId) => {
+  const rows = countedRowsOf(state);
+  const twice = sumOfRows(rows);
+  return twice === 0 ? undefined : encodeRows(rows.set("", [ts, (rows.get("")?.[1] ?? 0) - twice]));
+};

@@ -1,0 +1,157 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  causalChangesOfAttribute,
+  contextOver,
+  countedTotal,
+  counterValue,
+  type ElementKey,
+  mergeRegisters,
+  type NamedKind,
+  type RegisterState,
+  registerOf,
+  type SetElement,
+  sameValue,
+  type Value,
+  type ValueBytes,
+  writtenRegister,
+} from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import type { ClientCount } from "../api/entry.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { COUNTED, newInCounts, settledCounts } from "./client-counts.js";
+import { hasOtherKinds, JOINT, shownState } from "./shown-state.js";
+
+/**
+ * Writes a plain value that replaces everything in the attribute, or removes the attribute. If the attribute also has
+ * other merge types, a hidden note tells every node that they are replaced, and records the counter's sum at that time.
+ * See section 2 of the data model.
+ */
+export const withWhole = (state: AttributeState, value: ValueBytes | undefined, changeId: ChangeId): AttributeState => {
+  const after = { ...state, register: writtenOver(state, value, changeId) };
+  if (!hasOtherKinds(state, "register")) return after;
+  const note = writtenOver(state, encodeValue([changeId.ts, sumOf(state)]), changeId);
+  const noted = { ...after, named: new Map(state.named).set(JOINT, note) };
+  const counts = settledCounts(state, changeId);
+  return counts ? writeNamed(noted, COUNTED, counts, changeId) : noted;
+};
+
+/**
+ * Adds a hidden note that stops the purge from dropping the attribute's removals. Otherwise a default in another
+ * creation could reappear.
+ */
+export const withKeptMarks = (state: AttributeState, changeId: ChangeId): AttributeState =>
+  state.named ? state : writeNamed(state, JOINT, encodeValue([changeId.ts, 0]), changeId);
+
+/** Creates a register whose writer has seen everything in `state`, of any merge type. */
+export const writtenOver = (state: AttributeState, value: ValueBytes | undefined, changeId: ChangeId): RegisterState =>
+  registerOf([{ changeId, value, context: contextOver(causalChangesOfAttribute(state), changeId.server) }]);
+
+/** Sets the state of elements unconditionally. */
+export const withElements = (state: AttributeState, keys: readonly ElementKey[], to: SetElement): AttributeState => {
+  const elements = new Map(state.set?.elements);
+  for (const key of keys) elements.set(key, to);
+  return { ...state, set: { elements } };
+};
+
+/** Removes and then adds elements of a set, so an element that is in both lists stays. */
+export const changeElements = (
+  state: AttributeState | undefined,
+  remove: readonly ElementKey[],
+  add: readonly ElementKey[],
+  changeId: ChangeId,
+): AttributeState | undefined => {
+  const stored: ReadonlyMap<ElementKey, SetElement> = state?.set?.elements ?? new Map();
+  const shown = shownElements(state);
+  const after = new Map(stored);
+  const adding = new Set(add);
+  const isPresent = (key: ElementKey): boolean => stored.get(key)?.present === true;
+  for (const key of remove)
+    if (!adding.has(key) && (shown.get(key)?.present || isPresent(key))) after.set(key, { changeId, present: false });
+  // An element that is visible only as part of a plain value is written too, because another node may replace that
+  // value.
+  for (const key of adding)
+    if (!shown.get(key)?.present || !isPresent(key)) after.set(key, { changeId, present: true });
+  const changed = after.size !== stored.size || [...after].some(([key, element]) => stored.get(key) !== element);
+  return changed ? { ...state, set: { elements: after } } : state;
+};
+
+export const writeKeys = (
+  state: AttributeState | undefined,
+  remove: readonly string[],
+  set: Readonly<Record<string, Value>>,
+  changeId: ChangeId,
+): AttributeState | undefined => {
+  let after = state;
+  for (const key of remove)
+    if (!Object.hasOwn(set, key) && shownKeys(after).get(key)?.value) after = writeKey(after, key, undefined, changeId);
+  for (const [key, value] of Object.entries(set)) {
+    const bytes = encodeValue(value);
+    const isThere = [shownKeys(state), state?.map?.keys].every((keys) => sameValue(keys?.get(key)?.value, bytes));
+    if (!isThere) after = writeKey(after, key, bytes, changeId);
+  }
+  return after;
+};
+
+/** Writes one key of a map unconditionally. */
+export const writeKey = (
+  state: AttributeState | undefined,
+  key: string,
+  value: ValueBytes | undefined,
+  changeId: ChangeId,
+): AttributeState => {
+  const [shown, stored] = [shownKeys(state).get(key), state?.map?.keys.get(key)];
+  const before = shown && stored && shown !== stored ? mergeRegisters(shown, stored) : (shown ?? stored);
+  const keys = new Map(state?.map?.keys).set(key, writtenRegister(before, changeId, value));
+  return { ...state, map: { keys } };
+};
+
+/**
+ * Adds `amount` to this server's own total. An amount of 0 is written too, which gives the counter the time of
+ * `changeId`.
+ */
+export const withCounted = (state: AttributeState | undefined, amount: number, changeId: ChangeId): AttributeState => {
+  const { server, ts } = changeId;
+  const sum = sumOf(shownState(state ?? {}, "counter")) + amount;
+  const total = countedTotal(state?.counter?.totals.get(server), amount, ts);
+  if (![sum, total.increments, total.decrements].every(Number.isSafeInteger))
+    throw new ReplicaError(
+      "invalid_change",
+      "The counter would exceed 2^53 - 1, the largest integer that can be represented exactly.",
+    );
+  return { ...state, counter: { totals: new Map(state?.counter?.totals).set(server, total) } };
+};
+
+export const addToCounter = (state: AttributeState | undefined, amount: number, changeId: ChangeId): AttributeState =>
+  amount === 0 && state && shownState(state, "counter").counter ? state : withCounted(state, amount, changeId);
+
+export const sumOf = ({ counter }: AttributeState): number => (counter ? counterValue(counter) : 0);
+
+export const writeCounts = (
+  state: AttributeState | undefined,
+  counts: readonly ClientCount[],
+  changeId: ChangeId,
+): AttributeState | undefined => {
+  const added = newInCounts(state ?? {}, counts, changeId);
+  // The counter itself changes too, because older versions ignore the note and read only the counter.
+  return added ? writeNamed(withCounted(state, added.amount, changeId), COUNTED, added.value, changeId) : state;
+};
+
+export const writeNamed = (
+  state: AttributeState | undefined,
+  kind: NamedKind,
+  value: ValueBytes | undefined,
+  changeId: ChangeId,
+): AttributeState => ({
+  ...state,
+  named: new Map(state?.named).set(kind, writtenRegister(state?.named?.get(kind), changeId, value)),
+});
+
+export const presentElements = (state: AttributeState | undefined): ElementKey[] =>
+  [...shownElements(state)].filter(([, { present }]) => present).map(([key]) => key);
+
+const shownElements = (state: AttributeState | undefined): ReadonlyMap<ElementKey, SetElement> =>
+  (state && shownState(state, "set").set?.elements) ?? new Map();
+
+export const shownKeys = (state: AttributeState | undefined): ReadonlyMap<string, RegisterState> =>
+  (state && shownState(state, "map").map?.keys) ?? new Map();

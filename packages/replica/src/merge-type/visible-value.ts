@@ -1,0 +1,166 @@
+import {
+  type AttributeState,
+  counterValue,
+  elementBytes,
+  registerOf,
+  type ShownNamed,
+  shownNamed,
+  type Value,
+  type ValueBytes,
+  type Version,
+  versionsOf,
+  visibleKind,
+} from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
+import type { UnreadAttribute } from "../api/entry.js";
+import { type EntryKind, fitsType, KIND, kindNamed } from "../api/entry-kinds.js";
+import { type DefinedKind, isDefinedKind } from "../api/merge-kind.js";
+import { messageOf } from "../api/replica-error.js";
+import type { AttributeSchema } from "../api/schema.js";
+import type { Constraints, DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
+import { isLeft, kindShown, PARTED_KINDS, shownState, statesOf, takesValue } from "./shown-state.js";
+
+/** Returns the value of an attribute as readers see it, or `undefined` if it is removed, empty or unreadable. */
+export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Value | undefined => {
+  const state = shownState(attribute, kind);
+  switch (visibleKind(state)) {
+    case "register":
+      return state.register?.value && readValue(state.register.value);
+    case "set":
+      return elementsView(state);
+    case "map":
+      return keysView(state);
+    case "counter":
+      return state.counter && counterValue(state.counter);
+    case undefined:
+      return undefined;
+    default: {
+      const reading = readingOf(shownNamed(state), kind);
+      return reading && "value" in reading ? reading.value : undefined;
+    }
+  }
+};
+
+/**
+ * Splits an attribute into the part that this version of the application can read, and the part that does not match its
+ * rules. A write keeps the second part, as if another node had written it concurrently. Returns `undefined` if
+ * everything is readable.
+ */
+export const partedFor = (
+  state: AttributeState,
+  rules: AttributeSchema,
+): { readonly seen: AttributeState; readonly left: AttributeState } | undefined => {
+  if (isDefinedKind(rules.merge)) return undefined;
+  const fits = (value: Value | undefined): boolean => value === undefined || fitsType(value, rules);
+  const isSeen = ({ value }: Version): boolean => fits(value && readValue(value));
+  const versions = state.register ? versionsOf(state.register) : [];
+  const unfit = PARTED_KINDS.filter((kind) => state[kind] && !fits(visibleValue({ [kind]: state[kind] }, undefined)));
+  if (unfit.length === 0 && versions.every(isSeen)) return undefined;
+  const part = (isShown: boolean): AttributeState => {
+    const [newest, ...others] = versions.filter((version) => isSeen(version) === isShown);
+    const kinds = PARTED_KINDS.filter((kind) => state[kind] && unfit.includes(kind) !== isShown);
+    return {
+      ...Object.fromEntries(kinds.map((kind) => [kind, state[kind]])),
+      ...(newest && { register: registerOf([newest, ...others]) }),
+      ...(state.named && { named: state.named }),
+    };
+  };
+  return { seen: part(true), left: part(false) };
+};
+
+/**
+ * Returns an attribute as a kind with these rules reads it: everything that its merge type can hold, or else the newest
+ * value that matches its type. Returns `undefined` if nothing matches.
+ */
+export const stateFor = (state: AttributeState, rules: AttributeSchema): AttributeState | undefined => {
+  const merge = isDefinedKind(rules.merge) ? undefined : rules.merge;
+  for (const one of [state, partedFor(state, rules)?.seen]) {
+    const value = one && visibleValue(one, merge);
+    if (one && value !== undefined && fitsType(value, rules)) return shownState(one, merge);
+  }
+  return undefined;
+};
+
+/** Returns the kind of an entry with these attributes, or `undefined` if that kind is not declared. */
+export const kindOfEntry = (
+  attributes: ReadonlyMap<string, AttributeState>,
+  { entryKinds, merges }: Pick<Constraints, "entryKinds" | "merges">,
+): EntryKind | undefined => {
+  const named = attributes.get(KIND);
+  return entryKinds && kindNamed(entryKinds, named && visibleValue(named, merges.get(KIND)));
+};
+
+/**
+ * Returns the merge type with which untyped readers see the attribute `name` of an entry.
+ *
+ * The merge types of kinds do not apply to these readers, so the newest change decides. There is one exception. An
+ * assignment to a counter may be stored as a plain number, which would hide the increments that are concurrent but
+ * older. Such an attribute is read as a counter if the entry's kind declares one.
+ */
+export const mergeInEntry = (
+  attributes: ReadonlyMap<string, AttributeState>,
+  name: string,
+  merges: DeclaredMerges,
+): DeclaredMerge => {
+  const { counters } = merges;
+  const declared = merges.get(name);
+  if (declared !== undefined || !counters?.names.has(name)) return declared;
+  const state = attributes.get(name);
+  if (!state?.counter || !state.register || shownNamed(shownState(state, undefined))) return undefined;
+  const kind = kindOfEntry(attributes, { entryKinds: counters.entryKinds, merges });
+  if (kind?.byStored.get(name)?.rules.merge !== "counter") return undefined;
+  const parts = statesOf(state);
+  const hidesIncrements = isLeft(parts, "counter") && kindShown(parts, undefined) === "register";
+  const plain = parts.plain[0]?.value;
+  return hidesIncrements && (!plain || takesValue("counter", readValue(plain))) ? "counter" : undefined;
+};
+
+/** Returns the raw versions of an attribute whose merge type is unknown or fails to decode them. */
+export const unreadView = (state: AttributeState, kind: DeclaredMerge): UnreadAttribute | undefined => {
+  const shown = shownNamed(state);
+  if (shown === undefined) return undefined;
+  const reading = readingOf(shown, kind);
+  if (reading && "value" in reading) return undefined;
+  const versions = shown.values.map((bytes) => readValue(bytes));
+  return { merge: shown.kind, versions, ...reading };
+};
+
+/**
+ * Reads a value of a custom merge type, or returns `undefined` if the attribute has another type. Errors are returned
+ * instead of thrown, so that the entry stays readable whatever a partner has sent.
+ */
+const readingOf = (
+  shown: ShownNamed | undefined,
+  kind: DeclaredMerge,
+): { readonly value: Value } | { readonly problem: string } | undefined => {
+  if (typeof kind !== "object" || shown?.kind !== kind.name) return undefined;
+  try {
+    return { value: kind.show(joinedValue(kind, shown.values)) };
+  } catch (error) {
+    return { problem: messageOf(error) };
+  }
+};
+
+const elementsView = (state: AttributeState): Value[] | undefined => {
+  const present = [...(state.set?.elements ?? [])].filter(([, element]) => element.present).map(([key]) => key);
+  return present.length === 0 ? undefined : present.sort().map((key) => readValue(elementBytes(key)));
+};
+
+const keysView = (state: AttributeState): Record<string, Value> | undefined => {
+  const view: Record<string, Value> = {};
+  for (const [key, { value }] of state.map?.keys ?? []) if (value) setOwn(view, key, readValue(value));
+  return Object.keys(view).length === 0 ? undefined : view;
+};
+
+/** Decodes and joins all versions. It throws whatever the merge type's `decode` and `join` throw. */
+export const joinedValue = <T>(kind: DefinedKind<T>, values: ShownNamed["values"]): T =>
+  values.map((bytes) => kind.decode(readValue(bytes))).reduce((left, right) => kind.join(left, right));
+
+export const encodedValue = <T>(kind: DefinedKind<T>, value: T): ValueBytes => encodeValue(kind.encode(value));
+
+/** Sets an own property safely. A plain assignment to `__proto__` would change the object's prototype. */
+export const setOwn = <T>(target: Record<string, T>, name: string, value: T): void => {
+  if (name === "__proto__") {
+    Object.defineProperty(target, name, { value, enumerable: true, writable: true, configurable: true });
+  } else target[name] = value;
+};

@@ -1,0 +1,91 @@
+import { type ServerUuid, seenIn } from "@concordat/crdt";
+import type { KeyRange, Operation, Row } from "@concordat/storage";
+import { CommitBuilder } from "../database/commit-builder.js";
+import type { Database } from "../database/database.js";
+import { commitsBefore, historiesFrom, historyBefore, numberOfKey, wholeHistoryOf } from "../database/key-space.js";
+import { firstPageOf, removalsOfRows } from "../database/snapshot-reads.js";
+import { isWriterOf } from "../database/writer-uuid.js";
+import { type ForgetScope, forgetHistoryOperations, ownCommitBefore } from "../lineage/own-history.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import type { PurgeContext } from "./purge.js";
+
+/**
+ * Removes the old bookkeeping rows that only help partners to resume. A partner that returns later is served by a full
+ * scan, which is always correct. Each page is a separate commit, so other writers can run in between. See section 7 of
+ * the data model.
+ */
+export const forgetRows = async (context: PurgeContext, scope: ForgetScope, signal: AbortSignal): Promise<void> => {
+  // Store the agreements now, because an idle node has no other commit that would, and a copy of its disk needs them.
+  await inPages(context, signal, async ({ agreements }) => agreements.takeOperations());
+  // The history of local commits is removed last, because it is used to date the other rows.
+  await inPages(context, signal, (database) => forgetCommits(database, scope));
+  await inPages(context, signal, (database) => forgetHistoryOperations(database, database.writerUuid, scope));
+  await inPages(context, signal, (database) => forgetHistoryOperations(database, database.serverUuid, scope));
+  await inPages(context, signal, (database) => forgetFormerHistory(database, scope));
+};
+
+/** Commits the operations from `page` under the write lock, repeatedly, until it returns none. */
+const inPages = async (
+  { database, writeLock }: PurgeContext,
+  signal: AbortSignal,
+  page: (database: Database) => Promise<readonly Operation[]>,
+): Promise<void> => {
+  let hasMore = true;
+  while (hasMore && !signal.aborted) {
+    hasMore = await writeLock.run(async () => {
+      const operations = await page(database());
+      await new CommitBuilder(database()).commit(operations);
+      return operations.length > 0;
+    });
+  }
+};
+
+/**
+ * Returns the removals of old commit names. The newest old commit is kept for partners that were in sync at that time.
+ */
+const forgetCommits = async (
+  database: Database,
+  { throughMicros, sequenceMax }: ForgetScope,
+): Promise<readonly Operation[]> => {
+  const own = await ownCommitBefore(database, database.latestWriter, throughMicros + 1);
+  const sequence = Math.max(database.feedMarks.sequenceBefore(throughMicros), own?.sequence ?? 0);
+  return removalsOfRows(await firstRows(database, commitsBefore(Math.min(sequence, sequenceMax))));
+};
+
+/**
+ * Returns the removals of commits under former server UUIDs. Withdrawn commits are kept forever, because a partner that
+ * has them may appear at any time.
+ */
+const forgetFormerHistory = async (
+  database: Database,
+  { throughMicros }: ForgetScope,
+): Promise<readonly Operation[]> => {
+  for (let from = 0; ; ) {
+    const [row] = await firstRows(database, historiesFrom(from), 1);
+    if (row === undefined) return [];
+    const index = numberOfKey(row.key);
+    const server = database.table.servers[index] as ServerUuid;
+    const after = database.withdrawn.get(server);
+    // The newest commits go first. Commits that were missing before a recorded one would look like a fork.
+    const range = { ...(after === undefined ? wholeHistoryOf(index) : historyBefore(index, after + 1)), reverse: true };
+    const rows = isHistoryInUse(database, server, throughMicros) ? [] : await firstRows(database, range);
+    if (rows.length > 0) return removalsOfRows(rows);
+    from = index + 1;
+  }
+};
+
+/**
+ * Returns whether the commits of `server` are still needed to detect a fork or to correct timestamps. Those of the
+ * server UUID always are, because an older version that opens this database writes under it again.
+ */
+const isHistoryInUse = (
+  { serverUuid, state, writerUuid }: Database,
+  server: ServerUuid,
+  throughMicros: number,
+): boolean =>
+  server === writerUuid ||
+  server === serverUuid ||
+  (isWriterOf(serverUuid, server) && seenIn(state.ruv)(server) > throughMicros);
+
+const firstRows = async ({ store }: Database, range: KeyRange, rowsMax?: number): Promise<readonly Row[]> =>
+  (await firstPageOf(store, range, rowsMax ?? REPLICA_LIMITS.forgottenRowsMax)).rows;

@@ -1,0 +1,113 @@
+import { type IsDue, isUnseen, purgeEntry, type Ruv, rowsBeside, type Seen, seenIn, type Uuid } from "@concordat/crdt";
+import { WriteBatch } from "../batch/write-batch.js";
+import { CommitBuilder } from "../database/commit-builder.js";
+import type { Database } from "../database/database.js";
+import { isHistoryRecord } from "../database/history-record.js";
+import { behind, purgeRowsThrough, uuidAtEnd } from "../database/key-space.js";
+import { notesAfterPurge } from "../database/notes.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+import { firstPageOf } from "../database/snapshot-reads.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+
+export type PurgeContext = Pick<ReplicaContext, "database" | "writeLock">;
+
+export interface PurgeScope {
+  /** Only tombstones up to this time are considered, in microseconds. All history records up to it are removed. */
+  readonly throughMicros: number;
+  /**
+   * Decides whether a tombstone may be purged. It must return false if the version vector does not cover it. See
+   * section 5 of the data model.
+   */
+  readonly isDue: IsDue;
+  /**
+   * What this node has seen, including the running pull. An entry is not purged until its creation is covered, because
+   * the version vector could not otherwise distinguish removed data from data that never arrived. See section 7 of the
+   * data model.
+   */
+  readonly seen: Seen;
+}
+
+/**
+ * Purges the tombstones of entries and elements in `scope`, and advances the `purged` times accordingly. Each page is a
+ * separate commit, so other writers can run in between. It stops early if the database is replaced or `signal` aborts.
+ *
+ * @returns the number of entries that were removed or rewritten.
+ */
+export const purge = async (
+  context: PurgeContext,
+  database: Database,
+  scope: PurgeScope,
+  signal?: AbortSignal,
+): Promise<number> => {
+  let purged = 0;
+  let reached: Uint8Array | undefined;
+  const purgePage = async (): Promise<boolean> => {
+    if (context.database() !== database) return false;
+    const range = behind(purgeRowsThrough(scope.throughMicros), reached);
+    const { rows, more } = await firstPageOf(database.store, range, REPLICA_LIMITS.purgedEntriesMax);
+    const keys = rows.map(({ key }) => key);
+    purged += await purgeEntries(database, keys.map(uuidAtEnd), scope);
+    reached = keys.at(-1);
+    return more;
+  };
+  let hasMore = await context.writeLock.run(purgePage);
+  while (hasMore && !signal?.aborted) hasMore = await context.writeLock.run(purgePage);
+  return purged;
+};
+
+/**
+ * Purges what the supplier has purged, as far as this replica has seen it. This must run before the supplier's changes
+ * are applied, or an old local tombstone would delete an entry that was created again. See section 5 of the data model.
+ */
+export const purgeAsSupplier = async (context: PurgeContext, database: Database, supplier: Ruv): Promise<void> => {
+  const [ours, theirs] = [seenIn(database.state.ruv), seenIn(supplier)];
+  // This includes what this replica has already purged, because a tombstone written by several servers needs all of
+  // them to be due.
+  const common: Seen = (server) => Math.min(supplier.get(server)?.purged ?? 0, ours(server));
+  const before = database.purgedAsSupplier;
+  const rows = [...rowsBeside(supplier, before)];
+  const risen = rows.map(([server]) => server).filter((server) => common(server) > (before.get(server)?.purged ?? 0));
+  if (risen.length > 0) {
+    await purge(context, database, {
+      throughMicros: risen.reduce((newest, server) => Math.max(newest, common(server)), 0),
+      isDue: ({ ts, server }) => ts <= common(server),
+      seen: (server) => Math.max(ours(server), theirs(server)),
+    });
+    await context.writeLock.run(async () => {
+      if (context.database() !== database) return;
+      const builder = new CommitBuilder(database);
+      for (const server of risen) builder.raisePurged(server, common(server));
+      await builder.commit();
+    });
+  }
+  database.purgedAsSupplier = supplier;
+};
+
+const purgeEntries = async (
+  database: Database,
+  uuids: readonly Uuid[],
+  { isDue, seen }: PurgeScope,
+): Promise<number> => {
+  const batch = new WriteBatch(database);
+  await batch.load(uuids);
+  const removed: Uuid[] = [];
+  for (const uuid of uuids) {
+    const entry = batch.current(uuid);
+    if (entry === undefined) continue;
+    // A record was never live, so no partner can miss its deletion, and it does no harm if it arrives again.
+    if (isHistoryRecord(entry)) {
+      batch.remove(uuid);
+      continue;
+    }
+    const left = purgeEntry(entry, isDue);
+    if (left === undefined || isUnseen(entry.createdAt, seen)) continue;
+    if (left.entry) batch.rewrite(left.entry);
+    else {
+      batch.remove(uuid);
+      removed.push(uuid);
+    }
+    for (const [server, ts] of left.purged) batch.builder.raisePurged(server, ts);
+  }
+  for (const [name, text] of await notesAfterPurge(database.store, removed)) batch.notes.set(name, text);
+  return batch.commit();
+};

@@ -1,0 +1,193 @@
+import { type ChangeId, ELSEWHERE, HANDING_OVER_MICROS, type IsDue, seenIn } from "@concordat/crdt";
+import { StorageError } from "@concordat/storage";
+import type { PurgeOutcome } from "../api/maintenance.js";
+import type { PartnerOptions } from "../api/partner.js";
+import { messageOf } from "../api/replica-error.js";
+import { buildHistoryRows } from "../database/build-history-rows.js";
+import type { DatabaseState } from "../database/database.js";
+import type { ClocksContext } from "../lineage/partner-clocks.js";
+import { AbortScope } from "../runtime/abort-scope.js";
+import { entriesText } from "../runtime/entries-text.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { forgetRows } from "./forget-rows.js";
+import { purge } from "./purge.js";
+import { excessOfHistory, trimHistory } from "./trim-history.js";
+
+/** The share of its size by which the history may exceed its limit between two purges. */
+const TRIM_MARGIN = 1 / 16;
+
+/** What the purge needs to know about this node's partners. `PartnerLinks` implements it. */
+interface PurgePartners {
+  readonly partners: readonly PartnerOptions[];
+  readonly hasWriters: boolean;
+  isShared(change: ChangeId): boolean;
+  get(origin: string): object | undefined;
+}
+
+interface PurgingContext extends ClocksContext {
+  readonly links: PurgePartners;
+}
+
+/** Schedules the purge, and trims the history to its size limit. */
+export class Purging {
+  #running: Promise<unknown> = Promise.resolve();
+  #waiting: AbortScope | undefined;
+  #trimming: Promise<void> | undefined;
+  /** The size of the history that the last trim left, which may be over the limit. */
+  #trimmedBytes = 0;
+
+  constructor(private readonly context: PurgingContext) {}
+
+  restartWait(): void {
+    this.#waiting?.abort();
+  }
+
+  /** Builds the index of the history if it is outdated, and starts the regular purges. */
+  async start(): Promise<void> {
+    // If the disk is too full, the next purge tries again.
+    await this.#indexHistory().catch((error: unknown) => {
+      if (!(error instanceof StorageError && error.code === "store_full")) throw error;
+    });
+    this.#running = this.#repeat(this.#firstWaitMs());
+  }
+
+  /** Trims the history once it is well over its size limit, which many writes can cause long before the next purge. */
+  noteCommit(): void {
+    const { closing, database } = this.context;
+    const bytes = database().state.history?.bytes ?? 0;
+    if (bytes === 0 || this.#trimming || closing.aborted) return;
+    const margin = bytes * TRIM_MARGIN;
+    if (excessOfHistory(database()) <= margin || Math.abs(bytes - this.#trimmedBytes) <= margin / 2) return;
+    // The next purge reports any failure.
+    this.#trimming = this.#trimHistory()
+      .catch(() => undefined)
+      .finally(() => {
+        this.#trimming = undefined;
+      });
+  }
+
+  async #trimHistory(): Promise<void> {
+    await trimHistory(this.context, this.context.closing);
+    this.#trimmedBytes = this.context.database().state.history?.bytes ?? 0;
+  }
+
+  async #indexHistory(): Promise<void> {
+    const { database, writeLock } = this.context;
+    if (database().state.history === undefined) await writeLock.run(() => buildHistoryRows(database()));
+  }
+
+  /** Resolves when the last purge has ended after the replica closes. It never rejects. */
+  async settled(): Promise<void> {
+    await Promise.all([this.#running, this.#trimming]);
+  }
+
+  async run(): Promise<PurgeOutcome> {
+    const outcome = await this.#purgeOld();
+    await this.#indexHistory();
+    if (excessOfHistory(this.context.database()) > 0) await this.#trimHistory();
+    return outcome;
+  }
+
+  async #purgeOld(): Promise<PurgeOutcome> {
+    const { clock, closing, database, live, log } = this.context;
+    const throughMicros = this.#horizonMicros();
+    if (throughMicros === undefined) {
+      await this.#forget(clock.wallMicros() - live().changelogMaxAgeMs * 1_000, false);
+      return { kind: "no-clock-heard" };
+    }
+    const current = database();
+    const scope = { throughMicros, isDue: this.#dueIn(current.state, throughMicros), seen: seenIn(current.state.ruv) };
+    const entries = await purge(this.context, current, scope, closing);
+    await this.#forget(throughMicros, true);
+    if (entries > 0)
+      log.info("purged", `Purged old deletions from ${entriesText(entries)}.`, { entries, throughMicros });
+    return { kind: "purged", entries, throughMicros };
+  }
+
+  /**
+   * Returns the time up to which tombstones are old enough, in microseconds, or `undefined` if this node has partners
+   * and knows none of their clocks yet. It uses the earlier of the local clock and the latest partner clock, so that
+   * one clock that jumps ahead cannot cause an early purge. See section 7 of the data model.
+   */
+  #horizonMicros(): number | undefined {
+    const { clock, links, live, partnerClocks } = this.context;
+    // If this node pulls from no full node, the other partners' clocks can delay a purge, but never cause one.
+    const clocks = links.hasWriters ? partnerClocks.believedMicros() : partnerClocks.allMicros();
+    if (links.partners.length > 0 && clocks.length === 0) return undefined;
+    const latest = clocks.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...clocks);
+    return Math.max(0, Math.min(clock.wallMicros(), latest) - live().changelogMaxAgeMs * 1_000);
+  }
+
+  /**
+   * Returns the test for whether an old tombstone may be purged. See section 7 of the data model.
+   *
+   * The version vector must cover the tombstone and everything that it removed, and a partner must have it too.
+   * Otherwise removed data could arrive again with nothing to remember the removal. The node that has that data may be
+   * gone permanently, so after twice the retention period, it is enough that the version vector covers the tombstone.
+   */
+  #dueIn({ ruv, uncovered }: DatabaseState, throughMicros: number): IsDue {
+    const { database, links, live } = this.context;
+    // A site follows its full node's purges. On its own, it purges only the markers of erased entries that have left
+    // its areas.
+    if (database().site)
+      return ({ server, ts }) => server === ELSEWHERE && ts > HANDING_OVER_MICROS && ts <= throughMicros;
+    const seen = seenIn(ruv);
+    const anywayMicros = throughMicros - live().changelogMaxAgeMs * 1_000;
+    return (change, context) => {
+      if (change.ts > throughMicros || change.ts > seen(change.server)) return false;
+      if (change.ts <= anywayMicros) return true;
+      return uncovered.size === 0 && [...context].every(([server, ts]) => ts <= seen(server)) && links.isShared(change);
+    };
+  }
+
+  /**
+   * Returns the delay before the first purge. An overdue purge runs at startup, once partners have had time to send
+   * their clocks. Otherwise an application that never runs for a whole interval would never purge.
+   */
+  #firstWaitMs(): number {
+    const { clock, database, links, live } = this.context;
+    const { feedMarks, state } = database();
+    const isOverdue = feedMarks.isDue(clock.wallMicros(), live().changelogMaxAgeMs);
+    if (isOverdue && !feedMarks.isEmpty) return links.partners.length > 0 ? REPLICA_LIMITS.purgeAfterStartMs : 0;
+    feedMarks.note([clock.wallMicros(), state.head.sequence], live().changelogMaxAgeMs);
+    return this.#intervalMs();
+  }
+
+  #intervalMs(): number {
+    return Math.min(REPLICA_LIMITS.purgeIntervalMs, Math.max(1_000, this.context.live().changelogMaxAgeMs / 10));
+  }
+
+  /**
+   * Removes old bookkeeping. `isConfirmed` says that a partner's clock confirms the age, or that there are no partners.
+   */
+  async #forget(throughMicros: number, isConfirmed: boolean): Promise<void> {
+    const { clock, closing, database, links, live } = this.context;
+    const { acknowledgements, feedMarks, pullTimes, state } = database();
+    const nowMicros = clock.wallMicros();
+    const { sequence } = state.head;
+    if (isConfirmed) feedMarks.note([nowMicros, sequence], live().changelogMaxAgeMs);
+    pullTimes.forget((origin) => links.get(origin) !== undefined, throughMicros);
+    acknowledgements.forget((origin) => links.get(origin) !== undefined || pullTimes.of(origin) !== undefined);
+    database().partnerLimits.forget((origin) => links.get(origin) !== undefined || pullTimes.of(origin) !== undefined);
+    const sequenceMax = isConfirmed ? sequence : Math.max(0, sequence - REPLICA_LIMITS.unconfirmedSequencesMin);
+    await forgetRows(this.context, { throughMicros, sequenceMax }, closing);
+  }
+
+  async #repeat(firstWaitMs: number): Promise<void> {
+    const { clock, closing, log } = this.context;
+    for (let waitMs = firstWaitMs; !closing.aborted; waitMs = this.#intervalMs()) {
+      const waiting = new AbortScope([closing]);
+      this.#waiting = waiting;
+      // This timer need not keep the process alive, because the next start purges whatever is overdue.
+      await clock.sleep(waitMs, waiting.signal, true);
+      waiting.release();
+      if (waiting.signal.aborted) continue;
+      try {
+        await this.run();
+      } catch (error) {
+        const reason = messageOf(error);
+        log.warn("purge_failed", `Could not purge old deletions, and will retry automatically: ${reason}`);
+      }
+    }
+  }
+}

@@ -1,0 +1,330 @@
+import { parseUuid, UUID_BYTES, uuidToBytes, type Value } from "@concordat/crdt";
+import { encodeValue, joinedBytes } from "@concordat/protocol";
+import { compareKeys, type KeyRange, type Row, type Snapshot } from "@concordat/storage";
+import { type ColumnUse, columnName } from "../api/column.js";
+import type { EntryKind } from "../api/entry-kinds.js";
+import type { CreateHash } from "../api/ports.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { encodeKey } from "../constraint/composite-key.js";
+import { encodedName, encodeIndexed, entriesOfRow, indexKeyOf, isMany } from "../constraint/indexed-values.js";
+import { rangeOf, type ValueRange } from "../constraint/ordered-value.js";
+import { type ValueKey, valueKeyOf } from "../constraint/ruled-values.js";
+import { readUniqueRows } from "../constraint/unique-index.js";
+import type { Constraints, RowRules } from "../database/constraint-index.js";
+import type { Database } from "../database/database.js";
+import {
+  ALL_ENTRIES,
+  behind,
+  entryKey,
+  memberKey,
+  membersOf,
+  NOTHING,
+  orderedKey,
+  referenceKey,
+  referencesTo,
+} from "../database/key-space.js";
+import { partsOf } from "../database/rows.js";
+import { pageOf, visitPage } from "../database/snapshot-reads.js";
+import { isMetByNone } from "./matching.js";
+import type { OrderPlace } from "./order-place.js";
+import type { ParsedQuery } from "./parsed-query.js";
+import {
+  attributesOfWhere,
+  namesOfWhere,
+  type ParsedCondition,
+  type ParsedWhere,
+  soughtValues,
+} from "./parsed-where.js";
+import { type Candidate, type CandidatePage, type CandidateSource, unitedSource } from "./sorted-source.js";
+
+/** A way to find the candidates of a query by an index. */
+export interface Way {
+  /** The attribute that declares the index. */
+  readonly index: string;
+  /** The attributes whose conditions narrow down the candidates. */
+  readonly answered: readonly string[];
+  readonly source: CandidateSource;
+  /** Returns the number of candidates, for an index that stores it. */
+  readonly size?: ((snapshot: Snapshot) => Promise<number>) | undefined;
+  /** Whether `source` may return an entry once for each of its values. */
+  readonly mayRepeat?: boolean;
+  readonly compound?: CompoundRows;
+}
+
+/** The rows of a compound index that a query has to read. */
+export interface CompoundRows {
+  /** The attributes of the index, in order. */
+  readonly attributes: readonly string[];
+  readonly range: KeyRange;
+  /** Where the first value starts in a key. */
+  readonly offset: number;
+  /** Reads the rows in the order of the index, which is cheaper than `Way.source`. */
+  readonly source: CandidateSource;
+  /** The entries that the index cannot describe. Any of them may match. */
+  readonly irregular: CandidateSource;
+}
+
+/** Returns the ways that indexes on single attributes offer for the conditions of a query. */
+export const waysOf = (index: RowRules, query: ParsedQuery): Way[] => [
+  ...query.conditions.flatMap((condition) => wayOf(index, query, condition) ?? []),
+  ...query.tests.flatMap((test) => (test.kind === "or" && alternativesWay(index, query.of, test.branches)) || []),
+];
+
+/** Unites the candidates of all alternatives, if each of them asks for particular values of an indexed attribute. */
+const alternativesWay = (
+  index: RowRules,
+  of: EntryKind | undefined,
+  branches: readonly ParsedWhere[],
+): Way | undefined => {
+  const sources: CandidateSource[] = [];
+  for (const { conditions } of branches) {
+    const [way] = conditions.flatMap((condition) => wayOf(index, { of, orderBy: undefined }, condition) ?? []);
+    if (way === undefined) return undefined;
+    sources.push(way.source);
+  }
+  return { index: "or", answered: ["or"], source: unitedSource(sources) };
+};
+
+/**
+ * Finds the entries of each requested value, sorted by UUID, or those of a range if the result is sorted by a value.
+ */
+const wayOf = (
+  index: RowRules,
+  { of, orderBy }: Pick<ParsedQuery, "of" | "orderBy">,
+  condition: ParsedCondition,
+): Way | undefined => {
+  const { attribute } = condition;
+  const { constraints, createHash } = index;
+  const values = soughtValues(condition);
+  const ordered = rowsNamed(constraints, "ordered", of, attribute);
+  const found = { index: attribute, answered: [attribute] };
+  if (values === undefined) {
+    if (ordered === undefined || orderBy === undefined) return undefined;
+    return { ...found, source: orderedSource(ordered, rangeOf(condition)), mayRepeat: !hasOneValue(of, attribute) };
+  }
+  const united = (sourceOf: (value: Value) => CandidateSource): Way => ({
+    ...found,
+    source: unitedSource(values.map(sourceOf)),
+  });
+  const indexed = rowsNamed(constraints, "index", of, attribute);
+  if (indexed !== undefined) {
+    const keys = values.map((value) => indexKeyOf(indexed, encodeIndexed(value), createHash));
+    return { ...found, source: unitedSource(keys.map(indexedSource)), size: (snapshot) => countIn(snapshot, keys) };
+  }
+  // An entry that matches only through its default has no unique or reference row.
+  const hasRow = !isMetByNone(of, condition);
+  const unique = hasRow ? rowsNamed(constraints, "unique", of, attribute) : undefined;
+  if (unique !== undefined) return united((value) => uniqueSource(unique, value, createHash));
+  if (hasRow && rowsNamed(constraints, "reference", of, attribute) !== undefined) return united(referenceSource);
+  return ordered === undefined ? undefined : united((eq) => orderedSource(ordered, rangeOf({ eq })));
+};
+
+/** Whether each entry of the kind has at most one row in an index on the attribute. */
+export const hasOneValue = (of: EntryKind | undefined, attribute: string): boolean => {
+  const { merge = "register", type } = of?.schema[attribute] ?? {};
+  return merge === "register" && typeof type === "string" && type !== "json";
+};
+
+/**
+ * Rejects a query without a usable index, unless it has no conditions, is limited to one kind, or needs an index that
+ * is being built.
+ *
+ * @throws ReplicaError `not_indexed`.
+ */
+export const expectIndexed = ({ index: { constraints } }: Database, query: ParsedQuery): void => {
+  const names = namesOfWhere(query);
+  const isBeingBuilt = attributesOfWhere(query).some((attribute) => isChanging(constraints, attribute));
+  if (query.of || names.length === 0 || isBeingBuilt) return;
+  const quoted = names.map((name) => JSON.stringify(name)).join(", ");
+  const [kind] = constraints.entryKinds?.byName.keys() ?? [];
+  const remedy =
+    kind === undefined
+      ? "Declare `index: true` for equality or `ordered: true` for ranges, or scan all entries with `list` and a filter."
+      : `Query one kind instead, as in \`kinds.${kind}.query(…)\`.`;
+  throw new ReplicaError("not_indexed", `No index finds entries by ${quoted}. ${remedy}`);
+};
+
+/** Finds entries by the unique row of a composite key, if the query asks for one value of each attribute of the key. */
+export const keyWay = ({ constraints, createHash }: RowRules, { conditions, of }: ParsedQuery): Way | undefined => {
+  const { claimed, declared, former } = constraints;
+  const kind = of ?? declared.every;
+  for (const condition of conditions) {
+    const key = kind?.attributes.get(condition.attribute)?.key;
+    if (kind === undefined || key === undefined || isMetByNone(of, condition)) continue;
+    const values = key.map(({ name }) => conditions.find(({ attribute }) => attribute === name)?.eq);
+    const column = columnName("unique", kind.name, condition.attribute);
+    if (values.includes(undefined) || !claimed.includes(column) || former?.changed.has(column)) continue;
+    return {
+      index: condition.attribute,
+      answered: [condition.attribute],
+      source: claimantSource([valueKeyOf({ attribute: column, bytes: encodeKey(values) }, createHash)]),
+    };
+  }
+  return undefined;
+};
+
+/** Follows the index of an `ordered` attribute. Returns `undefined` if there is none, or while it is being built. */
+export const orderedWay = ({ constraints }: RowRules, query: ParsedQuery, attribute: string): Way | undefined => {
+  const ordered = rowsNamed(constraints, "ordered", query.of, attribute);
+  if (ordered === undefined) return undefined;
+  const condition = query.conditions.find((one) => one.attribute === attribute);
+  const source = orderedSource(ordered, rangeOf(condition ?? {}));
+  return { index: attribute, answered: condition ? [attribute] : [], source };
+};
+
+/**
+ * Returns the key of the index row that lists all entries of a kind, or `undefined` while that index is being built.
+ */
+export const membersKey = ({ constraints, createHash }: RowRules, of: EntryKind): Uint8Array | undefined => {
+  const column = columnName("member", of.name);
+  return constraints.former?.changed.has(column) ? undefined : indexKeyOf(column, encodeIndexed(true), createHash);
+};
+
+/** Returns a source of the entries of the query's kind, or of all kinds, sorted by UUID. It needs no other index. */
+export const sourceOfAll = async (
+  database: Database,
+  snapshot: Snapshot,
+  { of, refusesRow }: ParsedQuery,
+): Promise<CandidateSource> => {
+  const key = of && membersKey(database.index, of);
+  // A full scan reads an entry in half the time of an index lookup, so the index pays off only for smaller kinds.
+  if (key && 2 * (await countIn(snapshot, [key])) <= database.scannedEntries) return indexedSource(key);
+  return refusesRow ? searchedSource(refusesRow) : entrySource;
+};
+
+/**
+ * Returns the name of the index that serves `use` for an attribute, or `undefined` if there is none or it is
+ * incomplete.
+ */
+export const rowsNamed = (
+  { claimed, former, indexed, ordered, referring, schema }: Constraints,
+  use: Exclude<ColumnUse, "member" | "compound">,
+  of: EntryKind | undefined,
+  attribute: string,
+): string | undefined => {
+  // The unique rows of a composite key hold whole keys. Only `keyWay` can use them.
+  if (use === "unique" && (of?.schema ?? schema)[attribute]?.uniqueWith) return undefined;
+  const names = { index: indexed, ordered, unique: claimed, reference: referring }[use];
+  const name = !of && names.includes(attribute) ? attribute : columnName(use, of?.name ?? "", attribute);
+  return names.includes(name) && !former?.changed.has(name) ? name : undefined;
+};
+
+/** Returns whether the index of an attribute in the `attributes` option is currently being built. */
+const isChanging = ({ former }: Constraints, attribute: string): boolean =>
+  (["index", "ordered"] as const).some((use) => former?.changed.has(columnName(use, "", attribute)));
+
+/**
+ * Creates a source from a range of rows whose keys end with an entry's UUID. `keyAt` converts a position to a key in
+ * that range.
+ */
+const rowSource =
+  (
+    range: KeyRange,
+    keyAt: (place: OrderPlace) => Uint8Array,
+    candidateOf = ({ key }: Row): Candidate => ({ value: undefined, key }),
+  ): CandidateSource =>
+  async (snapshot, after, reverse, rowsMax) => {
+    const start = after && keyAt(after);
+    // A cursor from a query with other conditions may lie before the range.
+    const isBefore =
+      start && (reverse ? compareKeys(start, range.to ?? start) > 0 : compareKeys(start, range.from) < 0);
+    const rest = behind({ from: range.from, to: range.to, reverse }, isBefore ? undefined : start);
+    const { rows, more } = await pageOf(snapshot, rest, rowsMax);
+    return { candidates: rows.map(candidateOf), more };
+  };
+
+export const orderedRows = (attribute: string, { from, to }: ValueRange): KeyRange => ({
+  from: orderedKey(encodedName(attribute), from),
+  to: orderedKey(encodedName(attribute), to),
+});
+
+const orderedSource = (attribute: string, range: ValueRange): CandidateSource => {
+  const name = encodedName(attribute);
+  return rowSource(
+    orderedRows(attribute, range),
+    ({ value, uuid }) => orderedKey(name, value ?? range.from, uuidToBytes(uuid)),
+    ({ key }) => ({ value: key.subarray(1 + name.length, -UUID_BYTES), key }),
+  );
+};
+
+/** Reads the rows in `range`, whose keys consist of `prefix`, the value that sorts them, if any, and a UUID. */
+export const prefixSource = (prefix: Uint8Array, range: KeyRange): CandidateSource =>
+  rowSource(
+    range,
+    ({ value = NOTHING, uuid }) => joinedBytes([prefix, value, uuidToBytes(uuid)]),
+    ({ key }) => ({ value: key.subarray(prefix.length, -UUID_BYTES), key }),
+  );
+
+/** Counts the entries that the index rows with these keys list. */
+export const countIn = async (snapshot: Snapshot, keys: readonly Uint8Array[]): Promise<number> =>
+  (await snapshot.getMany(keys)).reduce((sum, row) => sum + entriesOfRow(row), 0);
+
+const indexedSource = (key: Uint8Array): CandidateSource => {
+  const ofMany = rowSource(membersOf(key), ({ uuid }) => memberKey(key, uuidToBytes(uuid)));
+  return async (snapshot, after, reverse, rowsMax) => {
+    const [row = NOTHING] = await snapshot.getMany([key]);
+    return isMany(row) ? ofMany(snapshot, after, reverse, rowsMax) : amongFew(row, after, reverse, rowsMax);
+  };
+};
+
+/** Uses the reference rows to find all entries that refer to `value`, through any attribute. */
+const referenceSource = (value: Value): CandidateSource => {
+  const target = typeof value === "string" ? parseUuid(value) : undefined;
+  if (target === undefined) return async () => ({ candidates: [], more: false });
+  return rowSource(referencesTo(target), ({ uuid }) => referenceKey(target, uuid));
+};
+
+/** A source of all entries sorted by UUID, including deleted ones. */
+const entrySource = rowSource(
+  ALL_ENTRIES,
+  ({ uuid }) => entryKey(uuid),
+  ({ key, value }) => ({ value: undefined, key, stored: value }),
+);
+
+/** The number of rows that a search tests before it lets other work run. */
+const SEARCHED_TOGETHER = 1_024;
+
+/**
+ * Like `entrySource`, but skips the rows that `refusesRow` rules out without copying them. A page ends with the last
+ * row that was tested, even if it is ruled out, so that the next page starts after it.
+ */
+const searchedSource =
+  (refusesRow: (row: Uint8Array) => boolean): CandidateSource =>
+  async (snapshot, after, reverse, rowsMax) => {
+    const candidates: Candidate[] = [];
+    let skipped = 0;
+    const range = behind({ ...ALL_ENTRIES, reverse }, after && entryKey(after.uuid));
+    const last = await visitPage(snapshot, range, SEARCHED_TOGETHER, (key, row) => {
+      if (refusesRow(row)) skipped += 1;
+      else candidates.push({ value: undefined, key: key.slice(), stored: row.slice() });
+      return candidates.length < rowsMax;
+    });
+    if (last === undefined || compareKeys(last, candidates.at(-1)?.key ?? NOTHING) === 0)
+      return { candidates, more: last !== undefined, skipped };
+    return { candidates: [...candidates, { value: undefined, key: last }], more: true, skipped: skipped - 1 };
+  };
+
+/** Uses the unique rows to find all entries that have `value`. */
+const uniqueSource = (attribute: string, value: Value, createHash: CreateHash): CandidateSource => {
+  // A register stores a number as it was written, so both encodings have to be looked up.
+  const encodings = [encodeValue(value), encodeIndexed(value)];
+  if (typeof value === "bigint") encodings.push(encodeValue(Number(value)));
+  return claimantSource([...new Set(encodings.map((bytes) => valueKeyOf({ attribute, bytes }, createHash)))]);
+};
+
+const claimantSource = (keys: readonly ValueKey[]): CandidateSource => {
+  return async (snapshot, after, reverse, rowsMax) => {
+    const claims = await readUniqueRows(snapshot, keys);
+    const uuids = [...new Set([...claims.values()].flatMap((claimants) => [...claimants.keys()]))].sort();
+    return amongFew(joinedBytes(uuids.map(uuidToBytes)), after, reverse, rowsMax);
+  };
+};
+
+const amongFew = (row: Uint8Array, after: OrderPlace | undefined, reverse: boolean, rowsMax: number): CandidatePage => {
+  const place = after && uuidToBytes(after.uuid);
+  const uuids = partsOf(row, UUID_BYTES);
+  if (reverse) uuids.reverse();
+  const left = place ? uuids.filter((uuid) => compareKeys(uuid, place) * (reverse ? -1 : 1) > 0) : uuids;
+  const candidates = left.slice(0, rowsMax).map((key) => ({ value: undefined, key }));
+  return { candidates, more: left.length > rowsMax };
+};

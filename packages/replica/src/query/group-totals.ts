@@ -1,0 +1,219 @@
+import { elementKey, type Value } from "@concordat/crdt";
+import { compareKeys } from "@concordat/storage";
+import type { Attributes } from "../api/entry.js";
+import { storedValue } from "../api/given-value.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { elementsOf, encodeIndexed } from "../constraint/indexed-values.js";
+import { orderedValue } from "../constraint/ordered-value.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { actualValue } from "../view/kind-view.js";
+import { compareValues } from "./order-place.js";
+
+/** The aggregates of one group of entries. */
+export interface Total {
+  /** The number of entries. */
+  count: number;
+  /** The sum of the values, or NaN if some of them are not numbers. */
+  sum: number;
+  min?: Value;
+  max?: Value;
+}
+
+/** An attribute by which totals are grouped. */
+export interface Grouping {
+  readonly attribute: string;
+  /** Maps a stored date to the name of its calendar period. */
+  readonly periodOf?: ((stored: Value) => string) | undefined;
+}
+
+export interface Group {
+  /** One value for each grouping. It is `undefined` for entries without a value. */
+  readonly values: readonly (Value | undefined)[];
+  total: Total;
+}
+
+/** A node in the tree of groups, which has one level for each grouping. */
+interface GroupNode {
+  readonly values: readonly (Value | undefined)[];
+  children: Map<unknown, GroupNode> | undefined;
+  group: Group | undefined;
+}
+
+/**
+ * Accumulates the totals of an attribute for each combination of values in `by`. An entry with a set belongs to the
+ * group of each element.
+ *
+ * @example
+ * ```ts
+ * import { GroupTotals } from "@concordat/replica";
+ *
+ * const totals = new GroupTotals("cents", "shop");
+ * totals.add({ shop: "north", cents: 480 });
+ * totals.groups.get("north"); // { count: 1, sum: 480, min: 480, max: 480 }
+ * ```
+ */
+export class GroupTotals {
+  readonly #root: GroupNode = { values: [], children: undefined, group: undefined };
+  readonly #groups = new Set<Group>();
+  readonly #by: readonly Grouping[];
+
+  constructor(
+    private readonly attribute: string | undefined,
+    by: string | readonly Grouping[] | undefined,
+    private readonly groupsMax = Number.POSITIVE_INFINITY,
+  ) {
+    this.#by = typeof by === "string" ? [{ attribute: by }] : (by ?? []);
+  }
+
+  get size(): number {
+    return this.#groups.size;
+  }
+
+  /** The totals by the value of the first grouping. Without a grouping, the only total is under `undefined`. */
+  get groups(): ReadonlyMap<Value | undefined, Total> {
+    return new Map(this.all.map(({ values, total }) => [values[0], total]));
+  }
+
+  get all(): readonly Group[] {
+    return [...this.#groups];
+  }
+
+  add(attributes: Attributes): void {
+    const own = this.totalOf(attributes);
+    for (const { total } of this.groupsOf(attributes)) mergeTotal(total, own);
+  }
+
+  /** @internal Implements `MatchSink.valuesAdder`. */
+  valuesAdder(names: readonly string[]): (values: readonly (Value | undefined)[]) => void {
+    const places = this.#by.map(({ attribute }) => names.indexOf(attribute));
+    const place = this.attribute === undefined ? -1 : names.indexOf(this.attribute);
+    return (values) => {
+      let node = this.#root;
+      for (let level = 0; level < places.length; level += 1)
+        node = childOf(node, values[places[level] as number], (this.#by[level] as Grouping).periodOf);
+      const { total } = node.group ?? this.#groupAt(node);
+      total.count += 1;
+      const value = place < 0 ? undefined : values[place];
+      if (value !== undefined) addValue(total, value);
+    };
+  }
+
+  /** Returns what one entry contributes to each of its groups. */
+  totalOf(attributes: Attributes): Total {
+    const shown = this.attribute === undefined ? undefined : actualValue(attributes, this.attribute);
+    if (typeof shown === "number") return { count: 1, sum: shown, min: shown, max: shown };
+    const total: Total = { count: 1, sum: 0 };
+    for (const value of shown === undefined ? [] : elementsOf(shown)) addValue(total, value);
+    return total;
+  }
+
+  /** Returns the groups of an entry, and creates those that are new. @throws ReplicaError `invalid_argument`. */
+  groupsOf(attributes: Attributes): readonly Group[] {
+    let node = this.#root;
+    for (let level = 0; level < this.#by.length; level += 1) {
+      const { attribute, periodOf } = this.#by[level] as Grouping;
+      const value = actualValue(attributes, attribute);
+      if (Array.isArray(value)) return this.#groupsOfSets(node, this.#by.slice(level), attributes);
+      node = childOf(node, value, periodOf);
+    }
+    return [this.#groupAt(node)];
+  }
+
+  /** Forgets a group whose entries are all gone. */
+  remove(group: Group): void {
+    this.#groups.delete(group);
+    const prune = (node: GroupNode, level: number): boolean => {
+      if (level === group.values.length) node.group = undefined;
+      const name = nameOf(group.values[level]);
+      const child = node.children?.get(name);
+      if (child && prune(child, level + 1)) node.children?.delete(name);
+      return !node.children?.size;
+    };
+    prune(this.#root, 0);
+  }
+
+  #groupsOfSets(start: GroupNode, by: readonly Grouping[], attributes: Attributes): readonly Group[] {
+    let nodes = [start];
+    for (const { attribute, periodOf } of by) {
+      const shown = actualValue(attributes, attribute);
+      const values = shown === undefined || elementsOf(shown).length === 0 ? [undefined] : elementsOf(shown);
+      if (nodes.length > 1 && values.length > 1 && nodes.length * values.length > REPLICA_LIMITS.groupsOfEntryMax)
+        throw new ReplicaError(
+          "invalid_argument",
+          `One entry belongs to more than ${REPLICA_LIMITS.groupsOfEntryMax} groups. Group by at most one attribute that holds a large set.`,
+        );
+      nodes = [...new Set(nodes.flatMap((node) => values.map((value) => childOf(node, value, periodOf))))];
+    }
+    return nodes.map((node) => this.#groupAt(node));
+  }
+
+  #groupAt(node: GroupNode): Group {
+    if (node.group) return node.group;
+    if (this.#groups.size === this.groupsMax) {
+      const names = this.#by.map(({ attribute }) => JSON.stringify(attribute)).join(" and ");
+      throw new ReplicaError(
+        "invalid_argument",
+        `Grouping by ${names} gives more than ${this.groupsMax} groups. Select fewer entries, or group by something else.`,
+      );
+    }
+    node.group = { values: node.values, total: { count: 0, sum: 0 } };
+    this.#groups.add(node.group);
+    return node.group;
+  }
+}
+
+const childOf = (node: GroupNode, given: Value | undefined, periodOf: Grouping["periodOf"]): GroupNode => {
+  const value = periodOf && given !== undefined ? periodOf(storedValue(given)) : given;
+  const name = nameOf(value);
+  node.children ??= new Map();
+  let child = node.children.get(name);
+  if (child === undefined) {
+    child = { values: [...node.values, value], children: undefined, group: undefined };
+    node.children.set(name, child);
+  }
+  return child;
+};
+
+/** Returns a map key that is equal for equal values. No stored string starts with half of a surrogate pair. */
+const nameOf = (value: Value | undefined): unknown => {
+  const stored = typeof value === "object" ? storedValue(value) : value;
+  if (typeof stored === "bigint" && BigInt(Number(stored)) === stored) return Number(stored);
+  return typeof stored === "object" ? `\udc00${elementKey(encodeIndexed(stored))}` : stored;
+};
+
+const addValue = (total: Total, value: Value): void => {
+  total.sum += typeof value === "number" || typeof value === "bigint" ? Number(value) : Number.NaN;
+  if (total.min === undefined || isBefore(value, total.min)) total.min = value;
+  if (total.max === undefined || isBefore(total.max, value)) total.max = value;
+};
+
+/** Adds `part` to `total`. */
+export const mergeTotal = (total: Total, { count, sum, min, max }: Total): void => {
+  total.count += count;
+  total.sum += sum;
+  if (min !== undefined && (total.min === undefined || isBefore(min, total.min))) total.min = min;
+  if (max !== undefined && (total.max === undefined || isBefore(total.max, max))) total.max = max;
+};
+
+const isBefore = (one: Value, other: Value): boolean => {
+  if (typeof one === "number" && typeof other === "number") return one < other;
+  return compareAny(one, other) < 0;
+};
+
+/** Sorts groups by their values. Entries without a value come last. */
+export const compareGroups = (one: Group, other: Group): number => {
+  for (const [at, left] of one.values.entries()) {
+    const right = other.values[at];
+    if (left === right) continue;
+    const order = left === undefined ? 1 : right === undefined ? -1 : compareAny(left, right);
+    if (order !== 0) return order;
+  }
+  return 0;
+};
+
+/** Compares values of any type as an ordered index does, so that a result never depends on the order of reading. */
+const compareAny = (one: Value, other: Value): number => {
+  const [left, right] = [storedValue(one), storedValue(other)];
+  const order = compareValues(left, right);
+  return Number.isNaN(order) ? compareKeys(orderedValue(left), orderedValue(right)) : order;
+};

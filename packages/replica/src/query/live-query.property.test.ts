@@ -1,0 +1,80 @@
+import type { Uuid } from "@concordat/crdt";
+import fc from "fast-check";
+import { expect, test, vi } from "vitest";
+import type { Entry, QueryOptions, Schema } from "../index.js";
+import { closeAll, testNode } from "../testing/test-topology.js";
+
+const SCHEMA: Schema = { size: { ordered: true }, state: { index: true } };
+
+const attributes = fc.record({ size: fc.integer({ min: 0, max: 9 }), state: fc.constantFrom("open", "done") });
+const write = fc.oneof(
+  fc.record({ kind: fc.constant("create" as const), at: fc.nat(), attributes }),
+  fc.record({ kind: fc.constantFrom("modify" as const, "delete" as const), at: fc.nat(), attributes }),
+);
+const query = fc.record(
+  {
+    where: fc.constantFrom<QueryOptions["where"]>(
+      { state: "open" },
+      { size: { gte: 3 } },
+      { size: { lt: 6 }, state: "open" },
+    ),
+    orderBy: fc.constant("size"),
+    reverse: fc.boolean(),
+    limit: fc.constantFrom(1, 3),
+  },
+  { requiredKeys: ["orderBy"] },
+);
+
+test("a live query matches the equivalent query, and its incremental changes add up to the same result", async () => {
+  await fc.assert(
+    fc.asyncProperty(
+      query,
+      fc.boolean(),
+      fc.array(attributes, { maxLength: 8 }),
+      fc.array(fc.array(write, { minLength: 1, maxLength: 4 }), { minLength: 1, maxLength: 6 }),
+      async (asked, isLater, entries, batches) => {
+        const node = await testNode("a", { attributes: SCHEMA });
+        const { replica } = node;
+        const uuids: Uuid[] = [];
+        for (const one of entries) uuids.push(await replica.create(one));
+        const after = isLater ? (await replica.query({ ...asked, limit: 2 })).next : undefined;
+        const options = { ...asked, after };
+        const followed = new Map<Uuid, Entry>();
+        let shown: readonly Entry[] = [];
+        const following = (async () => {
+          for await (const { entries, added, changed, removed } of replica.live(options)) {
+            for (const { uuid } of removed) expect(followed.delete(uuid)).toBe(true);
+            for (const entry of added) expect(followed.has(entry.uuid)).toBe(false);
+            for (const entry of changed) expect(followed.has(entry.uuid)).toBe(true);
+            for (const entry of [...added, ...changed]) followed.set(entry.uuid, entry);
+            shown = entries;
+          }
+        })();
+        const all = { ...options, limit: options.limit ?? 10_000 };
+        const expectShown = async () => {
+          const found = (await replica.query(all)).entries;
+          await vi.waitFor(() => expect(shown).toEqual(found), { interval: 1 });
+          expect(new Set(followed.values())).toEqual(new Set(shown));
+        };
+        await expectShown();
+        for (const batch of batches) {
+          await replica.transact(async (tx) => {
+            for (const { kind, at, attributes } of batch) {
+              const uuid = uuids[at % Math.max(uuids.length, 1)];
+              if (kind === "create" || uuid === undefined) uuids.push(await tx.create(attributes));
+              else if (kind === "modify") await tx.modify(uuid, attributes);
+              else {
+                await tx.delete(uuid);
+                uuids.splice(uuids.indexOf(uuid), 1);
+              }
+            }
+          });
+          await expectShown();
+        }
+        await closeAll([node]);
+        await following;
+      },
+    ),
+    { numRuns: 60 },
+  );
+});

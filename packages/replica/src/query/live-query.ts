@@ -1,0 +1,219 @@
+import type { Uuid } from "@concordat/crdt";
+import type { Entry } from "../api/entry.js";
+import type { LiveResult } from "../api/query.js";
+import type { Change } from "../api/reading.js";
+import { type FeedPosition, newestPosition } from "../database/feed-position.js";
+import { changePagesFrom } from "../read/change-feed.js";
+import { AbortScope } from "../runtime/abort-scope.js";
+import { CommitSignal } from "../runtime/commit-signal.js";
+import { firstIndex } from "../runtime/first-index.js";
+import { listedView, NONE_INCLUDED } from "../view/kind-view.js";
+import { compareInOrder, type OrderPlace } from "./order-place.js";
+import type { ParsedQuery } from "./parsed-query.js";
+import type { QuerySource } from "./query-source.js";
+import { type IncludingEntry, includedOf, type Match, matchesIn } from "./run-query.js";
+
+/**
+ * Maintains one result that all readers of identical live queries share. Each change costs one binary search for its
+ * position.
+ */
+export class LiveQuery {
+  readonly #news = new CommitSignal();
+  readonly #running = new AbortScope([]);
+  #readers = 0;
+  #reached: FeedPosition | undefined;
+  #result: readonly Match[] = [];
+  #end: { readonly error?: unknown } | undefined;
+
+  /** @param onEnd called when the last reader has left, or when the query cannot continue. */
+  constructor(
+    query: ParsedQuery,
+    private readonly source: QuerySource,
+    closing: AbortSignal,
+    private readonly onEnd: () => void,
+  ) {
+    void this.#run(new LiveWindow(query, source), closing);
+  }
+
+  /** Yields the current result, and then each changed result. A slow reader gets several changes in one result. */
+  async *follow(signals: readonly (AbortSignal | undefined)[]): AsyncGenerator<LiveResult> {
+    const scope = new AbortScope(signals);
+    const start = newestPosition(this.source.database);
+    this.#readers += 1;
+    try {
+      if (!(await this.#becomes(() => this.#hasReached(start), scope.signal))) return;
+      let told = this.#result;
+      yield resultAfter([], told);
+      while (await this.#becomes(() => this.#result !== told, scope.signal)) {
+        const result = resultAfter(told, this.#result);
+        told = this.#result;
+        if (result.added.length + result.changed.length + result.removed.length > 0) yield result;
+      }
+    } finally {
+      scope.release();
+      this.#readers -= 1;
+      if (this.#readers === 0) {
+        this.#running.abort();
+        this.onEnd();
+      }
+    }
+  }
+
+  async #run(window: LiveWindow, closing: AbortSignal): Promise<void> {
+    const onReached = (position: FeedPosition): void => {
+      this.#reached = position;
+      this.#news.notify();
+    };
+    // Subscribe before the first read. A change during that read is then applied twice, which is harmless.
+    const context = { database: () => this.source.database, signals: [this.#running.signal, closing], onReached };
+    const pages = changePagesFrom(context, newestPosition(this.source.database));
+    try {
+      this.#result = await window.take([]);
+      for await (const changes of pages) {
+        this.#result = await window.take(changes);
+        this.#news.notify();
+      }
+      this.#end = {};
+    } catch (error) {
+      this.#end = closing.aborted ? {} : { error };
+    }
+    this.onEnd();
+    this.#news.notify();
+  }
+
+  /** Waits until `isSo` is true. It resolves to false if the query ends first, and rejects if the query failed. */
+  async #becomes(isSo: () => boolean, signal: AbortSignal): Promise<boolean> {
+    while (!signal.aborted) {
+      if (this.#end?.error !== undefined) throw this.#end.error;
+      if (this.#end) return false;
+      if (isSo()) return true;
+      await this.#news.next(signal);
+    }
+    return false;
+  }
+
+  /** Returns whether the result includes all changes up to `start`, the position at which a reader joined. */
+  #hasReached(start: FeedPosition): boolean {
+    const { server } = newestPosition(this.source.database);
+    const sequence = server === start.server ? start.sequence : 0;
+    return this.#reached?.server === server && this.#reached.sequence >= sequence;
+  }
+}
+
+/** Computes the differences between the result `now` and the result `before` that a reader last received. */
+const resultAfter = (before: readonly Match[], now: readonly Match[]): LiveResult => {
+  // A change leaves most of a result intact, so skip the common prefix and suffix.
+  let first = 0;
+  while (first < now.length && before[first] === now[first]) first += 1;
+  let behind = 0;
+  while (behind < Math.min(before.length, now.length) - first && before.at(-1 - behind) === now.at(-1 - behind))
+    behind += 1;
+  const entriesOf = (matches: readonly Match[]): Map<Uuid, Entry> =>
+    new Map(matches.slice(first, matches.length - behind).map(({ entry }) => [entry.uuid, entry]));
+  const [had, has] = [entriesOf(before), entriesOf(now)];
+  const isChanged = (entry: Entry): boolean => versionsOf(entry) !== versionsOf(had.get(entry.uuid) ?? entry);
+  return {
+    get entries() {
+      return now.map(({ entry }) => entry);
+    },
+    added: [...has.values()].filter(({ uuid }) => !had.has(uuid)),
+    changed: [...has.values()].filter(isChanged),
+    removed: [...had.values()].filter(({ uuid }) => !has.has(uuid)),
+  };
+};
+
+/** Returns a string that changes whenever the entry or one of its included entries does. */
+const versionsOf = (entry: Entry): string =>
+  [entry, ...includedIn(entry)].map(({ uuid, version }) => `${uuid} ${version}`).join();
+
+const includedIn = (entry: Entry): readonly Entry[] =>
+  Object.values((entry as Partial<IncludingEntry>).included ?? {}).flatMap((one) => one ?? []);
+
+/** Holds the matches of a live query, up to its limit. */
+class LiveWindow {
+  readonly #limit: number;
+  #matches: Match[] = [];
+  readonly #places = new Map<Uuid, OrderPlace>();
+  /** Whether more entries may follow the window. */
+  #hasMore = true;
+
+  constructor(
+    private readonly query: ParsedQuery,
+    private readonly source: QuerySource,
+  ) {
+    this.#limit = query.limit ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Applies `changes`, and returns the new result. The returned array is never modified afterwards. */
+  async take(changes: readonly Change[]): Promise<readonly Match[]> {
+    this.#matches = [...this.#matches];
+    for (const change of changes) this.#apply(change);
+    await this.#fill();
+    await this.#include(changes);
+    return this.#matches;
+  }
+
+  async #fill(): Promise<void> {
+    while (this.#hasMore && this.#matches.length < this.#limit) {
+      const limit = this.#limit - this.#matches.length;
+      const after = this.#matches.at(-1)?.place ?? this.query.after;
+      const { matches, reached } = await this.source.matchesOf({ ...this.query, after, limit, mayEndEarly: false });
+      for (const match of matches) this.#put(match);
+      this.#hasMore = reached !== undefined;
+    }
+  }
+
+  /** Reloads the included entries of every match that is new, refers to a changed entry, or is referred to by one. */
+  async #include(changed: readonly Change[]): Promise<void> {
+    const { query, source } = this;
+    if (query.include.length === 0 || !query.of) return;
+    const uuids = new Set(changed.map(({ uuid }) => uuid));
+    const named = new Set<unknown>(changed.flatMap(({ attributes = {} }) => Object.values(attributes).flat()));
+    const stale = this.#matches.filter(({ entry }) => {
+      if ((entry as IncludingEntry).included === NONE_INCLUDED || named.has(entry.uuid)) return true;
+      const others = [...includedOf(entry, query.include), ...includedIn(entry).map(({ uuid }) => uuid)];
+      return others.some((uuid) => uuids.has(uuid));
+    });
+    const found = stale.map(({ entry }) => entry);
+    const entries = await source.including(found, query);
+    for (const [at, entry] of entries.entries()) this.#put({ entry, place: (stale[at] as Match).place });
+  }
+
+  #apply(change: Change): void {
+    if (change.kind === "reset") {
+      this.#matches = [];
+      this.#places.clear();
+      this.#hasMore = true;
+      return;
+    }
+    this.#remove(change.uuid);
+    if (change.kind === "delete") return;
+    const { after, of, reverse } = this.query;
+    const [match] = matchesIn([listedView(change.entry, of)], this.query);
+    if (match === undefined || (after && compareInOrder(match.place, after, reverse) <= 0)) return;
+    const last = this.#matches.at(-1);
+    // An entry beyond the end of the window is ignored now, and is read when the window has to be refilled.
+    if (this.#hasMore && (last === undefined || compareInOrder(match.place, last.place, reverse) > 0)) return;
+    this.#put(match);
+    if (this.#matches.length <= this.#limit) return;
+    this.#hasMore = true;
+    this.#remove((this.#matches.at(-1) as Match).entry.uuid);
+  }
+
+  #put(match: Match): void {
+    const { uuid } = match.entry;
+    this.#remove(uuid);
+    this.#places.set(uuid, match.place);
+    this.#matches.splice(this.#indexOf(match.place), 0, match);
+  }
+
+  #remove(uuid: Uuid): void {
+    const place = this.#places.get(uuid);
+    if (place && this.#places.delete(uuid)) this.#matches.splice(this.#indexOf(place), 1);
+  }
+
+  /** Returns the index at which `place` is, or at which it would be inserted. */
+  #indexOf(place: OrderPlace): number {
+    return firstIndex(this.#matches, (one) => compareInOrder(one.place, place, this.query.reverse) < 0);
+  }
+}

@@ -1,0 +1,103 @@
+import type { Uuid } from "@concordat/crdt";
+import type { Attributes } from "../api/entry.js";
+import { storedValue } from "../api/given-value.js";
+import { newestPosition } from "../database/feed-position.js";
+import { uuidAtEnd } from "../database/key-space.js";
+import { changePagesFrom } from "../read/change-feed.js";
+import { listedView } from "../view/kind-view.js";
+import { type Group, type GroupTotals, mergeTotal, type Total } from "./group-totals.js";
+import type { MatchSink } from "./match-sink.js";
+import type { QuerySource } from "./query-source.js";
+import { matchesIn } from "./run-query.js";
+import type { TotalsQuery, TotalsRow } from "./totals-query.js";
+
+/** Yields the rows of `totals`, and then new rows whenever a write changes them. Any of `signals` ends it. */
+export async function* followTotals(
+  source: QuerySource,
+  totals: TotalsQuery,
+  signals: readonly (AbortSignal | undefined)[],
+): AsyncGenerator<readonly TotalsRow[]> {
+  const { query, names } = totals;
+  const isEnded = (): boolean => signals.some((signal) => signal?.aborted);
+  const read = (): Promise<TrackedTotals> => source.scan(query, names, () => new TrackedTotals(totals.createTotals()));
+  // The feed starts before the first read. A change that the read has already seen is applied again, without effect.
+  const pages = changePagesFrom({ database: () => source.database, signals }, newestPosition(source.database));
+  try {
+    let tracked = await read();
+    let rows = totals.rowsOf(tracked.groups());
+    if (isEnded()) return;
+    yield rows;
+    for await (const changes of pages) {
+      for (const change of changes) {
+        if (change.kind === "reset") tracked = await read();
+        else {
+          const [match] = change.kind === "put" ? matchesIn([listedView(change.entry, query.of)], query) : [];
+          tracked.set(change.uuid, match?.entry.attributes);
+        }
+      }
+      if (!tracked.hasChanged) continue;
+      const previous = rows;
+      rows = totals.rowsOf(tracked.groups());
+      if (!isSame(rows, previous)) yield rows;
+    }
+  } catch (error) {
+    if (!isEnded()) throw error;
+  }
+}
+
+/** Totals that remember each entry's contribution, so that a change only affects the groups of that entry. */
+class TrackedTotals implements MatchSink {
+  /** Whether any group may have changed since the last call of `groups`. */
+  hasChanged = true;
+  readonly #entries = new Map<Uuid, { readonly groups: readonly Group[]; readonly total: Total }>();
+  readonly #parts = new Map<Group, Set<Total>>();
+  /** Groups that have lost an entry. A minimum cannot be subtracted, so they are added up again. */
+  readonly #stale = new Set<Group>();
+
+  constructor(private readonly totals: GroupTotals) {}
+
+  add(attributes: Attributes, key: Uint8Array): void {
+    this.set(uuidAtEnd(key), attributes);
+  }
+
+  /** @param attributes `undefined` if the entry does not match. */
+  set(uuid: Uuid, attributes: Attributes | undefined): void {
+    const before = this.#entries.get(uuid);
+    const after = attributes && { groups: this.totals.groupsOf(attributes), total: this.totals.totalOf(attributes) };
+    if (before === after) return;
+    const isInSameGroups =
+      before?.groups.length === after?.groups.length && before?.groups.every((one, at) => one === after?.groups[at]);
+    if (isInSameGroups && isSame(before?.total, after?.total)) return;
+    this.hasChanged = true;
+    this.#entries.delete(uuid);
+    for (const group of before?.groups ?? []) {
+      this.#parts.get(group)?.delete(before?.total as Total);
+      this.#stale.add(group);
+    }
+    if (after === undefined) return;
+    this.#entries.set(uuid, after);
+    for (const group of after.groups) {
+      this.#parts.set(group, (this.#parts.get(group) ?? new Set()).add(after.total));
+      mergeTotal(group.total, after.total);
+    }
+  }
+
+  groups(): readonly Group[] {
+    for (const group of this.#stale) {
+      group.total = { count: 0, sum: 0 };
+      for (const part of this.#parts.get(group) ?? []) mergeTotal(group.total, part);
+      if (group.total.count > 0) continue;
+      this.#parts.delete(group);
+      this.totals.remove(group);
+    }
+    this.#stale.clear();
+    this.hasChanged = false;
+    return this.totals.all;
+  }
+}
+
+/** Compares totals, or rows of them. A date equals its stored string. */
+const isSame = (one: unknown, other: unknown): boolean => textOf(one) === textOf(other);
+
+const textOf = (totals: unknown): string =>
+  JSON.stringify(storedValue(totals), (_, value) => (typeof value === "bigint" ? { bigint: String(value) } : value));

@@ -1,0 +1,17 @@
+import type { Value } from "@concordat/crdt";
+import type { Attributes } from "../api/entry.js";
+
+/** Receives the entries that match a query, each once and in no particular order. It must not read from the store. */
+export interface MatchSink {
+  /**
+   * @param attributes has at least the requested attributes. A date is either a `Date` or its stored string.
+   * @param key ends with the UUID of the entry. It is valid only during the call.
+   */
+  add(attributes: Attributes, key: Uint8Array): void;
+
+  /**
+   * Returns a faster replacement for `add`, for entries that are read from an index. It receives the values of the
+   * attributes `names` in that order, none of which is an array, and must not keep the list.
+   */
+  valuesAdder?(names: readonly string[]): (values: readonly (Value | undefined)[]) => void;
+}

@@ -1,0 +1,130 @@
+import { elementKey, type Value } from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import { expectKnownOptions, expectMembers, pageLimit } from "../api/arguments.js";
+import type { EntryKind } from "../api/entry-kinds.js";
+import { remedyFor } from "../api/misspelt.js";
+import type { QueryOptions } from "../api/query.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { rulesOf, type Schema } from "../api/schema.js";
+import { storedChange } from "../api/stored-change.js";
+import { isSameValue } from "../constraint/indexed-values.js";
+import { searchRefusal, searchTest } from "../read/search.js";
+import { type OrderPlace, placeOfNext } from "./order-place.js";
+import {
+  attributesOfWhere,
+  expectMeetable,
+  hasRange,
+  type ParsedWhere,
+  parseWhere,
+  soughtValues,
+} from "./parsed-where.js";
+
+export interface ParsedQuery extends ParsedWhere {
+  /**
+   * The kind that is queried, whose attribute names the conditions use. It is `undefined` for a query across all kinds.
+   */
+  readonly of: EntryKind | undefined;
+  /** The references whose related entries are loaded with the result. */
+  readonly include: readonly string[];
+  readonly orderBy: string | undefined;
+  readonly reverse: boolean;
+  readonly limit: number | undefined;
+  readonly after: OrderPlace | undefined;
+  readonly filter: QueryOptions["filter"];
+  /** Returns true for some of the stored rows whose entries `filter` would reject, without building them. */
+  readonly refusesRow: ((row: Uint8Array) => boolean) | undefined;
+  /** Whether a page may end before it is full if `filter` rejects very many entries. */
+  readonly mayEndEarly: boolean;
+}
+
+export interface KindQueryOptions extends QueryOptions {
+  readonly include?: Readonly<Record<string, true | undefined>> | undefined;
+}
+
+const QUERY = { after: true, limit: true, filter: true, where: true, search: true, orderBy: true, reverse: true };
+const KIND_QUERY = { ...QUERY, include: true };
+
+/**
+ * Validates and parses the options of a query.
+ *
+ * @param of the kind that is queried. The options may then name only its attributes.
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: EntryKind): ParsedQuery => {
+  expectKnownOptions<QueryOptions>(options, of ? KIND_QUERY : QUERY);
+  const { where = {}, include: included = {}, limit, search } = options;
+  expectMembers(included, "include option");
+  expectType("orderBy", options.orderBy, "string", 'the name of one attribute, as in `orderBy: "name", reverse: true`');
+  expectType("reverse", options.reverse, "boolean", "true or false");
+  expectType("filter", options.filter, "function", "a function. To filter by attribute values, use `where: { … }`");
+  expectType("search", search, "string", "a string with the words to find");
+  for (const [name, one] of Object.entries(included)) expectType(`include.${name}`, one, "boolean", "true or false");
+  const isFound = search?.trim() ? searchTest(search) : undefined;
+  const filter: ParsedQuery["filter"] = isFound
+    ? (entry) => isFound(entry.attributes) && (options.filter?.(entry) ?? true)
+    : options.filter;
+  const refusesRow = isFound && of && searchRefusal(search as string, of);
+  const include = Object.keys(included).filter((name) => included[name]);
+  const { conditions, tests } = parseWhere(where, { schema, isOfKind: of !== undefined });
+  const isOrdered = (attribute: string): boolean => rulesOf(schema, attribute)?.ordered === true;
+  const ranged = conditions.find((one) => hasRange(one) && !soughtValues(one) && isOrdered(one.attribute));
+  const orderBy = options.orderBy ?? ranged?.attribute;
+  if (of) expectAttributes(of, [...attributesOfWhere({ conditions, tests }), ...[orderBy ?? []].flat()], include);
+  const reverse = options.reverse ?? false;
+  const after = options.after === undefined ? undefined : placeOfNext(options.after, orderBy, reverse);
+  pageLimit(limit);
+  const mayEndEarly = limit !== undefined;
+  return { of, include, conditions, tests, orderBy, reverse, limit, after, filter, refusesRow, mayEndEarly };
+};
+
+/**
+ * Returns the query with its operands converted as a write would store them, or `undefined` if that changes nothing.
+ */
+export const secondReading = (query: ParsedQuery, schema: Schema): ParsedQuery | undefined => {
+  const conditions = query.conditions.map((condition) => {
+    const { eq, in: some, ...ranges } = condition;
+    const rules = rulesOf(schema, condition.attribute) ?? {};
+    // Report a type mismatch only if nothing matched at all. An earlier page or the filter may have consumed the
+    // matches.
+    if (!query.after && !query.filter) expectMeetable(condition, rules);
+    const written = (value: Value): Value => storedChange(value, rules) as Value;
+    if ([eq ?? [], some ?? []].flat().every((value) => isSameValue(written(value), value))) return condition;
+    return { ...ranges, ...(eq !== undefined && { eq: written(eq) }), ...(some && { in: some.map(written) }) };
+  });
+  const isOther = conditions.some((condition, at) => condition !== query.conditions[at]);
+  return isOther ? { ...query, conditions } : undefined;
+};
+
+export const expectAttributes = (kind: EntryKind, names: readonly string[], include: readonly string[] = []): void => {
+  const references = include.filter((name) => !kind.referrers.has(name));
+  const unknown = [...names, ...references].find((name) => !kind.attributes.has(name));
+  if (unknown !== undefined) throw unknownAttribute(kind, unknown, "invalid_argument");
+  const other = references.find((name) => !kind.targets.has(name));
+  if (other === undefined) return;
+  throw new ReplicaError(
+    "invalid_argument",
+    `Cannot include ${JSON.stringify(other)}, because it is not a reference in the kind ${kind.name}.`,
+  );
+};
+
+const expectType = (option: string, given: unknown, type: string, takes: string): void => {
+  if (given === undefined || given === null || typeof given === type) return;
+  throw new ReplicaError("invalid_argument", `${option} must be ${takes}.`);
+};
+
+/** Returns a key that is the same for identical queries. A query with a filter function is identical only to itself. */
+export const nameOfQuery = (query: ParsedQuery): unknown => {
+  const { of, include, conditions, tests, orderBy, reverse, limit, after, filter } = query;
+  if (filter) return query;
+  const asked = [of?.name ?? 0, include, conditions, tests, orderBy ?? 0, reverse, String(limit), { ...after }];
+  return elementKey(encodeValue(asked as unknown as Value));
+};
+
+export const unknownAttribute = (
+  { name: kind, attributes }: EntryKind,
+  name: string,
+  code: "invalid_argument" | "invalid_change",
+): ReplicaError => {
+  const remedy = remedyFor(name, [...attributes.keys()]);
+  return new ReplicaError(code, `The kind ${kind} has no attribute ${JSON.stringify(name)}. ${remedy}`);
+};

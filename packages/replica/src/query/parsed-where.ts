@@ -1,0 +1,173 @@
+import type { Value } from "@concordat/crdt";
+import { expectMembers } from "../api/arguments.js";
+import { type GivenValue, storedValue } from "../api/given-value.js";
+import { isRecord } from "../api/is-record.js";
+import type { ValueComparison, Where } from "../api/query.js";
+import { messageOf, ReplicaError } from "../api/replica-error.js";
+import { type AttributeSchema, rulesOf, type Schema } from "../api/schema.js";
+import { coerced, misreadProblem } from "../api/standard-schema.js";
+import { storedChange } from "../api/stored-change.js";
+import { isValueType, soughtProblem } from "../api/value-type.js";
+import { encodeIndexed, isSameValue } from "../constraint/indexed-values.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { kindOf } from "./order-place.js";
+
+/** Comparisons that one value of an attribute must satisfy, with operands in their stored form. An index can help. */
+export interface ParsedCondition extends Omit<ValueComparison<Value>, "ne" | "present"> {
+  readonly attribute: string;
+}
+
+/** A part of `where` that is not about one value of one attribute. */
+export type ParsedTest =
+  | { readonly kind: "none-of"; readonly attribute: string; readonly values: readonly Value[] }
+  | { readonly kind: "present"; readonly attribute: string; readonly isPresent: boolean }
+  | { readonly kind: "or"; readonly branches: readonly ParsedWhere[] };
+
+/** An entry matches if it satisfies all conditions and all tests. */
+export interface ParsedWhere {
+  readonly conditions: readonly ParsedCondition[];
+  readonly tests: readonly ParsedTest[];
+}
+
+export interface WhereRules {
+  readonly schema: Schema;
+  /** Whether the entries are of a kind, and so cannot show values of another type. */
+  readonly isOfKind: boolean;
+}
+
+/** Returns the values of which the attribute must have one, or `undefined` if the condition names none. */
+export const soughtValues = ({ eq, in: some }: ParsedCondition): readonly Value[] | undefined =>
+  eq === undefined ? some : [eq];
+
+const RANGES = ["gt", "gte", "lt", "lte", "startsWith"] as const;
+
+export const hasRange = (condition: ParsedCondition): boolean => RANGES.some((name) => name in condition);
+
+/** Returns the attributes that `where` reads, possibly with duplicates. */
+export const attributesOfWhere = ({ conditions, tests }: ParsedWhere): string[] => [
+  ...conditions.map(({ attribute }) => attribute),
+  ...tests.flatMap((test) => (test.kind === "or" ? test.branches.flatMap(attributesOfWhere) : test.attribute)),
+];
+
+/** Returns the names by which plans and error messages refer to the parts of `where`. */
+export const namesOfWhere = ({ conditions, tests }: ParsedWhere): string[] => [
+  ...new Set([...conditions, ...tests].map((part) => ("attribute" in part ? part.attribute : "or"))),
+];
+
+/** @throws ReplicaError `invalid_argument`. */
+export const parseWhere = (where: Where, rules: WhereRules): ParsedWhere => parseLevel(where, rules, { branches: 0 });
+
+const parseLevel = (where: Where, rules: WhereRules, counted: { branches: number }): ParsedWhere => {
+  expectMembers(where, "conditions");
+  const isBranch = counted.branches > 0;
+  const conditions: ParsedCondition[] = [];
+  const tests: ParsedTest[] = [];
+  for (const [attribute, given] of Object.entries(where)) {
+    const declared = rulesOf(rules.schema, attribute);
+    if (attribute === "or" && declared === undefined && (rules.isOfKind || Array.isArray(given))) {
+      tests.push({ kind: "or", branches: parseBranches(given, rules, counted) });
+      continue;
+    }
+    const own = declared ?? {};
+    const { ne, present, ...operands } = parseOperands(attribute, given, own);
+    if (rules.isOfKind && isValueType(own.type)) {
+      expectMeetable({ attribute, ...operands }, own);
+      if (ne !== undefined) expectMeetable({ attribute, eq: ne }, own);
+    }
+    if (Object.keys(operands).length > 0) {
+      const condition = { attribute, ...operands };
+      conditions.push(isBranch ? withNormalForms(condition, own) : condition);
+    }
+    if (ne !== undefined) tests.push({ kind: "none-of", attribute, values: formsOf(ne, own) });
+    if (present !== undefined) tests.push({ kind: "present", attribute, isPresent: present });
+  }
+  return { conditions, tests };
+};
+
+const parseBranches = (given: unknown, rules: WhereRules, counted: { branches: number }): ParsedWhere[] => {
+  if (!Array.isArray(given))
+    throw new ReplicaError("invalid_argument", '"or" must be an array of conditions, such as [{ a: 1 }, { b: 2 }].');
+  counted.branches += given.length;
+  const { whereBranchesMax } = REPLICA_LIMITS;
+  if (counted.branches > whereBranchesMax)
+    throw new ReplicaError(
+      "invalid_argument",
+      `The query has more than ${whereBranchesMax} alternatives in "or". Use "in" for many values of one attribute.`,
+    );
+  return given.map((branch) => parseLevel(branch, rules, counted));
+};
+
+/**
+ * Returns `value`, and its normal form if the attribute's schema has one, such as an address in lower case. A transform
+ * that changes its own output again, such as euros to cents, is no normalization.
+ */
+const formsOf = (value: Value, rules: AttributeSchema): readonly Value[] => {
+  const written = storedChange(value, rules) as Value;
+  const isNormalForm = !isSameValue(written, value) && isSameValue(storedChange(written, rules) as Value, written);
+  return isNormalForm ? [value, written] : [value];
+};
+
+const withNormalForms = (condition: ParsedCondition, rules: AttributeSchema): ParsedCondition => {
+  const { eq, in: some, ...others } = condition;
+  const values = soughtValues(condition);
+  if (values === undefined || (eq !== undefined && some !== undefined)) return condition;
+  const forms = values.flatMap((value) => formsOf(value, rules));
+  return forms.length === values.length ? condition : { ...others, in: forms };
+};
+
+const COMPARISONS: readonly string[] = ["eq", "ne", "in", ...RANGES, "contains", "present"];
+
+/** Rejects `undefined`, which would otherwise match everything when a variable is missing. */
+const parseOperands = (attribute: string, condition: unknown, rules: AttributeSchema): ValueComparison<Value> => {
+  if (condition === undefined) throw missing(attribute, "the condition");
+  const given = storedValue(condition as GivenValue);
+  const stored = (value: unknown): Value => storedChange(value as Value, rules, coerced) as Value;
+  const operands: Record<string, Value> = {};
+  for (const [name, operand] of Object.entries(isRecord(given) ? given : { eq: given })) {
+    if (!COMPARISONS.includes(name))
+      throw invalid(
+        attribute,
+        `Unknown operator ${JSON.stringify(name)}. Use one of ${COMPARISONS.join(", ")}, or write an object as { eq: … }.`,
+      );
+    if (operand === undefined) throw missing(attribute, name);
+    const isPart = name === "startsWith" || name === "contains";
+    if (isPart && typeof operand !== "string") throw invalid(attribute, `"${name}" must be a string.`);
+    if (name === "present" && typeof operand !== "boolean")
+      throw invalid(attribute, '"present" must be true or false.');
+    if (name === "in" && !Array.isArray(operand)) throw invalid(attribute, '"in" must be an array of values.');
+    try {
+      if (isPart || name === "present") operands[name] = operand as Value;
+      else operands[name] = name === "in" ? (operand as Value[]).map(stored) : stored(operand);
+      encodeIndexed(operands[name]);
+    } catch (cause) {
+      throw invalid(attribute, messageOf(cause));
+    }
+  }
+  if (Object.keys(operands).length === 0) throw invalid(attribute, "The condition is empty.");
+  const { eq: _eq, ne: _ne, in: _in, present: _present, ...ranges } = operands;
+  const types = new Set(Object.values(ranges).map(kindOf));
+  if (types.size > 1) throw invalid(attribute, `A range cannot mix ${[...types].join(" and ")}.`);
+  if (types.has("object"))
+    throw invalid(attribute, "Arrays and objects have no order, so they cannot be the bounds of a range.");
+  return operands;
+};
+
+/** @throws ReplicaError `invalid_argument` for a condition that no value of the attribute's type can satisfy. */
+export const expectMeetable = (condition: ParsedCondition, { type, merge }: AttributeSchema): void => {
+  const { attribute, ...operands } = condition;
+  if (type === undefined || merge === "map") return;
+  const { in: some = [], ...others } = operands;
+  for (const [name, operand] of [...Object.entries(others), ...some.map((one) => ["eq", one] as const)]) {
+    const problem = isValueType(type) ? soughtProblem(type, name, operand) : misreadProblem(type, operand);
+    if (problem !== undefined) throw invalid(attribute, problem);
+  }
+};
+
+const missing = (attribute: string, what: string): ReplicaError =>
+  invalid(
+    attribute,
+    `The value of ${what} is undefined. Omit the condition to match any value, or use { present: false } to match entries without one.`,
+  );
+
+const invalid = (attribute: string, message: string): ReplicaError =>
+  new ReplicaError("invalid_argument", `Invalid condition on ${JSON.stringify(attribute)}: ${message}`);

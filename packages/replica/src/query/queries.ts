@@ -1,0 +1,202 @@
+import type { Uuid, Value } from "@concordat/crdt";
+import { StorageError } from "@concordat/storage";
+import { expectOnlyOptions, ofAttribute, uuidArgument } from "../api/arguments.js";
+import type { Entry } from "../api/entry.js";
+import type { EntryKind } from "../api/entry-kinds.js";
+import type { LiveResult, QueryPlan } from "../api/query.js";
+import type { EntryPage, FindOptions, ListOptions } from "../api/reading.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { rulesOf } from "../api/schema.js";
+import { coerced } from "../api/standard-schema.js";
+import { storedChange } from "../api/stored-change.js";
+import { encodeIndexed } from "../constraint/indexed-values.js";
+import type { Database } from "../database/database.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+import { readEntries, readEntry } from "../read/entry-reader.js";
+import { endedByReturn } from "../runtime/abort-scope.js";
+import type { Group } from "./group-totals.js";
+import { countEntries, countsInIndex, mayHaveInvalid, onlyMatch } from "./index-answers.js";
+import { LiveQuery } from "./live-query.js";
+import { followTotals } from "./live-totals.js";
+import type { MatchSink } from "./match-sink.js";
+import { type KindQueryOptions, nameOfQuery, type ParsedQuery, parseQuery } from "./parsed-query.js";
+import { explainQuery } from "./plan-query.js";
+import { type QueryContext, readingEntries } from "./query-context.js";
+import { QuerySource } from "./query-source.js";
+import { type MatchPage, runQuery } from "./run-query.js";
+import { scanMatches } from "./scan-matches.js";
+import { type TotalsOptions, TotalsQuery } from "./totals-query.js";
+
+const FIND = { after: true, limit: true, filter: true, attribute: true, value: true };
+
+/** Serves all reads and queries of an open replica outside transactions. */
+export class Queries extends QuerySource {
+  /** The live queries that currently have readers, by `nameOfQuery`. */
+  readonly #live = new Map<unknown, LiveQuery>();
+
+  constructor(private readonly context: ReplicaContext) {
+    super();
+  }
+
+  get database(): Database {
+    return this.context.database();
+  }
+
+  /**
+   * Runs a read on the current database, and signals long tasks to pause for it. The read is retried if the database is
+   * replaced and closed meanwhile. It rejects with `closed` if the replica closes.
+   */
+  async current<T>(work: (database: Database) => Promise<T>): Promise<T> {
+    const { closing, readers } = this.context;
+    const { database } = this;
+    if (closing.aborted) throw closedError();
+    readers.reads += 1;
+    try {
+      return await work(database);
+    } catch (error) {
+      const isReplaced = database !== this.database && error instanceof StorageError && error.code === "store_closed";
+      if (closing.aborted || isReplaced) return this.current(work);
+      throw error;
+    }
+  }
+
+  /** Reads one entry. This is the most common read, so it avoids the extra promise of `current`. */
+  get(uuid: Uuid): Promise<Entry | undefined> {
+    if (this.context.closing.aborted) return Promise.reject(closedError());
+    this.context.readers.reads += 1;
+    return readEntry(this.database, uuid);
+  }
+
+  getMany(uuids: readonly Uuid[]): Promise<(Entry | undefined)[]> {
+    return this.current((database) => readEntries(database, uuids));
+  }
+
+  async list(options: ListOptions = {}): Promise<EntryPage> {
+    expectOnlyOptions(options, { after: true, limit: true, filter: true });
+    const list = (context: QueryContext): Promise<MatchPage> => runQuery(context, queryByUuid([], options));
+    return entryPage(await this.current((database) => readingEntries(database, list)));
+  }
+
+  async find(given: FindOptions): Promise<EntryPage> {
+    expectOnlyOptions(given, FIND);
+    const { attribute } = given;
+    const sought = ofAttribute(attribute, () => {
+      const eq = storedChange(given.value, rulesOf(this.constraints.schema, attribute), coerced) as Value;
+      encodeIndexed(eq);
+      return { attribute, eq };
+    });
+    const query = queryByUuid([sought], given);
+    const page = this.#onlyMatch(query) ?? this.#allMatches(query);
+    return entryPage(page instanceof Promise ? await page : page);
+  }
+
+  async matchesOf(query: ParsedQuery): Promise<MatchPage> {
+    return this.#onlyMatch(query) ?? this.#allMatches(query);
+  }
+
+  /** Tries the fast path for a lookup of one value, which needs no snapshot and usually no promise. */
+  #onlyMatch(query: ParsedQuery): MatchPage | Promise<MatchPage> | undefined {
+    if (this.context.closing.aborted) return undefined;
+    this.context.readers.reads += 1;
+    const page = onlyMatch(this.database, query);
+    if (!(page instanceof Promise)) return page;
+    // The store has let other work run, so a second attempt will not be interrupted.
+    const again = (): Promise<MatchPage | undefined> => this.current(async (database) => onlyMatch(database, query));
+    return page.then(async (found) => found ?? (await again()) ?? this.#allMatches(query));
+  }
+
+  #allMatches(query: ParsedQuery): Promise<MatchPage> {
+    return this.#byIndex((context) => runQuery(context, query));
+  }
+
+  protected numberOf(query: ParsedQuery): Promise<number> {
+    return this.#byIndex((context) => countEntries(context, query));
+  }
+
+  scan<S extends MatchSink>(query: ParsedQuery, names: readonly string[], createSink: () => S): Promise<S> {
+    return this.#byIndex(async (context) => {
+      const sink = createSink();
+      await scanMatches(context, query, names, sink);
+      return sink;
+    });
+  }
+
+  override storedCounts(of: EntryKind, attribute: string): Promise<readonly Group[] | undefined> {
+    return this.#byIndex((context) => countsInIndex(context, of, attribute));
+  }
+
+  /** Returns whether any entry may violate the schema. */
+  mayHaveInvalid(): Promise<boolean> {
+    return this.current((database) =>
+      readingEntries(
+        database,
+        async ({ snapshot }) => database.index.rows !== "whole" || mayHaveInvalid(database.index.constraints, snapshot),
+      ),
+    );
+  }
+
+  async explain(options?: KindQueryOptions, of?: EntryKind): Promise<QueryPlan> {
+    const query = this.parsed(options, of);
+    return this.#byIndex(({ database, snapshot }) => explainQuery(database, snapshot, query));
+  }
+
+  liveTotals(options: TotalsOptions | undefined, signal: AbortSignal | undefined, of: EntryKind) {
+    const { closing } = this.context;
+    if (closing.aborted) throw closedError();
+    const totals = new TotalsQuery(of, options);
+    return endedByReturn((returned) => followTotals(this, totals, [signal, returned, closing]));
+  }
+
+  /** Creates a live query. Like any generator, it starts only when its first result is requested. */
+  live(options?: KindQueryOptions, signal?: AbortSignal, of?: EntryKind): AsyncGenerator<LiveResult> {
+    if (this.context.closing.aborted) throw closedError();
+    const query = this.parsed(options, of);
+    return endedByReturn((returned) => this.#follow(query, [signal, returned]));
+  }
+
+  async *#follow(query: ParsedQuery, signals: readonly (AbortSignal | undefined)[]): AsyncGenerator<LiveResult> {
+    const name = nameOfQuery(query);
+    const onEnd = (): unknown => this.#live.get(name) === shared && this.#live.delete(name);
+    const shared: LiveQuery = this.#live.get(name) ?? new LiveQuery(query, this, this.context.closing, onEnd);
+    this.#live.set(name, shared);
+    yield* shared.follow(signals);
+  }
+
+  /**
+   * Runs `read` once the indexes are complete, and repeats it if the schema changes meanwhile.
+   *
+   * @throws ReplicaError `not_indexed` if the indexes could not be built.
+   */
+  async #byIndex<T>(read: (context: QueryContext) => Promise<T>): Promise<T> {
+    for (;;) {
+      const { index } = this.database;
+      if (index.rows === "broken" && !this.context.closing.aborted)
+        throw new ReplicaError(
+          "not_indexed",
+          "The indexes could not be built when the schema was set. They are built automatically as soon as the storage accepts writes.",
+        );
+      // A schema change holds the write lock until its indexes are complete, so wait for the lock.
+      if (index.rows === "being-made") await this.context.writeLock.run(async () => undefined);
+      else {
+        const found = await this.current((database) => readingEntries(database, read));
+        if (this.database.index === index) return found;
+      }
+    }
+  }
+}
+
+export const closedError = (): ReplicaError =>
+  new ReplicaError("closed", "The replica is closed. Call openReplica() to open it again.");
+
+/** Builds a query that is sorted by UUID, and uses plain UUIDs as cursors. */
+const queryByUuid = (conditions: ParsedQuery["conditions"], { after, limit, filter }: ListOptions): ParsedQuery => {
+  const query = limit === undefined && filter === undefined ? UNRESTRICTED : parseQuery({ limit, filter }, {});
+  return { ...query, conditions, after: after === undefined ? undefined : { uuid: uuidArgument(after) } };
+};
+
+const UNRESTRICTED = parseQuery({}, {});
+
+const entryPage = ({ matches, reached }: MatchPage): EntryPage => ({
+  entries: matches.map(({ entry }) => entry),
+  next: reached?.uuid,
+});

@@ -1,0 +1,33 @@
+import { UUID_BYTES, type Uuid } from "@concordat/crdt";
+import type { Snapshot } from "@concordat/storage";
+import type { Entry } from "../api/entry.js";
+import type { EntryKind } from "../api/entry-kinds.js";
+import type { Database } from "../database/database.js";
+import { entryKeyOfBytes } from "../database/key-space.js";
+import { withShown } from "../database/united-rows.js";
+import { storedViews } from "../read/entry-reader.js";
+import type { Candidate } from "./sorted-source.js";
+
+/** A snapshot of the database, and how entries look to the reader. */
+export interface QueryContext {
+  readonly database: Database;
+  readonly snapshot: Snapshot;
+  readonly viewsOf: (stored: readonly (Uint8Array | undefined)[], of?: EntryKind) => Promise<(Entry | undefined)[]>;
+  /** Returns whether a transaction has replaced the stored entry, which the query then has to skip. */
+  readonly isReplaced?: ((uuid: Uuid) => boolean) | undefined;
+}
+
+/** Runs `read` on a snapshot of the latest commit. */
+export const readingEntries = <T>(database: Database, read: (context: QueryContext) => Promise<T>): Promise<T> =>
+  withShown(database, (snapshot) =>
+    read({ database, snapshot, viewsOf: (stored, of) => storedViews(database, snapshot, stored, of) }),
+  );
+
+/** Returns the stored rows of `candidates`, with at most one read. */
+export const storedRowsOf = async (
+  { snapshot }: QueryContext,
+  candidates: readonly Candidate[],
+): Promise<readonly (Uint8Array | undefined)[]> =>
+  candidates.every(({ stored }) => stored)
+    ? candidates.map(({ stored }) => stored)
+    : snapshot.getMany(candidates.map(({ key }) => entryKeyOfBytes(key, key.length - UUID_BYTES)));

@@ -1,0 +1,107 @@
+import type { Value } from "@concordat/crdt";
+import { expectKnownOptions, expectOnlyOptions } from "../api/arguments.js";
+import type { EntryKind } from "../api/entry-kinds.js";
+import { withDates } from "../api/given-value.js";
+import { isRecord } from "../api/is-record.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { PERIODS, type Period, periodNamer } from "./calendar-period.js";
+import { compareGroups, type Group, type Grouping, GroupTotals } from "./group-totals.js";
+import { expectAttributes, type KindQueryOptions, type ParsedQuery, parseQuery } from "./parsed-query.js";
+
+type GivenGrouping = string | { readonly attribute: string; readonly per: Period; readonly timeZone?: string };
+
+/** The options of `totals`: the attribute to aggregate and what to group by. */
+export interface TotalsOptions extends Pick<KindQueryOptions, "where" | "search"> {
+  readonly of?: string | undefined;
+  readonly by?: GivenGrouping | readonly GivenGrouping[] | undefined;
+}
+
+/** The totals of one group of entries. */
+export interface TotalsRow {
+  readonly group: Readonly<Record<string, Value | undefined>>;
+  readonly count: number;
+  readonly sum: number | undefined;
+  readonly min: Value | undefined;
+  readonly max: Value | undefined;
+}
+
+/** The checked options of a query for totals. */
+export class TotalsQuery {
+  readonly query: ParsedQuery;
+  readonly attribute: string | undefined;
+  readonly by: readonly Grouping[];
+  /** The attributes that the totals need. */
+  readonly names: readonly string[];
+
+  /** @throws ReplicaError `invalid_argument`. */
+  constructor(
+    private readonly kind: EntryKind,
+    options: TotalsOptions = {},
+  ) {
+    expectKnownOptions(options, { where: true, search: true, of: true, by: true });
+    const { of, by = [], where, search } = options;
+    if (of !== undefined && typeof of !== "string") throw invalid('"of" must be the name of one attribute.');
+    this.attribute = of;
+    this.by = [by].flat().map((one) => parseGrouping(one, kind));
+    const grouped = this.by.map(({ attribute }) => attribute);
+    if (new Set(grouped).size < grouped.length) throw invalid('"by" names an attribute twice. Remove one of them.');
+    this.names = of === undefined ? grouped : [...grouped, of];
+    expectAttributes(kind, this.names);
+    this.query = parseQuery({ where, search }, kind.schema, kind);
+  }
+
+  createTotals(): GroupTotals {
+    return new GroupTotals(this.attribute, this.by);
+  }
+
+  /** Returns one row for each group, sorted by the values of the group. Without `by`, there is always one row. */
+  rowsOf(groups: readonly Group[]): TotalsRow[] {
+    const all = groups.length === 0 && this.by.length === 0 ? [{ values: [], total: { count: 0, sum: 0 } }] : groups;
+    return [...all].sort(compareGroups).map(({ values, total }: Group) => ({
+      group: Object.fromEntries(
+        this.by.map(({ attribute, periodOf }, at) => [
+          attribute,
+          periodOf ? values[at] : this.#shown(attribute, values[at]),
+        ]),
+      ),
+      count: total.count,
+      sum: this.attribute === undefined || Number.isNaN(total.sum) ? undefined : total.sum,
+      min: this.#shown(this.attribute, total.min),
+      max: this.#shown(this.attribute, total.max),
+    }));
+  }
+
+  #shown(attribute: string | undefined, value: Value | undefined): Value | undefined {
+    const isDate = attribute !== undefined && this.kind.schema[attribute]?.type === "date";
+    return isDate && value !== undefined ? withDates(value) : value;
+  }
+}
+
+const parseGrouping = (given: GivenGrouping, kind: EntryKind): Grouping => {
+  if (typeof given === "string") return { attribute: given };
+  if (!isRecord(given) || typeof given.attribute !== "string")
+    throw invalid('"by" takes attribute names, and periods such as { attribute: "placedAt", per: "day" }.');
+  expectOnlyOptions(given, { attribute: true, per: true, timeZone: true });
+  const { attribute, per } = given;
+  expectAttributes(kind, [attribute]);
+  if (!PERIODS.includes(per)) throw invalid(`"per" must be "day", "week" or "month", but got ${JSON.stringify(per)}.`);
+  const { type, merge } = kind.schema[attribute] ?? {};
+  if (type !== "date" || merge === "map")
+    throw invalid(`Cannot group by the ${per} of ${JSON.stringify(attribute)}. Only dates have a calendar period.`);
+  return groupingOf(given);
+};
+
+/** An attribute to group by. With `per`, its dates are grouped by calendar period, by default in UTC. */
+export interface GroupingOptions {
+  readonly attribute: string;
+  readonly per?: Period;
+  readonly timeZone?: string;
+}
+
+/** @throws ReplicaError `invalid_argument` for an unknown time zone. */
+export const groupingOf = ({ attribute, per, timeZone = "UTC" }: GroupingOptions): Grouping => ({
+  attribute,
+  periodOf: per && periodNamer(per, timeZone),
+});
+
+const invalid = (message: string): ReplicaError => new ReplicaError("invalid_argument", message);

@@ -1,0 +1,107 @@
+import type { Change, ChangeFeed } from "../api/reading.js";
+import type { Database } from "../database/database.js";
+import {
+  canGoOnFrom,
+  type FeedPosition,
+  feedPositionText,
+  newestPosition,
+  parseFeedPosition,
+} from "../database/feed-position.js";
+import { isHistoryRecord } from "../database/history-record.js";
+import { feedPagesBetween } from "../database/snapshot-reads.js";
+import { stateOf } from "../database/stored-state.js";
+import { withShown } from "../database/united-rows.js";
+import { AbortScope, endedByReturn } from "../runtime/abort-scope.js";
+import { storedViews } from "./entry-reader.js";
+
+export interface ChangeFeedContext {
+  /** Returns the current database, which a refresh can replace. */
+  readonly database: () => Database;
+  /** The feed ends when any of these signals aborts. */
+  readonly signals: readonly (AbortSignal | undefined)[];
+  /** Called when the reader has consumed every change up to `position`. */
+  readonly onReached?: (position: FeedPosition) => void;
+}
+
+/**
+ * Creates a change feed that starts now, or at the position `after`. It reads the next page only when the reader asks
+ * for more.
+ */
+export const followChanges = (context: ChangeFeedContext, after: string | undefined): ChangeFeed => {
+  const newest = newestPosition(context.database());
+  let reached = after ?? feedPositionText(newest);
+  const start = after === undefined ? newest : parseFeedPosition(after);
+  const follow = async function* (returned: AbortSignal): AsyncGenerator<Change> {
+    for await (const changes of changePagesFrom({ ...context, signals: [...context.signals, returned] }, start)) {
+      for (const change of changes) {
+        if (context.signals.some((signal) => signal?.aborted)) return;
+        reached = change.position;
+        yield change;
+      }
+    }
+  };
+  return Object.defineProperty(endedByReturn(follow) as AsyncGenerator<Change> & ChangeFeed, "position", {
+    get: () => reached,
+  });
+};
+
+export async function* changePagesFrom(
+  context: ChangeFeedContext,
+  start: FeedPosition | undefined,
+): AsyncGenerator<readonly Change[]> {
+  const scope = new AbortScope(context.signals);
+  try {
+    let position = start;
+    while (!scope.signal.aborted) {
+      const database = context.database();
+      if (position) context.onReached?.(position);
+      const isNewest = position && feedPositionText(position) === feedPositionText(newestPosition(database));
+      // Also wait while the indexes are being built, because it is not yet known which values the schema hides.
+      if (isNewest || database.index.rows !== "whole") {
+        await database.news.next(scope.signal);
+        continue;
+      }
+      const page = (position && (await pageAfter(database, position))) ?? resetOf(context.database());
+      if (scope.signal.aborted) return;
+      if (page.changes.length > 0) yield page.changes;
+      ({ position } = page);
+    }
+  } finally {
+    scope.release();
+  }
+}
+
+interface FeedPage {
+  readonly changes: readonly Change[];
+  readonly position: FeedPosition;
+}
+
+const resetOf = (database: Database): FeedPage => {
+  const position = newestPosition(database);
+  return { changes: [{ kind: "reset", position: feedPositionText(position) }], position };
+};
+
+/** Reads the next page of changes after `position`. Returns `undefined` if the feed no longer has all of them. */
+const pageAfter = (database: Database, position: FeedPosition): Promise<FeedPage | undefined> => {
+  const newest = newestPosition(database);
+  return withShown(database, async (snapshot) => {
+    if (!(await canGoOnFrom(database, snapshot, position))) return undefined;
+    const { index } = database;
+    for await (const rows of feedPagesBetween(snapshot, position.sequence, newest.sequence)) {
+      const values = rows.map(({ entry }) => entry);
+      const entries = await storedViews(database, snapshot, values);
+      // The schema changed during the read, so discard the page.
+      if (database.index !== index) return { changes: [], position };
+      const changes = rows.flatMap(({ sequence }, at): Change | [] => {
+        const [value, entry, text] = [values[at], entries[at], feedPositionText({ ...newest, sequence })];
+        if (entry) return { kind: "put", position: text, uuid: entry.uuid, attributes: entry.attributes, entry };
+        const state = value && stateOf(database, value);
+        return state && !isHistoryRecord(state)
+          ? { kind: "delete", position: text, uuid: state.conflictOf ?? state.uuid }
+          : [];
+      });
+      return { changes, position: { ...newest, sequence: rows.at(-1)?.sequence ?? newest.sequence } };
+    }
+    return { changes: [], position: newest };
+  });
+};

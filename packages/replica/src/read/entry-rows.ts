@@ -1,0 +1,56 @@
+import type { ServerUuid, Uuid } from "@concordat/crdt";
+import { readEntry } from "@concordat/protocol";
+import type { Operation, Store } from "@concordat/storage";
+import type { Entry } from "../api/entry.js";
+import { NO_MERGES } from "../database/constraint-index.js";
+import { numberOfKey, SPACES, uuidAtEnd } from "../database/key-space.js";
+import { ruvRowOf, storedEntryOf } from "../database/rows.js";
+import { pagesIn } from "../database/snapshot-reads.js";
+import { unitedRowOf } from "../database/united-rows.js";
+import { liveView } from "../view/entry-view.js";
+
+/** An entry that a commit has written. `entry` is `undefined` if it was deleted. */
+export interface EntryRow {
+  readonly uuid: Uuid;
+  readonly entry: Entry | undefined;
+}
+
+/** Extracts the written entries from the operations of one commit. It must be called in commit order. */
+export type EntryRowReader = (operations: readonly Operation[]) => EntryRow[];
+
+/**
+ * Creates a reader that decodes entries from the commits to a replica's `store`. It is meant for storage adapters that
+ * also keep a readable copy, such as a table of JSON. The entries include hidden values, and custom merge types are
+ * left unread.
+ */
+export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<EntryRowReader> => {
+  const servers: ServerUuid[] = [];
+  /**
+   * The UUIDs that were created more than once. For these, the row of a single creation does not describe the entry.
+   */
+  const united = new Set<Uuid>();
+  const note = (rows: readonly Operation[]): void => {
+    for (const { key, value } of rows) {
+      if (key[0] === SPACES.ruv.byte && value) servers[numberOfKey(key)] = ruvRowOf(value).server;
+      if (key[0] === SPACES.together.byte) united[value ? "add" : "delete"](uuidAtEnd(key));
+    }
+  };
+  for (const range of [SPACES.ruv, SPACES.together]) for await (const rows of pagesIn(store, range)) note(rows);
+  return (operations) => {
+    // Process the metadata first, because a record may refer to a server that the same commit adds.
+    note(operations);
+    return operations.flatMap(({ key, value }) => {
+      if (key[0] === SPACES.entry.byte) return united.has(uuidAtEnd(key)) ? [] : [entryRow(key, value, servers)];
+      if (key[0] !== SPACES.together.byte || value === undefined) return [];
+      // Report the combined entry, and drop the later creations. In a commit, this row comes after the rows of the
+      // creations.
+      const { later, shown } = unitedRowOf(value);
+      return [...later.map((uuid) => ({ uuid, entry: undefined })), entryRow(key, shown, servers)];
+    });
+  };
+};
+
+const entryRow = (key: Uint8Array, value: Uint8Array | undefined, servers: readonly ServerUuid[]): EntryRow => {
+  const state = value && readEntry(storedEntryOf(value).record, servers);
+  return { uuid: uuidAtEnd(key), entry: state?.conflictOf ? undefined : liveView(state, NO_MERGES) };
+};

@@ -1,0 +1,119 @@
+import {
+  PartedRuv,
+  type RuvRow,
+  rowsBeside,
+  type ServerUuid,
+  seenIn,
+  UUID_BYTES,
+  uuidFromBytes,
+  uuidToBytes,
+} from "@concordat/crdt";
+import { joinedBytes, PARTED_SERVERS_MAX } from "@concordat/protocol";
+import type { WaitOptions, WaitOutcome } from "../api/reading.js";
+import { ReplicaError } from "../api/replica-error.js";
+import type { Database } from "../database/database.js";
+import { numberBytes } from "../database/key-space.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+import { partsOf } from "../database/rows.js";
+import { AbortScope } from "../runtime/abort-scope.js";
+import { bufferOf } from "../runtime/hexadecimal.js";
+import type { NewsDemand } from "../runtime/news-demand.js";
+import { nodeKeyOf } from "../runtime/node-key.js";
+
+/*
+ * A token is the base64url encoding of a format byte followed by one row per server, sorted by UUID. A row has the 16
+ * bytes of the UUID and 7 big-endian bytes of the `seen` time.
+ */
+const FORMAT = 1;
+const TIME_BYTES = 7;
+const ROW_BYTES = UUID_BYTES + TIME_BYTES;
+/** A token with this many rows has about 2 kB. */
+const EXACT_ROWS_MAX = 64;
+
+/** Stands for the changes of one server up to a time in microseconds. */
+export interface TokenRow {
+  readonly server: ServerUuid;
+  readonly seen: number;
+}
+
+/**
+ * Returns a token for everything that `database` has seen. A replica that covers the token has all of those writes. See
+ * section 5 of the data model.
+ *
+ * The token must fit into an HTTP header, so it omits the rows that this node's last write already implies.
+ */
+export const tokenOf = ({ writerUuid, state: { ruv, writtenRuv } }: Database): string => {
+  const known = writtenRuv ?? PartedRuv.EMPTY;
+  const risen = [...rowsBeside(ruv, known)].filter(([server, { seen }]) => seen > (known.get(server)?.seen ?? 0));
+  const rows = risen.length > EXACT_ROWS_MAX ? latestWriters(risen) : risen;
+  const own = writtenRuv && ruv.get(writerUuid);
+  if (own && !rows.some(([server]) => server === writerUuid)) rows.push([writerUuid, own]);
+  rows.sort(([left], [right]) => (left < right ? -1 : 1));
+  const parts = rows.flatMap(([server, { seen }]) => [uuidToBytes(server), numberBytes(seen).subarray(-TIME_BYTES)]);
+  return bufferOf(joinedBytes([Uint8Array.of(FORMAT), ...parts])).toString("base64url");
+};
+
+/**
+ * Keeps only the latest writer of each node, so that a token does not grow with the number of reboots.
+ *
+ * A writer's changes imply those of the node's earlier writers. The exception is a change that the node had lost in a
+ * rollback when it wrote, which is why small tokens name every writer.
+ */
+const latestWriters = (rows: readonly (readonly [ServerUuid, RuvRow])[]): (readonly [ServerUuid, RuvRow])[] => {
+  const latestByNode = new Map<string, readonly [ServerUuid, RuvRow]>();
+  for (const row of rows) {
+    const node = nodeKeyOf(row[0]);
+    if (row[1].seen > (latestByNode.get(node)?.[1].seen ?? 0)) latestByNode.set(node, row);
+  }
+  return [...latestByNode.values()];
+};
+
+/**
+ * Decodes a token into its rows.
+ *
+ * @throws ReplicaError `invalid_token`.
+ */
+export const decodeToken = (token: string): TokenRow[] => {
+  const bytes = Buffer.from(token, "base64url");
+  const count = (bytes.length - 1) / ROW_BYTES;
+  const isWhole = Number.isInteger(count) && count >= 0 && count <= PARTED_SERVERS_MAX && bytes[0] === FORMAT;
+  if (!isWhole || bytes.toString("base64url") !== token) throw invalidToken();
+  return partsOf(bytes.subarray(1), ROW_BYTES).map((row) => {
+    const seen = row.subarray(UUID_BYTES).reduce((high, byte) => high * 256 + byte, 0);
+    if (!Number.isSafeInteger(seen)) throw invalidToken();
+    return { server: uuidFromBytes<ServerUuid>(row), seen };
+  });
+};
+
+const invalidToken = (): ReplicaError =>
+  new ReplicaError("invalid_token", "Invalid token. Pass the token that a write or token() returned, unchanged.");
+
+export const TIMEOUT_DEFAULT_MS = 10_000;
+
+/** Resolves once this replica has everything that `token` covers, or when the wait times out or is aborted. */
+export const waitForToken = async (
+  { clock, database, closing, newsDemand }: ReplicaContext & { readonly newsDemand: NewsDemand },
+  token: string,
+  { timeoutMs = TIMEOUT_DEFAULT_MS, signal }: WaitOptions,
+): Promise<WaitOutcome> => {
+  const rows = decodeToken(token);
+  const missing = (): TokenRow[] => {
+    const seen = seenIn(database().state.ruv);
+    return rows.filter((row) => row.seen > seen(row.server));
+  };
+  if (missing().length === 0) return { kind: "seen" };
+  const waiting = new AbortScope([signal, closing]);
+  void clock.sleep(timeoutMs, waiting.signal).then(() => waiting.abort());
+  // The token may cover writes outside a site's areas, which its full node reports only on demand.
+  const endDemand = newsDemand.hold();
+  try {
+    while (missing().length > 0 && !waiting.signal.aborted) await database().news.next(waiting.signal);
+  } finally {
+    endDemand();
+    waiting.abort();
+  }
+  const left = missing();
+  if (left.length === 0) return { kind: "seen" };
+  if (closing.aborted) throw new ReplicaError("closed", "The replica was closed while waiting for a write to arrive.");
+  return { kind: "timeout", missing: left };
+};

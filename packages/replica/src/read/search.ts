@@ -1,0 +1,132 @@
+import { parseUuid } from "@concordat/crdt";
+import { encodeText, PlainValues } from "@concordat/protocol";
+import { isDate, textOfDate } from "../api/date-value.js";
+import type { Attributes } from "../api/entry.js";
+import { type EntryKind, KIND } from "../api/entry-kinds.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { RECORD_OFFSET } from "../database/rows.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { actualValue } from "../view/kind-view.js";
+import { inOneBuffer } from "./one-buffer.js";
+
+/**
+ * Returns a test for whether attributes contain every word of `search`, ignoring case and accents. It searches strings,
+ * numbers, dates and the keys of maps, but not UUIDs, booleans or the name of the kind.
+ *
+ * @throws ReplicaError `invalid_argument` if `search` is too long.
+ * @example
+ * ```ts
+ * import { searchTest } from "@concordat/replica";
+ *
+ * searchTest("cafe zurich")({ name: "Café Odeon", town: "Zürich" }); // true
+ * ```
+ */
+export const searchTest = (search: string): ((attributes: Attributes) => boolean) => {
+  const words = wordsOf(search);
+  return (attributes) => {
+    const text = searchedText(Object.keys(attributes).map((name) => name !== KIND && actualValue(attributes, name)));
+    return words.every((spellings) => spellings.some((one) => text.includes(one)));
+  };
+};
+
+/**
+ * Returns a test for whether the stored row of an entry certainly lacks a word of `search`. It compares bytes without
+ * decoding them, which is several times faster than building the entry, and returns false whenever it is in doubt.
+ */
+export const searchRefusal = (search: string, { attributes }: EntryKind): ((row: Uint8Array) => boolean) => {
+  const defaults = searchedText([...attributes.values()].map((attribute) => attribute.default));
+  const sought = wordsOf(search).filter((spellings) => !spellings.some((one) => defaults.includes(one)));
+  const words = sought.map((spellings) =>
+    spellings.map((one) => ({ bytes: encodeText(one), isNumeric: /^[-+.\de]+$/.test(one) })),
+  );
+  const mayBeDate = sought.flat().some((one) => /^[-:.\dtz]*$/.test(one));
+  // A kind shows only values of the declared type, and these make up much of a typical entry. Maps also have keys.
+  const searched = [...attributes.values()].filter(
+    ({ rules: { merge, type } }) => merge !== undefined || !(type === "uuid" || (type === "date" && !mayBeDate)),
+  );
+  const found = new PlainValues(searched.map(({ stored }) => stored));
+  const { values, ends } = found;
+  const mayOccur = (row: Uint8Array, spellings: (typeof words)[number]): boolean => {
+    for (const { bytes, isNumeric } of spellings)
+      for (let at = 0; at < values.length; at += 1) {
+        const start = values[at] as number;
+        if (start > 0 && mayContain(row, start, ends[at] as number, bytes, isNumeric)) return true;
+      }
+    return false;
+  };
+  return (stored) => {
+    const row = inOneBuffer(stored);
+    if (!found.find(row, RECORD_OFFSET, stored.length)) return false;
+    for (const spellings of words) if (!mayOccur(row, spellings)) return true;
+    return false;
+  };
+};
+
+/** Checks the MessagePack value between `start` and `end`. Only ASCII strings can be compared byte by byte. */
+const mayContain = (row: Uint8Array, start: number, end: number, word: Uint8Array, isNumeric: boolean): boolean => {
+  const first = row[start] as number;
+  const isNumber = first < 0x80 || first >= 0xe0 || (first >= 0xca && first <= 0xd3);
+  if (isNumber) return isNumeric;
+  const header = (first & 0xe0) === 0xa0 ? 1 : first === 0xd9 ? 2 : first === 0xda ? 3 : 0;
+  if (header === 0) return first !== 0xc2 && first !== 0xc3;
+  const initial = (word[0] ?? 0) | 0x20;
+  for (let at = start + header; at < end; at += 1) {
+    const byte = row[at] as number;
+    if (byte >= 0x80) return true;
+    if ((byte | 0x20) !== initial) continue;
+    let same = 0;
+    while (same < word.length && at + same < end && lowerCase(row[at + same] as number) === word[same]) same += 1;
+    if (same === word.length) return true;
+  }
+  return word.length === 0;
+};
+
+const lowerCase = (byte: number): number => (byte >= 0x41 && byte <= 0x5a ? byte | 0x20 : byte);
+
+/** Returns the spellings of each word. */
+const wordsOf = (search: string): readonly (readonly string[])[] => {
+  const { searchCharactersMax, searchWordsMax } = REPLICA_LIMITS;
+  const words = search.length > searchCharactersMax ? undefined : new Set(search.match(/\S+/g));
+  if (words !== undefined && words.size <= searchWordsMax) return [...words].map(spellingsOf);
+  throw new ReplicaError(
+    "invalid_argument",
+    `The search is too long. Use at most ${searchWordsMax} different words and ${searchCharactersMax} characters.`,
+  );
+};
+
+/** Returns the spellings of a search word. A user may type 1,234.50 for the stored number 1234.5. */
+const spellingsOf = (word: string): readonly string[] => {
+  const [point, comma] = [/^-?\d{1,3}(?:[,'’]\d{3})*(?:\.\d+)?$/, /^-?\d{1,3}(?:[.'’]\d{3})*(?:,\d+)?$/];
+  const numbers = [
+    ...(point.test(word) ? [word.replace(/[,'’]/g, "")] : []),
+    ...(comma.test(word) ? [word.replace(/[.'’]/g, "").replace(",", ".")] : []),
+  ];
+  return [...new Set([folded(word), ...numbers.map((number) => String(Number(number)))])];
+};
+
+const searchedText = (values: readonly unknown[]): string => {
+  const texts: string[] = [];
+  for (const value of values) addTexts(value, texts);
+  return folded(texts.join("\n"));
+};
+
+const addTexts = (value: unknown, texts: string[]): void => {
+  if (typeof value === "string") {
+    if (parseUuid(value) === undefined) texts.push(value);
+  } else if (typeof value === "number" || typeof value === "bigint") texts.push(String(value));
+  else if (isDate(value)) texts.push(textOfDate(value));
+  else if (typeof value === "object" && value !== null && !ArrayBuffer.isView(value))
+    for (const part of Array.isArray(value) ? value : Object.entries(value).flat()) addTexts(part, texts);
+};
+
+/** Letters that do not decompose into a base letter and an accent, and the Greek final sigma. */
+const LETTERS: Readonly<Record<string, string>> = { ø: "o", ł: "l", đ: "d", æ: "ae", œ: "oe", þ: "th", ı: "i", ς: "σ" };
+
+/** In other scripts, such as Devanagari, marks are vowels and distinguish words. */
+const ACCENTED = /([\p{Script=Latin}\p{Script=Greek}])\p{M}+/gu;
+
+const folded = (text: string): string => {
+  if (!/[^\0-\x7f]/.test(text)) return text.toLowerCase();
+  const plain = text.normalize("NFKD").replace(ACCENTED, "$1").toUpperCase().toLowerCase().normalize("NFC");
+  return plain.replace(/[øłđæœþıς]/g, (letter) => LETTERS[letter] as string);
+};

@@ -1,0 +1,82 @@
+import { newestChangesByServer, type ServerUuid, type Uuid, uuidFromBytes, withoutElsewhere } from "@concordat/crdt";
+import { readEntry } from "@concordat/protocol";
+import { ReplicaError } from "../api/replica-error.js";
+import type { SentOutcome, UnsentWrites, WaitUntilSentOptions } from "../api/unsent-writes.js";
+import { sentThrough } from "../database/acknowledgements.js";
+import type { Database } from "../database/database.js";
+import { isHistoryRecord } from "../database/history-record.js";
+import { entryKey, feedBetween } from "../database/key-space.js";
+import { ownChangesOf } from "../database/own-changes.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+import { storedEntryOf } from "../database/rows.js";
+import { pagesOf } from "../database/snapshot-reads.js";
+import { withStatedSnapshot } from "../database/stated-snapshot.js";
+import { AbortScope } from "../runtime/abort-scope.js";
+import { decodeToken, TIMEOUT_DEFAULT_MS, type TokenRow } from "./ruv-token.js";
+
+/** Counts the entries with unsent writes. It reads only the entries that changed since everything was last sent. */
+export const countUnsent = async (database: Database): Promise<UnsentWrites> => {
+  const { sent } = database.acknowledgements;
+  const own = ownChangesOf(database);
+  let entries = 0;
+  let sinceMicros: number | undefined;
+  if (unsentRows(database).length === 0) return { entries, sinceMicros };
+  await withStatedSnapshot(database, async ({ head, snapshot }) => {
+    for await (const rows of pagesOf(snapshot, feedBetween(sent.sequence, head.sequence))) {
+      for (const row of await snapshot.getMany(rows.map(({ value }) => entryKey(uuidFromBytes<Uuid>(value))))) {
+        if (row === undefined) continue;
+        const state = withoutElsewhere(readEntry(storedEntryOf(row).record, database.table.servers));
+        if (isHistoryRecord(state)) continue;
+        const unsent = [...newestChangesByServer(state)].filter(([server, ts]) => ts > sentThrough(sent, own, server));
+        if (unsent.length === 0) continue;
+        const writtenMicros = Math.max(...unsent.map(([, ts]) => ts));
+        entries += 1;
+        sinceMicros = Math.min(sinceMicros ?? writtenMicros, writtenMicros);
+      }
+    }
+  });
+  return { entries, sinceMicros };
+};
+
+/**
+ * Resolves when a full node has acknowledged the local writes that `token` covers, or all that were made so far. It
+ * also resolves when the wait times out or is aborted.
+ */
+export const waitUntilSent = async (
+  { clock, closing, database }: ReplicaContext,
+  { token, timeoutMs = TIMEOUT_DEFAULT_MS, signal }: WaitUntilSentOptions,
+): Promise<SentOutcome> => {
+  // The rows are chosen once. After a refresh, the new database would not recognize the former writers as its own.
+  const awaited = unsentRows(database(), token === undefined ? undefined : decodeToken(token));
+  const isSent = (): boolean => {
+    const current = database();
+    const own = { ...ownChangesOf(current), isOwn: () => true };
+    const sentMicros = (server: ServerUuid): number =>
+      Math.min(own.ruv.get(server)?.seen ?? 0, sentThrough(current.acknowledgements.sent, own, server));
+    return awaited.every(({ server, seen }) => seen <= sentMicros(server));
+  };
+  const waiting = new AbortScope([signal, closing]);
+  if (!isSent()) void clock.sleep(timeoutMs, waiting.signal).then(() => waiting.abort());
+  try {
+    while (!isSent() && !waiting.signal.aborted) await nextNews(database(), waiting.signal);
+  } finally {
+    waiting.abort();
+  }
+  if (isSent()) return { kind: "sent" };
+  if (closing.aborted) throw new ReplicaError("closed", "The replica was closed before the writes had been sent.");
+  return { kind: "timeout" };
+};
+
+/** Returns those of `rows` that cover unsent local changes. The default is the database's version vector. */
+const unsentRows = (database: Database, rows?: readonly TokenRow[]): TokenRow[] => {
+  const own = ownChangesOf(database);
+  const all = rows ?? Array.from(own.ruv, ([server, { seen }]) => ({ server, seen }));
+  return all.filter(({ server, seen }) => seen > sentThrough(database.acknowledgements.sent, own, server));
+};
+
+/** Resolves at the next acknowledgement or commit, or when the database is replaced. */
+const nextNews = async ({ acknowledgements, news }: Database, signal: AbortSignal): Promise<void> => {
+  const scope = new AbortScope([signal]);
+  await Promise.race([acknowledgements.advanced.next(scope.signal), news.next(scope.signal)]);
+  scope.abort();
+};

@@ -1,0 +1,168 @@
+import { type EntryState, sameBytes, type Uuid } from "@concordat/crdt";
+import { readEntryKind, readLostUuid } from "@concordat/protocol";
+import { expectRoom, type KeyRange, type Row, type Snapshot, type Store } from "@concordat/storage";
+import { WriteBatch } from "../batch/write-batch.js";
+import { hasValidators } from "../constraint/constraints.js";
+import { CommitBuilder } from "../database/commit-builder.js";
+import { NO_CONSTRAINTS } from "../database/constraint-index.js";
+import type { Database } from "../database/database.js";
+import { ALL_ENTRIES, ROWS_OF_SCHEMA, SPACES, uuidAtEnd } from "../database/key-space.js";
+import { FORMER_ROWS, ROWS_DESCRIPTION } from "../database/meta.js";
+import { storedEntryOf } from "../database/rows.js";
+import { freshPagesIn, pagesIn, pagesOf, removalsOfRows } from "../database/snapshot-reads.js";
+import { stateOf } from "../database/stored-state.js";
+import { withShown } from "../database/united-rows.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { allRowsOf, checkedRowsOf } from "../view/derived-rows.js";
+import { BulkRows } from "./bulk-rows.js";
+import { appliedOperations, attributesSeenAnew, VIEWS, viewSchemaOf } from "./view-schema.js";
+
+/**
+ * Builds the index and constraint rows for the database's schema, unless they already exist. Entries that may now look
+ * different are moved to the end of the change feed. This reads every entry if the schema has changed or has
+ * validators.
+ *
+ * The caller must hold the write lock, unless the database is not served yet. If `signal` aborts, it rejects with the
+ * reason.
+ */
+export const applySchema = async (database: Database, signal?: AbortSignal): Promise<void> => {
+  const { store, index, state } = database;
+  const { constraints } = index;
+  if (database.storedEntries === 0) {
+    for (const operation of appliedOperations(constraints)) database.writeWithNext(operation);
+    return;
+  }
+  const description = await ROWS_DESCRIPTION.read(store);
+  const isMade = description !== undefined && sameBytes(description, constraints.description);
+  const before = await VIEWS.read(store);
+  const attributes = attributesSeenAnew(before ?? viewSchemaOf(NO_CONSTRAINTS), viewSchemaOf(constraints));
+  if (isMade && attributes.size === 0) {
+    if (hasValidators(constraints)) await checkEntries(database, signal);
+    return;
+  }
+  await store.commit({ operations: [ROWS_DESCRIPTION.write(undefined), FORMER_ROWS.write(undefined)] });
+  if (!isMade) await makeRows(database, signal);
+  // A database with an empty feed has no readers to notify.
+  if (state.head.sequence > 0 && attributes.size > 0) {
+    if (before) await moveEntriesWith(database, attributes);
+    else await new CommitBuilder(database).endFeed().commit();
+  }
+  await store.commit({ operations: appliedOperations(constraints) });
+};
+
+/** Moves the entries that have one of `attributes` to the end of the feed, one page per commit. */
+const moveEntriesWith = async (database: Database, attributes: ReadonlySet<string>): Promise<void> => {
+  for await (const rows of freshPagesIn(database.store, ALL_ENTRIES)) {
+    const builder = new CommitBuilder(database);
+    for (const { value } of rows) {
+      const state = stateOf(database, value, attributes);
+      if (state.kind === "live" && [...attributes].some((name) => state.attributes.has(name)))
+        builder.moveEntry(state.uuid, value);
+    }
+    await builder.commit();
+  }
+};
+
+/**
+ * Rebuilds all rows that are derived from the entries and the schema. The caller marks them as incomplete before and as
+ * complete afterwards, so that the work restarts after a crash. The caller must hold the write lock.
+ *
+ * If `signal` aborts, it rejects with the reason.
+ */
+const makeRows = async (database: Database, signal?: AbortSignal): Promise<void> => {
+  const { index, store } = database;
+  await expectSpaceForRows(database);
+  await removeRows(store, ROWS_OF_SCHEMA);
+  const rows = new BulkRows(index);
+  for await (const states of shownStates(database, index.constraints.named)) {
+    signal?.throwIfAborted();
+    for (const state of states) rows.add(state);
+    await rows.flushIfFull(store);
+  }
+  await rows.finish(store, [], signal);
+  await joinCreations(database, signal);
+};
+
+/**
+ * Checks that there is enough disk space for new indexes before the old ones are removed, whose space can be reused.
+ * The size is estimated from the first page of entries.
+ */
+export const expectSpaceForRows = async (database: Database, index = database.index): Promise<void> => {
+  const { state, store } = database;
+  for await (const states of shownStates(database, index.constraints.named)) {
+    const ofEntry = bytesOf(states.flatMap((one) => allRowsOf(one, index))) / states.length;
+    const neededBytes = WRITTEN_SHARE * ofEntry * state.totals.liveEntries;
+    const isKnownToFit = await expectRoom(store, neededBytes, "building the indexes", true).then(
+      () => true,
+      () => false,
+    );
+    if (isKnownToFit) return;
+    let presentBytes = 0;
+    for (const range of ROWS_OF_SCHEMA) for await (const rows of pagesIn(store, range)) presentBytes += bytesOf(rows);
+    return expectRoom(store, Math.max(0, neededBytes - presentBytes), "building the additional indexes", true);
+  }
+};
+
+/**
+ * The peak disk usage relative to the index size. The last sorted run rewrites half of all pages before the old ones
+ * are freed.
+ */
+const WRITTEN_SHARE = 1.5;
+
+/** The storage overhead of a row in addition to its key and value, allowing for pages that are not full. */
+const ROW_BYTES = 40;
+
+const bytesOf = (rows: readonly Row[]): number =>
+  rows.reduce((sum, { key, value }) => sum + key.length + value.length + ROW_BYTES, 0);
+
+/** Recomputes which entries are invalid, because the application's validators may have changed. */
+const checkEntries = async (database: Database, signal?: AbortSignal): Promise<void> => {
+  const { index, store } = database;
+  await removeRows(store, [SPACES.invalid]);
+  for await (const states of shownStates(database, index.constraints.named)) {
+    signal?.throwIfAborted();
+    const operations = states.flatMap((state) => checkedRowsOf(state, index));
+    if (operations.length > 0) await store.commit({ operations });
+  }
+};
+
+const removeRows = async (store: Store, ranges: readonly KeyRange[]): Promise<void> => {
+  for (const range of ranges)
+    for await (const rows of pagesIn(store, range)) await store.commit({ operations: removalsOfRows(rows) });
+};
+
+/**
+ * Rewrites the later creations of each UUID, which rebuilds their combined entry as any write would. Copies from
+ * partners and databases from older versions lack those combined entries.
+ */
+const joinCreations = async (database: Database, signal: AbortSignal | undefined): Promise<void> => {
+  const later: Uuid[] = [];
+  let hasLive = false;
+  for await (const rows of freshPagesIn(database.store, ALL_ENTRIES)) {
+    for (const { key, value } of rows) {
+      const { record } = storedEntryOf(value);
+      if (readLostUuid(record) === undefined) continue;
+      later.push(uuidAtEnd(key));
+      hasLive ||= readEntryKind(record) === "live";
+    }
+  }
+  if (later.length === 0) return;
+  // Readers of the change feed know these creations as separate entries, so they have to start over.
+  if (hasLive && !database.hasUnited && database.state.head.sequence > 0)
+    await new CommitBuilder(database).endFeed().commit();
+  for (let start = 0; start < later.length; start += REPLICA_LIMITS.entriesReadMax) {
+    signal?.throwIfAborted();
+    const batch = new WriteBatch(database);
+    const uuids = later.slice(start, start + REPLICA_LIMITS.entriesReadMax);
+    await batch.load(uuids);
+    for (const state of uuids.flatMap((uuid) => batch.current(uuid) ?? [])) batch.stage(state);
+    await batch.commit();
+  }
+};
+
+/** Yields the combined entry of each UUID, in pages. For most entries, only the attributes in `named` are decoded. */
+export async function* shownStates(database: Database, named: ReadonlySet<string>): AsyncGenerator<EntryState[]> {
+  const scan: Snapshot["scan"] = (range, limits) => withShown(database, (shown) => shown.scan(range, limits));
+  for await (const rows of pagesOf({ scan }, ALL_ENTRIES))
+    yield rows.map(({ value }) => stateOf(database, value, named));
+}

@@ -1,0 +1,330 @@
+import type { UniquePolicy } from "@concordat/crdt";
+import type { Hello } from "@concordat/protocol";
+import { type Operation, StorageError } from "@concordat/storage";
+import { type EntryKinds, entryKindsOf } from "../api/entry-kinds.js";
+import type { HistorySettingsChange } from "../api/history.js";
+import { messageOf, ReplicaError } from "../api/replica-error.js";
+import { checkSchema, type RuleChange, type Schema, type StatedRule } from "../api/schema.js";
+import { constraintsOf, hasValidators, storedSchemaOf } from "../constraint/constraints.js";
+import type { Constraints } from "../database/constraint-index.js";
+import type { Database } from "../database/database.js";
+import { parseHistoryChange, parseHistoryOption } from "../database/history-settings.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+import {
+  DECLARED,
+  DECLARED_HISTORY,
+  type Declared,
+  HISTORY_RULE,
+  isSameRules,
+  lengthProblem,
+  nameOfRule,
+  type RuleList,
+  receivedRules,
+  withLaterRules,
+} from "../database/rule-list.js";
+import { retryDelayMs } from "../runtime/retry-delay.js";
+import { applySchema, expectSpaceForRows } from "./apply-schema.js";
+import { BulkRows } from "./bulk-rows.js";
+import { changeNextRows, droppedFrom, formerKindsOf } from "./kind-change.js";
+import { changedRule, countBreaks, declaredBy, schemaOfRules, statedRules, withStatements } from "./stated-rules.js";
+
+export interface SchemaContext extends ReplicaContext {
+  readonly uniquePolicy: UniquePolicy;
+  /** The kinds that the application declares. */
+  readonly entryKinds: EntryKinds | undefined;
+  /** Whether only the replica's `own` rules apply, or also those of the `domain` where it has none of its own. */
+  readonly rules: "own" | "domain";
+  /** The option `history` of this node. */
+  readonly history: boolean | HistorySettingsChange | undefined;
+  /** Called when the rows of the current schema are complete. */
+  readonly onRowsMade: () => void;
+}
+
+interface InForce {
+  readonly own: Schema;
+  readonly rules: RuleList;
+  readonly constraints: Constraints;
+}
+
+export class SchemaInForce {
+  #own: Schema;
+  #inForce: InForce | undefined;
+
+  /** Why the indexes could not be built, while they are missing. */
+  #problem: string | undefined;
+
+  constructor(
+    schema: Schema,
+    private readonly context: SchemaContext,
+  ) {
+    this.#own = schema;
+  }
+
+  get schema(): Schema {
+    return this.#constraintsOf(this.context.database()).schema;
+  }
+
+  get entryKinds(): EntryKinds | undefined {
+    return this.#constraintsOf(this.context.database()).entryKinds;
+  }
+
+  #constraintsOf(database: Database): Constraints {
+    const { database: served, entryKinds, rules: whose, uniquePolicy } = this.context;
+    // An unfinished copy uses the rules of the database that it will replace.
+    const { rules } = database.identity.refreshFrom === undefined ? database : served();
+    const own = this.#own;
+    if (this.#inForce?.own !== own || (this.#inForce.rules !== rules && whose === "domain")) {
+      const listed = whose === "domain" ? schemaOfRules(rules) : undefined;
+      const schema = listed ? { ...listed.attributes, ...own } : own;
+      const inForce = listed?.kinds ? entryKindsOf(listed.kinds, listed.unnamed) : entryKinds;
+      const constraints = constraintsOf(schema, uniquePolicy, inForce);
+      this.#inForce = { own, rules, constraints };
+    }
+    return this.#inForce.constraints;
+  }
+
+  get problem(): string | undefined {
+    const { constraints, rows } = this.context.database().index;
+    return rows === "whole" && constraints.former === undefined ? undefined : this.#problem;
+  }
+
+  /**
+   * Replaces this node's own schema.
+   *
+   * @throws ReplicaError `invalid_schema`, in which case nothing is changed.
+   * @throws StorageError if the indexes could not be built. That is retried, and queries fail until it succeeds.
+   */
+  async replace(schema: Schema): Promise<void> {
+    checkSchema(schema);
+    await this.#change(async (database) => {
+      this.#own = schema;
+      await this.#declare(database);
+    });
+  }
+
+  /** Adopts the newer rules that a supplier in the same domain has sent. It never rejects. */
+  async hear({ domainRules, domainUuid }: Pick<Hello, "domainRules" | "domainUuid">): Promise<void> {
+    const { database: served, log } = this.context;
+    const theirs = domainRules ? receivedRules(domainRules) : {};
+    const later = (database: Database): RuleList =>
+      database.domainUuid === domainUuid ? withLaterRules(database.rules, theirs) : database.rules;
+    if (later(served()) === served().rules) return;
+    const heard = this.#change((database) => this.#keep(database, later(database)));
+    await heard.catch(({ message }: Error) => {
+      log.warn("schema_rows_missing", `Could not apply the cluster's schema: ${message}`);
+    });
+  }
+
+  /**
+   * The rules that have been published to the domain. `isOverruled` says whether this node's own schema overrides them.
+   */
+  get stated(): readonly (StatedRule & { readonly isOverruled: boolean })[] {
+    const own = declaredBy(storedSchemaOf(this.#own, undefined));
+    return statedRules(this.context.database().rules).map((one) => {
+      const here = one.kind === undefined ? own[nameOfRule("", one.attribute)] : undefined;
+      return { ...one, isOverruled: here !== undefined && !isSameRules(here, one.rules) };
+    });
+  }
+
+  /**
+   * Counts the entries that would violate the rules after `change`. It reads every entry.
+   *
+   * @throws ReplicaError `invalid_schema`.
+   */
+  breaksOf(change: RuleChange): Promise<number> {
+    return countBreaks(this.context.database(), change);
+  }
+
+  /**
+   * Publishes an operator's rule change to the domain.
+   *
+   * @throws ReplicaError `invalid_schema`, in which case nothing is changed.
+   */
+  state(change: RuleChange): Promise<void> {
+    return this.#change((database) => {
+      if (database.site)
+        throw new ReplicaError("invalid_schema", "A site cannot change the schema. Change it on a full node.");
+      const stated = this.#withStatement(database, ...changedRule(database.rules, change));
+      const problem = lengthProblem(stated, database.rules);
+      if (problem) throw new ReplicaError("invalid_schema", `Cannot add this rule. ${problem}`);
+      return this.#keep(database, stated);
+    });
+  }
+
+  /**
+   * Publishes a change of the history settings to the domain.
+   *
+   * @throws ReplicaError `invalid_argument`, or `read_only` on a site.
+   */
+  async stateHistory(change: HistorySettingsChange): Promise<void> {
+    const given = parseHistoryChange(change);
+    await this.#change((database) => {
+      if (database.site)
+        throw new ReplicaError("read_only", "A site cannot change the history settings. Change them on a full node.");
+      const stated = this.#withHistory(database, given);
+      const problem = lengthProblem(stated, database.rules);
+      if (problem) throw new ReplicaError("invalid_argument", `Cannot change the history settings. ${problem}`);
+      return this.#keep(database, stated);
+    });
+  }
+
+  #withHistory(database: Database, change: Declared[string]): RuleList {
+    return this.#withStatement(database, HISTORY_RULE, { ...database.rules[HISTORY_RULE]?.[2], ...change });
+  }
+
+  /** Returns the rule list with a new statement of this node, which replaces the one at `place`. */
+  #withStatement({ rules: list, serverUuid }: Database, place: string, rules: Declared[string]): RuleList {
+    const atMicros = Math.max(this.context.clock.wallMicros(), (list[place]?.[0] ?? 0) + 1);
+    return { ...list, [place]: [atMicros, serverUuid, rules] };
+  }
+
+  /**
+   * Publishes the option `history` if it has changed since the last start on this disk. An unchanged option does not
+   * undo what an operator has set since.
+   */
+  async #declareHistory(database: Database): Promise<void> {
+    const { history, live } = this.context;
+    if (history === undefined || live().readOnly || database.site) return;
+    const now = parseHistoryOption(history);
+    if (isSameRules(await DECLARED_HISTORY.read(database.store), now)) return;
+    const stated = database.rules[HISTORY_RULE]?.[2];
+    const isStated = stated ? isSameRules(stated, { ...stated, ...now }) : history === false;
+    await this.#keep(database, isStated ? database.rules : this.#withHistory(database, now), [
+      DECLARED_HISTORY.write(now),
+    ]);
+  }
+
+  async #change(change: (database: Database) => Promise<void>): Promise<void> {
+    const { writeLock, database } = this.context;
+    try {
+      await writeLock.run(async () => {
+        await change(database());
+        await this.holdTo(database());
+      });
+    } finally {
+      void this.#makeRows();
+    }
+  }
+
+  /**
+   * Stores the rule list. A list that is too long only causes a warning, because rules from applications and partners
+   * cannot be rejected.
+   */
+  #keep(database: Database, rules: RuleList, operations?: readonly Operation[]): Promise<void> {
+    const problem = lengthProblem(rules, database.rules);
+    if (problem) this.context.log.warn("rules_too_long", problem);
+    return database.keepRules(rules, operations);
+  }
+
+  /**
+   * Publishes the rules that this node has changed since its last start on this disk, and those that the domain does
+   * not have yet.
+   */
+  async #declare(database: Database): Promise<void> {
+    const { clock, entryKinds, live, rules } = this.context;
+    const isDaemon = rules === "domain";
+    if (live().readOnly || !(isDaemon || entryKinds)) return;
+    const row = isDaemon ? DECLARED.attributes : DECLARED.kinds;
+    const now = declaredBy(isDaemon ? storedSchemaOf(this.#own, undefined) : storedSchemaOf({}, entryKinds));
+    const before = await row.read(database.store);
+    const by = { server: database.serverUuid, wallMicros: clock.wallMicros() };
+    const stated = withStatements(database.rules, { before, now }, by);
+    if (stated !== database.rules || !isSameRules(before, now)) await this.#keep(database, stated, [row.write(now)]);
+  }
+
+  /**
+   * Applies the schema at startup. If the disk is too full for the indexes, they are built later when space is
+   * available.
+   */
+  async start(): Promise<void> {
+    const { database: served, entryKinds, log } = this.context;
+    const database = served();
+    const dropped = entryKinds ? await droppedFrom(database, entryKinds) : [];
+    if (dropped.length > 0)
+      log.warn(
+        "required_attributes_dropped",
+        `Nodes that run an earlier version of this application still require ${dropped.join(", ")}, and return an empty value if it is missing. Keep writing it until all nodes are upgraded.`,
+        { attributes: dropped },
+      );
+    await this.#declare(database);
+    await this.#declareHistory(database);
+    await this.holdTo(database).catch((error: unknown) => {
+      if (!(error instanceof StorageError && error.code === "store_full")) throw error;
+      log.warn("schema_rows_missing", `Opening the database without its indexes: ${error.message}`);
+    });
+    void this.#makeRows();
+  }
+
+  /**
+   * Applies the current schema to `database` if needed. The caller must hold the write lock, unless the database is not
+   * served yet. If `signal` aborts, it rejects with the reason.
+   */
+  async holdTo(database: Database, signal?: AbortSignal): Promise<void> {
+    const index = { constraints: this.#constraintsOf(database), createHash: this.context.createHash };
+    if (database.index.constraints === index.constraints && database.index.rows === "whole") return;
+    const served = this.context.database();
+    // An empty database stores its schema with the next commit, which would overwrite the record of a gradual change.
+    const isGradual = database === served && database.storedEntries > 0;
+    const former = isGradual ? await formerKindsOf(database, index.constraints) : undefined;
+    if (former) {
+      const { entryKinds, schema, uniquePolicy } = index.constraints;
+      const constraints = constraintsOf(schema, uniquePolicy, entryKinds, former);
+      database.indexBy({ ...index, constraints, rows: "whole" });
+      return;
+    }
+    database.indexBy({ ...index, rows: "being-made" });
+    try {
+      await applySchema(database, signal);
+      database.indexBy({ ...index, rows: "whole" });
+      this.#problem = undefined;
+    } catch (error) {
+      this.#problem = messageOf(error);
+      database.indexBy({ ...index, rows: "broken" });
+      throw error;
+    }
+  }
+
+  /**
+   * Returns a builder for the index rows of a copy in progress. It is `undefined` if the schema has validators, because
+   * their rows are always recomputed. Call `holdTo` when the copy is complete.
+   */
+  rowsOfCopy(): BulkRows | undefined {
+    const { createHash, database } = this.context;
+    const constraints = this.#constraintsOf(database());
+    return hasValidators(constraints) ? undefined : new BulkRows({ constraints, createHash });
+  }
+
+  /**
+   * Builds the remaining index rows in the background, until they are complete or the replica closes. It never rejects.
+   */
+  async #makeRows(): Promise<void> {
+    const { writeLock, clock, log, closing, database, onRowsMade } = this.context;
+    for (let failures = database().index.rows === "broken" ? 1 : 0; !closing.aborted; ) {
+      if (failures > 0) await clock.sleep(retryDelayMs(failures, this.context), closing);
+      try {
+        if (await writeLock.run(async () => closing.aborted || this.#makeSomeRows(database()))) return onRowsMade();
+        failures = 0;
+        this.#problem = undefined;
+      } catch (error) {
+        failures += 1;
+        this.#problem = messageOf(error);
+        log.debug("schema_rows_missing", `Could not build the indexes: ${this.#problem}`, { failures });
+      }
+    }
+  }
+
+  /** Does one step of building the indexes, and returns whether they are complete. */
+  async #makeSomeRows(database: Database): Promise<boolean> {
+    if (database.index.rows === "broken") await this.holdTo(database);
+    const { former } = database.index.constraints;
+    if (former === undefined) return true;
+    const constraints = this.#constraintsOf(database);
+    const isFirst = former.reached === undefined && former.changed.size > 0;
+    if (isFirst) await expectSpaceForRows(database, { ...database.index, constraints });
+    if (!(await changeNextRows(database))) return false;
+    const isDone = former.next === constraints.declared;
+    if (isDone) database.indexBy({ ...database.index, constraints });
+    else await this.holdTo(database);
+    return isDone;
+  }
+}

@@ -1,0 +1,264 @@
+import { sameBytes, type Value } from "@concordat/crdt";
+import type { Operation } from "@concordat/storage";
+import { checkKinds, entryKindsOf, KIND, type KindAttribute, type StoredSchema } from "../api/entry-kinds.js";
+import { ReplicaError } from "../api/replica-error.js";
+import {
+  type AttributeSchema,
+  checkSchema,
+  KEY_RULES,
+  type KeyRule,
+  keyProblem,
+  type RuleChange,
+  STATED_RULES,
+  type StatedRule,
+} from "../api/schema.js";
+import { constraintsOf } from "../constraint/constraints.js";
+import { readTargets, referencesOf, targetsOf, uniqueValuesOf } from "../constraint/ruled-values.js";
+import { violationsOf } from "../constraint/violations.js";
+import type { Database } from "../database/database.js";
+import {
+  type Declared,
+  HISTORY_RULE,
+  isSameRules,
+  nameOfRule,
+  RULES,
+  type RuleList,
+  type Statement,
+} from "../database/rule-list.js";
+import { shownStates } from "./apply-schema.js";
+
+/**
+ * Converts a schema to the format of the rule list. Each kind gets a rule for its attribute `kind`, which has a default
+ * if entries without that attribute belong to the kind.
+ */
+export const declaredBy = ({ attributes, kinds = {}, unnamed }: StoredSchema): Declared => {
+  const ofEvery = Object.entries(attributes).filter(([, rules]) => Object.keys(rules).length > 0);
+  const ofKinds = Object.entries(kinds).flatMap(([kind, own]) => [
+    [nameOfRule(kind, KIND), kind === unnamed ? { default: kind } : {}] as const,
+    ...Object.entries(own).map(([name, { stored = name, ...given }]) => {
+      const rules = withKeyRenamed(given, (part) => own[part]?.stored ?? part);
+      return [nameOfRule(kind, stored), stored === name ? rules : { ...rules, name }] as const;
+    }),
+  ]);
+  return Object.fromEntries([
+    ...ofEvery.map(([name, rules]) => [nameOfRule("", name), rules] as const),
+    ...ofKinds,
+  ]) as Declared;
+};
+
+/**
+ * Returns the rule list after a node's start. It adds the rules in `now` that differ from `before`, which the node
+ * declared at its last start, and those that the list lacks. Returns `list` itself if nothing changes.
+ */
+export const withStatements = (
+  list: RuleList,
+  { before, now }: { readonly before: Declared | undefined; readonly now: Declared },
+  { server, wallMicros }: { readonly server: string; readonly wallMicros: number },
+): RuleList => {
+  const stated = Object.keys({ ...before, ...now }).flatMap((name): [string, Statement][] => {
+    const rules = now[name] ?? withoutDemands(name, before?.[name]);
+    const [at, , present] = list[name] ?? [0];
+    const isOld = present ? before === undefined || isSameRules(before[name], now[name]) : now[name] === undefined;
+    return isOld || isSameRules(rules, present) ? [] : [[name, [Math.max(wallMicros, at + 1), server, rules]]];
+  });
+  return stated.length === 0 ? list : { ...list, ...Object.fromEntries(stated) };
+};
+
+/**
+ * Removes the constraints from the rules of an attribute that an application has dropped. In a kind, the type is kept,
+ * because the values remain.
+ */
+const withoutDemands = (name: string, rules: Declared[string] = {}): Declared[string] => {
+  const kept = Object.entries(rules).filter(([rule]) => !DEMANDS.includes(rule));
+  return name.startsWith(nameOfRule("", "")) ? {} : Object.fromEntries(kept);
+};
+
+const DEMANDS = ["required", "unique", "uniqueWith", "indexWith", "belongs", "initial"];
+
+type KeyLists = Readonly<Partial<Record<KeyRule, unknown>>>;
+
+/**
+ * Maps the names in `uniqueWith` and `indexWith`. The domain's list holds the stored names, on which all versions of an
+ * application agree, while schemas and operators use the declared names.
+ */
+const withKeyRenamed = <R extends KeyLists>(rules: R, rename: (part: string) => string): R => ({
+  ...rules,
+  ...(Array.isArray(rules.uniqueWith) && { uniqueWith: rules.uniqueWith.map(rename) }),
+  ...(Array.isArray(rules.indexWith) && { indexWith: rules.indexWith.map(rename) }),
+});
+
+/** Returns the attributes that a composite key or a compound index names, without any rules. */
+const keyPartsOf = (rules: KeyLists): Record<string, Record<string, never>> =>
+  Object.fromEntries(
+    KEY_RULES.flatMap((rule) => (Array.isArray(rules[rule]) ? rules[rule] : [])).map((part) => [part, {}]),
+  );
+
+/**
+ * Makes the attributes of one kind consistent with each other, since different nodes may have stated their rules.
+ * Adds the parts of keys that have no rules, and drops an invalid key and every parent but the first.
+ */
+const reconciled = (stated: Readonly<Record<string, KindAttribute>>): Record<string, KindAttribute> => {
+  const names = new Map(Object.entries(stated).map(([name, { stored = name }]) => [stored, name]));
+  const all: Record<string, KindAttribute> = Object.create(null);
+  for (const [name, rules] of Object.entries(stated)) all[name] = withKeyRenamed(rules, (one) => names.get(one) ?? one);
+  for (const rules of Object.values(all)) for (const part of Object.keys(keyPartsOf(rules))) all[part] ??= {};
+  const parent = Object.keys(all).find((name) => all[name]?.belongs);
+  for (const [name, { belongs, uniqueWith, indexWith, ...rules }] of Object.entries(all)) {
+    const isKey = uniqueWith && keyProblem(name, all, true) === undefined;
+    const isIndex = indexWith && keyProblem(name, all, true, "indexWith") === undefined;
+    all[name] = {
+      ...rules,
+      ...(isKey && { uniqueWith }),
+      ...(isIndex && { indexWith }),
+      ...(belongs && name === parent && { belongs }),
+    };
+  }
+  return all;
+};
+
+/**
+ * Converts a rule list to a schema, ignoring rules that this version does not know. It never gives two attributes of a
+ * kind the same name.
+ */
+export const schemaOfRules = (list: RuleList): StoredSchema => {
+  const attributes: Record<string, AttributeSchema> = Object.create(null);
+  const kinds: Record<string, Record<string, KindAttribute>> = Object.create(null);
+  let unnamed: readonly [atMicros: number, kind: string] | undefined;
+  for (const [place, [atMicros, , { name, ...stated }]] of Object.entries(list).sort(([a], [b]) => (a < b ? -1 : 1))) {
+    const end = place.indexOf("\0");
+    const [kind, stored] = [place.slice(0, end), place.slice(end + 1)];
+    const rules = Object.fromEntries(
+      Object.entries(stated).filter(([rule]) => STATED_RULES.includes(rule) || rule === "default"),
+    );
+    if (kind === "") {
+      if (Object.keys(rules).length > 0 && isKnown(() => checkSchema({ ...keyPartsOf(rules), [stored]: rules })))
+        attributes[stored] = { ...(rules.reference === true && { type: "uuid" }), ...rules, isListed: true };
+      continue;
+    }
+    kinds[kind] ??= Object.create(null) as Record<string, KindAttribute>;
+    const own = kinds[kind];
+    if (stored === KIND) {
+      if (rules.default === kind && !(unnamed && unnamed[0] >= atMicros)) unnamed = [atMicros, kind];
+      continue;
+    }
+    const targets = typeof rules.reference === "string" ? { [rules.reference]: {} } : {};
+    const known = isKnown(() => checkKinds({ ...targets, [kind]: { ...keyPartsOf(rules), [stored]: rules } }))
+      ? rules
+      : {};
+    const isFree =
+      typeof name === "string" && !Object.hasOwn(own, name) && !Object.hasOwn(list, nameOfRule(kind, name));
+    own[isFree ? name : stored] = isFree ? { ...known, stored } : known;
+  }
+  for (const [name, { uniqueWith, ...rules }] of Object.entries(attributes))
+    if (uniqueWith && keyProblem(name, attributes, false) !== undefined) attributes[name] = rules;
+  if (Object.keys(kinds).length === 0) return { attributes };
+  for (const [kind, own] of Object.entries(kinds)) kinds[kind] = reconciled(own);
+  return { attributes, kinds, ...(unnamed && { unnamed: unnamed[1] }) };
+};
+
+/** The default of each attribute of a kind. */
+export type KindDefaults = Readonly<Record<string, Value>>;
+
+/**
+ * Returns the defaults of each kind after a commit, for storage adapters that also keep a readable copy of the entries.
+ * The key "" stands for entries without a kind. Returns `undefined` if the commit did not change the rules.
+ */
+export const statedDefaults = (
+  operations: readonly Operation[],
+): Readonly<Record<string, KindDefaults>> | undefined => {
+  const row = operations.find(({ key }) => sameBytes(key, RULES.key));
+  if (row === undefined) return undefined;
+  const { kinds = {}, unnamed } = schemaOfRules(row.value ? RULES.decode(row.value) : {});
+  const all = [...entryKindsOf(kinds, unnamed).byName.values()].flatMap(({ attributes, isUnnamed, name }) => {
+    const given = [...attributes.values()].filter((one) => one.default !== undefined);
+    const own = Object.fromEntries(given.map((one) => [one.stored, one.default as Value]));
+    return (isUnnamed ? [name, ""] : [name]).map((kind) => [kind, own] as const);
+  });
+  return Object.fromEntries(all);
+};
+
+export const statedRules = (list: RuleList): readonly StatedRule[] =>
+  Object.entries(list).flatMap(([place, [statedAtMicros, server, { name, ...rules }]]) => {
+    const [kind = "", stored = ""] = place.split("\0");
+    if (place === HISTORY_RULE) return [];
+    if (stored === KIND && kind !== "" && Object.keys(rules).length === 0) return [];
+    const attribute = typeof name === "string" ? name : stored;
+    const shown = withKeyRenamed(rules, (part) => declaredName(list, kind, part));
+    return [{ kind: kind === "" ? undefined : kind, attribute, rules: shown, statedAtMicros, server }];
+  });
+
+const declaredName = (list: RuleList, kind: string, stored: string): string => {
+  const name = list[nameOfRule(kind, stored)]?.[2].name;
+  return typeof name === "string" ? name : stored;
+};
+
+const storedName = (list: RuleList, kind: string, attribute: string): string => {
+  const prefix = nameOfRule(kind, "");
+  const own = Object.entries(list).find(([place, [, , { name }]]) => name === attribute && place.startsWith(prefix));
+  return own ? own[0].slice(prefix.length) : attribute;
+};
+
+/**
+ * Validates `change`, and returns the attribute's key in the rule list together with its new rules.
+ *
+ * @throws ReplicaError `invalid_schema`.
+ */
+export const changedRule = (list: RuleList, change: RuleChange): readonly [place: string, rules: Declared[string]] => {
+  const { kind = "", attribute, rules } = change;
+  const place = nameOfRule(kind, storedName(list, kind, attribute));
+  if (place === HISTORY_RULE)
+    throw new ReplicaError(
+      "invalid_schema",
+      `The name ${JSON.stringify(attribute)} is reserved for the history settings.`,
+    );
+  const { name, ...before } = withKeyRenamed(list[place]?.[2] ?? {}, (part) => declaredName(list, kind, part));
+  const all = Object.entries({ ...(rules && before), ...rules }).filter(([, rule]) => rule !== undefined);
+  const after = Object.fromEntries(all) as Declared[string];
+  const known = kind === "" ? STATED_RULES : [...STATED_RULES, "default"];
+  const unknown = Object.keys(after).find((rule) => !known.includes(rule));
+  if (unknown !== undefined)
+    throw new ReplicaError(
+      "invalid_schema",
+      `Unknown rule ${JSON.stringify(unknown)}. Valid rules are ${known.join(", ")}.`,
+    );
+  const { attributes, kinds = {} } = schemaOfRules(list);
+  if (kind === "") checkSchema({ ...attributes, [attribute]: { ...after, isListed: true } });
+  else checkKinds({ ...kinds, [kind]: { ...keyPartsOf(after), ...kinds[kind], [attribute]: after } });
+  const stated = withKeyRenamed(after, (part) => storedName(list, kind, part));
+  return [place, name === undefined ? stated : { ...stated, name }];
+};
+
+/** Counts the entries that would violate the rules of an attribute after `change`. It reads every entry. */
+export const countBreaks = async (database: Database, change: RuleChange): Promise<number> => {
+  const [place, rules] = changedRule(database.rules, change);
+  const kind = nameOfRule(place.split("\0")[0] ?? "", KIND);
+  const present = database.rules[kind];
+  const { attributes, kinds, unnamed } = schemaOfRules({
+    ...(present && { [kind]: present }),
+    [place]: [0, "", rules],
+  });
+  const constraints = constraintsOf(attributes, "earliest", kinds && entryKindsOf(kinds, unnamed));
+  const claimed = new Set<string>();
+  let count = 0;
+  for await (const states of shownStates(database, constraints.named)) {
+    const references = states.map((state) => referencesOf(state, constraints));
+    const targets = await readTargets(database, database.store, targetsOf(references.flat()));
+    for (const [at, state] of states.entries()) {
+      const claims = [...uniqueValuesOf(state, { ...database.index, constraints }).keys()];
+      const isLate = claims.some((claim) => claimed.has(claim));
+      const isDangling = references[at]?.some(({ target }) => target && !targets.has(target));
+      if (isLate || isDangling || violationsOf(state, constraints).length > 0) count += 1;
+      for (const claim of claims) claimed.add(claim);
+    }
+  }
+  return count;
+};
+
+const isKnown = (check: () => void): boolean => {
+  try {
+    check();
+    return true;
+  } catch {
+    return false;
+  }
+};

@@ -1,0 +1,213 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  type LiveEntry,
+  type MergeKind,
+  mergeAttributes,
+  sameBytes,
+  shownNamed,
+  type Value,
+  visibleKind,
+} from "@concordat/crdt";
+import { encodeValue, type ProtocolLimits } from "@concordat/protocol";
+import { ofAttribute } from "../api/arguments.js";
+import type { AttributeChange, AttributeChanges, Attributes } from "../api/entry.js";
+import { type EntryKind, KIND, kindNamed, nameInKind } from "../api/entry-kinds.js";
+import { storedValue } from "../api/given-value.js";
+import { isRecord } from "../api/is-record.js";
+import { type DefinedKind, isDefinedKind } from "../api/merge-kind.js";
+import { remedyFor } from "../api/misspelt.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { type AttributeSchema, mergeKindOf, rulesOf, type Schema } from "../api/schema.js";
+import { answered } from "../api/standard-schema.js";
+import { type ConvertPart, storedChange } from "../api/stored-change.js";
+import { isValueType } from "../api/value-type.js";
+import { replacedAttribute, type WriteAttribute } from "../batch/write-attribute.js";
+import type { Mask } from "../constraint/mask.js";
+import type { Constraints, DeclaredMerges } from "../database/constraint-index.js";
+import { ASSIGNED, withoutAssignments } from "../merge-type/counter-assignments.js";
+import { isAlone, shownState } from "../merge-type/shown-state.js";
+import { kindOfEntry, partedFor, unreadView, visibleValue } from "../merge-type/visible-value.js";
+import { withAssignment, withStandings } from "./write-notes.js";
+
+/** The schema under which a caller writes. */
+export interface SchemaRules extends Pick<Constraints, "schema" | "isTyped"> {
+  /** The caller's kind, if it has one. The caller can change and delete only entries of that kind. */
+  readonly kind?: EntryKind;
+}
+
+export interface EntryChange {
+  readonly changes: AttributeChanges;
+  readonly write: WriteAttribute;
+  readonly changeId: ChangeId;
+  readonly rules: SchemaRules;
+  readonly constraints: Constraints;
+  readonly limits: Pick<ProtocolLimits, "attributeNameBytesMax">;
+  /** The hidden values, which are kept when the change removes the values that it does not mention. */
+  readonly hidden: Mask;
+  /** Whether the entry is new and no other node can create it with counters that add to these. */
+  readonly isExclusive?: boolean | undefined;
+}
+
+/**
+ * Applies changes to an entry. Returns `entry` itself if nothing changes.
+ *
+ * @throws ReplicaError `invalid_change`.
+ */
+export const changedEntry = (entry: LiveEntry, context: EntryChange): LiveEntry => {
+  const { kind } = context.rules;
+  const schema = schemaFor(entry, context);
+  let attributes: Map<string, AttributeState> | undefined;
+  for (const [name, change] of Object.entries(context.changes)) {
+    checkName(name, context.limits.attributeNameBytesMax);
+    const before = entry.attributes.get(name);
+    let after: AttributeState | undefined;
+    try {
+      after = ofAttribute(nameInKind(kind, name), () => writeBySchema(name, change, entry, schema, context));
+    } catch (error) {
+      // Writing back an attribute's current value is always allowed, even if the schema would reject it.
+      if (before && isSameGiven(visibleValue(before, context.constraints.merges.get(name)), change)) continue;
+      throw error;
+    }
+    if (after === undefined || after === before) continue;
+    attributes ??= new Map(entry.attributes);
+    attributes.set(name, after);
+  }
+  return attributes ? { ...entry, attributes } : entry;
+};
+
+/** Returns whether `given` equals the stored `value`. `undefined` never equals anything. */
+export const isSameGiven = (value: Value | undefined, given: AttributeChange): boolean => {
+  if (value === undefined || given === undefined) return false;
+  try {
+    return sameBytes(encodeValue(value), encodeValue(storedValue(given) as Value));
+  } catch {
+    return false;
+  }
+};
+
+/** Returns the caller's schema, extended by the rules of the kind that the entry has after the change. */
+const schemaFor = ({ attributes }: LiveEntry, { changes, constraints, rules }: EntryChange): Schema => {
+  const { entryKinds } = constraints;
+  if (entryKinds === undefined || rules.kind) return rules.schema;
+  const kind = Object.hasOwn(changes, KIND)
+    ? kindNamed(entryKinds, changes[KIND])
+    : kindOfEntry(attributes, constraints);
+  return { ...kind?.stored, ...rules.schema };
+};
+
+/**
+ * Returns the changes that make an entry equal to `attributes`. Attributes that the caller could not have named are
+ * kept: unreadable ones, and those outside its schema. The area is kept too, so that an entry only moves if the write
+ * names its area.
+ */
+export const replacing = (
+  entry: LiveEntry,
+  attributes: Attributes,
+  { schema, isTyped }: SchemaRules,
+  merges: DeclaredMerges,
+  area: string | undefined,
+): AttributeChanges => {
+  const changes: Record<string, AttributeChange> = Object.create(null);
+  for (const [name, state] of entry.attributes)
+    if (name !== area && (!isTyped || Object.hasOwn(schema, name)) && !unreadView(state, merges.get(name)))
+      changes[name] = undefined;
+  return Object.assign(changes, attributes);
+};
+
+const writeBySchema = (
+  name: string,
+  change: AttributeChange,
+  entry: LiveEntry,
+  schema: Schema,
+  context: EntryChange,
+): AttributeState | undefined => {
+  const { changeId, constraints, isExclusive } = context;
+  const before = entry.attributes.get(name);
+  // Write without the assignment note, which must not affect how the counter is written.
+  const bare = before && withoutAssignments(before);
+  const written = writeValue(name, change, bare, schema, context, entry.attributes.size === 0);
+  if (written === bare || written === undefined) return before;
+  const note = before?.named?.get(ASSIGNED);
+  const after = note ? { ...written, named: new Map(written.named).set(ASSIGNED, note) } : written;
+  const { merge, unique } = rulesOf(schema, name) ?? {};
+  if (merge === "counter" && !isRecord(change) && !isExclusive) return withAssignment(before ?? {}, after, changeId);
+  // After a change of merge type, a value that stays is stored again in the new form.
+  const isConverted = unique && before && !isAlone(after, undefined);
+  return isConverted ? withStandings(entry, name, after, { changeId, merges: constraints.merges }) : after;
+};
+
+const writeValue = (
+  name: string,
+  change: AttributeChange,
+  state: AttributeState | undefined,
+  schema: Schema,
+  { changeId, hidden, rules: { isTyped, kind }, write }: EntryChange,
+  isNew: boolean,
+): AttributeState | undefined => {
+  if (isTyped && (change !== undefined || state === undefined)) expectNamed(name, schema, state);
+  const merge = mergeKindOf(schema, name);
+  const rules = rulesOf(schema, name);
+  const writeAs = merge === "register" && takesObjects(rules?.type) ? replacedAttribute : write;
+  const held = merge === "register" && state && isRecord(change) ? visibleKind(shownState(state, undefined)) : merge;
+  const current = (): Value | undefined =>
+    (state && visibleValue(state, merge)) ?? (isNew ? undefined : kind?.byStored.get(name)?.default);
+  const stored = storedChange(change, rules, exceptUnchanged(current, merge));
+  // An application replaces only the values that its version of the schema can read.
+  const parts = state && kind && rules && partedFor(state, rules);
+  const written = writeAs(parts?.seen ?? state, stored, { changeId, merge, held, hidden: hidden.get(name) });
+  if (stored !== undefined) expectKnown(nameInKind(kind, name), state, merge);
+  if (parts === undefined) return written;
+  return written === parts.seen ? state : mergeAttributes(written ?? {}, parts.left);
+};
+
+/**
+ * Applies the schema's transform to every part of a change, except those that the attribute already holds. A stored
+ * value is the transform's output, so transforming it again would turn 480 cents into 48000.
+ */
+const exceptUnchanged = (current: () => Value | undefined, merge: MergeKind | DefinedKind): ConvertPart => {
+  let held: { readonly value: Value | undefined } | undefined;
+  return (type, part, key) => {
+    held ??= { value: current() };
+    const { value } = held;
+    const isPart = (one: unknown): boolean => isSameGiven(one as Value, part as AttributeChange);
+    if (merge === "set" && Array.isArray(value)) return value.some(isPart) ? part : answered(type, part);
+    return isPart(key !== undefined && isRecord(value) ? value[key] : value) ? part : answered(type, part);
+  };
+};
+
+/**
+ * Returns whether an attribute's values may be objects. An object such as `{ add: … }` is then a value, and not a
+ * change.
+ */
+const takesObjects = (type: AttributeSchema["type"]): boolean =>
+  type !== undefined && (type === "json" || !isValueType(type));
+
+const expectNamed = (name: string, schema: Schema, state: AttributeState | undefined): void => {
+  if (Object.hasOwn(schema, name)) return;
+  const remedy = state
+    ? "Omit it to keep its current value. If the value has changed since you read it, read the entry again."
+    : remedyFor(name, Object.keys(schema));
+  throw new ReplicaError("invalid_change", `The schema does not declare this attribute. ${remedy}`);
+};
+
+/** Rejects a write that would cover up a value of an unknown merge type. */
+const expectKnown = (name: string, state: AttributeState | undefined, kind: MergeKind | DefinedKind): void => {
+  const unread = state && shownNamed(state);
+  if (unread === undefined || (isDefinedKind(kind) && kind.name === unread.kind)) return;
+  throw new ReplicaError(
+    "unknown_merge_kind",
+    `Attribute ${JSON.stringify(name)} has the merge type ${unread.kind}, which this node does not know. Write it on a node that has this merge type, or remove the attribute first.`,
+  );
+};
+
+const checkName = (name: string, bytesMax: number): void => {
+  // A UTF-16 code unit takes at most three bytes in UTF-8, so short names need not be encoded.
+  const fits = name.length * 3 <= bytesMax || new TextEncoder().encode(name).length <= bytesMax;
+  if (name.length > 0 && fits) return;
+  const shown = JSON.stringify(name.slice(0, 40));
+  throw new ReplicaError(
+    "invalid_change",
+    `Invalid attribute name ${shown}. A name must be 1 to ${bytesMax} bytes long.`,
+  );
+};

@@ -1,0 +1,414 @@
+import {
+  type AttributeState,
+  asConflict,
+  type ChangeId,
+  DEFAULT_MICROS,
+  deletedEntry,
+  type EntryState,
+  type LiveEntry,
+  type Uuid,
+  type Value,
+} from "@concordat/crdt";
+import { type EntryLimits, encodeValue, type ProtocolLimits } from "@concordat/protocol";
+import { expectMembers, expectOnlyOptions, ofAttribute, uuidArgument } from "../api/arguments.js";
+import type { AttributeChanges, Attributes, Entry, Lookup } from "../api/entry.js";
+import { type EntryKind, KIND } from "../api/entry-kinds.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { mergeKindOf } from "../api/schema.js";
+import type {
+  CreateOptions,
+  HiddenOptions,
+  ModifyOptions,
+  PutOptions,
+  Transaction,
+  WriteOptions,
+} from "../api/transaction.js";
+import { parentRulesOf } from "../areas/parents.js";
+import { changedAttribute, replacedAttribute, type WriteAttribute } from "../batch/write-attribute.js";
+import type { WriteBatch } from "../batch/write-batch.js";
+import { masksAnything, ruledAttribute } from "../constraint/constraints.js";
+import { type Mask, masksOf, NO_MASK } from "../constraint/mask.js";
+import { type ValueKey, valueKeyOf } from "../constraint/ruled-values.js";
+import type { Database } from "../database/database.js";
+import type { RevertMark } from "../database/history-record.js";
+import { countedIn } from "../merge-type/client-counts.js";
+import { withKeptMarks, withWhole } from "../merge-type/kind-writes.js";
+import type { ParsedQuery } from "../query/parsed-query.js";
+import { QuerySource } from "../query/query-source.js";
+import { countStaged, queryStaged, scanStaged, WrittenEntries } from "../query/query-staged.js";
+import type { MatchPage } from "../query/run-query.js";
+import type { MatchSink } from "../query/scan-matches.js";
+import { entryView, lookupView } from "../view/entry-view.js";
+import { changedEntry, type EntryChange, replacing, type SchemaRules } from "./changed-entry.js";
+import { expectFitting } from "./entry-size.js";
+import { entryDeleted, expectLive, expectVersion, isSeen, meantChanges } from "./expected-entry.js";
+import { placeChild } from "./family-writes.js";
+import { withInitialValues } from "./initial-values.js";
+import { TransactionCalls } from "./transaction-calls.js";
+
+type EntryWork<T> = (state: EntryState | undefined, uuid: Uuid, mask: Mask) => T;
+
+export type PutOutcome = "created" | "replaced";
+
+export interface TransactionContext {
+  readonly limits: ProtocolLimits;
+  readonly entryLimits: () => EntryLimits;
+  /** Returns the attribute that holds an entry's area, if the cluster has sites. */
+  readonly area: () => string | undefined;
+}
+
+/** What the records of one step of a revert say in addition to its changes. */
+export interface RevertStep {
+  /** The ID of the revert, which is that of its first step. */
+  readonly id: Uuid;
+  /** The marks to write. On a site, each has the area of the record that it belongs in. */
+  readonly marks: readonly (RevertMark & { readonly area: string | undefined })[];
+  /** For each entry, when the value that each place gets was originally written, by `placeKey`. */
+  readonly origins: ReadonlyMap<Uuid, ReadonlyMap<string, number>>;
+}
+
+/** A local transaction. It buffers its writes until `stageTransaction` validates them and adds them to the batch. */
+export class EntryTransaction extends QuerySource implements Transaction {
+  readonly calls = new TransactionCalls();
+  readonly area: string | undefined;
+  readonly written: WrittenEntries;
+  /** The states of individual creations that are written as they are, without a size check. */
+  readonly creations = new Map<Uuid, EntryState>();
+  /**
+   * For each entry, the unique values that it may have even though another entry has them. These values become hidden.
+   */
+  readonly lost = new Map<Uuid, Set<ValueKey>>();
+  /**
+   * The entries that a conflict resolution has changed. Their duplicate unique values become conflicts instead of
+   * errors.
+   */
+  readonly settled = new Set<Uuid>();
+  /** The entries that are copies of existing data, which may be as large as merging has made it. */
+  readonly takenOver = new Set<Uuid>();
+  /** The entries whose area the application has changed explicitly. */
+  readonly movedByName = new Set<Uuid>();
+  /** For each entry, the kind through which it was last written. */
+  readonly writers = new Map<Uuid, EntryKind | undefined>();
+  /** The notes that the application stores in the same commit. */
+  readonly notes = new Map<string, string | undefined>();
+  resolvesConflict = false;
+  revertStep: RevertStep | undefined;
+  #isAnnounced = false;
+
+  constructor(
+    readonly context: TransactionContext,
+    readonly batch: WriteBatch,
+    readonly changeId: ChangeId,
+    /** Who makes the transaction, for the history. */
+    readonly actor: string,
+  ) {
+    super();
+    this.area = context.area();
+    this.written = new WrittenEntries(() => batch.staged(), this.constraints.merges);
+  }
+
+  get wrote(): boolean {
+    return this.written.size + this.creations.size > 0 || this.#isAnnounced;
+  }
+
+  /** Makes the transaction use its change ID even if it changes no entry, so that partners pull. */
+  announce(): void {
+    this.#isAnnounced = true;
+  }
+
+  get(given: Uuid): Promise<Entry | undefined> {
+    return this.#operation(given, (state) =>
+      state?.kind === "live" ? entryView(state, this.constraints.merges) : undefined,
+    );
+  }
+
+  lookup(given: Uuid): Promise<Lookup> {
+    return this.#operation(given, (state) => lookupView(state, this.constraints.merges));
+  }
+
+  matchesOf(query: ParsedQuery): Promise<MatchPage> {
+    return this.calls.run(() => queryStaged(this.database, this.written, query));
+  }
+
+  protected numberOf(query: ParsedQuery): Promise<number> {
+    return this.calls.run(() => countStaged(this.database, this.written, query));
+  }
+
+  getMany(uuids: readonly Uuid[]): Promise<readonly (Entry | undefined)[]> {
+    return Promise.all(uuids.map((uuid) => this.get(uuid)));
+  }
+
+  scan<S extends MatchSink>(query: ParsedQuery, names: readonly string[], createSink: () => S): Promise<S> {
+    return this.calls.run(async () => {
+      const sink = createSink();
+      await scanStaged(this.database, this.written, query, names, sink);
+      return sink;
+    });
+  }
+
+  get database(): Database {
+    return this.batch.database;
+  }
+
+  isAt(given: Uuid, version: string): Promise<boolean> {
+    const { merges } = this.constraints;
+    return this.#masked(given, (state, _, mask) => state?.kind === "live" && isSeen(state, version, mask, merges));
+  }
+
+  async create(attributes: Attributes, options: CreateOptions = {}, rules = this.#rules): Promise<Uuid> {
+    expectOnlyOptions(options, { uuid: true, defaults: true, hiddenValues: true, exported: true, again: true });
+    expectMembers(attributes, "attributes");
+    const given = options.uuid ?? this.batch.drawUuid();
+    const created = this.#operation(given, (existing, uuid) => {
+      if (existing?.kind === "live") throw new ReplicaError("entry_exists", `Entry ${uuid} already exists.`);
+      if (existing && !options.again) throw entryDeleted(uuid);
+      const changes = this.#whole(uuid, attributes, options, true);
+      const isExclusive = options.uuid === undefined || options.again || options.defaults;
+      const changed = this.#changed(this.#blank(uuid), changes, replacedAttribute, rules, { isExclusive });
+      const entry = this.#initialized(changed, changes);
+      const whole = options.again ? countedOnce(entry) : entry;
+      this.written.set(uuid, options.defaults ? this.#withDefaults(entry, changes, rules) : whole);
+      return uuid;
+    });
+    return await this.#placed(created, given, this.#namesArea(attributes));
+  }
+
+  async put(given: Uuid, attributes: Attributes, options: PutOptions = {}, rules = this.#rules): Promise<PutOutcome> {
+    expectOnlyOptions(options, { ifVersion: true, hiddenValues: true, exported: true, again: true });
+    expectMembers(attributes, "attributes");
+    const outcome = this.#masked(given, (state, uuid, mask) => {
+      const { merges } = this.constraints;
+      if (state?.kind === "tombstone" && !options.again) throw entryDeleted(uuid);
+      const existing = state?.kind === "live" ? state : undefined;
+      expectVersion(uuid, existing, options.ifVersion, mask, merges);
+      const before = existing ?? this.#blank(uuid);
+      const changes = replacing(before, this.#whole(uuid, attributes, options, !existing), rules, merges, this.area);
+      const changed = this.#changed(before, changes, replacedAttribute, rules, {
+        hidden: unnamed(mask, attributes),
+        isExclusive: !existing && options.again,
+      });
+      const after = existing ? changed : this.#initialized(changed, attributes);
+      if (after !== existing) this.written.set(uuid, existing || !options.again ? after : countedOnce(after));
+      return existing ? "replaced" : "created";
+    });
+    return await this.#placed(outcome, given, this.#namesArea(attributes));
+  }
+
+  async modify(given: Uuid, changes: AttributeChanges, options: ModifyOptions = {}, rules = this.#rules) {
+    expectOnlyOptions(options, { ifVersion: true, seen: true });
+    expectMembers(changes, "changes");
+    const { ifVersion, seen } = options;
+    const changed = (existing: LiveEntry, mask: Mask): LiveEntry => {
+      const meant = seen ? meantChanges(existing, changes, seen, this.constraints.merges) : changes;
+      return this.#changed(existing, meant, changedAttribute, rules, { hidden: unnamed(mask, changes) });
+    };
+    const written = this.#replace(given, ifVersion, rules, changed, Object.values(changes).some(Array.isArray));
+    await this.#placed(written, given, this.area !== undefined && Object.hasOwn(changes, this.area));
+  }
+
+  async delete(given: Uuid, options: WriteOptions = {}, rules = this.#rules): Promise<void> {
+    expectOnlyOptions(options, { ifVersion: true });
+    await this.#replace(given, options.ifVersion, rules, (existing) => deletedEntry(existing, this.changeId));
+  }
+
+  /**
+   * Returns the combined state of an entry, including this transaction's writes. It is used for resolving conflicts.
+   */
+  stateOf(given: Uuid): Promise<EntryState | undefined> {
+    return this.#operation(given, (state) => state);
+  }
+
+  /** Returns the state of the one creation that is stored under `uuid`. */
+  creationAt(uuid: Uuid): Promise<EntryState | undefined> {
+    return this.#operation(uuid, () => this.creations.get(uuid) ?? this.written.get(uuid) ?? this.batch.current(uuid));
+  }
+
+  /** Writes the state of one creation under its uuid. */
+  setCreation(state: EntryState): Promise<void> {
+    return this.#operation(state.uuid, () => void this.creations.set(state.uuid, state));
+  }
+
+  /** Replaces an entry's state with the result of `rewritten`. It does nothing if the entry does not exist. */
+  rewrite(given: Uuid, rewritten: (state: EntryState) => EntryState): Promise<void> {
+    return this.#operation(given, (state, uuid) => {
+      if (state === undefined) return;
+      this.takenOver.add(uuid);
+      this.settled.add(uuid);
+      this.written.set(uuid, rewritten(state));
+    });
+  }
+
+  /**
+   * Creates an entry from existing attribute states, or adds another creation if `given` is already live. If two nodes
+   * derive the same UUID and content from the same source, they create one entry without a conflict, and its counters
+   * count once.
+   */
+  createCopy(attributes: ReadonlyMap<string, AttributeState>, given: Uuid): Promise<Uuid> {
+    return this.#operation(given, (existing, uuid) => {
+      this.takenOver.add(uuid);
+      this.settled.add(uuid);
+      const copy = countedOnce({ ...this.#blank(uuid), attributes }, this.changeId, true);
+      const later = asConflict(copy);
+      if (existing?.kind === "live") this.creations.set(later.uuid, later);
+      else this.written.set(uuid, copy);
+      return uuid;
+    });
+  }
+
+  /** Replaces a live entry with the result of `change`, after checking its kind and version. */
+  #replace(
+    given: Uuid,
+    ifVersion: string | undefined,
+    { kind }: SchemaRules,
+    change: (existing: LiveEntry, mask: Mask) => EntryState,
+    isMasked = false,
+  ): Promise<void> {
+    const work: EntryWork<void> = (state, uuid, mask) => {
+      const existing = expectLive(uuid, state, kind, this.constraints.merges);
+      expectVersion(uuid, existing, ifVersion, mask, this.constraints.merges);
+      const after = change(existing, mask);
+      if (after !== existing) this.written.set(uuid, after);
+    };
+    return this.#operation(given, work, isMasked || ifVersion !== undefined);
+  }
+
+  /** Runs an operation that needs to know which committed values are hidden. This takes two more reads. */
+  #masked<T>(given: Uuid, work: EntryWork<T>): Promise<T> {
+    return this.#operation(given, work, true);
+  }
+
+  /**
+   * Loads an entry, and then runs `work` on it synchronously, so that concurrent operations on one entry do not lose
+   * each other's writes.
+   */
+  #operation<T>(given: Uuid, work: EntryWork<T>, isMasked = false): Promise<T> {
+    return this.calls.run(async () => {
+      const uuid = uuidArgument(given);
+      const { batch } = this;
+      const loading = batch.loadOne(uuid);
+      if (loading) await loading;
+      const name = batch.nameOf(uuid);
+      const current = () => this.written.get(name) ?? batch.shown(name);
+      const isHiding = isMasked && masksAnything(this.constraints);
+      const [mask = NO_MASK] = isHiding ? await masksOf(this.database, this.database.store, [current()]) : [];
+      return work(current(), name, mask);
+    });
+  }
+
+  /**
+   * Returns the attributes that a `create` or `put` writes. A hidden value fills in for a missing attribute, or is
+   * added to a set.
+   */
+  #whole(uuid: Uuid, attributes: Attributes, { exported, hiddenValues }: HiddenOptions, isNew: boolean): Attributes {
+    const { constraints, createHash } = this.database.index;
+    const whole: Record<string, Value> = hiddenValues ? Object.assign(Object.create(null), attributes) : attributes;
+    for (const [attribute, value] of Object.entries(hiddenValues ?? {})) {
+      const shown = whole[attribute];
+      const isSet = mergeKindOf(constraints.schema, attribute) === "set" && Array.isArray(value);
+      if (shown !== undefined && !isSet) continue;
+      const values = isSet ? (value as readonly Value[]) : [value];
+      const encoded = ofAttribute(attribute, () => values.map((one) => encodeValue(one)));
+      const lost = encoded.map((bytes) => valueKeyOf({ attribute, bytes }, createHash));
+      this.lost.set(uuid, new Set([...(this.lost.get(uuid) ?? []), ...lost]));
+      whole[attribute] = isSet && Array.isArray(shown) ? [...shown, ...values] : value;
+    }
+    if (exported) this.takenOver.add(uuid);
+    else if (isNew) expectFitting(uuid, whole, constraints.schema, this.context.limits.entryBytesMax);
+    return whole;
+  }
+
+  /**
+   * Rewrites `values` in `entry` as defaults, which lose to any other write. Unique attributes are excluded, because
+   * the earliest value would win.
+   */
+  #withDefaults(entry: LiveEntry, values: Attributes, rules: SchemaRules): LiveEntry {
+    const first = { ...this.changeId, ts: DEFAULT_MICROS };
+    const unique = new Set(this.constraints.claimed.map((one) => ruledAttribute(one, this.constraints).name));
+    const attributes = new Map(entry.attributes);
+    const defaults = this.#changed(this.#blank(entry.uuid), values, replacedAttribute, rules, {
+      changeId: first,
+      isExclusive: true,
+    });
+    for (const [name, state] of countedOnce(defaults, first).attributes)
+      if (!unique.has(name)) attributes.set(name, withKeptMarks(state, first));
+    return { ...entry, attributes };
+  }
+
+  #initialized(entry: LiveEntry, attributes: AttributeChanges): LiveEntry {
+    return withInitialValues(this.database, entry, attributes[KIND], this.changeId);
+  }
+
+  #namesArea(attributes: Attributes): boolean {
+    return this.area !== undefined && attributes[this.area] !== undefined;
+  }
+
+  /** Resolves to the result of `write`, once the written entry is in the area of its parent. */
+  #placed<T>(write: Promise<T>, given: Uuid, namesArea: boolean): Promise<T> {
+    if (this.area === undefined || parentRulesOf(this.database).size === 0) return write;
+    return write.then(async (result) => {
+      const uuid = uuidArgument(given);
+      // An export may be older than the last move of the parent, so its area is not taken as a choice.
+      await this.calls.run(() => placeChild(this, uuid, namesArea && !this.takenOver.has(uuid)));
+      return result;
+    });
+  }
+
+  #blank(uuid: Uuid): LiveEntry {
+    return { kind: "live", uuid, createdAt: this.changeId, conflictOf: undefined, attributes: new Map() };
+  }
+
+  #changed(
+    entry: LiveEntry,
+    changes: AttributeChanges,
+    write: WriteAttribute,
+    rules: SchemaRules,
+    { hidden = NO_MASK, changeId = this.changeId, isExclusive }: Partial<EntryChange> = {},
+  ): LiveEntry {
+    const { context, constraints } = this;
+    this.writers.set(entry.uuid, rules.kind);
+    const { limits } = context;
+    return changedEntry(entry, { changes, write, rules, hidden, changeId, constraints, limits, isExclusive });
+  }
+
+  get #rules(): SchemaRules {
+    return this.constraints;
+  }
+}
+
+/**
+ * Returns the implementation behind a `Transaction`, for tools that need more than the public interface.
+ *
+ * @throws ReplicaError `invalid_change` for any other object.
+ */
+export const ownTransaction = (transaction: Transaction): EntryTransaction => {
+  if (transaction instanceof EntryTransaction) return transaction;
+  throw new ReplicaError(
+    "invalid_change",
+    "This function needs the transaction object that replica.transact() passes to its callback.",
+  );
+};
+
+/** Prefetches entries in one read for later operations of `transaction`. This is only an optimization. */
+export const readAhead = async (transaction: Transaction, uuids: readonly Uuid[]): Promise<void> => {
+  if (transaction instanceof EntryTransaction) await transaction.batch.load(uuids);
+};
+
+/**
+ * Returns the hidden values that a write must keep, because the writer could not see them and did not explicitly
+ * replace them.
+ */
+const unnamed = (mask: Mask, written: AttributeChanges): Mask =>
+  new Map([...mask].filter(([name]) => !Object.hasOwn(written, name) || Array.isArray(written[name])));
+
+/**
+ * Stores counters as plain starting numbers, of which only the newest counts. If two nodes stored increments instead,
+ * those would add up.
+ */
+export const countedOnce = (entry: LiveEntry, changeId = entry.createdAt, isCopy = false): LiveEntry => {
+  const attributes = new Map(entry.attributes);
+  // A client's running total in a new entry is already idempotent, and stays as it is.
+  for (const [name, state] of attributes)
+    if (state.counter && (isCopy || !state.named))
+      attributes.set(name, withWhole(state, encodeValue(countedIn(state)), changeId));
+  return { ...entry, attributes };
+};

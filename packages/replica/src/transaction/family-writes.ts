@@ -1,0 +1,112 @@
+import { type ChangeId, compareChangeIds, deletedEntry, type EntryState, type Uuid } from "@concordat/crdt";
+import { ReplicaError } from "../api/replica-error.js";
+import { inAreaOf } from "../areas/area-notes.js";
+import { parentOf, parentRulesOf } from "../areas/parents.js";
+import type { WriteBatch } from "../batch/write-batch.js";
+import { referrersOf } from "../constraint/dangling-references.js";
+import { isIn, placementOf } from "../database/area.js";
+
+/** The part of a local transaction that the rules for parents and children need. */
+export interface FamilyTransaction {
+  /** The area attribute; `undefined` if the cluster has no sites. */
+  readonly area: string | undefined;
+  readonly batch: WriteBatch;
+  readonly changeId: ChangeId;
+  readonly written: Map<Uuid, EntryState>;
+  /** The entries whose area the application has changed explicitly. */
+  readonly movedByName: Set<Uuid>;
+}
+
+/** Returns a loaded entry as the transaction sees it. */
+export const currentIn = ({ batch, written }: FamilyTransaction, uuid: Uuid): EntryState | undefined =>
+  written.get(batch.nameOf(uuid)) ?? batch.shown(uuid);
+
+/**
+ * Moves an entry that the transaction has just written into the area of its new parent, so that the transaction reads
+ * what it will store. An area that the application has chosen stays until `completeFamilies` checks it.
+ *
+ * @param namesArea whether the write gave a value for the area.
+ */
+export const placeChild = async (transaction: FamilyTransaction, uuid: Uuid, namesArea: boolean): Promise<void> => {
+  const { area, batch, changeId, movedByName, written } = transaction;
+  const name = batch.nameOf(uuid);
+  if (area === undefined || !written.has(name)) return;
+  if (namesArea && isWrittenBy(written.get(name)?.attributes.get(area)?.register, changeId)) movedByName.add(name);
+  if (!movedByName.has(name)) await followParent(transaction, name, area);
+};
+
+/**
+ * Applies the `belongs` rules at the end of a transaction. Children go to the area of the parent that the transaction
+ * has given them, and a cascading deletion removes the children that this node has.
+ *
+ * @throws ReplicaError `invalid_change` if the transaction puts a child into another area than that of its parent.
+ */
+export const completeFamilies = async (transaction: FamilyTransaction): Promise<void> => {
+  const { area, batch, written } = transaction;
+  const rules = [...parentRulesOf(batch.database).values()];
+  if (area !== undefined && rules.length > 0)
+    for (const uuid of [...written.keys()]) await followParent(transaction, uuid, area);
+  if (rules.some(({ cascades }) => cascades)) await deleteChildren(transaction);
+};
+
+const followParent = async (transaction: FamilyTransaction, uuid: Uuid, attribute: string): Promise<void> => {
+  const { batch, changeId, movedByName, written } = transaction;
+  const reference = parentOf(batch.database, written.get(uuid));
+  if (reference === undefined || !(isWrittenBy(reference, changeId) || movedByName.has(uuid))) return;
+  await batch.load([reference.uuid]);
+  // Other operations of the transaction may have written either entry during the read.
+  const [child, parent] = [written.get(uuid), currentIn(transaction, reference.uuid)];
+  if (child?.kind !== "live" || parent?.kind !== "live") return;
+  const { area } = placementOf(child, attribute);
+  if (!movedByName.has(uuid) || area === placementOf(parent, attribute).area) {
+    written.set(uuid, inAreaOf(child, parent, attribute, changeId));
+    return;
+  }
+  // The parent may be about to follow an ancestor that this transaction moves.
+  const family = placementOf(await topmostAncestor(transaction, parent), attribute).area;
+  if (area === family) return;
+  const where = family === undefined ? "has no area" : `is in the area ${JSON.stringify(family)}`;
+  const message = `Entry ${uuid} must be in the area of its parent ${parent.uuid}, which ${where}. Move the parent instead, or leave out ${JSON.stringify(attribute)}.`;
+  throw new ReplicaError("invalid_change", message, { entry: uuid });
+};
+
+const topmostAncestor = async (transaction: FamilyTransaction, entry: EntryState): Promise<EntryState> => {
+  const visited = new Set<Uuid>();
+  let topmost = entry;
+  while (!visited.has(topmost.uuid)) {
+    visited.add(topmost.uuid);
+    const uuid = parentOf(transaction.batch.database, topmost)?.uuid;
+    if (uuid) await transaction.batch.load([uuid]);
+    const parent = uuid && currentIn(transaction, uuid);
+    if (parent?.kind === "live") topmost = parent;
+  }
+  return topmost;
+};
+
+/** Deletes one generation after the other. A site leaves the children that it may not write. */
+const deleteChildren = async (transaction: FamilyTransaction): Promise<void> => {
+  const { batch, changeId, written } = transaction;
+  const { database } = batch;
+  const rights = database.site?.rights;
+  let deleted = new Set([...written].flatMap(([uuid, { kind }]) => (kind === "tombstone" ? [uuid] : [])));
+  if (deleted.size === 0) return;
+  // The reference rows do not yet include this transaction, or the earlier ones that share its commit.
+  const uncommitted = [...batch.staged().keys(), ...written.keys()];
+  while (deleted.size > 0) {
+    const parents = deleted;
+    const candidates = [...new Set([...(await referrersOf(database, [...parents])), ...uncommitted])];
+    await batch.load(candidates);
+    deleted = new Set();
+    for (const uuid of candidates) {
+      const child = currentIn(transaction, uuid);
+      const parent = parentOf(database, child);
+      if (child === undefined || !parent?.cascades || !parents.has(parent.uuid)) continue;
+      if (rights && !isIn(rights.writes, placementOf(child, rights.attribute))) continue;
+      written.set(uuid, deletedEntry(child, changeId));
+      deleted.add(uuid);
+    }
+  }
+};
+
+const isWrittenBy = (value: { readonly changeId: ChangeId } | undefined, changeId: ChangeId): boolean =>
+  value !== undefined && compareChangeIds(value.changeId, changeId) === 0;

@@ -1,0 +1,120 @@
+import type { Uuid, Value } from "@concordat/crdt";
+import { expectMembers, expectOnlyOptions } from "../api/arguments.js";
+import type { AttributeChanges, Attributes } from "../api/entry.js";
+import { type EntryAttribute, KIND } from "../api/entry-kinds.js";
+import type { Where } from "../api/query.js";
+import type { Schema } from "../api/schema.js";
+import type { CreateOptions, ModifyOptions, PutOptions, WriteOptions } from "../api/transaction.js";
+import { mapValues } from "../constraint/constraints.js";
+import { setOwn } from "../merge-type/visible-value.js";
+import { KindReader } from "../query/kind-reader.js";
+import { unknownAttribute } from "../query/parsed-query.js";
+import { acceptedOf, isOfKind } from "../view/kind-view.js";
+import { isSameGiven, type SchemaRules } from "./changed-entry.js";
+import { EntryTransaction, type PutOutcome } from "./entry-transaction.js";
+import { otherKind } from "./expected-entry.js";
+import { asCreated } from "./initial-values.js";
+import { keyAttributeOf, SavedKey } from "./saved-key.js";
+
+/** The transaction object that an application receives, which adds `kinds`. */
+export class ProgramTransaction extends EntryTransaction {
+  #kinds: Readonly<Record<string, EntryKindWriter>> | undefined;
+
+  /** The API of each kind within this transaction, by name. */
+  get kinds(): Readonly<Record<string, EntryKindWriter>> {
+    this.#kinds ??= mapValues(this.constraints.entryKinds?.byName ?? [], (kind) => new EntryKindWriter(kind, this));
+    return this.#kinds;
+  }
+}
+
+/** Reads and writes the entries of one kind in a transaction. */
+export class EntryKindWriter extends KindReader<EntryTransaction> {
+  readonly #rules = this.#rulesFor(this.kind.stored);
+
+  async create(attributes: Attributes, options?: CreateOptions): Promise<Uuid> {
+    const whole = { [KIND]: this.kind.name, ...this.#stored(attributes) };
+    return await this.source.create(whole, options, this.#rules);
+  }
+
+  /**
+   * Replaces the attributes that the kind can read. Other attributes are kept, and a value that only repeats the
+   * default of a missing attribute is not written.
+   */
+  async put(uuid: Uuid, attributes: Attributes, options?: PutOptions): Promise<PutOutcome> {
+    const given = this.#stored(attributes);
+    const entry = await this.source.get(uuid);
+    if (entry === undefined) return this.source.put(uuid, { [KIND]: this.kind.name, ...given }, options, this.#rules);
+    // Only the kind is checked here. The entry may lack required attributes, which this write can supply.
+    if (!isOfKind(entry, this.kind)) throw otherKind(uuid, this.kind, String(entry.attributes[KIND]));
+    const isGiven = ({ stored }: EntryAttribute): boolean => Object.hasOwn(given, stored);
+    const replaced = [...this.kind.attributes.values()].filter(
+      (attribute) =>
+        acceptedOf(entry, attribute) !== undefined ||
+        (isGiven(attribute) && !isSameGiven(attribute.absent, given[attribute.stored])),
+    );
+    const values = replaced.filter(isGiven).map(({ stored }) => [stored, given[stored] as Value]);
+    const whole = { [KIND]: entry.attributes[KIND] ?? this.kind.name, ...Object.fromEntries(values) };
+    const schema = Object.fromEntries(replaced.map(({ stored, rules }) => [stored, rules]));
+    return this.source.put(uuid, whole, options, this.#rulesFor(schema));
+  }
+
+  async modify(uuid: Uuid, changes: AttributeChanges, options?: ModifyOptions): Promise<void> {
+    const seen = options?.seen && { seen: this.#stored(options.seen) };
+    return await this.source.modify(uuid, this.#stored(changes), { ...options, ...seen }, this.#rules);
+  }
+
+  async delete(uuid: Uuid, options?: WriteOptions): Promise<void> {
+    return await this.source.delete(uuid, options, this.#rules);
+  }
+
+  /** Updates the entry with the same unique key, or creates it. `by` names the key if several are given. */
+  async save(attributes: Attributes, options: { readonly by?: string | undefined } = {}): Promise<Uuid> {
+    expectOnlyOptions(options, { by: true });
+    expectMembers(attributes, "attributes");
+    const keyAttribute = keyAttributeOf(this.kind, attributes, options.by);
+    const given = { [KIND]: this.kind.name, ...this.#stored(attributes) };
+    const key = new SavedKey(this.source, this.kind, keyAttribute, await asCreated(this.source, given));
+    const existing = await key.findEntry();
+    if (existing === undefined) return this.create(attributes, { uuid: await key.freeUuid() });
+    await this.modify(existing, attributes);
+    return existing;
+  }
+
+  /** Applies `changes` to all entries that match, and returns how many there were. */
+  async modifyAll(where: Where, changes: AttributeChanges): Promise<number> {
+    return this.#each(where, (uuid) => this.modify(uuid, changes));
+  }
+
+  /** Deletes all entries that match, and returns how many there were. */
+  async deleteAll(where: Where): Promise<number> {
+    return this.#each(where, (uuid) => this.delete(uuid));
+  }
+
+  async #each(where: Where, write: (uuid: Uuid) => Promise<void>): Promise<number> {
+    expectMembers(where, "conditions");
+    const { entries } = await this.query({ where });
+    for (const { uuid } of entries) await write(uuid);
+    return entries.length;
+  }
+
+  /** Returns the rules for a write that replaces the attributes in `schema`, which uses stored names. */
+  #rulesFor(schema: Schema): SchemaRules {
+    return { schema: { [KIND]: {}, ...schema }, isTyped: true, kind: this.kind };
+  }
+
+  /**
+   * Converts declared attribute names to stored names.
+   *
+   * @throws ReplicaError `invalid_change` for an attribute that the kind does not declare.
+   */
+  #stored<V>(attributes: Readonly<Record<string, V>>): Record<string, V> {
+    expectMembers(attributes, "attributes");
+    const stored: Record<string, V> = {};
+    for (const name of Object.keys(attributes)) {
+      const attribute = this.kind.attributes.get(name);
+      if (attribute === undefined) throw unknownAttribute(this.kind, name, "invalid_change");
+      setOwn(stored, attribute.stored, attributes[name] as V);
+    }
+    return stored;
+  }
+}

@@ -1,0 +1,53 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  compareChangeIds,
+  type EntryState,
+  type Uuid,
+  valuesIn,
+} from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
+import type { WriteBatch } from "../batch/write-batch.js";
+import { MEANT } from "../constraint/retimed-value.js";
+import { type Reference, referencesOf, targetsOf } from "../constraint/ruled-values.js";
+import { entryKey, togetherKey } from "../database/key-space.js";
+import { stateOf } from "../database/stored-state.js";
+import { writtenOver } from "../merge-type/kind-writes.js";
+
+/**
+ * Adds a hidden note to each new reference to a UUID with several creations. Older versions need it to know which
+ * creation is meant.
+ */
+export const sayWhoIsMeant = async (
+  { database }: WriteBatch,
+  entries: Map<Uuid, EntryState>,
+  changeId: ChangeId,
+): Promise<void> => {
+  const { constraints } = database.index;
+  const isNew = (reference: Reference): boolean => compareChangeIds(reference.changeId, changeId) === 0;
+  for (const [uuid, state] of entries) {
+    const references = referencesOf(state, constraints, constraints.reference).filter(isNew);
+    const targets = [...targetsOf(references)];
+    if (targets.length === 0) continue;
+    const rows = await database.store.getMany([...targets.map(togetherKey), ...targets.map(entryKey)]);
+    const attributes = new Map(state.attributes);
+    for (const [at, target] of targets.entries()) {
+      const [isJoined, holder] = [rows[at] !== undefined, rows[targets.length + at]];
+      if (!isJoined || holder === undefined) continue;
+      const meant: Meant = [target, stateOf(database, holder).createdAt.ts, changeId.ts];
+      for (const { attribute } of references.filter((one) => one.target === target))
+        attributes.set(attribute, withMeant(attributes.get(attribute) ?? {}, meant, changeId));
+    }
+    entries.set(uuid, { ...state, attributes });
+  }
+};
+
+/** The target's UUID, the time of its creation, and the time of the reference. Times are in microseconds. */
+type Meant = readonly [target: string, createdAt: number, writtenAt: number];
+
+/** Records which creation is meant by the reference that was written at `changeId`. */
+const withMeant = (state: AttributeState, one: Meant, changeId: ChangeId): AttributeState => {
+  const known = valuesIn(state.named?.get(MEANT)).flatMap((value) => readValue(value) as unknown as Meant[]);
+  const meant = [...known.filter(([target]) => target !== one[0]), one];
+  return { ...state, named: new Map(state.named).set(MEANT, writtenOver(state, encodeValue(meant), changeId)) };
+};

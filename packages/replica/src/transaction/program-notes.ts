@@ -1,0 +1,67 @@
+import { type ChangeId, elementKey, newestChangeOf, type Uuid, type Value } from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import type { Transaction } from "../api/transaction.js";
+import { nameOfNoteKey, notesFrom } from "../database/key-space.js";
+import { readNotes } from "../database/notes.js";
+import { pagesIn } from "../database/snapshot-reads.js";
+import { shownState } from "../merge-type/shown-state.js";
+import { ownTransaction } from "./entry-transaction.js";
+
+/**
+ * Stores strings in this node's database, in the same commit as a transaction's writes. Notes are invisible to readers,
+ * and are never replicated. A note that is named after an entry's UUID is truncated to its first line when that entry
+ * is purged.
+ */
+export interface ProgramNotes {
+  read(names: readonly string[]): Promise<readonly (string | undefined)[]>;
+  /** Writes a note. `undefined` removes it. */
+  write(name: string, text: string | undefined): void;
+  /** Yields the notes whose names start with `prefix`, as they were before this transaction. */
+  list(prefix: string): AsyncGenerator<readonly [name: string, text: string]>;
+}
+
+/** Returns the notes API for a transaction from `replica.transact`. */
+export const notesIn = (transaction: Transaction): ProgramNotes => {
+  const { batch, notes } = ownTransaction(transaction);
+  return {
+    read: async (names) => {
+      const missing = names.filter((name) => !notes.has(name) && !batch.notes.has(name));
+      const stored = missing.length === 0 ? [] : await readNotes(batch.database.store, missing);
+      const found = new Map(missing.map((name, at) => [name, stored[at]]));
+      return names.map((name) => [notes, batch.notes, found].find((some) => some.has(name))?.get(name));
+    },
+    write: (name, text) => void notes.set(name, text),
+    list: async function* (prefix) {
+      const staged = [...batch.notes].filter(([name]) => name.startsWith(prefix));
+      for await (const rows of pagesIn(batch.database.store, notesFrom(prefix)))
+        for (const { key, value } of rows) {
+          const name = nameOfNoteKey(key);
+          if (!batch.notes.has(name)) yield [name, new TextDecoder().decode(value)];
+        }
+      for (const [name, text] of staged) if (text !== undefined) yield [name, text];
+    },
+  };
+};
+
+/** The location of a value in an entry: an attribute, an element of a set, or a key of a map. */
+export interface Place {
+  readonly name: string;
+  readonly element?: Value | undefined;
+  readonly key?: string | undefined;
+}
+
+/** Returns a function that tells which change last wrote or removed the value at each location in an entry. */
+export const lastChangesIn = async (
+  transaction: Transaction,
+  uuid: Uuid,
+): Promise<(place: Place) => ChangeId | undefined> => {
+  const { constraints } = ownTransaction(transaction);
+  const state = await ownTransaction(transaction).stateOf(uuid);
+  return ({ name, element, key }) => {
+    const stored = state?.attributes.get(name);
+    const shown = stored && shownState(stored, constraints.merges.get(name));
+    if (element !== undefined) return shown?.set?.elements.get(elementKey(encodeValue(element)))?.changeId;
+    if (key !== undefined) return shown?.map?.keys.get(key)?.changeId;
+    return shown && newestChangeOf(shown);
+  };
+};

@@ -1,0 +1,103 @@
+import { type EntryState, sameCreation, type Tombstone, type Uuid } from "@concordat/crdt";
+import { placementOf } from "../database/area.js";
+import { CONFIRMATION, type EntryChange, entryChangeOf } from "../history/record/entry-change.js";
+import { type AreaChanges, packRecords } from "../history/record/pack-records.js";
+import { contentOf, type EntryContent, placeKey } from "../history/record/places.js";
+import { RecordRules } from "../history/record/record-rules.js";
+import { shownEntry } from "../merge-type/shown-state.js";
+import { inTurns } from "../runtime/in-turns.js";
+import type { EntryTransaction } from "./entry-transaction.js";
+
+/** What a transaction did to one entry, with the states that it was derived from. */
+export interface WrittenChange {
+  readonly uuid: Uuid;
+  readonly change: EntryChange;
+  readonly before: EntryContent | undefined;
+  readonly after: EntryState;
+  /** The area in which a site records the change. It is `undefined` on a full node. */
+  readonly area: string | undefined;
+}
+
+/** Builds the history records of a transaction whose writes are not in the batch yet. */
+export const recordsOf = async (transaction: EntryTransaction): Promise<Tombstone[]> => {
+  const { actor, batch, changeId, context, resolvesConflict, revertStep } = transaction;
+  const { site, state } = batch.database;
+  const areas = new Map<string | undefined, AreaChanges>();
+  const inArea = (name: string | undefined): AreaChanges => {
+    const known = areas.get(name);
+    if (known) return known;
+    const area = site && name !== undefined ? { attribute: site.rights.attribute, name } : undefined;
+    const changes: AreaChanges = { area, changes: [], marks: [] };
+    areas.set(name, changes);
+    return changes;
+  };
+  for (const { uuid, change, area } of await changesOf(transaction)) inArea(area).changes.push([uuid, change]);
+  for (const { area, ...mark } of revertStep?.marks ?? []) inArea(area).marks.push(mark);
+  const facts = { changeId, actor, resolvesConflict, revert: revertStep?.id };
+  const records = packRecords(facts, areas.values(), context.limits.entryBytesMax);
+  // No stored record is as new as this transaction, so only an ordinary entry could have one of these UUIDs.
+  if (state.history?.others !== 0) await batch.load(records.map(({ uuid }) => uuid));
+  return records;
+};
+
+/** Compares the entries that a transaction has written with their states in the batch. */
+export const changesOf = async (transaction: EntryTransaction): Promise<WrittenChange[]> => {
+  const { batch, creations, written } = transaction;
+  const rules = RecordRules.of(batch.database);
+  const changes: WrittenChange[] = [];
+  const add = ([uuid, after]: readonly [Uuid, EntryState]): void => {
+    const change = changeOf(transaction, uuid, after, rules);
+    if (change) changes.push(change);
+  };
+  await inTurns(batch.database.store, written, add);
+  if (creations.size > 0) await inTurns(batch.database.store, entriesOfCreations(transaction), add);
+  return changes;
+};
+
+const changeOf = (
+  transaction: EntryTransaction,
+  uuid: Uuid,
+  after: EntryState,
+  allRules: RecordRules,
+): WrittenChange | undefined => {
+  const { batch, changeId, constraints, resolvesConflict, revertStep } = transaction;
+  const attribute = batch.database.site?.rights.attribute;
+  const areaOf = (state: EntryState): string | undefined =>
+    attribute === undefined ? undefined : placementOf(state, attribute).area;
+  const held = contentOf(batch.creationsOf(uuid), constraints.merges);
+  // Other sites receive the record, so it must not contain the values of a tombstone from another area.
+  const before = held?.shown.kind === "tombstone" && areaOf(held.shown) !== areaOf(after) ? undefined : held;
+  const area = areaOf(before?.shown ?? after);
+  const [rules, former] = [allRules.forEntry(after), before && allRules.forEntry(before)];
+  if (rules.isExcluded || former?.isExcluded || (attribute !== undefined && area === undefined)) return undefined;
+  // For the same reason, only the move is recorded of an entry that leaves the area.
+  const isRecorded = (name: string): boolean =>
+    area === areaOf(after) ? rules.isRecorded(name) && former?.isRecorded(name) !== false : name === attribute;
+  const isPlain = attribute === undefined && (former ?? rules) === rules;
+  const change =
+    entryChangeOf(before, after, changeId, isPlain ? rules : { ...rules, isRecorded }) ??
+    (resolvesConflict || revertStep ? CONFIRMATION : undefined);
+  if (change === undefined) return undefined;
+  if (revertStep === undefined) return { uuid, change, before, after, area };
+  const origins = revertStep.origins.get(uuid);
+  // A place that the revert did not plan, such as the area of a child, counts as written just before the revert.
+  const places = change.places.map((place) => ({
+    ...place,
+    originMicros: origins?.get(placeKey(place)) ?? changeId.ts - 1,
+  }));
+  return { uuid, change: { ...change, places }, before, after, area };
+};
+
+/** Yields the entries of which the transaction has written only single creations, as readers will see them. */
+function* entriesOfCreations(transaction: EntryTransaction): Generator<readonly [Uuid, EntryState]> {
+  const { batch, constraints, creations, written } = transaction;
+  const byUuid = new Map<Uuid, EntryState[]>();
+  for (const creation of creations.values()) {
+    const uuid = creation.conflictOf ?? creation.uuid;
+    if (!written.has(uuid)) byUuid.set(uuid, [...(byUuid.get(uuid) ?? []), creation]);
+  }
+  for (const [uuid, states] of byUuid) {
+    const kept = batch.creationsOf(uuid).filter((held) => !states.some((one) => sameCreation(one, held)));
+    yield [uuid, shownEntry([...kept, ...states], constraints.merges) as EntryState];
+  }
+}

@@ -1,0 +1,59 @@
+import { placesOfRecovery, recoveredStates, type ServerUuid, seenIn } from "@concordat/crdt";
+import type { Replica } from "../api/replica.js";
+import type { Transaction } from "../api/transaction.js";
+import { visibleCopy } from "../batch/write-attribute.js";
+import { storedEntryLimits } from "../database/rows.js";
+import { stateOfText } from "../read/neutral-record.js";
+import { ownTransaction } from "./entry-transaction.js";
+
+/**
+ * Recovers changes that a refresh or restore has discarded, from the `state` of an entry that `onDiscard` received.
+ *
+ * The call is idempotent, even across nodes: newer values are kept, and counters count each increment once. An entry
+ * comes back if its deletion had not seen some of the recovered values. An entry with changes ahead of this node's
+ * clock is copied into a new entry, so correct the clock first.
+ *
+ * @returns `unchanged` if the changes are already here, or were superseded by a write that had seen them.
+ * @throws ReplicaError `invalid_change` for an invalid `state`, or a transaction that is not from `replica.transact`.
+ *
+ * @example
+ * ```ts
+ * import { type DiscardedEntry, recoverDiscarded, type Replica } from "concordat";
+ *
+ * export const recover = (replica: Replica, { state }: DiscardedEntry) =>
+ *   replica.transact((transaction) => recoverDiscarded(transaction, state));
+ * ```
+ */
+export const recoverDiscarded = async (transaction: Transaction, state: string): Promise<"recovered" | "unchanged"> => {
+  const own = ownTransaction(transaction);
+  const { changeId, constraints, context, database } = own;
+  const discarded = stateOfText(state, storedEntryLimits());
+  const held = await Promise.all(placesOfRecovery(discarded).map((uuid) => own.creationAt(uuid)));
+  const { withdrawn } = database;
+  const isSeen = seenIn(database.state.ruv);
+  const recovered = recoveredStates(
+    discarded,
+    held.filter((one) => one !== undefined),
+    {
+      seen: (server: ServerUuid) => Math.min(isSeen(server), withdrawn.get(server) ?? Number.POSITIVE_INFINITY),
+      changeId,
+      changeMicrosMax: context.entryLimits().changeMicrosMax ?? Number.POSITIVE_INFINITY,
+      shownCopy: () => visibleCopy(discarded.attributes, changeId, constraints.merges),
+    },
+  );
+  for (const one of recovered) await own.setCreation(one);
+  return recovered.length === 0 ? "unchanged" : "recovered";
+};
+
+/**
+ * Returns whether `replica` once had the entry of a discarded `state` and it has been deleted, even if the tombstone is
+ * purged.
+ *
+ * @throws ReplicaError `invalid_change` for an invalid `state`.
+ */
+export const wasDeleted = async (replica: Pick<Replica, "lookup" | "ruv">, state: string): Promise<boolean> => {
+  const { uuid, createdAt } = stateOfText(state, storedEntryLimits());
+  const { kind } = await replica.lookup(uuid);
+  if (kind !== "absent") return kind === "tombstone";
+  return createdAt.ts <= (replica.ruv().get(createdAt.server)?.seen ?? 0);
+};

@@ -1,0 +1,85 @@
+import { randomUuid, type Uuid, type Value } from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import type { Attributes } from "../api/entry.js";
+import type { EntryAttribute, EntryKind, KeyPart } from "../api/entry-kinds.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { storedChange } from "../api/stored-change.js";
+import { referrersOf } from "../constraint/dangling-references.js";
+import { sha256Of } from "../runtime/sha256-of.js";
+import type { EntryTransaction } from "./entry-transaction.js";
+
+/**
+ * Returns the attribute that declares the key of a `save`: the one that `by` names, or the only one in `attributes`.
+ *
+ * @throws ReplicaError `invalid_change` if there is no such attribute, or if it has no value.
+ */
+export const keyAttributeOf = (kind: EntryKind, attributes: Attributes, by: string | undefined): EntryAttribute => {
+  const keys = [...kind.attributes.values()].filter(({ key, rules }) => key || rules.unique);
+  const [attribute, other] = keys.filter(({ name }) =>
+    by === undefined ? Object.hasOwn(attributes, name) : name === by,
+  );
+  if (attribute && other === undefined && attributes[attribute.name] !== undefined) return attribute;
+  throw new ReplicaError(
+    "invalid_change",
+    `save needs a value for exactly one unique attribute of ${kind.name}. If you give several, name the key with \`by\`.`,
+  );
+};
+
+/** The key by which `save` finds an entry, and from which it derives the uuid of a new one. */
+export class SavedKey {
+  readonly #parts: readonly KeyPart[];
+
+  /** @param given the attributes that a new entry would have, by their stored names. */
+  constructor(
+    private readonly transaction: EntryTransaction,
+    private readonly kind: EntryKind,
+    attribute: EntryAttribute,
+    private readonly given: Attributes,
+  ) {
+    this.#parts = attribute.key ?? [attribute];
+  }
+
+  /**
+   * Finds the entry with this key. If two areas each have one, it prefers the entry in the area that is being saved.
+   */
+  async findEntry(): Promise<Uuid | undefined> {
+    const { area } = this.transaction;
+    const values = this.#parts.map(({ absent, name, stored }) => [name, this.given[stored] ?? absent] as const);
+    const conditions = values.flatMap(([name, eq]) => (eq === undefined ? [] : [[name, { eq }] as const]));
+    const { entries } = await this.transaction.query({ where: Object.fromEntries(conditions) }, this.kind);
+    // No condition can ask for a missing value.
+    const matches = entries.filter(({ attributes }) =>
+      values.every(([name, value]) => value !== undefined || attributes[name] === undefined),
+    );
+    if (area === undefined || matches.length < 2) return matches[0]?.uuid;
+    // The kind need not declare the area attribute, so read the entries with all their attributes.
+    const whole = await this.transaction.getMany(matches.map(({ uuid }) => uuid));
+    return (whole.find((entry) => entry?.attributes[area] === this.given[area]) ?? matches[0])?.uuid;
+  }
+
+  /**
+   * Derives a uuid from the key and the area, so that two nodes that save them concurrently create one entry. An
+   * earlier holder of the key may still have that uuid, or may still be referred to by it. The result is therefore the
+   * first unused uuid of a series that is the same on all nodes.
+   */
+  async freeUuid(): Promise<Uuid> {
+    const { database } = this.transaction;
+    const seed = this.#seed();
+    for (let attempt = 0; ; attempt += 1) {
+      const bytes = encodeValue((attempt === 0 ? seed : [...seed, attempt]) as Value);
+      const uuid = randomUuid<Uuid>(sha256Of(database.index.createHash, bytes));
+      const { kind } = await this.transaction.lookup(uuid);
+      if (kind === "absent" && (await referrersOf(database, [uuid])).size === 0) return uuid;
+    }
+  }
+
+  /** For a single attribute without an area, this must stay `[kind, name, value]`, which version 0.4.0 hashes. */
+  #seed(): (Value | null)[] {
+    const { area } = this.transaction;
+    const values = new Map<string, Value | null>();
+    for (const { absent, rules, stored } of this.#parts)
+      values.set(stored, (storedChange(this.given[stored], rules) as Value | undefined) ?? absent ?? null);
+    if (area !== undefined && this.given[area] !== undefined) values.set(area, this.given[area] as Value);
+    return [this.kind.name, ...[...values].flat()];
+  }
+}

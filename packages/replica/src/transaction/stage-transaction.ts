@@ -1,0 +1,210 @@
+import { compareChangeIds, type EntryState, type Uuid } from "@concordat/crdt";
+import { ProtocolError } from "@concordat/protocol";
+import { pairOfColumn } from "../api/column.js";
+import type { Violation } from "../api/conflict.js";
+import { nameInKind } from "../api/entry-kinds.js";
+import { ReplicaError } from "../api/replica-error.js";
+import type { Transaction } from "../api/transaction.js";
+import { completeMove, writtenAtSite } from "../areas/area-writes.js";
+import { ruledAttribute } from "../constraint/constraints.js";
+import { referencesOf, type ShownValue, type ValueKey } from "../constraint/ruled-values.js";
+import { otherSpellingsOf } from "../constraint/unique-index.js";
+import { violationsOf, violationText } from "../constraint/violations.js";
+import { isHistoryOn } from "../database/history-settings.js";
+import { kindOfEntry } from "../merge-type/visible-value.js";
+import { inTurns } from "../runtime/in-turns.js";
+import { sizeProblem } from "./entry-size.js";
+import { type EntryTransaction, ownTransaction } from "./entry-transaction.js";
+import { completeFamilies } from "./family-writes.js";
+import { sayWhoIsMeant } from "./meant-references.js";
+import { recordsOf } from "./record-transaction.js";
+
+/**
+ * Validates a transaction's writes against the schema, and adds them to the batch. This runs at the end of the
+ * transaction, so that it can swap two unique values. An invalid entry may stay invalid, but must not gain new
+ * violations.
+ *
+ * @returns whether the history has recorded the transaction.
+ * @throws ReplicaError `entry_too_large`, `invalid_change`, `entry_invalid` or `unique_violation`. Nothing is added to
+ * the batch then.
+ */
+export const stageTransaction = async (transaction: EntryTransaction): Promise<boolean> => {
+  const { area, batch, changeId, creations, written } = transaction;
+  const { rules, store } = batch.database;
+  const encoded = await checkedEntries(transaction, throwProblem);
+  const records = isHistoryOn(rules) ? await recordsOf(transaction) : [];
+  // This must be the last step that can fail, because it records the unique values in the shared batch.
+  await checkUnique(transaction, throwProblem);
+  await inTurns(store, encoded, ({ state, record }) => batch.stageShown(state, record, changeId));
+  for (const state of creations.values()) batch.stage(state);
+  if (area) await inTurns(store, written, ([uuid]) => completeMove(batch, uuid, area, changeId));
+  for (const record of records) batch.add(record);
+  return records.length > 0;
+};
+
+/**
+ * Validates a transaction's writes as its commit would, for a dry run. The caller must then roll the transaction back
+ * by throwing.
+ *
+ * @throws ReplicaError with the code that the commit would have.
+ */
+export const checkTransaction = async (transaction: Transaction): Promise<void> => {
+  const own = ownTransaction(transaction);
+  if (!own.wrote) return;
+  await checkedEntries(own, throwProblem);
+  await checkUnique(own, throwProblem);
+  releaseClaims(own);
+};
+
+/**
+ * Validates a transaction's writes as its commit would, and returns the error for each entry that would make it fail.
+ * Of several entries that get the same unique value, all but one are returned.
+ */
+export const rejectedEntries = async (transaction: EntryTransaction): Promise<ReadonlyMap<Uuid, ReplicaError>> => {
+  const rejected = new Map<Uuid, ReplicaError>();
+  await checkedEntries(transaction, (uuid, error) => void rejected.set(uuid, rejected.get(uuid) ?? error));
+  if (rejected.size > 0) return rejected;
+  await checkUnique(transaction, (uuid, error, rival) => {
+    if (!(rival && rejected.has(rival))) rejected.set(uuid, error);
+  });
+  releaseClaims(transaction);
+  return rejected;
+};
+
+/** Receives an entry that cannot be written. `rival` is the entry that has the same unique value. */
+type OnProblem = (uuid: Uuid, error: ReplicaError, rival?: Uuid) => void;
+
+const throwProblem: OnProblem = (_, error) => {
+  throw error;
+};
+
+/** Undoes a transaction's claims to unique values, because other transactions share the batch. */
+const releaseClaims = ({ batch, written }: EntryTransaction): void => {
+  for (const [uuid, state] of written) batch.claims?.replace(uuid, state, batch.shown(uuid));
+};
+
+interface EncodedEntry {
+  readonly state: EntryState;
+  readonly record: Uint8Array;
+}
+
+/** Runs every check except that of the unique values, and encodes the entries. */
+const checkedEntries = async (
+  transaction: EntryTransaction,
+  onProblem: OnProblem,
+): Promise<readonly EncodedEntry[]> => {
+  const { batch, changeId, creations, written } = transaction;
+  const { site, store } = batch.database;
+  const checkEach = (states: Iterable<EntryState>, check: (state: EntryState) => unknown): Promise<void> =>
+    inTurns(store, states, (state) => {
+      try {
+        check(state);
+      } catch (error) {
+        if (!(error instanceof ReplicaError)) throw error;
+        onProblem(state.conflictOf ?? state.uuid, error);
+      }
+    });
+  await completeFamilies(transaction);
+  if (site)
+    for (const states of [written, creations])
+      await checkEach([...states.values()], (state) =>
+        states.set(state.uuid, writtenAtSite(batch, state, site.rights, changeId)),
+      );
+  if (batch.database.hasUnited) await sayWhoIsMeant(batch, written, changeId);
+  const encoded: EncodedEntry[] = [];
+  await checkEach(written.values(), (state) => encoded.push({ state, record: recordOf(transaction, state) }));
+  await checkEach(written.values(), (state) => checkValues(transaction, state.uuid, state));
+  await checkTargets(transaction, onProblem);
+  return encoded;
+};
+
+const recordOf = ({ batch, context: { limits }, takenOver }: EntryTransaction, state: EntryState): Uint8Array => {
+  try {
+    const record = batch.encode(state);
+    if (record.length <= limits.entryBytesMax) return record;
+    const problem = sizeProblem(batch, state, record.length, takenOver.has(state.uuid), limits);
+    if (problem) throw new ReplicaError("entry_too_large", `Entry ${state.uuid} ${problem}`);
+    return record;
+  } catch (cause) {
+    throw cause instanceof ProtocolError ? new ReplicaError("invalid_change", cause.message, { cause }) : cause;
+  }
+};
+
+const checkValues = (transaction: EntryTransaction, uuid: Uuid, state: EntryState): void => {
+  const { batch, constraints } = transaction;
+  const before = batch.shown(uuid);
+  const found = violationsOf(state, constraints, before);
+  if (found.length === 0) return;
+  const known = new Set(violationsOf(before, constraints).map(({ attribute }) => attribute));
+  const added = found.find(({ attribute }) => !known.has(attribute));
+  if (added) throw invalidEntry(transaction, uuid, added);
+};
+
+/**
+ * Checks that each new reference points to an entry of the declared kind. A missing target is allowed, because it may
+ * arrive later.
+ */
+const checkTargets = async (transaction: EntryTransaction, onProblem: OnProblem): Promise<void> => {
+  const { batch, changeId, constraints, written } = transaction;
+  const { entryKinds } = constraints;
+  if (entryKinds === undefined || constraints.referring.length === 0) return;
+  const references = [...written].flatMap(([uuid, state]) =>
+    referencesOf(state, constraints).flatMap(({ attribute, target, changeId: writtenAt }) =>
+      target && compareChangeIds(writtenAt, changeId) === 0 ? [{ uuid, attribute, target }] : [],
+    ),
+  );
+  await batch.load(references.map(({ target }) => target));
+  for (const { uuid, attribute, target } of references) {
+    const state = written.get(batch.nameOf(target)) ?? batch.shown(target);
+    const [kind, own] = pairOfColumn(attribute);
+    const wanted = entryKinds.byName.get(kind)?.targets.get(own);
+    if (state?.kind !== "live" || wanted === undefined) continue;
+    if (kindOfEntry(state.attributes, constraints)?.name === wanted) continue;
+    const message = `must refer to an entry of the kind ${wanted}, but ${target} is of another kind`;
+    onProblem(
+      uuid,
+      invalidEntry(transaction, uuid, { attribute: ruledAttribute(attribute, constraints).name, message }),
+    );
+  }
+};
+
+const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem): Promise<void> => {
+  const { batch, lost, settled, written } = transaction;
+  const { claims } = batch;
+  if (claims === undefined) return;
+  const { index, store } = batch.database;
+  const claimed: { readonly uuid: Uuid; readonly value: ShownValue; readonly keys: readonly ValueKey[] }[] = [];
+  await inTurns(store, written, ([uuid, state]) => {
+    for (const [key, value] of claims.replace(uuid, batch.shown(uuid), state))
+      if (!lost.get(uuid)?.has(key) && !settled.has(uuid))
+        claimed.push({ uuid, value, keys: [key, ...otherSpellingsOf(value, index.createHash)] });
+  });
+  try {
+    const sought = claimed.flatMap(({ keys }) => keys);
+    await claims.load(store, sought);
+    for (const { uuid, value, keys } of claimed) {
+      let other: Uuid | undefined;
+      for (const key of keys) other ??= claims.otherClaimant(key, uuid);
+      if (other === undefined) continue;
+      const { name, uniqueWith } = ruledAttribute(value.attribute, index.constraints);
+      const place = placeOf(transaction, uuid, name);
+      const others = uniqueWith?.map((part) => JSON.stringify(part)).join(" and ");
+      const message = others
+        ? `The ${place} must be unique together with ${others}, but entry ${other} already has the same values. Use other values, or change that entry first.`
+        : `The ${place} must be unique, but entry ${other} already has the same value. Use another value, or change that entry first.`;
+      onProblem(uuid, new ReplicaError("unique_violation", message, { entry: uuid }), other);
+    }
+  } catch (error) {
+    releaseClaims(transaction);
+    throw error;
+  }
+};
+
+/** Describes an attribute for an error message, using the name that the entry's last writer used. */
+const placeOf = ({ writers }: EntryTransaction, uuid: Uuid, attribute: string): string =>
+  `attribute ${JSON.stringify(nameInKind(writers.get(uuid), attribute))} of entry ${uuid}`;
+
+const invalidEntry = ({ writers }: EntryTransaction, entry: Uuid, { attribute, message }: Violation): ReplicaError => {
+  const problem = violationText({ attribute: nameInKind(writers.get(entry), attribute), message });
+  return new ReplicaError("entry_invalid", `Invalid entry ${entry}: ${problem}.`, { entry });
+};

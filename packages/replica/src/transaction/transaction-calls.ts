@@ -1,0 +1,49 @@
+import { ReplicaError } from "../api/replica-error.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+
+/** How many times a transaction is checked during the period for which it may be idle. */
+export const LOOKS = 4;
+
+/** Tracks the running operations of a transaction, and rejects new ones after it has ended. */
+export class TransactionCalls {
+  hasEnded = false;
+  #running = 0;
+  /** The number of idle checks since the last operation finished. */
+  #idleLooks = 0;
+
+  /** Runs one operation. It throws ReplicaError `invalid_change` if the transaction has ended. */
+  async run<T>(work: () => T | Promise<T>): Promise<T> {
+    if (this.hasEnded)
+      throw new ReplicaError("invalid_change", "The transaction has already ended. Start a new transaction.");
+    this.#running += 1;
+    try {
+      return await work();
+    } finally {
+      this.#running -= 1;
+      this.#idleLooks = 0;
+    }
+  }
+
+  /** Ends the transaction. It throws ReplicaError `invalid_change` if an operation is still running. */
+  end(): void {
+    this.hasEnded = true;
+    if (this.#running > 0)
+      throw new ReplicaError(
+        "invalid_change",
+        "The transaction callback returned before its operations had finished. Await every operation.",
+      );
+  }
+
+  /**
+   * Aborts a transaction that has been waiting too long for something else, such as a service that never answers. All
+   * later writes and `close` would wait for it. A transaction that keeps running operations has no time limit.
+   */
+  look(giveUp: (error: ReplicaError) => void): void {
+    if (this.#running > 0) return;
+    this.#idleLooks += 1;
+    if (this.#idleLooks <= LOOKS) return;
+    this.hasEnded = true;
+    const message = `Transaction rolled back: it waited ${REPLICA_LIMITS.idleTransactionMsMax / 1_000} s on something outside the database while holding the write lock. Do network calls and other slow work before calling transact().`;
+    giveUp(new ReplicaError("invalid_change", message));
+  }
+}

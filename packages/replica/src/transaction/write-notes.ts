@@ -1,0 +1,50 @@
+import { type AttributeState, type ChangeId, type EntryState, elementKey, type Value } from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
+import { shownValues } from "../constraint/ruled-values.js";
+import type { DeclaredMerges } from "../database/constraint-index.js";
+import { ASSIGNED, assignmentNote } from "../merge-type/counter-assignments.js";
+import { writeNamed } from "../merge-type/kind-writes.js";
+import { STANDING, type Standing, standingsOf } from "../merge-type/shown-state.js";
+import { visibleValue } from "../merge-type/visible-value.js";
+
+export interface NotedWrite {
+  readonly changeId: ChangeId;
+  readonly merges: DeclaredMerges;
+  /** Whether references in the attribute stay although their targets are gone. */
+  readonly isAccepted?: boolean;
+}
+
+/**
+ * Returns `state`, the new state of an attribute of `entry`, with a note on the values that the change has written
+ * again. These values keep their original change id, which decides who owns a unique value.
+ */
+export const withStandings = (
+  entry: EntryState,
+  attribute: string,
+  state: AttributeState,
+  { changeId, merges, isAccepted = false }: NotedWrite,
+): AttributeState => {
+  const shownBy = (one: EntryState) =>
+    new Map(shownValues(one, [attribute], merges).map((value) => [elementKey(value.bytes), value]));
+  const [before, after] = [shownBy(entry), shownBy({ ...entry, attributes: new Map([[attribute, state]]) })];
+  const standings = new Map<string, Standing>();
+  for (const one of standingsOf(state)) if (after.has(keyOf(one[0]))) standings.set(keyOf(one[0]), one);
+  for (const [key, { bytes, changeId: written }] of after) {
+    const since = written.ts === changeId.ts && before.get(key)?.changeId;
+    if (since) standings.set(key, [readValue(bytes), changeId.ts, since.ts, since.server, isAccepted]);
+  }
+  if (standings.size === 0) return state;
+  return writeNamed(state, STANDING, encodeValue([...standings.values()] as unknown as Value), changeId);
+};
+
+const keyOf = (value: Value): string => elementKey(encodeValue(value));
+
+/** Returns `after`, in which a counter was set to a number, with the note that reveals a concurrent assignment. */
+export const withAssignment = (before: AttributeState, after: AttributeState, changeId: ChangeId): AttributeState => {
+  const numberIn = (state: AttributeState): number => Number(visibleValue(state, "counter") ?? 0);
+  const difference = numberIn(after) - numberIn(before);
+  const isPlain = after.register !== before.register;
+  // Concurrent plain numbers are an ordinary conflict, which needs no note.
+  if (!before.named?.has(ASSIGNED) && (isPlain || difference === 0)) return after;
+  return writeNamed(after, ASSIGNED, assignmentNote(before, difference, changeId, isPlain), changeId);
+};

@@ -1,0 +1,138 @@
+import { nextTimestamp } from "@concordat/crdt";
+import type { Committed } from "../api/transaction.js";
+import { keepPlaces } from "../areas/keep-places.js";
+import { WriteBatch } from "../batch/write-batch.js";
+import { transactionIdOf } from "../database/record-uuid.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+import { APPLICATION } from "../history/record/actor.js";
+import { AbortScope } from "../runtime/abort-scope.js";
+import { TRANSACTION_FRAME } from "../runtime/mutex.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import type { TransactionContext } from "./entry-transaction.js";
+import { ProgramTransaction } from "./kind-writer.js";
+import { stageTransaction } from "./stage-transaction.js";
+import { LOOKS } from "./transaction-calls.js";
+
+export interface WriterContext extends ReplicaContext, TransactionContext {
+  /** Returns a promise that delays the first transactions after startup, and `undefined` afterwards. */
+  readonly held: () => Promise<void> | undefined;
+}
+
+export interface JobOptions {
+  /** Who makes the transaction, for the history. */
+  readonly actor: string;
+  /** Whether the transaction reads the store directly, so that earlier transactions must be committed first. */
+  readonly readsStore?: boolean;
+}
+
+interface Job {
+  readonly options: JobOptions;
+  readonly work: (transaction: ProgramTransaction) => unknown;
+  readonly finish: (committed: Committed<unknown>) => void;
+  readonly fail: (error: unknown) => void;
+}
+
+/**
+ * Runs local transactions one at a time, with group commit. Transactions that arrive during a commit share the next
+ * one, each with its own change ID.
+ */
+export class Writer {
+  #queue: Job[] = [];
+  #scheduled = false;
+  /** Checks whether the running transaction has been idle for too long. */
+  #look: (() => void) | undefined;
+
+  constructor(readonly context: WriterContext) {}
+
+  /** Queues a transaction. */
+  transact<T>(
+    work: (transaction: ProgramTransaction) => T | Promise<T>,
+    options: JobOptions = { actor: APPLICATION },
+  ): Promise<Committed<T>> {
+    const deadlock = this.context.writeLock.deadlock();
+    if (deadlock) return Promise.reject(deadlock);
+    return new Promise<Committed<T>>((resolve, reject) => {
+      this.#queue.push({ options, work, finish: (committed) => resolve(committed as Committed<T>), fail: reject });
+      this.#schedule();
+    });
+  }
+
+  #schedule(): void {
+    if (this.#scheduled) return;
+    this.#scheduled = true;
+    const { held, writeLock } = this.context;
+    const drain = (): Promise<void> => writeLock.run(() => this.#drain());
+    void (held()?.then(drain) ?? drain());
+  }
+
+  async #drain(): Promise<void> {
+    const jobs = this.#queue.splice(0, this.#grouped());
+    this.#scheduled = false;
+    if (this.#queue.length > 0) this.#schedule();
+    const batch = new WriteBatch(this.context.database());
+    const watching = new AbortScope([]);
+    void this.#watch(watching.signal);
+    const done: (() => void)[] = [];
+    for (const job of jobs) await this.#run(job, batch, done);
+    watching.abort();
+    try {
+      await keepPlaces(batch, this.context.area());
+      await batch.commit();
+    } catch (error) {
+      for (const job of jobs) job.fail(error);
+      return;
+    }
+    for (const finish of done) finish();
+  }
+
+  #grouped(): number {
+    const next = this.#queue.findIndex(({ options }, index) => options.readsStore && index > 0);
+    const limit = REPLICA_LIMITS.groupedTransactionsMax;
+    return next === -1 ? limit : Math.min(next, limit);
+  }
+
+  async #watch(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      this.#look?.();
+      await this.context.clock.sleep(REPLICA_LIMITS.idleTransactionMsMax / LOOKS, signal, true);
+    }
+  }
+
+  /**
+   * Runs one transaction. If it succeeds, this adds a callback to `done` that reports the result once the batch is
+   * durable.
+   */
+  async #run(job: Job, batch: WriteBatch, done: (() => void)[]): Promise<void> {
+    const { clock, writeLock } = this.context;
+    const { writerUuid: server, writesAfterMicros } = batch.database;
+    const ts = nextTimestamp(clock.wallMicros(), Math.max(batch.builder.clockMicros, writesAfterMicros));
+    const transaction = new ProgramTransaction(this.context, batch, { ts, server }, job.options.actor);
+    writeLock.isTransacting = true;
+    try {
+      const result = await new Promise((resolve, reject) => {
+        this.#look = () => transaction.calls.look(reject);
+        this[TRANSACTION_FRAME](job, transaction).then(resolve, reject);
+      });
+      transaction.calls.end();
+      const changeId = transaction.wrote ? transaction.changeId : undefined;
+      const isRecorded = changeId !== undefined && (await stageTransaction(transaction));
+      for (const [name, text] of transaction.notes) batch.notes.set(name, text);
+      if (changeId) batch.builder.addChange(server, ts);
+      const committed = isRecorded
+        ? { result, changeId, transactionId: transactionIdOf(changeId) }
+        : { result, changeId };
+      done.push(() => job.finish(committed));
+    } catch (error) {
+      transaction.calls.hasEnded = true;
+      job.fail(error);
+    } finally {
+      writeLock.isTransacting = false;
+      this.#look = undefined;
+    }
+  }
+
+  /** Awaits the application's callback, so that its calls have this method's name in their stack trace. */
+  private async [TRANSACTION_FRAME]({ work }: Job, transaction: ProgramTransaction): Promise<unknown> {
+    return await work(transaction);
+  }
+}

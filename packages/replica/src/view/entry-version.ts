@@ -1,0 +1,113 @@
+import {
+  type AttributeState,
+  type LiveEntry,
+  MERGE_KINDS,
+  type RegisterState,
+  versionsOf,
+  withoutMarks,
+} from "@concordat/crdt";
+import type { EntryContent } from "../api/entry.js";
+import type { Mask } from "../constraint/mask.js";
+import { UNITED_STANDING } from "../merge-type/shown-state.js";
+import { VersionHash } from "./version-hash.js";
+
+/**
+ * Returns an entry's version, an entity tag of the form `STATE[.STATE.WITHHELD]`. `STATE` hashes the entry without its
+ * tombstones, so a purge does not change it. `WITHHELD` is a hash of the values that constraints hide and of the names
+ * of unreadable attributes.
+ */
+export const entryVersion = (entry: LiveEntry, withheld: string): string => {
+  const state = lastingVersion(entry);
+  return withheld === "" ? state : `${state}.${state}.${withheld}`;
+};
+
+/**
+ * Returns whether a reader of `version` has seen everything that a write would replace. It also accepts the formats of
+ * earlier releases, which start with a hash that includes tombstones. The first release had only that hash.
+ */
+export const isAtVersion = (entry: LiveEntry, withheld: string, version: string): boolean => {
+  const [state, bare = state, less = ""] = version.split(".");
+  const isSame = bare === lastingVersion(entry) || state === stateVersion(entry);
+  return isSame && (less === "" || less === withheld);
+};
+
+const lastingVersion = (entry: LiveEntry): string => stateVersion((withoutMarks(entry) ?? entry) as LiveEntry);
+
+/**
+ * Returns the last part of a version, which hashes the hidden values and the names of unreadable attributes. It is
+ * empty if there are none.
+ */
+export const withheldVersion = (hidden: Mask, { unread: attributes }: EntryContent): string => {
+  const unread = Object.keys(attributes);
+  if (hidden.size === 0 && unread.length === 0) return "";
+  const hash = new VersionHash();
+  for (const name of [...hidden.keys()].sort()) {
+    hash.text(name);
+    for (const key of [...(hidden.get(name) ?? [])].sort()) hash.text(key);
+  }
+  hash.number(unread.length);
+  for (const name of unread.sort()) hash.text(name);
+  return hash.hexadecimal();
+};
+
+/**
+ * Computes a 64-bit hash of all change IDs and their locations in the entry. Values are not read, because a change ID
+ * and a location determine the value. Different states collide with a probability of 2^-64.
+ */
+const stateVersion = (entry: LiveEntry): string => {
+  const hash = new VersionHash();
+  hash.change(entry.createdAt);
+  for (const [name, state] of inOrder(entry.attributes)) {
+    hash.text(name);
+    addAttribute(hash, state);
+  }
+  return hash.hexadecimal();
+};
+
+const addAttribute = (hash: VersionHash, { register, set, map, counter, named }: AttributeState): void => {
+  if (register) {
+    hash.kind("register");
+    addRegister(hash, register);
+  }
+  if (set) {
+    hash.kind("set");
+    for (const [key, { changeId, present }] of inOrder(set.elements)) {
+      hash.text(key);
+      hash.number(present ? 1 : 0);
+      hash.change(changeId);
+    }
+  }
+  if (map) {
+    hash.kind("map");
+    for (const [key, one] of inOrder(map.keys)) {
+      hash.text(key);
+      addRegister(hash, one);
+    }
+  }
+  if (counter) {
+    hash.kind("counter");
+    for (const [server, { ts }] of inOrder(counter.totals)) hash.change({ ts, server });
+  }
+  for (const [kind, one] of named ? inOrder(named) : []) {
+    // Older versions do not have this note, and must compute the same version.
+    if (kind === UNITED_STANDING) continue;
+    hash.number(MERGE_KINDS.length + 1);
+    hash.text(kind);
+    addRegister(hash, one);
+  }
+};
+
+const addRegister = (hash: VersionHash, register: RegisterState): void => {
+  if (register.siblings.length === 0) hash.change(register.changeId);
+  else for (const { changeId } of versionsOf(register)) hash.change(changeId);
+};
+
+/** Iterates over a map in key order. Stored states are already sorted, but those in a transaction may not be. */
+const inOrder = <K extends string, V>(map: ReadonlyMap<K, V>): Iterable<[K, V]> => {
+  let before: K | undefined;
+  for (const key of map.keys()) {
+    if (before !== undefined && key < before) return [...map].sort(([left], [right]) => (left < right ? -1 : 1));
+    before = key;
+  }
+  return map;
+};

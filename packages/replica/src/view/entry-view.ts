@@ -1,0 +1,97 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  DEFAULT_MICROS,
+  deletedAtOf,
+  type EntryState,
+  elementBytes,
+  type LiveEntry,
+  newestChangeOf,
+  newestChangeOfEntry,
+  type Value,
+  visibleKind,
+  withoutMarks,
+} from "@concordat/crdt";
+import { readValue } from "@concordat/protocol";
+import type { Attributes, Entry, EntryContent, Lookup, UnreadAttribute } from "../api/entry.js";
+import { withDates } from "../api/given-value.js";
+import { type Mask, maskedAttributes, NO_MASK } from "../constraint/mask.js";
+import type { DeclaredMerges } from "../database/constraint-index.js";
+import { isAlone, shownState } from "../merge-type/shown-state.js";
+import { mergeInEntry, setOwn, unreadView, visibleValue } from "../merge-type/visible-value.js";
+import { entryVersion, withheldVersion } from "./entry-version.js";
+
+export const entryView = (state: LiveEntry, merges: DeclaredMerges, mask: Mask = NO_MASK): Entry => {
+  const content = contentView(maskedAttributes(state.attributes, mask, merges), merges);
+  const view: Entry = {
+    uuid: state.uuid,
+    ...content,
+    createdAt: state.createdAt,
+    modifiedAt: newestChangeOfEntry(withoutMarks(state) ?? state),
+    conflictOf: state.conflictOf,
+    version: entryVersion(state, withheldVersion(mask, content)),
+    hidden: [...mask.keys()].sort(),
+    ...(mask.size > 0 && { hiddenValues: hiddenView(state, mask, merges) }),
+  };
+  for (const one of state.attributes.values()) if (hasSeveral(one)) SEVERAL.set(view, state);
+  return view;
+};
+
+/** Returns an entry as readers see it, or `undefined` if it is missing or deleted. */
+export const liveView = (state: EntryState | undefined, merges: DeclaredMerges, mask?: Mask): Entry | undefined =>
+  state?.kind === "live" ? entryView(state, merges, mask) : undefined;
+
+/** Returns whether an attribute has several merge types, or several concurrently written values. */
+export const hasSeveral = (state: AttributeState): boolean =>
+  !isAlone(state, undefined) || !!state.register?.siblings.length;
+
+/** The full states of the entries that have an attribute with several merge types or values. */
+const SEVERAL = new WeakMap<Entry, LiveEntry>();
+
+/**
+ * Returns all written values of an entry, for a kind that cannot read the newest ones. Returns `undefined` if there are
+ * no other values.
+ */
+export const allWritten = (entry: Entry): ReadonlyMap<string, AttributeState> | undefined =>
+  SEVERAL.get(entry)?.attributes;
+
+export const withheldOf = ({ attributes }: LiveEntry, merges: DeclaredMerges, mask: Mask): string =>
+  withheldVersion(mask, contentView(attributes, merges));
+
+const hiddenView = ({ attributes }: LiveEntry, mask: Mask, merges: DeclaredMerges): Attributes => {
+  const view: Record<string, Value> = {};
+  for (const [name, hidden] of mask) {
+    const values = [...hidden].sort().map((key) => readValue(elementBytes(key)));
+    const isSet = visibleKind(shownState(attributes.get(name) ?? {}, merges.get(name))) === "set";
+    setOwn(view, name, isSet ? values : (values[0] as Value));
+  }
+  return view;
+};
+
+export const lookupView = (state: EntryState | undefined, merges: DeclaredMerges, mask: Mask = NO_MASK): Lookup => {
+  if (state === undefined) return { kind: "absent" };
+  if (state.kind === "tombstone") return { kind: "tombstone", deletedAt: deletedAtOf(state) };
+  const entry = entryView(state, merges, mask);
+  const shown = maskedAttributes(state.attributes, mask, merges);
+  // For each attribute, find the change that wrote its visible value, or else its hidden value.
+  const written: Record<string, ChangeId> = {};
+  for (const name of [entry.attributes, entry.hiddenValues ?? {}, entry.unread].flatMap(Object.keys)) {
+    const stored = state.attributes.get(name) ?? {};
+    const change = newestChangeOf(shownState(shown.get(name) ?? {}, merges.get(name))) ?? newestChangeOf(stored);
+    if (change) setOwn(written, name, change.ts === DEFAULT_MICROS ? state.createdAt : change);
+  }
+  return { kind: "live", entry: { ...entry, written } };
+};
+
+/** Converts attribute states to the values that readers see. Removed and empty attributes are omitted. */
+export const contentView = (states: ReadonlyMap<string, AttributeState>, merges: DeclaredMerges): EntryContent => {
+  const attributes: Record<string, Value> = {};
+  const unread: Record<string, UnreadAttribute> = {};
+  for (const [name, attribute] of states) {
+    const value = visibleValue(attribute, mergeInEntry(states, name, merges));
+    const one = value === undefined ? unreadView(attribute, merges.get(name)) : undefined;
+    if (value !== undefined) setOwn(attributes, name, merges.dates?.has(name) ? withDates(value) : value);
+    if (one) setOwn(unread, name, one);
+  }
+  return { attributes, unread };
+};

@@ -1,0 +1,110 @@
+import type { Value } from "@concordat/crdt";
+import type { Attributes, Entry, UnreadAttribute } from "../api/entry.js";
+import { type EntryAttribute, type EntryKind, KIND } from "../api/entry-kinds.js";
+import { storedValue } from "../api/given-value.js";
+import { isDefinedKind } from "../api/merge-kind.js";
+import { setOwn, stateFor, visibleValue } from "../merge-type/visible-value.js";
+import { allWritten } from "./entry-view.js";
+
+/**
+ * Returns an entry as it is read through a kind, or `undefined` if it is of another kind.
+ *
+ * If the newest value of an attribute does not match the kind's rules, the newest matching value is used, or else the
+ * default or placeholder. Duplicate unique values are not hidden, and are listed as conflicts instead.
+ */
+export const kindView = (entry: Entry, kind: EntryKind): Entry | undefined => {
+  if (!isOfKind(entry, kind)) return undefined;
+  const values = valuesOf(entry);
+  const written = allWritten(entry);
+  const attributes: Record<string, Value> = {};
+  let known = Object.hasOwn(values, KIND) ? 1 : 0;
+  for (const attribute of kind.attributes.values()) {
+    const newest = shownOf(ownOf(values, attribute.stored), attribute);
+    if (newest !== undefined) known += 1;
+    setShown(attributes, attribute, ownShown(written, attribute) ?? newest);
+  }
+  const isWhole = known === Object.keys(values).length;
+  return { ...entry, attributes, unread: isWhole ? entry.unread : withOthers(entry.unread, values, kind) };
+};
+
+/** Sets an attribute in a view. If there is no value, it uses the default or placeholder. `null` counts as a value. */
+export const setShown = (attributes: Record<string, Value>, attribute: EntryAttribute, value: Value | undefined) => {
+  const { absent, name, shown } = attribute;
+  const own = value === undefined && absent !== undefined ? shown(absent) : value;
+  if (own === undefined) return;
+  setOwn(attributes, name, own);
+  if (value === undefined && attribute.default === undefined)
+    PLACEHOLDERS.set(attributes, [...(PLACEHOLDERS.get(attributes) ?? []), name]);
+};
+
+/** For the attributes of a view, the names of those that are required and have no readable value. */
+const PLACEHOLDERS = new WeakMap<Attributes, readonly string[]>();
+
+/**
+ * Returns the written value of an attribute, or its declared default. Unlike `attributes[name]`, it never returns the
+ * placeholder for a missing required value, which is only for display.
+ */
+export const actualValue = (attributes: Attributes, name: string): Value | undefined =>
+  PLACEHOLDERS.get(attributes)?.includes(name) ? undefined : ownOf(attributes, name);
+
+/** Returns the attributes of a view that have a written value or a declared default. */
+export const withoutPlaceholders = (attributes: Attributes): Attributes => {
+  const placeholders = PLACEHOLDERS.get(attributes);
+  if (placeholders === undefined) return attributes;
+  return Object.fromEntries(Object.entries(attributes).filter(([name]) => !placeholders.includes(name)));
+};
+
+/** The `included` object of an entry whose related entries have not been loaded. */
+export const NONE_INCLUDED = {};
+
+/** Returns an entry as a query lists it, or `undefined` if it is not of the queried kind. */
+export const listedView = (entry: Entry | undefined, of: EntryKind | undefined): Entry | undefined => {
+  const view = entry && of ? kindView(entry, of) : entry;
+  return view && of ? Object.assign(view, { included: NONE_INCLUDED }) : view;
+};
+
+export const isOfKind = (entry: Entry, kind: EntryKind): boolean => isNamed(kind, ownOf(valuesOf(entry), KIND));
+
+/** Returns whether an entry whose `kind` attribute has the value `named` belongs to this kind. */
+export const isNamed = ({ isUnnamed, name }: EntryKind, named: Value | undefined): boolean =>
+  named === undefined ? isUnnamed : named === name;
+
+/** Returns the stored value of an attribute, or `undefined` if there is none that matches the attribute's rules. */
+export const acceptedOf = (entry: Entry, attribute: EntryAttribute): Value | undefined =>
+  ownShown(allWritten(entry), attribute) ?? shownOf(ownOf(valuesOf(entry), attribute.stored), attribute);
+
+/** Returns all values of an entry, including the hidden ones. */
+const valuesOf = ({ attributes, hiddenValues }: Entry): Attributes => {
+  if (hiddenValues === undefined) return attributes;
+  const values: Record<string, Value> = { ...attributes };
+  for (const [name, value] of Object.entries(hiddenValues)) {
+    const others = ownOf(attributes, name);
+    setOwn(values, name, Array.isArray(others) && Array.isArray(value) ? [...others, ...value] : value);
+  }
+  return values;
+};
+
+export const ownOf = (values: Attributes, name: string): Value | undefined =>
+  Object.hasOwn(values, name) ? values[name] : undefined;
+
+const ownShown = (written: ReturnType<typeof allWritten>, attribute: EntryAttribute): Value | undefined => {
+  const state = written?.get(attribute.stored);
+  const shown = state && !isDefinedKind(attribute.rules.merge) ? stateFor(state, attribute.rules) : undefined;
+  return shown && shownOf(visibleValue(shown, undefined), attribute);
+};
+
+/** Converts a value for the application, or returns `undefined` if it does not match the attribute's type. */
+const shownOf = (value: Value | undefined, { shown }: EntryAttribute): Value | undefined =>
+  value === undefined ? undefined : shown(storedValue(value));
+
+export const unreadValue = (value: Value): UnreadAttribute => ({ merge: "x.concordat/value", versions: [value] });
+
+/** Adds the values that the kind does not declare or accept to the unread attributes. */
+const withOthers = (unread: Entry["unread"], values: Attributes, kind: EntryKind): Entry["unread"] => {
+  const all: Record<string, UnreadAttribute> = { ...unread };
+  for (const [name, value] of Object.entries(values)) {
+    const attribute = kind.byStored.get(name);
+    if (name !== KIND && !(attribute && shownOf(value, attribute) !== undefined)) setOwn(all, name, unreadValue(value));
+  }
+  return all;
+};

@@ -1,0 +1,112 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  compareChangeIds,
+  conflictsIn,
+  type EntryConflict,
+  type EntryState,
+  isPlainEntry,
+  type MergeKind,
+  NO_CONTEXT,
+  newestChangeOf,
+  type OverwriteConflict,
+  overwritesIn,
+  sameValue,
+  type Value,
+  type Version,
+  versionsOf,
+} from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
+import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
+import { concurrentAssignments } from "../merge-type/counter-assignments.js";
+import {
+  type AttributeParts,
+  isAlone,
+  isLeft,
+  kindShown,
+  PARTED_KINDS,
+  shownState,
+  stateAs,
+  statesOf,
+  takesValue,
+} from "../merge-type/shown-state.js";
+import { visibleValue } from "../merge-type/visible-value.js";
+
+/**
+ * Returns the conflicts in an entry. In addition to those of `conflictsIn`, it reports values that the attribute's
+ * visible merge type cannot hold.
+ */
+export const shownConflicts = (entry: EntryState, merges: DeclaredMerges): EntryConflict[] => {
+  if (entry.kind === "tombstone") return conflictsIn(entry);
+  const mixed = [...entry.attributes].filter(([name, state]) => !isAlone(state, merges.get(name)));
+  if (mixed.length === 0) return conflictsIn(entry);
+  const others = new Map([...entry.attributes].filter(([name, state]) => isAlone(state, merges.get(name))));
+  return [
+    ...conflictsIn({ ...entry, attributes: others }),
+    ...mixed.flatMap(([name, state]) => overwritesAmong(name, state, merges.get(name))),
+  ];
+};
+
+/** Returns whether `state` has a value that is not visible under the merge type `kind`. */
+export const hasLostValues = (state: AttributeState, kind: DeclaredMerge): boolean =>
+  overwritesAmong("", state, kind).length > 0;
+
+/** Returns whether an entry has any conflict. Most entries are plain, and are ruled out without a search. */
+export const hasConflicts = (state: EntryState | undefined, merges: DeclaredMerges): boolean =>
+  state !== undefined && !isPlainUnder(state, merges) && shownConflicts(state, merges).length > 0;
+
+/** Returns whether the entry has only single-valued registers, and the schema declares no other merge type for them. */
+export const isPlainUnder = (state: EntryState, merges: DeclaredMerges): boolean => {
+  if (!isPlainEntry(state)) return false;
+  for (const [name, kind] of merges) if (typeof kind === "string" && state.attributes.has(name)) return false;
+  return true;
+};
+
+const overwritesAmong = (attribute: string, state: AttributeState, declared: DeclaredMerge): OverwriteConflict[] => {
+  const shown = shownState(state, declared);
+  if (shown.named) return [];
+  const parts = statesOf(state);
+  const kind = kindShown(parts, declared);
+  const value = visibleValue(shown, kind);
+  const winner = versionAt(newestChangeOf(shown) ?? (newestChangeOf(state) as ChangeId), value);
+  const losers = [...plainLosers(parts, kind), ...otherLosers(parts, kind)]
+    .filter((version) => version.value !== undefined && !sameValue(version.value, winner.value))
+    .sort((one, other) => compareChangeIds(other.changeId, one.changeId));
+  const keys = kind === "map" ? overwritesIn(new Map([[attribute, shown]])) : [];
+  if (losers.length > 0) return [{ kind: "overwrite", attribute, key: undefined, winner, losers }, ...keys];
+  const [latest, ...earlier] = kind === "counter" ? concurrentAssignments(state, Number(value ?? 0)) : [];
+  return latest ? [{ kind: "overwrite", attribute, key: undefined, winner: latest, losers: earlier }] : keys;
+};
+
+const versionAt = (changeId: ChangeId, value: Value | undefined): Version => ({
+  changeId,
+  context: NO_CONTEXT,
+  value: value === undefined ? undefined : encodeValue(value),
+});
+
+/**
+ * Returns the plain values that the merge type `kind` cannot hold. For a register or a counter, that includes all but
+ * the newest.
+ */
+const plainLosers = ({ plain }: AttributeParts, kind: MergeKind): readonly Version[] => {
+  if (kind === "register") return plain.slice(1);
+  const fits = ({ value }: Version): boolean => value !== undefined && takesValue(kind, readValue(value));
+  const start = kind === "counter" ? plain.find(fits) : undefined;
+  return plain.filter((version) => !fits(version) || (start !== undefined && !sameValue(version.value, start.value)));
+};
+
+/** Returns the attribute's values of other merge types as losers. A counter at 0 does not count as a lost value. */
+const otherLosers = (parts: AttributeParts, kind: MergeKind): readonly Version[] =>
+  PARTED_KINDS.filter((other) => other !== kind && isLeft(parts, other)).flatMap((other) => {
+    const { named } = parts.state;
+    const own = { [other]: parts.state[other] };
+    const alone = other === "counter" ? stateAs(parts, other) : stateAs(statesOf({ ...own, named }), other);
+    const value = visibleValue(alone, other);
+    const changeId = newestChangeOf(own) as ChangeId;
+    const hidden = [...(alone.map?.keys.values() ?? [])].flatMap((register) =>
+      versionsOf(register)
+        .slice(1)
+        .filter((version) => !sameValue(version.value, register.value)),
+    );
+    return value === undefined || value === 0 ? hidden : [versionAt(changeId, value), ...hidden];
+  });
