@@ -9,7 +9,7 @@ export const HANG_TIMEOUT_MS = 900_000;
 
 /** What the tests of all packages share. Paths start at the folder of a package. */
 export const TEST_DEFAULTS = {
-  setupFiles: ["../../scripts/property-seed.mjs", "../../scripts/wait-timeout.mjs"],
+  setupFiles: ["../../scripts/testing/property-seed.mjs", "../../scripts/testing/wait-timeout.mjs"],
   execArgv: LATE_COMPILATION,
   testTimeout: HANG_TIMEOUT_MS,
   hookTimeout: HANG_TIMEOUT_MS,

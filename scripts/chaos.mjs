@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { pnpm } from "./pnpm.mjs";
+import { pnpm } from "./lib/pnpm.mjs";
 
 /**
  * Kills daemons at random moments while they are writing. See docs/internals/testing.md.

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { workspacePackages } from "./workspace.mjs";
+import { workspacePackages } from "./lib/workspace.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const packages = workspacePackages("packages");

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { pnpm } from "./pnpm.mjs";
+import { pnpm } from "./lib/pnpm.mjs";
 
 /**
  * Feeds mutated samples to the parsers of untrusted input. See docs/internals/security.md.

@@ -6,9 +6,9 @@
 import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { npm } from "./npm.mjs";
-import { pnpm } from "./pnpm.mjs";
-import { withDependencies, workspacePackages } from "./workspace.mjs";
+import { npm } from "./lib/npm.mjs";
+import { pnpm } from "./lib/pnpm.mjs";
+import { withDependencies, workspacePackages } from "./lib/workspace.mjs";
 
 const { values, positionals } = parseArgs({ options: { built: { type: "boolean" } }, allowPositionals: true });
 const requested = positionals.filter((word) => word.startsWith("@"));

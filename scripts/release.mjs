@@ -8,10 +8,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { npm } from "./npm.mjs";
-import { pnpm } from "./pnpm.mjs";
-import { addBundleToChangesets, copyBundleVersion, pendingChangesets, useRegistryInReadmes } from "./versions.mjs";
-import { workspacePackages } from "./workspace.mjs";
+import { npm } from "./lib/npm.mjs";
+import { pnpm } from "./lib/pnpm.mjs";
+import { addBundleToChangesets, copyBundleVersion, pendingChangesets, useRegistryInReadmes } from "./lib/versions.mjs";
+import { workspacePackages } from "./lib/workspace.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const { registry } = parseArgs({ options: { registry: { type: "string" } } }).values;

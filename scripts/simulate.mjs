@@ -1,5 +1,5 @@
-import { newestNode } from "./newest-node.mjs";
-import { pnpm } from "./pnpm.mjs";
+import { newestNode } from "./lib/newest-node.mjs";
+import { pnpm } from "./lib/pnpm.mjs";
 
 pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
 pnpm("exec", "turbo", "run", "build", "--filter=@concordat/simulator", "--output-logs=errors-only");

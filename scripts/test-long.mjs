@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { installedNodes, newestNode } from "./newest-node.mjs";
-import { packageFolders } from "./package-folders.mjs";
-import { pnpm } from "./pnpm.mjs";
+import { installedNodes, newestNode } from "./lib/newest-node.mjs";
+import { packageFolders } from "./lib/package-folders.mjs";
+import { pnpm } from "./lib/pnpm.mjs";
 
 /**
  * Runs the tests that are too slow for `npm test`. Run them before a release.
@@ -43,14 +43,14 @@ const stressMembership = (rounds) => {
 /** Runs the PostgreSQL failover tests with Patroni's default timeouts, so that each failover takes real time. */
 const testFailover = () => {
   process.env.CONCORDAT_PATRONI_TIMEOUTS = "default";
-  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/postgres-failover.test.ts");
+  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/postgres/postgres-failover.test.ts");
   delete process.env.CONCORDAT_PATRONI_TIMEOUTS;
 };
 
 /** Lets the given number of sites write to two hubs, and kills one hub. */
 const testFleet = (sites) => {
   process.env.CONCORDAT_FLEET_SITES = sites;
-  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/hub-failover.test.ts");
+  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/sites/hub-failover.test.ts");
   delete process.env.CONCORDAT_FLEET_SITES;
 };
 

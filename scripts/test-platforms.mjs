@@ -8,11 +8,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { npm } from "./npm.mjs";
+import { npm } from "./lib/npm.mjs";
+import { pnpm } from "./lib/pnpm.mjs";
 import { testBun } from "./platforms/bun.mjs";
 import { install, nativeRuntime } from "./platforms/runtime.mjs";
 import { testWindows } from "./platforms/windows.mjs";
-import { pnpm } from "./pnpm.mjs";
 
 const PARTS = { windows: testWindows, bun: testBun };
 

@@ -1,6 +1,6 @@
 // `npm run test:unit` is the fast loop for contributors. It runs the unit tests of the libraries, and needs only
 // Node.js and npm. `npm test` adds lint, types, property tests, scenarios, simulations and the tests with real nodes.
-import { pnpm } from "./pnpm.mjs";
+import { pnpm } from "./lib/pnpm.mjs";
 
 /** These packages need a server or an installation, or only have slow tests. */
 const EXCLUDED_PACKAGES = ["concordat", "conformance", "simulator", "storage-postgres"];

@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { findOrInstallChromium } from "./chromium.mjs";
-import { newestNode } from "./newest-node.mjs";
-import { packageFolders } from "./package-folders.mjs";
-import { pnpm, pnpmAll } from "./pnpm.mjs";
-import { reportOf, summaryOf } from "./test-report.mjs";
+import { newestNode } from "./lib/newest-node.mjs";
+import { packageFolders } from "./lib/package-folders.mjs";
+import { pnpm, pnpmAll } from "./lib/pnpm.mjs";
+import { reportOf, summaryOf } from "./lib/test-report.mjs";
 
 const root = new URL("..", import.meta.url);
 const REPORT = "node_modules/.cache/test-report.json";

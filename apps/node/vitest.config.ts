@@ -1,23 +1,23 @@
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { withoutOpenssl } from "../../scripts/openssl.js";
+import { withoutOpenssl } from "../../scripts/testing/openssl.js";
 import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 
 /** Long test files start first, so that none of them runs alone at the end. */
 const LONG = [
   "remedies",
-  "kubernetes",
+  "deployment/kubernetes",
   "membership",
   "chaos",
-  "server",
-  "released",
+  "daemon/server",
+  "compatibility",
   "postgres",
-  "backup-restore",
+  "backup/backup-restore",
   "import",
-  "operations-walk",
-  "link-states",
+  "manual/operations-walk",
+  "replication/link-states",
   "ui/layout",
-  "conformance",
+  "replication/conformance",
 ];
 
 class LongFirst extends BaseSequencer {
@@ -31,11 +31,7 @@ class LongFirst extends BaseSequencer {
 }
 
 /** These tests start no node and do not depend on timing, so they are not retried. */
-const WITHOUT_NODES = [
-  "test/{fuzz,surface}/*.test.ts",
-  "test/{architecture,documentation,generated-files,glossary,logging,security-page,stated-limits,test-report}.test.ts",
-  "test/ui/packed.test.ts",
-];
+const WITHOUT_NODES = ["test/{fuzz,repository,surface}/*.test.ts", "test/ui/packed.test.ts"];
 
 export default defineConfig({
   test: {
@@ -49,7 +45,7 @@ export default defineConfig({
           ...TEST_DEFAULTS,
           name: "nodes",
           include: ["test/**/*.test.ts"],
-          exclude: [...WITHOUT_NODES, ...withoutOpenssl("test/kubernetes.test.ts")],
+          exclude: [...WITHOUT_NODES, ...withoutOpenssl("test/deployment/kubernetes.test.ts")],
           setupFiles: [...TEST_DEFAULTS.setupFiles, "test/testing/setup.ts"],
           // A busy machine can make a correct test time out. `npm test` lists every test that needed a retry.
           retry: 1,

@@ -1,5 +1,5 @@
 import { configDefaults, defineConfig } from "vitest/config";
-import { withoutOpenssl } from "../../scripts/openssl.js";
+import { withoutOpenssl } from "../../scripts/testing/openssl.js";
 import { HANG_TIMEOUT_MS } from "../../vitest.defaults.js";
 
 export default defineConfig({

@@ -1,5 +1,5 @@
 import { configDefaults, defineConfig } from "vitest/config";
-import { withoutOpenssl } from "../../scripts/openssl.js";
+import { withoutOpenssl } from "../../scripts/testing/openssl.js";
 import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 
 export default defineConfig({

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readmeExample } from "../readme-example.mjs";
+import { readmeExample } from "../lib/readme-example.mjs";
 
 const VERDACCIO = "verdaccio@6.3.2";
 

@@ -19,10 +19,10 @@ type Packages = ReadonlyMap<string, { readonly folder: string; readonly manifest
 
 const root = new URL("../../../", import.meta.url);
 const { readmeExample }: { readmeExample: (readme: string) => Example } = await import(
-  new URL("scripts/readme-example.mjs", root).href
+  new URL("scripts/lib/readme-example.mjs", root).href
 );
 const { workspacePackages }: { workspacePackages: (parent: string) => Packages } = await import(
-  new URL("scripts/workspace.mjs", root).href
+  new URL("scripts/lib/workspace.mjs", root).href
 );
 
 const packages = workspacePackages("packages");

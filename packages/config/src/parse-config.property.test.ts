@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { anyCharacter } from "../../../scripts/any-character.js";
+import { anyCharacter } from "../../../scripts/testing/any-character.js";
 import { certificateA } from "../test/certificates.js";
 import { acknowledgementLine } from "./acknowledgement.js";
 import { formatIssue } from "./format-issue.js";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { isWindows } from "../../../scripts/platform-limits.js";
+import { isWindows } from "../../../scripts/testing/platform-limits.js";
 import { formatIssue } from "./format-issue.js";
 import { parseConfig } from "./parse-config.js";
 

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { anyCharacter } from "../../../scripts/any-character.js";
+import { anyCharacter } from "../../../scripts/testing/any-character.js";
 import { codeOf, identityOf } from "../test/fixture.js";
 import { type Certificate, readCertificate } from "./certificate.js";
 import { ed25519Sign } from "./noble-ed25519.js";

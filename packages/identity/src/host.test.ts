@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { anyCharacter } from "../../../scripts/any-character.js";
+import { anyCharacter } from "../../../scripts/testing/any-character.js";
 import { codeOf } from "../test/fixture.js";
 import { formatAddress, parseHost } from "./host.js";
 

@@ -19,7 +19,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { systemAbilities } from "@concordat/storage/operating-system";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { hasFileModes, hasSymbolicLinks, isWindows } from "../../../scripts/platform-limits.js";
+import { hasFileModes, hasSymbolicLinks, isWindows } from "../../../scripts/testing/platform-limits.js";
 import { identityOf, NOW_MS, seededBytes } from "../test/fixture.js";
 import { encodeIdentity } from "./identity.js";
 import {

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { deletesOpenFiles, isWindows } from "../../../scripts/platform-limits.js";
+import { deletesOpenFiles, isWindows } from "../../../scripts/testing/platform-limits.js";
 import { CommitQueue } from "./commit-queue.js";
 import { type Environment, lastTransactionOf, openEnvironment } from "./environment.js";
 import { packBatch } from "./packed-batch.js";

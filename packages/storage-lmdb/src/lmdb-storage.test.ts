@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { isDatabaseName } from "@concordat/storage";
 import { systemAbilities } from "@concordat/storage/operating-system";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { hasFileModes } from "../../../scripts/platform-limits.js";
+import { hasFileModes } from "../../../scripts/testing/platform-limits.js";
 import { lmdbStorage } from "./lmdb-storage.js";
 
 let parent: string;

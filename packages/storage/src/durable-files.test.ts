@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promise
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { hasFileModes } from "../../../scripts/platform-limits.js";
+import { hasFileModes } from "../../../scripts/testing/platform-limits.js";
 import { ensureDirectory, replaceFile, syncDirectory, writeSynced } from "./durable-files.js";
 import { systemAbilities } from "./operating-system.js";
 

@@ -1,6 +1,6 @@
 import { constants } from "node:os";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { isWindows } from "../../../scripts/platform-limits.js";
+import { isWindows } from "../../../scripts/testing/platform-limits.js";
 import { effectiveMode, isDiskFull, shellWord } from "./operating-system.js";
 
 const pretend = (platform: NodeJS.Platform): void => {

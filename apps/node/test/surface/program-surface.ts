@@ -4,8 +4,8 @@ import { knownKeys } from "@concordat/config";
 import { EXIT_CODE } from "@concordat/daemon/console";
 import { PROBLEMS } from "@concordat/http-api";
 import { openapiDocument } from "@concordat/http-api/testing";
-import { errorCodeTables } from "../testing/book/error-codes-page.js";
-import { metricsOf } from "../testing/book/metrics-page.js";
+import { errorCodeTables } from "../../src/reference/error-codes-page.js";
+import { metricsOf } from "../../src/reference/metrics-page.js";
 
 /** Names and types as JSON. Lists are unordered. Lists and objects may grow. */
 export type Surface = string | number | readonly Surface[] | { readonly [name: string]: Surface };

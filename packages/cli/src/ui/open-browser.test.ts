@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rmdir, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { expect, it, vi } from "vitest";
-import { hasFileModes, isWindows } from "../../../../scripts/platform-limits.js";
+import { hasFileModes, isWindows } from "../../../../scripts/testing/platform-limits.js";
 import { createRedirectFile, openBrowser } from "./open-browser.js";
 
 it("the redirect file points to the link, is readable only by its owner, and is removed completely", async () => {

@@ -2,7 +2,7 @@ import { chmod, lstat, mkdtemp, readFile, rm, stat, symlink, writeFile } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { hasFileModes, hasSymbolicLinks } from "../../../../scripts/platform-limits.js";
+import { hasFileModes, hasSymbolicLinks } from "../../../../scripts/testing/platform-limits.js";
 import { renameOrigin, withOrigin } from "./rename-origin.js";
 
 const FILE = `bindaddress = "127.0.0.1:8444" # of clients

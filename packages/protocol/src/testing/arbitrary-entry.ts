@@ -15,7 +15,7 @@ import {
   writtenRegister,
 } from "@concordat/crdt";
 import fc from "fast-check";
-import { anyCharacter } from "../../../../scripts/any-character.js";
+import { anyCharacter } from "../../../../scripts/testing/any-character.js";
 import { encodeValue } from "../messagepack/value.js";
 import { arbitraryScalar, arbitraryValue } from "./arbitrary-value.js";
 

@@ -1,6 +1,6 @@
 import { type DomainUuid, type ServerLag, type ServerUuid, type Uuid, uuidFromBytes } from "@concordat/crdt";
 import fc from "fast-check";
-import { anyCharacter } from "../../../../scripts/any-character.js";
+import { anyCharacter } from "../../../../scripts/testing/any-character.js";
 import { type Cursor, type Message, UNWILLING_REASONS, type WireRuvRow } from "../messages/message.js";
 import { encodeEntry } from "../record/encode-entry.js";
 import { PackedRecords } from "../record/packed-records.js";

@@ -3,7 +3,7 @@ import { createConnection } from "node:net";
 import { tmpdir } from "node:os";
 import { join, sep } from "node:path";
 import { expect, test } from "vitest";
-import { isWindows } from "../../../../scripts/platform-limits.js";
+import { isWindows } from "../../../../scripts/testing/platform-limits.js";
 import { describeFailure } from "./describe-failure.js";
 
 const failureOf = async (attempt: Promise<unknown>) =>

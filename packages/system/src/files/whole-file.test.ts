@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promise
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { hasFileModes } from "../../../../scripts/platform-limits.js";
+import { hasFileModes } from "../../../../scripts/testing/platform-limits.js";
 import { writeWholeFile } from "./whole-file.js";
 
 let directory: string;

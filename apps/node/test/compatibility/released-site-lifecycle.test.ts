@@ -1,0 +1,113 @@
+import { cp, rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { MembersAnswer } from "@concordat/daemon";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { CLUSTER_RELEASES } from "../released/releases.js";
+import { eventually } from "../testing/eventually.js";
+import type { TestNode } from "../testing/node.js";
+import { createCaller, createNode } from "../testing/nodes.js";
+import { commandLineOf, unpackProgram } from "../testing/released-program.js";
+import { holdsItsPart, shopToken } from "../testing/sites.js";
+
+/** A released site exchanges statements every ten seconds, and may need several exchanges. */
+const MEMBERSHIP_DEADLINE_MS = 90_000;
+
+const arrives = (uuid: string, at: TestNode) => eventually(() => at.has(uuid), Boolean, MEMBERSHIP_DEADLINE_MS);
+
+describe.each(CLUSTER_RELEASES)("the life of a site next to release %s", (release) => {
+  let directory: string;
+
+  beforeAll(async () => {
+    directory = await unpackProgram(release);
+  });
+
+  afterAll(() => rm(directory, { recursive: true }));
+
+  const startChain = async (released: "hub" | "shop") => {
+    const chain = { hub: await createNode(), shop: await createCaller("shop") };
+    chain[released].program = commandLineOf(directory);
+    await chain.hub.start();
+    await chain.shop.json("join", await shopToken(chain.hub, "shop"));
+    await chain.shop.start();
+    return chain;
+  };
+
+  /** Stops a node and copies its files. Returns a function that puts them back, as a rollback of its disk does. */
+  const snapshot = async (node: TestNode) => {
+    const [data, copy] = [join(node.directory, "data"), join(node.directory, "snapshot")];
+    await node.stop();
+    await cp(data, copy, { recursive: true });
+    await node.start();
+    return async () => {
+      await node.stop();
+      await rm(data, { recursive: true });
+      await cp(copy, data, { recursive: true });
+    };
+  };
+
+  it.each([
+    { released: "shop", rolledBack: "hub" },
+    { released: "hub", rolledBack: "shop" },
+  ] as const)("a released $released returns the orders that a rolled-back $rolledBack has lost", async (roles) => {
+    const chain = await startChain(roles.released);
+    const { hub, shop } = chain;
+    const before = await shop.put({ title: "before the snapshot" });
+    await arrives(before, hub);
+    const rollBack = await snapshot(chain[roles.rolledBack]);
+    const lost = await shop.put({ title: "after the snapshot" });
+    await arrives(lost, hub);
+
+    // The rolled-back node writes before it meets its partner again.
+    await chain[roles.released].stop();
+    await rollBack();
+    await chain[roles.rolledBack].start();
+    const after = await chain[roles.rolledBack].put({ title: "after the rollback", area: "shop" });
+    await chain[roles.released].start();
+
+    for (const uuid of [before, lost, after]) await Promise.all([arrives(uuid, hub), arrives(uuid, shop)]);
+    await holdsItsPart(shop, hub);
+  });
+
+  it("a released site hands in its writes when it retires, and stays a member until it is removed", async () => {
+    const { hub, shop } = await startChain("shop");
+    await hub.stop();
+    const order = await shop.put({ title: "written offline" });
+    await shop.stop();
+    await hub.start();
+
+    await hub.json("members", "retire", "shop");
+    await shop.start();
+    await arrives(order, hub);
+    await eventually(
+      () => shop.has(order),
+      (isHeld) => !isHeld,
+      MEMBERSHIP_DEADLINE_MS,
+    );
+    await expect(shop.put({ title: "too late" })).rejects.toThrow();
+    expect((await hub.json<MembersAnswer>("members")).members).toHaveLength(2);
+  });
+
+  it("a released site reconnects to headquarters that is rebuilt from a backup with its identity", async () => {
+    const { hub, shop } = await startChain("shop");
+    await hub.json("backup", "hq.backup", "--with-identity");
+    const order = await shop.put({ title: "after the backup" });
+    await arrives(order, hub);
+    await hub.stop();
+    await rm(join(hub.directory, "data"), { recursive: true });
+
+    await hub.json("restore", "hq.backup", "--with-identity");
+    await hub.start();
+    await arrives(order, hub);
+    await holdsItsPart(shop, hub);
+  });
+
+  it("a site counts its unsent writes while its released full node is offline", async () => {
+    const { hub, shop } = await startChain("hub");
+    await hub.stop();
+    for (const order of [1, 2]) await shop.put({ order });
+    expect(await shop.ask("GET", "/v1/unsent")).toMatchObject({ isSent: false, entries: 2 });
+
+    await hub.start();
+    expect(await shop.json("unsent", "--wait", "1m")).toEqual({ isSent: true, entries: 0 });
+  });
+});

@@ -1,0 +1,141 @@
+import { rm } from "node:fs/promises";
+import * as protocol from "@concordat/protocol";
+import * as replica from "@concordat/replica";
+import * as storage from "@concordat/storage";
+import fc from "fast-check";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { RELEASES } from "../released/releases.js";
+import { dialBetween } from "../testing/dial-between.js";
+import { libraryOf, type ReleasedLibrary, unpackProgram } from "../testing/released-program.js";
+
+// Mixes application versions, daemons, manual schema changes and a node of each release, and checks that the schema
+// converges.
+
+const CURRENT: ReleasedLibrary = { protocol, replica, storage };
+let folders: string[] = [];
+let released: ReleasedLibrary[] = [];
+
+beforeAll(async () => {
+  folders = await Promise.all(RELEASES.map(unpackProgram));
+  released = await Promise.all(folders.map(libraryOf));
+});
+afterAll(() => Promise.all(folders.map((folder) => rm(folder, { recursive: true }))));
+
+const rule: fc.Arbitrary<replica.KindAttribute | undefined> = fc.constantFrom(
+  undefined,
+  { type: "string" },
+  { type: "string", required: true },
+  { type: "string", unique: true },
+  { type: "string", default: "open" },
+  { type: "integer" },
+  { type: "string", merge: "set", index: true },
+);
+const version = fc.record({ state: rule, total: rule, paid: rule });
+const step = fc.record({
+  at: fc.nat(2),
+  act: fc.constantFrom("restart", "restart", "upgrade", "back", "write", "write", "meet", "meet", "person"),
+  other: fc.nat(7),
+});
+
+class Node {
+  replica!: replica.Replica;
+  version = 0;
+  constructor(
+    readonly name: string,
+    readonly library: ReleasedLibrary,
+    private readonly options: (version: number) => Omit<replica.ReplicaOptions, "storage">,
+    private readonly store = library.storage.memoryStorage(),
+  ) {}
+  async open(to = this.version): Promise<void> {
+    this.version = to;
+    await this.replica?.close();
+    this.replica = await this.library.replica.openReplica({ ...this.options(to), storage: this.store });
+  }
+  get rules(): string {
+    const all = replica
+      .domainRules(this.replica)
+      .stated.map(({ rules, ...one }) => JSON.stringify([one, Object.entries(rules).sort()]));
+    return all.sort().join("\n");
+  }
+}
+
+const meet = async (consumer: Node, supplier: Node): Promise<void> => {
+  const connect = async () => dialBetween(consumer, supplier);
+  if (consumer.replica.domainUuid === supplier.replica.domainUuid) {
+    await consumer.replica.pullFrom(await connect(), { connect });
+    return;
+  }
+  const origin = `repl://${supplier.name}`;
+  consumer.replica.setPartners([{ origin, type: "pull", automaticRefresh: false, connect }]);
+  expect(await consumer.replica.refresh({ from: origin })).toMatchObject({ kind: "refreshed" });
+  consumer.replica.setPartners([]);
+};
+
+interface Things {
+  create(attributes: object): Promise<unknown>;
+  count(): Promise<number>;
+}
+const things = ({ replica: one }: Node): Things =>
+  (one as unknown as { readonly kinds: { readonly thing: Things } }).kinds.thing;
+
+test("a restart never changes the schema, all nodes converge on one schema, and every version can read every entry", async () => {
+  await fc.assert(
+    fc.asyncProperty(
+      fc.array(version, { minLength: 3, maxLength: 3 }),
+      fc.array(step, { minLength: 8, maxLength: 25 }),
+      async (versions, steps) => {
+        const kindsOf = (at: number): replica.Kinds => {
+          const own = Object.entries(versions[at] ?? {}).filter(([, rules]) => rules !== undefined);
+          return { thing: { note: { type: "string" }, ...(Object.fromEntries(own) as replica.Kinds[string]) } };
+        };
+        const programs = ["p", "q", "r"].map((name) => new Node(name, CURRENT, (at) => ({ kinds: kindsOf(at) })));
+        const daemons = ["d", "e"].map((name) => new Node(name, CURRENT, () => ({ rules: "domain" })));
+        const old = released.map((library, at) => new Node(`old${at}`, library, () => ({})));
+        const nodes = [...programs, ...daemons, ...old];
+        for (const node of nodes) await node.open();
+        const [first, ...others] = nodes as [Node, ...Node[]];
+        let created = 0;
+        const write = async (program: Node): Promise<void> => {
+          created += 1;
+          const needed = Object.entries(versions[program.version] ?? {}).filter(([, rules]) => rules?.required);
+          const values = Object.fromEntries(needed.map(([name]) => [name, "x"]));
+          await things(program).create({ note: `n${created}`, ...values });
+        };
+        await write(first);
+        for (const node of others) await meet(node, first);
+        for (const { at, act, other } of steps) {
+          const program = programs[at] as Node;
+          const met = nodes[other] as Node;
+          const before = program.rules;
+          if (act === "restart") {
+            await program.open();
+            // A restart may only add rules that nobody had declared before.
+            for (const line of before.split("\n")) expect(program.rules).toContain(line);
+          } else if (act === "upgrade" || act === "back") {
+            await program.open(Math.max(0, Math.min(2, program.version + (act === "back" ? -1 : 1))));
+            const [hub] = daemons as [Node, ...Node[]];
+            await meet(hub, program);
+            for (const one of programs) await meet(one, hub);
+          } else if (act === "person")
+            await replica
+              .domainRules((daemons[at % 2] as Node).replica)
+              .state({ kind: "thing", attribute: "paid", rules: { index: other % 2 === 0 || undefined } });
+          else if (act === "meet" && met !== program) await meet(program, met);
+          else if (act === "write") await write(program);
+        }
+        for (let round = 0; round < 2; round += 1)
+          for (const consumer of nodes)
+            for (const supplier of nodes) if (consumer !== supplier) await meet(consumer, supplier);
+        for (const node of [...programs, ...daemons]) {
+          expect(node.rules).toBe(first.rules);
+          expect(await things(node).count()).toBe(created);
+          expect((await node.replica.verify()).problems).toEqual([]);
+        }
+        const { sha256 } = await first.replica.digest();
+        for (const node of old) expect((await node.replica.digest()).sha256).toBe(sha256);
+        for (const node of nodes) await node.replica.close();
+      },
+    ),
+    { numRuns: 12 },
+  );
+});

@@ -1,0 +1,132 @@
+import { describe, expect, it } from "vitest";
+import { ImportingNode } from "../testing/importing-node.js";
+
+const BY_SKU = ["--key", "sku"];
+const JANUARY = "sku,name,price\nA-1,Assam,12.9\nA-2,Sencha,9.8\n";
+
+const lastLine = (text: string): string | undefined => text.trimEnd().split("\n").at(-1);
+
+describe("kinds and areas", () => {
+  it("looks up a key within the kind from a column or from --kind", async () => {
+    const desk = await ImportingNode.start();
+    await desk.import("kind,id,name,town\ncustomer,1,Ann,Basel\n", "--key", "id");
+    await desk.import("kind,id,name,price\nproduct,1,Assam,12.9\n", "--key", "id");
+    for (const [kind, name] of [
+      ["order", "o"],
+      ["invoice", "i"],
+      ["order", "p"],
+    ] as const)
+      await desk.import(`id,name\n1,${name}\n`, "--key", "id", "--kind", kind);
+    const found = (await desk.content()).map(({ kind, name }) => `${kind} ${name}`);
+    expect(found).toEqual(["customer Ann", "product Assam", "invoice i", "order p"]);
+    expect(await desk.refusal("kind,id\norder,2\n", "--kind", "invoice")).toContain('but --kind is "invoice"');
+  });
+
+  it("looks up a key within the area, even if many areas have that key", async () => {
+    const desk = await ImportingNode.start();
+    const areas = [..."abcdefghijkl"];
+    for (const area of areas) await desk.node.put({ area, sku: "TEA", count: 1 });
+    for (const area of areas) await desk.import("sku,count\nTEA,2\n", ...BY_SKU, "--area", area);
+    expect((await desk.content()).map(({ count }) => count)).toEqual(areas.map(() => 2));
+  });
+
+  it("does not take an entry from another kind by a unique key", async () => {
+    const desk = await ImportingNode.start("sku unique");
+    await desk.import(JANUARY, "--kind", "product");
+    expect(await desk.refusal(JANUARY, "--kind", "offer")).toContain("must be unique");
+  });
+
+  it.each([
+    ["--kind product --area all", { kind: "product", area: "all" }],
+    ["--no-kind --no-area", {}],
+  ])("stops if new rows lack the kind and area of the matched entries, and accepts %s", async (flags, scope) => {
+    const desk = await ImportingNode.start();
+    await desk.node.put({ kind: "product", area: "all", sku: "A-1", name: "Assam", price: 1 });
+    expect(await desk.refusal(JANUARY, ...BY_SKU)).toContain(flags);
+    await desk.import(JANUARY, ...BY_SKU, ...flags.split(" "));
+    expect((await desk.content()).slice(1)).toEqual([{ ...scope, sku: "A-2", name: "Sencha", price: 9.8 }]);
+  });
+});
+
+it("names all columns whose case or type differs from the attributes, and the flags that decide", async () => {
+  const desk = await ImportingNode.start();
+  await desk.import(JANUARY, ...BY_SKU);
+  const february = "SKU,Name,price\nA-1,Assam,€13.90\nA-2,Sencha,€9.80\n";
+  const message = await desk.refusal(february);
+  expect(message).toMatch(/"SKU" differs only in case.*"Name" differs only in case.*"price" has "€13.90"/);
+  expect(message).toMatch(/--columns sku,name,price.*--text price/s);
+  await desk.import(february, "--columns", "sku,name,price", "--text", "price");
+  expect((await desk.content()).map(({ price }) => price)).toEqual(["€13.90", "€9.80"]);
+});
+
+it("says which cells are nulls, keeps quoted ones, and accepts others with --null", async () => {
+  const desk = await ImportingNode.start();
+  expect(await desk.import('name,town\n"NULL",NULL\n')).toContain("An unquoted NULL or \\N counts as an empty cell");
+  const films = "name,gross\nAlpha,256\nBeta,#N/A\n";
+  expect(await desk.refusal(films)).toContain('--null "#N/A"');
+  await desk.import(films, "--null", "#N/A");
+  expect(await desk.content()).toEqual([{ name: "Alpha", gross: 256 }, { name: "Beta" }, { name: "NULL" }]);
+});
+
+it("prints the explicit command, counts missing entries, and ends with the outcome of every row", async () => {
+  const desk = await ImportingNode.start();
+  await desk.import("sku,name,price\nA,a,1\nB,b,1\nC,c,1\nD,d,1\nE,e,1\n", ...BY_SKU);
+  await desk.node.patch(await desk.uuidOf("c"), { price: 5 });
+  await desk.node.remove(await desk.uuidOf("d"));
+  const february = "sku,name,price\nA,a,1\nB,b,2\nC,c,1\nD,d,1\nF,f,1\n";
+  const summary = "1 created, 1 updated, 1 unchanged, 2 skipped (1 changed in the database, 1 deleted in the database)";
+  expect(lastLine(await desk.import(february, "--dry-run"))).toContain(summary);
+  const report = await desk.import(february);
+  expect(report).toContain("concordat import file --key sku --encoding utf-8 --separator ");
+  expect(report).toContain("1 entry was created by an earlier import and is no longer in the file");
+  expect(lastLine(report)).toBe(summary);
+});
+
+describe("--dry-run", () => {
+  const many = Array.from({ length: 600 }, (_, at) => `S${at},N${at}\n`).join("");
+  it.each([
+    ["an unreadable line", '{"attributes":{"name":"Ann"}}\n{"attributes":{"name":\n', "line 2 "],
+    ["a missing required value", "sku,name\nA,a\nB,\n", "line 3 "],
+    ["a repeated unique value", "sku,name\nA,a\nB,a\n", "must be unique"],
+    ["a unique value that is repeated in a later batch", `sku,name\n${many}B,N0\n`, "line 602 "],
+  ])("exits like the import for %s", async (_, text, reason) => {
+    const desk = await ImportingNode.start("name required unique");
+    const options = text.startsWith("sku") ? BY_SKU : [];
+    const dry = await desk.tryImport(text, ...options, "--dry-run");
+    expect(dry.stderr).toContain(reason);
+    expect(await desk.content()).toEqual([]);
+    expect([dry.exitCode, (await desk.tryImport(text, ...options)).exitCode]).toEqual([1, 1]);
+  });
+
+  it("leaves no entry, unique value or import record behind", async () => {
+    const desk = await ImportingNode.start("name unique");
+    await desk.import(JANUARY, "--dry-run");
+    expect(await desk.node.ask("GET", "/v1/admin/imports")).toEqual([]);
+    await desk.node.put({ name: "Assam" });
+    expect(await desk.content()).toEqual([{ name: "Assam" }]);
+  });
+});
+
+it("imports an LDIF attribute as an array if only the last entry has several values", async () => {
+  const desk = await ImportingNode.start();
+  const long = `dn: cn=a\nname: a\nmember: x\ndescription: ${"x".repeat(400_000)}\n\n`;
+  await desk.import(`${long}dn: cn=b\nname: b\nmember: x\nmember: y\n`);
+  expect((await desk.content()).map(({ member }) => member)).toEqual([["x"], ["x", "y"]]);
+});
+
+it("undo keeps an entry from which somebody has removed an attribute", async () => {
+  const desk = await ImportingNode.start();
+  await desk.import("name,phone\nAnn,a\nBen,b\n");
+  const ben = await desk.uuidOf("Ben");
+  await desk.node.patch(ben, { phone: null });
+  expect(await desk.undo()).toContain(ben);
+  expect(await desk.content()).toEqual([{ name: "Ben" }]);
+});
+
+it.each(["point", "comma"])("a CSV export with a decimal %s quotes every usual separator", async (decimal) => {
+  const desk = await ImportingNode.start();
+  const cells = ["thanks;=1+3", "welcome,=1+4", "bye|=1+5"];
+  for (const remark of cells) await desk.node.put({ remark });
+  const { stdout } = await desk.node.run("export", "--csv", "--decimal", decimal);
+  for (const cell of cells) expect(stdout).toContain(`"${cell}"`);
+});

@@ -1,0 +1,167 @@
+import { existsSync } from "node:fs";
+import { access, readdir, readFile } from "node:fs/promises";
+import { allCommands, commandTree, createProgram, ERRORS_WITH_PAGE, FINDINGS } from "@concordat/cli/testing";
+import { knownKeys } from "@concordat/config";
+import { describe, expect, it } from "vitest";
+import { EXPLANATIONS } from "../../src/reference/explanations.js";
+import { REPOSITORY_FILES, textOfFile } from "../testing/repository-files.js";
+
+const docs = new URL("../../../../docs/", import.meta.url);
+const files = REPOSITORY_FILES.filter((file) => /^docs\/.*\.md$/.test(file)).map((file) => file.slice("docs/".length));
+/** Pages outside docs/, relative to it. */
+const readmes = [
+  ...["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "SECURITY.md"].map((name) => `../${name}`),
+  ...(
+    await Promise.all(
+      ["packages", "apps", "examples"].map(async (folder) =>
+        (await readdir(new URL(`../${folder}/`, docs))).map((name) => `../${folder}/${name}/README.md`),
+      ),
+    )
+  ).flat(),
+].filter((name) => existsSync(new URL(name, docs)));
+const pages = await Promise.all(
+  [...files, ...readmes].map(async (name) => ({ name, text: await readFile(new URL(name, docs), "utf8") })),
+);
+const textOf = (name: string): string => pages.find((page) => page.name === name)?.text ?? "";
+
+/** Returns the anchors of a page's headings, as GitHub derives them. */
+const anchorsIn = (text: string): string[] =>
+  [...text.matchAll(/^#+ (.*)$/gm)].map(
+    ([, heading = ""]) =>
+      `#${heading
+        .toLowerCase()
+        .replace(/[^\p{L}\p{N}\s_-]/gu, "")
+        .replaceAll(" ", "-")}`,
+  );
+
+// generated-files.test.ts checks the generated parts: commands, routes, problems, codes and metrics.
+
+it("the table of contents lists every page", () => {
+  const contents = textOf("README.md");
+  // The other pages directly in docs/ only forward the links that released versions print.
+  const missing = files.filter((name) => name.includes("/") && !contents.includes(`](${name})`));
+  expect(missing).toEqual([]);
+});
+
+it.each([
+  "deployment.md#on-kubernetes",
+  "errors/README.md#storage_failed",
+  "errors/README.md#unreachable",
+  "monitoring.md#alerts",
+  "operations.md#the-status",
+])("docs/%s, which released versions refer to, still exists", (link) => {
+  const [page = "", anchor] = link.split("#");
+  expect(anchorsIn(textOf(page))).toContain(`#${anchor}`);
+});
+
+describe("errors/README.md", () => {
+  const page = textOf("errors/README.md");
+  const explained = Object.values(EXPLANATIONS).flatMap((codes) => Object.entries(codes));
+
+  it("has exactly one explanation for each doctor finding and each error that links to a section", () => {
+    const codes = [...Object.keys(FINDINGS), ...ERRORS_WITH_PAGE];
+    expect(explained.map(([code]) => code).sort()).toEqual(codes.sort());
+  });
+
+  it("takes the meaning of each finding from doctor", () => {
+    expect(explained.filter(([code, { meaning }]) => code in FINDINGS && meaning !== undefined)).toEqual([]);
+  });
+
+  it.each(ERRORS_WITH_PAGE)("%s is listed in the tables of codes, and its remedy names a command", (code) => {
+    expect(new Map(explained).get(code)?.remedy).toContain("`concordat ");
+    expect(page + textOf("reference/http-api.md")).toMatch(
+      new RegExp(`^\\| \\[\`${code}\`\\]\\(.*#${code}\\) \\| `, "m"),
+    );
+  });
+});
+
+it("the configuration page has every key in its table", () => {
+  const tables: Readonly<Record<keyof typeof knownKeys, string>> = {
+    top: "## Top-level keys",
+    storage: "## [storage]",
+    api: "## [api]",
+    backup: "## [backup]",
+    replication: "## [replication]",
+    partner: '## [replication."repl://host:port"]',
+    attribute: "## [attributes.name]",
+  };
+  const sections = textOf("reference/configuration.md").split(/\n(?=## )/);
+  const isTable = new Set(["storage", "api", "replication", "attributes"]);
+  for (const [kind, heading] of Object.entries(tables)) {
+    const section = sections.find((one) => one.startsWith(`${heading}\n`)) ?? "";
+    for (const key of knownKeys[kind as keyof typeof knownKeys]) {
+      if (kind === "top" && isTable.has(key)) continue;
+      expect(section, `${key} below ${heading}`).toContain(`| \`${key}\` |`);
+    }
+  }
+});
+
+/** Names from TLS and PostgreSQL, which occur in the docs but not in the code. */
+const EXTERNAL_NAMES = ["no_application_protocol", "postgres_fdw", "xact_start"];
+
+const namesInCode = new Set(
+  REPOSITORY_FILES.filter((file) => /\.(tsx?|m?js|json)$/.test(file)).flatMap(
+    (file) => textOfFile(file).match(/\w+/g) ?? [],
+  ),
+);
+
+describe.each(pages)("$name", ({ name, text }) => {
+  it("links only to existing pages and headings", async () => {
+    const targets = [...text.matchAll(/\]\((?!https?:)([^)\s]+)/g)].map(([, target = ""]) => target);
+    const missing = await Promise.all(
+      targets.map(async (target) => {
+        const url = new URL(target, new URL(name, docs));
+        const anchors = url.hash === "" ? [] : anchorsIn(await readFile(url, "utf8").catch(() => ""));
+        const isThere =
+          url.hash === ""
+            ? await access(url).then(
+                () => true,
+                () => false,
+              )
+            : anchors.includes(url.hash);
+        return isThere ? undefined : target;
+      }),
+    );
+    expect(missing.filter((target) => target !== undefined)).toEqual([]);
+  });
+
+  it("names only existing files", () => {
+    const root = new URL("../", docs);
+    const paths = [...text.matchAll(/`((?:packages|apps|docs|examples|packaging|scripts)\/[\w./-]+)`/g)].map(
+      ([, path = ""]) => path,
+    );
+    expect(paths.filter((path) => !existsSync(new URL(path, root)))).toEqual([]);
+    const sources = [...text.matchAll(/`([a-z][a-z\d./-]*\.tsx?)`/g)].map(([, end = ""]) => end);
+    expect(sources.filter((end) => !REPOSITORY_FILES.some((file) => `/${file}`.endsWith(`/${end}`)))).toEqual([]);
+  });
+  it("names the tarball of this version", () => {
+    const { version } = JSON.parse(textOfFile("package.json"));
+    const named = [...text.matchAll(/concordat-([\d.]+)\.tgz/g)].map(([, one]) => one);
+    expect(named.filter((one) => one !== version)).toEqual([]);
+  });
+
+  it("names only functions, options, fields and keys that the code has", () => {
+    const names = [...text.matchAll(/`(?:\w+\.)?([a-z]+[A-Z_]\w+)[`(]/g)].map(([, one = ""]) => one);
+    expect(names.filter((one) => !namesInCode.has(one) && !EXTERNAL_NAMES.includes(one))).toEqual([]);
+  });
+
+  it("names only existing commands and options", async () => {
+    const commands = allCommands(commandTree(await createProgram({ uiDirectory: "" })));
+    for (const [, line = ""] of text.matchAll(/(?:^|[`$(]| {4})concordat ((?:[a-z][\w-]*|-)[^\n`#|)]*)/gm)) {
+      const words = line.trim().split(/\s+/);
+      // The text that a renewing node signs is not a command.
+      if (line.startsWith("successor v1")) continue;
+      const node = commands
+        .filter(({ path }) => path.every((name, at) => words[at] === name))
+        .sort((one, other) => other.path.length - one.path.length)[0];
+      const isCommand = node?.path.length !== 0 || words[0]?.startsWith("-");
+      expect(isCommand, `there is no concordat ${line}`).toBe(true);
+      const options = words.filter((word) => /^--?[a-z]/.test(word)).map((word) => word.replace(/[=,.;:].*$/, ""));
+      const known = node?.options.flatMap(({ names }) => names) ?? [];
+      expect(
+        options.filter((option) => !known.includes(option)),
+        `concordat ${line}`,
+      ).toEqual([]);
+    }
+  });
+});

@@ -1,0 +1,56 @@
+import { join } from "node:path";
+import type { HistoryPageJson } from "@concordat/http-api/json";
+import { expect, it } from "vitest";
+import { exchangeBootMarker } from "../testing/boot-marker.js";
+import { eventually } from "../testing/eventually.js";
+import type { TestNode } from "../testing/node.js";
+import { siteIs, startHeadquarters, startShop } from "../testing/sites.js";
+
+const newestIdAt = async (node: TestNode): Promise<string> =>
+  (await node.ask<HistoryPageJson>("GET", "/v1/history?limit=1")).transactions[0]?.shortId ?? "";
+
+it("history and revert know about a site that follows another full node", async () => {
+  const [a, b] = await startHeadquarters();
+  await a.json("history", "on");
+  const shop = await startShop(a, "shop-7");
+  const [hub, other] = (await shop.status()).site?.follows === a.origin ? [a, b] : [b, a];
+  const write = async (from: TestNode, to: TestNode, attributes: Record<string, string>): Promise<void> => {
+    const uuid = await from.put(attributes);
+    await eventually(() => to.has(uuid), Boolean);
+  };
+  await write(hub, shop, { area: "all", title: "price list" });
+  const id = await newestIdAt(hub);
+  await write(shop, other, { title: "order" });
+  const { writerUuid } = await shop.status();
+  await shop.stop();
+  await exchangeBootMarker(join(shop.directory, "data"), "");
+  await shop.start();
+  await write(shop, other, { title: "order after a reboot" });
+  expect((await shop.status()).writerUuid).not.toBe(writerUuid);
+  await siteIs(other, "shop-7", ({ isOnline }) => isOnline);
+
+  for (const node of [hub, other])
+    expect.soft(await node.run("revert", id, "--dry-run")).toMatchObject({ exitCode: 0, stderr: "" });
+
+  for (const command of [
+    ["revert", id, "--dry-run"],
+    ["history", id],
+  ]) {
+    const { exitCode, stderr } = await shop.run(...command);
+    expect.soft(exitCode).toBe(1);
+    expect.soft(stderr).toMatch(/A site never receives the records of full nodes.*Run the command on a full node/s);
+    expect.soft(stderr).not.toContain("no such transaction");
+  }
+  expect
+    .soft((await hub.run("history", "00000000")).stderr)
+    .toMatch(/^concordat: The history has no transaction 00000000\. Its record may have expired/);
+
+  await shop.stop();
+  for (const node of [hub, other]) await siteIs(node, "shop-7", ({ isOnline }) => !isOnline);
+  // After a restart, the node that the site followed has no connection from which to learn the site's server UUID.
+  await hub.restart();
+  for (const node of [hub, other]) {
+    expect.soft((await node.run("history")).stdout.match(/ shop-7 +created /g)).toHaveLength(2);
+    expect.soft((await node.run("revert", id, "--dry-run")).stderr).toContain("shop-7 (its writes had arrived at");
+  }
+});

@@ -1,0 +1,70 @@
+// The steps of a release that Changesets cannot do, because `concordat` is published from the repository's root.
+// The private package in packages/concordat stands in for it in changesets.
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { withDependencies, workspacePackages } from "./workspace.mjs";
+
+const root = fileURLToPath(new URL("../..", import.meta.url));
+const BUNDLE = "@concordat/concordat";
+const BUMPS = ["major", "minor", "patch"];
+const UNRELEASED = /^## Unreleased$/m;
+
+const read = (file) => readFileSync(join(root, file), "utf8");
+const edit = (file, change) => writeFileSync(join(root, file), change(read(file)));
+
+/** Returns the files of the changesets that have not been released. */
+export const pendingChangesets = () =>
+  readdirSync(join(root, ".changeset"))
+    .filter((name) => name.endsWith(".md") && name !== "README.md")
+    .map((name) => `.changeset/${name}`);
+
+/**
+ * Adds the bundle to every changeset that names a package in it, with the largest bump of those packages. This gives
+ * `concordat` the right version, and a changelog that describes the changes.
+ */
+export const addBundleToChangesets = () => {
+  const bundled = withDependencies(workspacePackages("packages", "apps"), [BUNDLE, "@concordat/node"]);
+  for (const file of pendingChangesets()) {
+    const [, header = ""] = read(file).split(/^---$/m);
+    const releases = [...header.matchAll(/^["'](.+)["']: *(\w+)/gm)].filter(([, name]) => bundled.has(name));
+    const bump = BUMPS.find((candidate) => releases.some(([, , type]) => type === candidate));
+    if (bump && !releases.some(([, name]) => name === BUNDLE))
+      edit(file, (text) => text.replace("---\n", `---\n"${BUNDLE}": ${bump}\n`));
+  }
+};
+
+/**
+ * Copies the bundle's new version and changelog entry to the root, and updates the tarball's name in the manual. If the
+ * root's changelog has a section "Unreleased", that section becomes the entry instead.
+ */
+export const copyBundleVersion = () => {
+  const changelog = "packages/concordat/CHANGELOG.md";
+  if (!existsSync(join(root, changelog))) return;
+  const previous = JSON.parse(read("package.json")).version;
+  const { version } = JSON.parse(read("packages/concordat/package.json"));
+  edit("package.json", (text) => text.replace(`"version": "${previous}"`, `"version": "${version}"`));
+
+  const entry = read(changelog)
+    .replace(/^# .*\n+/, "")
+    .replace(/^(- Updated dependencies| *- @concordat\/[\w-]+@\d).*\n?/gm, "")
+    .replace(/### Patch Changes\s*$/, "")
+    .trim();
+  edit("CHANGELOG.md", (text) =>
+    UNRELEASED.test(text) ? text.replace(UNRELEASED, `## ${version}`) : text.replace(/^## /m, () => `${entry}\n\n## `),
+  );
+  rmSync(join(root, changelog));
+
+  for (const page of readdirSync(join(root, "docs"), { recursive: true }).filter((name) => name.endsWith(".md")))
+    edit(join("docs", page), (text) => text.replaceAll(`concordat-${previous}.tgz`, `concordat-${version}.tgz`));
+};
+
+/** Replaces the READMEs' instructions for installing from a clone, which apply only until the first release. */
+export const useRegistryInReadmes = () => {
+  for (const { folder, manifest } of workspacePackages("packages", "apps").values()) {
+    if (manifest.private) continue;
+    edit(`${folder}/README.md`, (text) =>
+      text.replace(/This package is not on npm yet\.[^#]*?```sh\nnpm run pack -- /, "```sh\nnpm install "),
+    );
+  }
+};
