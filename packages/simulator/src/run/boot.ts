@@ -1,10 +1,13 @@
 import type { SimulatedNode } from "../node/simulated-node.js";
 import { Violation } from "../violation.js";
+import { addNode } from "./add-node.js";
+import { linkNodes } from "./partners.js";
 import { refreshNode } from "./replace-content.js";
 import type { World } from "./world.js";
 
 /** Creates one domain: the first node founds it, and each other node is refreshed from a partner that has joined. */
 export const boot = async (world: World): Promise<void> => {
+  while (world.nodes.length < world.plan.nodes) addNode(world);
   await startNode(world, world.node(0));
   world.domain = world.node(0).replica?.domainUuid;
   const joined = new Set([0]);
@@ -16,7 +19,7 @@ export const boot = async (world: World): Promise<void> => {
     joined.add(node.index);
   }
   world.hasBooted = true;
-  for (const edge of world.edges) world.link(edge);
+  for (const edge of world.edges) linkNodes(world, edge);
   for (const node of world.nodes) node.setPartners();
   await world.settle();
 };
@@ -37,7 +40,7 @@ const startNode = async (world: World, node: SimulatedNode): Promise<void> => {
 
 const join = async (world: World, node: SimulatedNode, from: SimulatedNode): Promise<void> => {
   await startNode(world, node);
-  world.link({ from: node.index, to: from.index, pulls: "from" });
+  linkNodes(world, { from: node.index, to: from.index, pulls: "from" });
   from.partners.delete(node.index);
   node.setPartners();
   const isDone = await world.until(refreshNode(world, node, from.origin), `the first refresh of node ${node.index}`);

@@ -7,8 +7,11 @@ import type { SimulatedNode } from "../node/simulated-node.js";
 import { Violation } from "../violation.js";
 import { NEXT_SCHEMA } from "../workload.js";
 import { heldByAnybody, members } from "./members.js";
+import { linkNodes, partnerOptions } from "./partners.js";
 import { refreshNode } from "./replace-content.js";
-import { SETTINGS, type World } from "./world.js";
+import { SETTINGS } from "./settings.js";
+import { scrapSiteCopy } from "./site-copies.js";
+import type { World } from "./world.js";
 
 const ROUND_MS = 2 * SETTINGS.pollIntervalMs;
 /** Messages in transit arrive within this time, and may make the nodes differ again. */
@@ -67,9 +70,9 @@ const endFaults = (world: World): void => {
       !world.isSite(index) && [...ruv].some(([server, row]) => world.history.isLostHistory(row, server)),
   );
   world.network.heal();
-  for (const [original, copy] of world.siteCopies) world.scrapSiteCopy(original, copy);
+  for (const [original, copy] of world.siteCopies) scrapSiteCopy(world, original, copy);
   const hasNext = world.nodes.some(({ schema }) => schema === NEXT_SCHEMA);
-  for (const edge of world.edges) if (!world.node(edge.from).partners.has(edge.to)) world.link(edge);
+  for (const edge of world.edges) if (!world.node(edge.from).partners.has(edge.to)) linkNodes(world, edge);
   for (const node of world.nodes) {
     node.faults.heal();
     // Restart the process now, as would happen a moment later anyway.
@@ -206,7 +209,7 @@ const linkBothWays = (world: World, node: SimulatedNode, origin: string): void =
   const partner = world.nodes.find((other) => other.origin === origin);
   if (partner === undefined) return;
   world.say(`an operator configures node ${node.index} and node ${partner.index} to pull from each other`);
-  world.link({ from: node.index, to: partner.index, pulls: "both" });
+  linkNodes(world, { from: node.index, to: partner.index, pulls: "both" });
   for (const each of [node, partner]) each.setPartners();
 };
 
@@ -222,7 +225,7 @@ const refreshTogether = async (world: World): Promise<void> => {
   for (const { replica } of world.nodes) replica?.setPartners([]);
   for (const node of world.nodes) {
     if (node === source || node.replica === undefined) continue;
-    node.replica.setPartners([world.partner(node, source, "pull")]);
+    node.replica.setPartners([partnerOptions(world, node, source, "pull")]);
     await refresh(world, node, source.origin);
     node.replica.setPartners([]);
   }

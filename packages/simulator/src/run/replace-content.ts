@@ -1,6 +1,7 @@
 import type { Replica } from "@concordat/replica";
+import { isOfDisk } from "../disk/disk-error.js";
 import type { KeptBackup, SimulatedNode } from "../node/simulated-node.js";
-import { isOfDisk, type World } from "./world.js";
+import type { World } from "./world.js";
 
 /**
  * Refreshes `node` from its partner `from`, as an operator would. If `isAgreed` is true, discards the changes that only

@@ -1,21 +1,17 @@
 import type { DomainUuid, EntryState, ServerUuid } from "@concordat/crdt";
-import { type Channel, DEFAULT_LIMITS } from "@concordat/protocol";
-import type { Kinds, PartnerOptions, Replica, Schema } from "@concordat/replica";
-import { StorageError } from "@concordat/storage";
-import type { DiskImage } from "../disk/disk.js";
+import type { Kinds, Replica, Schema } from "@concordat/replica";
+import { isOfDisk } from "../disk/disk-error.js";
 import { storedStates } from "../disk/stored-states.js";
 import { historyOf } from "../model/content-check.js";
 import { CounterLedger } from "../model/counter-ledger.js";
-import { forgottenRemovals } from "../model/forgotten-removals.js";
 import { History } from "../model/history.js";
 import { ProductLedger } from "../model/product-ledger.js";
 import type { SiteWrites } from "../model/site-writes.js";
 import { Network } from "../network/network.js";
-import { messageOf, type NodeContext, type NodeProcess, SimulatedNode } from "../node/simulated-node.js";
+import { messageOf, type SimulatedNode } from "../node/simulated-node.js";
 import type { Plan } from "../schedule/plan.js";
 import { LOSING } from "../schedule/site-plan.js";
 import type { Edge } from "../schedule/topology.js";
-import { SeededRandom } from "../seeded-random.js";
 import { quiescence } from "../system/event-loop.js";
 import { type Checker, Violation } from "../violation.js";
 import { DEFAULT_SCHEMA, defaultWorkload, NEXT_SCHEMA, type Workload } from "../workload.js";
@@ -23,24 +19,7 @@ import { Trace } from "../world/trace.js";
 import { VirtualTime } from "../world/virtual-time.js";
 import type { FeedFollower } from "./feed-follower.js";
 import { Observer } from "./observer.js";
-
-/**
- * The settings shared by all nodes. Some durations are shorter than the defaults, so that a run reaches states that
- * would otherwise take days.
- */
-export const SETTINGS = {
-  pollIntervalMs: 5_000,
-  clockSkewMaxMs: 20_000,
-  switchAfterMs: 4_000,
-  chunkBytesMax: 256 * 1024,
-  deadlines: { handshakeMs: 10_000, frameMs: 30_000, idleMs: 90_000 },
-  /**
-   * The maximum number of frames queued in one direction: the send window, plus a final message that is not awaited.
-   */
-  framesWaitingMax: 6,
-  /** How long a process keeps running after its disk has failed, and how long it then stays down. */
-  failedDiskMs: [20, 500],
-} as const;
+import { SETTINGS } from "./settings.js";
 
 export interface WorldOptions {
   readonly plan: Plan;
@@ -118,35 +97,6 @@ export class World {
         this.violate("hostile-frame", `node ${at} accepted a hostile frame from ${partner}`),
     });
     this.observer = new Observer(this);
-    for (let index = 0; index < plan.nodes; index += 1) this.addNode();
-  }
-
-  addNode(image?: DiskImage): SimulatedNode {
-    const node = new SimulatedNode(this.nodes.length, this.schema, this.#nodeContext(), image);
-    this.nodes.push(node);
-    return node;
-  }
-
-  /** Adds a machine that has the disk, the index and the origin of a site. */
-  addSiteCopy(original: SimulatedNode): SimulatedNode {
-    // Another seed keeps the two machines from generating the same UUIDs.
-    const seed = SeededRandom.of(this.plan.seed, 21, this.counts.get("site-cloned") ?? 0).word();
-    const copy = new SimulatedNode(
-      original.index,
-      original.schema,
-      { ...this.#nodeContext(), seed },
-      original.disk.image(),
-    );
-    this.siteCopies.set(original, copy);
-    return copy;
-  }
-
-  /** Switches the copy of a site off permanently. Writes that it has not sent are lost. */
-  scrapSiteCopy(original: SimulatedNode, copy: SimulatedNode): void {
-    if (this.siteCopies.get(original) !== copy) return;
-    this.siteCopies.delete(original);
-    copy.end({ unsynced: "lost", isSilent: false, downMs: undefined });
-    this.siteWrites?.ledger.noteLoss(this.survivingStates());
   }
 
   /** Whether this run may lose acknowledged writes together with the only disk that has them. */
@@ -174,46 +124,6 @@ export class World {
   /** Whether the run has one of the simulator's own schemas and workloads, instead of those of an application. */
   get hasOwnWorkload(): boolean {
     return this.siteWrites !== undefined || (this.workload === defaultWorkload && this.schema === DEFAULT_SCHEMA);
-  }
-
-  #nodeContext(): NodeContext {
-    return {
-      seed: this.plan.seed,
-      time: this.time,
-      trace: this.trace,
-      network: () => this.network,
-      isCaller: (at) => this.isCaller(at),
-      onCalled: () => this.count("called"),
-      syncMsMax: this.plan.syncMsMax,
-      slowReads: this.plan.slowReads,
-      kinds: this.kinds,
-      replicaOptions: () => ({
-        pollIntervalMs: SETTINGS.pollIntervalMs,
-        switchAfterMs: SETTINGS.switchAfterMs,
-        area: this.plan.sites && "area",
-        history: this.plan.history,
-        clockSkewMaxMs: this.clockSkewMaxMs,
-        changelogMaxAgeMs: this.plan.changelogMaxAgeMs,
-        limits: { ...DEFAULT_LIMITS, entryBytesMax: this.plan.entryBytesMax ?? DEFAULT_LIMITS.entryBytesMax },
-        chunk: { entriesMax: this.plan.chunkEntriesMax, bytesMax: SETTINGS.chunkBytesMax },
-      }),
-      onStarted: (started) => {
-        this.observer.started(started);
-        this.onStarted.get(started)?.();
-      },
-      onEnded: (ended) => {
-        this.history.processEnded(ended.index);
-        this.trace.say(this.time.nowMs, `node ${ended.index} is down`);
-      },
-      onHealed: (...healed) => this.#healed(...healed),
-      onRestamped: (server, afterMicros) => this.restamped(server, afterMicros),
-      onRejoin: () => this.count("rejoined"),
-      onRollbackDetected: (at) => this.#rollbackDetected(at),
-      onDiskFault: (at, fault) => {
-        this.count(fault);
-        if (fault === "write-error") this.#restartSoon(at);
-      },
-    };
   }
 
   node(index: number): SimulatedNode {
@@ -299,23 +209,6 @@ export class World {
     if (!isEnough()) this.time.nowMs = Math.max(this.time.nowMs, untilMs);
   }
 
-  link({ from, to, pulls }: Edge): void {
-    const [left, right] = [this.node(from), this.node(to)];
-    left.partners.set(
-      to,
-      this.partner(left, right, pulls === "both" ? "mutual-pull" : pulls === "from" ? "pull" : "allow-pull"),
-    );
-    right.partners.set(
-      from,
-      this.partner(right, left, pulls === "both" ? "mutual-pull" : pulls === "to" ? "pull" : "allow-pull"),
-    );
-  }
-
-  unlink({ from, to }: Edge): void {
-    this.node(from).partners.delete(to);
-    this.node(to).partners.delete(from);
-  }
-
   /** Every schema that a node may have used. */
   get schemas(): readonly Schema[] {
     return this.counts.has("schema-change") ? [this.schema, NEXT_SCHEMA] : [this.schema];
@@ -349,40 +242,6 @@ export class World {
     return this.hasBooted && this.plan.sites?.includes(index) === true;
   }
 
-  /** Returns the options with which `from` is configured to reach its partner `to`. */
-  partner(from: SimulatedNode, to: SimulatedNode, type: PartnerOptions["type"]): PartnerOptions {
-    return {
-      origin: to.origin,
-      type,
-      automaticRefresh: this.plan.automaticRefresh[from.index] ?? true,
-      calls: this.isCaller(to.index),
-      site: this.isSite(to.index) ? this.siteWrites?.rights.of(to.index) : undefined,
-      connect: (signal) => {
-        const { process } = from;
-        if (process === undefined) return new Promise(() => undefined);
-        if (this.isCaller(to.index)) return this.#nextCall(process, to.origin, signal);
-        return this.network.connect(process, to.index, to.origin, signal);
-      },
-    };
-  }
-
-  async #nextCall({ calls, clock }: NodeProcess, origin: string, signal: AbortSignal): Promise<Channel> {
-    const found = new AbortController();
-    const deadline = new AbortController();
-    void clock.sleep(SETTINGS.deadlines.handshakeMs, found.signal).then(() => deadline.abort());
-    try {
-      return await calls.next(origin, AbortSignal.any([signal, deadline.signal]));
-    } finally {
-      found.abort();
-    }
-  }
-
-  /** Restarts a node whose disk failed. Throws any other error. */
-  failedDisk(node: SimulatedNode, error: unknown): void {
-    if (!isOfDisk(error)) throw error;
-    this.#restartSoon(node);
-  }
-
   /**
    * Records that changes were given new timestamps. The history knows the changes by their old IDs, so it treats the
    * new IDs as a fork.
@@ -392,32 +251,4 @@ export class World {
     this.forkedAtMs = this.time.nowMs;
     this.count("restamped");
   }
-
-  #healed(server: ServerUuid, afterMicros: number, origin: string): void {
-    const witness = this.nodes.find((node) => node.origin === origin)?.ruv ?? new Map();
-    const knownMicros = Math.max(afterMicros, this.agreedAtForkMicros);
-    for (const change of forgottenRemovals(this.history, { server, knownMicros, witness })) {
-      change.mayBeMissing = true;
-      this.count("removal-forgotten");
-    }
-  }
-
-  #rollbackDetected({ index }: SimulatedNode): void {
-    this.count("rollback-detected");
-    if (["disk-rolled-back", "disk-cloned", "restore"].some((fault) => this.counts.has(fault))) return;
-    this.violate("unexpected-error", `Node ${index} reported a rollback, but no disk was rolled back or copied.`);
-  }
-
-  #restartSoon(node: SimulatedNode): void {
-    const { process } = node;
-    if (process) process.isGivenUp = true;
-    const [afterMs, downMs] = SETTINGS.failedDiskMs;
-    this.time.after(afterMs, () => {
-      if (process !== undefined && node.process === process) node.end({ unsynced: "lost", isSilent: false, downMs });
-    });
-  }
 }
-
-export const isOfDisk = (error: unknown): boolean =>
-  error instanceof StorageError &&
-  (error.code === "store_io" || error.code === "store_full" || error.code === "store_closed");

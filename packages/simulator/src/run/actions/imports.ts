@@ -13,6 +13,7 @@ import {
 } from "@concordat/import/write";
 import { attributesToJson, type Json, type JsonObject } from "@concordat/json";
 import type { Replica } from "@concordat/replica";
+import { isOfDisk } from "../../disk/disk-error.js";
 import { recordingWriter } from "../../model/recording-replica.js";
 import { type ChangedPlace, watchedReplica } from "../../model/watched-replica.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
@@ -20,7 +21,7 @@ import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
 import { defaultWorkload, isNothingToDo, WORKLOAD_UUIDS } from "../../workload.js";
 import { workloadEntriesOf } from "../members.js";
-import { isOfDisk, type World } from "../world.js";
+import type { World } from "../world.js";
 
 /** The state of the simulated import files in one run. */
 interface Files {

@@ -3,6 +3,7 @@ import { ReplicaError } from "@concordat/replica";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { isBetween } from "../../schedule/topology.js";
+import { linkNodes, unlinkNodes } from "../partners.js";
 import type { World } from "../world.js";
 
 export const partition = (world: World, _: SimulatedNode, { side, ms, way }: ActionOf<"partition">): boolean => {
@@ -65,12 +66,12 @@ export const removePartner = (
   if (edge === undefined || !world.node(edge.from).partners.has(edge.to)) return false;
   world.count("partner-removed");
   const both = [world.node(edge.from), world.node(edge.to)];
-  world.unlink(edge);
+  unlinkNodes(world, edge);
   for (const node of both) node.setPartners();
   world.time.after(ms, () => {
     if (world.node(edge.from).partners.has(edge.to)) return;
     world.count("partner-added");
-    world.link(edge);
+    linkNodes(world, edge);
     for (const node of both) node.setPartners();
   });
   return true;
@@ -83,7 +84,7 @@ export const addPartner = (world: World, _: SimulatedNode, { from, to }: ActionO
   world.count("partner-added");
   const edge = { from: pair[0], to: pair[1], pulls: "both" as const };
   world.edges.push(edge);
-  world.link(edge);
+  linkNodes(world, edge);
   for (const index of pair) world.node(index).setPartners();
   return true;
 };

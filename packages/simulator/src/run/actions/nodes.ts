@@ -7,6 +7,7 @@ import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
 import { isNothingToDo, NEXT_SCHEMA } from "../../workload.js";
+import { restartAfterDiskError } from "../disk-failures.js";
 import { expectStates } from "../expect-states.js";
 import { isForkHidden } from "../known-gap.js";
 import { refreshNode } from "../replace-content.js";
@@ -80,7 +81,7 @@ export const changeSchema = (world: World, node: SimulatedNode, { isNext }: Acti
   world.count("schema-change");
   node.schema = isNext ? NEXT_SCHEMA : world.schema;
   return watched(world, node, "setSchema", ({ replica, schema }) =>
-    replica?.setSchema(schema).catch((error: unknown) => world.failedDisk(node, error)),
+    replica?.setSchema(schema).catch((error: unknown) => restartAfterDiskError(world, node, error)),
   );
 };
 

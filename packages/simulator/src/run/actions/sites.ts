@@ -11,7 +11,9 @@ import { type SiteWrites, SKUS } from "../../model/site-writes.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
+import { restartAfterDiskError } from "../disk-failures.js";
 import { members } from "../members.js";
+import { partnerOptions } from "../partners.js";
 import type { World } from "../world.js";
 import { isRefusal } from "./imports.js";
 import { restart, watched } from "./nodes.js";
@@ -30,7 +32,7 @@ export const changeRights = (world: World, site: SimulatedNode, { seed }: Action
     world.time.after(random.between(0, RIGHTS_DELAY_MS_MAX), () => {
       const partner = node.partners.get(site.index);
       if (partner === undefined) return;
-      node.partners.set(site.index, world.partner(node, site, partner.type));
+      node.partners.set(site.index, partnerOptions(world, node, site, partner.type));
       node.setPartners();
     });
   return true;
@@ -42,7 +44,7 @@ export const changeSiteSchema = (world: World, node: SimulatedNode, { isNext }: 
   if (!isNext) return restart(world, node, { kind: "restart", node: node.index, downMs: 100 });
   node.schema = node.schema === SITE_SCHEMA ? NEXT_SITE_SCHEMA : SITE_SCHEMA;
   return watched(world, node, "setSchema", ({ replica, schema }) =>
-    replica?.setSchema(schema).catch((error: unknown) => world.failedDisk(node, error)),
+    replica?.setSchema(schema).catch((error: unknown) => restartAfterDiskError(world, node, error)),
   );
 };
 

@@ -1,0 +1,61 @@
+import type { ServerUuid } from "@concordat/crdt";
+import { DEFAULT_LIMITS } from "@concordat/protocol";
+import { forgottenRemovals } from "../model/forgotten-removals.js";
+import type { NodeContext, SimulatedNode } from "../node/simulated-node.js";
+import { restartSoon } from "./disk-failures.js";
+import { SETTINGS } from "./settings.js";
+import type { World } from "./world.js";
+
+/** Returns the context through which a node reads the settings of its world, and reports what happens to it. */
+export const nodeContext = (world: World): NodeContext => ({
+  seed: world.plan.seed,
+  time: world.time,
+  trace: world.trace,
+  network: () => world.network,
+  isCaller: (at) => world.isCaller(at),
+  onCalled: () => world.count("called"),
+  syncMsMax: world.plan.syncMsMax,
+  slowReads: world.plan.slowReads,
+  kinds: world.kinds,
+  replicaOptions: () => ({
+    pollIntervalMs: SETTINGS.pollIntervalMs,
+    switchAfterMs: SETTINGS.switchAfterMs,
+    area: world.plan.sites && "area",
+    history: world.plan.history,
+    clockSkewMaxMs: world.clockSkewMaxMs,
+    changelogMaxAgeMs: world.plan.changelogMaxAgeMs,
+    limits: { ...DEFAULT_LIMITS, entryBytesMax: world.plan.entryBytesMax ?? DEFAULT_LIMITS.entryBytesMax },
+    chunk: { entriesMax: world.plan.chunkEntriesMax, bytesMax: SETTINGS.chunkBytesMax },
+  }),
+  onStarted: (started) => {
+    world.observer.started(started);
+    world.onStarted.get(started)?.();
+  },
+  onEnded: (ended) => {
+    world.history.processEnded(ended.index);
+    world.trace.say(world.time.nowMs, `node ${ended.index} is down`);
+  },
+  onHealed: (...fork) => noteHealedFork(world, ...fork),
+  onRestamped: (server, afterMicros) => world.restamped(server, afterMicros),
+  onRejoin: () => world.count("rejoined"),
+  onRollbackDetected: (at) => noteDetectedRollback(world, at),
+  onDiskFault: (at, fault) => {
+    world.count(fault);
+    if (fault === "write-error") restartSoon(world, at);
+  },
+});
+
+const noteHealedFork = (world: World, server: ServerUuid, afterMicros: number, origin: string): void => {
+  const witness = world.nodes.find((node) => node.origin === origin)?.ruv ?? new Map();
+  const knownMicros = Math.max(afterMicros, world.agreedAtForkMicros);
+  for (const change of forgottenRemovals(world.history, { server, knownMicros, witness })) {
+    change.mayBeMissing = true;
+    world.count("removal-forgotten");
+  }
+};
+
+const noteDetectedRollback = (world: World, { index }: SimulatedNode): void => {
+  world.count("rollback-detected");
+  if (["disk-rolled-back", "disk-cloned", "restore"].some((fault) => world.counts.has(fault))) return;
+  world.violate("unexpected-error", `Node ${index} reported a rollback, but no disk was rolled back or copied.`);
+};
