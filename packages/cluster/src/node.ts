@@ -10,4 +10,5 @@ export { type AreaList, listAreas } from "./membership/area-list.js";
 export { entriesWithoutArea, inviteNode, isUnfitForAreas, whyUnfit } from "./membership/invite-node.js";
 export { type JoinOutcome, type JoinProgress, joinTopology } from "./membership/join-topology.js";
 export { NodeMembership, type OriginKeeper } from "./membership/node-membership.js";
+export { NodeNetwork } from "./network/node-network.js";
 export { NodeCertificates } from "./renewal/node-certificates.js";

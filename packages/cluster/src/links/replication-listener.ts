@@ -9,7 +9,7 @@ import type { NodeCertificates } from "../renewal/node-certificates.js";
 import type { RefusedConnections } from "./refused-connections.js";
 
 export interface ReplicationListenerOptions {
-  readonly replication: ReplicationConfig;
+  readonly replication: Pick<ReplicationConfig, "bindAddress">;
   readonly port: number;
   readonly certificates: NodeCertificates;
   readonly refused: RefusedConnections;

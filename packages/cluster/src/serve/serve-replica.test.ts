@@ -1,12 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { createServer } from "node:net";
-import { tmpdir } from "node:os";
+import os, { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describeMember, type MembershipState, type Statement, withStatements } from "@concordat/membership";
 import { openReplica, type Replica, SILENT_LOG } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { readMembership, writeMembership } from "../membership/membership-file.js";
 import { type ServedReplica, serve } from "./serve-replica.js";
 
@@ -55,6 +56,32 @@ it("replicates between applications by origin and certificate, and stops when th
   // The port is free again, and the certificate is still the same.
   const served = await serve(again, { directory: join(folder, "b"), origin: b.origin });
   expect(served.certificate).toBe(b.served.certificate);
+});
+
+it("reconnects its links after the machine has been asleep", async () => {
+  const a = await node("a");
+  const replica = await openReplica({ storage: memoryStorage() });
+  replicas.push(replica);
+  const info = vi.fn();
+  const served = await serve(replica, { directory: join(folder, "laptop"), log: { ...SILENT_LOG, info } });
+  await served.members.join(await a.served.members.invite());
+  const setPartners = vi.spyOn(replica, "setPartners");
+
+  // During a sleep, the uptime advances while the monotonic clock stands still.
+  const { uptime } = os;
+  const asleep = vi.spyOn(os, "uptime").mockImplementation(() => uptime() + 3_600);
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    asleep.mockRestore();
+    syncBuiltinESMExports();
+  });
+  await vi.waitFor(() => expect(info.mock.calls.map(([event]) => event)).toContain("woken_up"), 10_000);
+  expect(setPartners).toHaveBeenCalled();
+
+  await a.replica.create({ title: "to the laptop" });
+  await replica.create({ title: "from the laptop" });
+  expect(await replica.waitFor(a.replica.token())).toEqual({ kind: "seen" });
+  expect(await a.replica.waitFor(replica.token())).toEqual({ kind: "seen" });
 });
 
 it("limits the bandwidth of connections with a partner", async () => {

@@ -1,22 +1,14 @@
 import { resolve } from "node:path";
 import { type BindAddress, isCaller, isLoopbackHost, type Origin, parseBindAddress } from "@concordat/config";
 import { isCaller as isCallerName, profileOf } from "@concordat/membership";
-import { DEFAULT_LIMITS } from "@concordat/protocol";
-import { listenTls, type TlsListener } from "@concordat/protocol/tls";
 import { type Log, type Replica, ReplicaError, SILENT_LOG } from "@concordat/replica";
 import { misspelt } from "@concordat/replica/text";
 import { ensureDirectory } from "@concordat/storage/durable-files";
-import { cannotListen, formatAddress } from "@concordat/system";
-import { tlsIdentity } from "../certificates/tls-identity.js";
+import { CommandError } from "@concordat/system";
 import { hostName } from "../files/host-name.js";
-import { callPartners } from "../links/call-partners.js";
-import { callsOf, dialWith, takeCallsTo } from "../links/dial-partner.js";
-import { PartnerSet } from "../links/partner-set.js";
-import { supplyWith } from "../links/supply-partner.js";
 import { loggerOfPort } from "../log/log-of-port.js";
 import { readMembership } from "../membership/membership-file.js";
-import { NodeMembership } from "../membership/node-membership.js";
-import { NodeCertificates } from "../renewal/node-certificates.js";
+import { NodeNetwork } from "../network/node-network.js";
 import { expectOptions, type OptionChecks, PARSED_STRING } from "./option-checks.js";
 import { membersOf, type ReplicaMembers } from "./replica-members.js";
 import { callerOrigin, originOf, partnerConfigs, type ServedPartner } from "./served-partner.js";
@@ -103,58 +95,25 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
   const logger = loggerOfPort(options.log ?? SILENT_LOG);
   await ensureDirectory(resolve(options.directory));
   const replication = { origin, bindAddress, partners, certificateRenewBeforeMs: RENEW_BEFORE_MS };
-  const membership = await NodeMembership.open(replication, options.directory, logger);
-  const all = { ...replication, partners: membership.partnersBeside(partners) };
-  const certificates = await NodeCertificates.open(
-    { dbPath: options.directory, replication: all },
-    logger,
-    membership.origins,
-  );
-  const calls = callsOf(() => replica);
-  const links = new PartnerSet(dialWith(certificates, calls, membership.dialling), (one) =>
-    membership.service.formerOriginsOf(one),
-  );
-  const onChannel = supplyWith(replica, links, membership.service);
-  const listen = (): Promise<TlsListener> =>
-    listenTls({
-      ...bindAddress,
-      identity: tlsIdentity(certificates.identity),
-      partners: certificates.partners.listenerPins(),
-      limits: DEFAULT_LIMITS,
-      onChannel: (channel) => void onChannel(channel),
-      onCall: takeCallsTo(calls),
-      onMeeting: (meeting) => void membership.service.accept(meeting),
-      onRefusal: ({ error, remoteAddress: from, partner }) =>
-        logger.warn({ event: "connection_refused", code: error.code, from, partner }, error.message),
-    });
-  const listener = await (isCaller(origin)
-    ? Promise.resolve(callPartners(certificates, onChannel, membership.dialling))
-    : listen()
-  ).catch((cause: unknown) => {
-    const { message } = cannotListen(formatAddress(bindAddress), "bindAddress", cause);
-    throw new ReplicaError("invalid_argument", `${message} Choose another bindAddress.`, { cause });
-  });
-  let closing: Promise<void> | undefined;
-  const stop = async (): Promise<void> => {
-    await membership.close();
-    await certificates.close();
-    await listener.close();
-  };
-  const close = (): Promise<void> => {
-    closing ??= stop();
-    return closing;
-  };
-  const assertOpen = (): void => {
-    if (closing !== undefined) throw new ReplicaError("closed", "This node has been closed. Call serve() again.");
-  };
   // This is the application's own setting. A member with the reader role is read-only regardless of it.
   const { readOnly } = replica.status();
+  const network = await NodeNetwork.open({ replication, readOnly, directory: options.directory, logger });
+  const { membership, certificates, partners: links } = network;
+  const close = (): Promise<void> => network.close();
+  const assertOpen = (): void => {
+    if (network.isClosed) throw new ReplicaError("closed", "This node has been closed. Call serve() again.");
+  };
+  await network.listen(replica).catch((error: unknown) => {
+    if (!(error instanceof CommandError)) throw error;
+    const remedy =
+      error.code === "cannot_listen" ? "Choose another bindAddress." : "Correct the partners' certificates.";
+    throw new ReplicaError("invalid_argument", `${error.message} ${remedy}`, { cause: error.cause });
+  });
   try {
     replica.attach({ certificates: certificates.exchange, close });
-    replica.setPartners(links.replace(all.partners));
-    membership.noteFile({ replication, readOnly });
-    await membership.attach({ replica, certificates, partners: links });
-    if (closing === undefined) certificates.attach(listener, replica, () => membership.tellOfItself());
+    network.startDialling();
+    replica.setPartners(links.replace(membership.partnersBeside(partners)));
+    await network.start();
   } catch (error) {
     await close();
     throw error;
@@ -163,7 +122,7 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
     get certificate() {
       return certificates.identity.certificate.base64;
     },
-    address: listener.address,
+    address: network.address,
     setPartners: async (given) => {
       assertOpen();
       const tables = partnerConfigs(given, origin);
