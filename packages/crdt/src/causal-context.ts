@@ -39,14 +39,14 @@ export const isKnownTo = (later: CausalChange, earlier: ChangeId): boolean =>
 /** Returns the causal context for a change by `writer` that replaces the changes in `known`. */
 export const contextOver = (known: Iterable<CausalChange>, writer: ServerUuid): CausalContext => {
   let context: Map<ServerUuid, number> | undefined;
-  const note = (server: ServerUuid, ts: number): void => {
+  const observe = (server: ServerUuid, ts: number): void => {
     if (server === writer || ts <= (context?.get(server) ?? 0)) return;
     context ??= new Map();
     context.set(server, ts);
   };
   for (const change of known) {
-    note(change.changeId.server, change.changeId.ts);
-    for (const [server, ts] of change.context) note(server, ts);
+    observe(change.changeId.server, change.changeId.ts);
+    for (const [server, ts] of change.context) observe(server, ts);
   }
   return context ?? NO_CONTEXT;
 };

@@ -11,7 +11,7 @@ import type { ServerUuid } from "./uuid.js";
 export const commonChanges = (left: EntryState, right: EntryState, server: ServerUuid): ReadonlySet<number> => {
   const common = new CommonChanges(server);
   if (compareChangeIds(left.createdAt, right.createdAt) !== 0) return common.times;
-  common.note(left.createdAt.server, left.createdAt.ts);
+  common.observe(left.createdAt.server, left.createdAt.ts);
   if (left.kind === "tombstone" && right.kind === "tombstone") common.registers(left.deletion, right.deletion);
   for (const [name, ours] of left.attributes) {
     const theirs = right.attributes.get(name);
@@ -25,7 +25,7 @@ class CommonChanges {
 
   constructor(readonly server: ServerUuid) {}
 
-  note(server: ServerUuid, ts: number): void {
+  observe(server: ServerUuid, ts: number): void {
     if (server === this.server) this.times.add(ts);
   }
 
@@ -36,11 +36,11 @@ class CommonChanges {
     for (const [key, { changeId, present }] of ours.set?.elements ?? []) {
       const other = theirs.set?.elements.get(key);
       const same = other && other.present === present && compareChangeIds(other.changeId, changeId) === 0;
-      if (same) this.note(changeId.server, changeId.ts);
+      if (same) this.observe(changeId.server, changeId.ts);
     }
     const [mine, other] = [ours, theirs].map(({ counter }) => counter?.totals.get(this.server));
     const same = mine?.increments === other?.increments && mine?.decrements === other?.decrements;
-    if (mine && mine.ts === other?.ts && same) this.note(this.server, mine.ts);
+    if (mine && mine.ts === other?.ts && same) this.observe(this.server, mine.ts);
   }
 
   registers(ours: RegisterState | undefined, theirs: RegisterState | undefined): void {
@@ -49,7 +49,7 @@ class CommonChanges {
       const same = versionsOf(theirs).some(
         (other) => compareChangeIds(other.changeId, changeId) === 0 && sameValue(other.value, value),
       );
-      if (same) this.note(changeId.server, changeId.ts);
+      if (same) this.observe(changeId.server, changeId.ts);
     }
   }
 }

@@ -1,4 +1,4 @@
-import { rowsBeside } from "./parted-ruv.js";
+import { differingRows } from "./parted-ruv.js";
 import type { Ruv } from "./ruv.js";
 import { isEmptyRuv } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
@@ -55,7 +55,7 @@ export const diffRuv = (consumer: Ruv, supplier: Ruv): RuvDifference => {
 export const lagsBehind = (reader: Ruv, purger: Ruv): ServerLag[] => {
   const lags: ServerLag[] = [];
   // A replica purges only changes that it has seen, so rows that both vectors share cannot lag.
-  for (const [server, { purged }] of rowsBeside(purger, reader)) {
+  for (const [server, { purged }] of differingRows(purger, reader)) {
     const seen = reader.get(server)?.seen ?? 0;
     if (seen < purged) lags.push({ server, seen, purged });
   }
@@ -70,7 +70,7 @@ const overlaps = (consumer: Ruv, supplier: Ruv): boolean => {
 
 const rangesBeyond = (consumer: Ruv, supplier: Ruv): ChangeRange[] => {
   const ranges: ChangeRange[] = [];
-  for (const [server, { seen }] of rowsBeside(supplier, consumer)) {
+  for (const [server, { seen }] of differingRows(supplier, consumer)) {
     const after = consumer.get(server)?.seen ?? 0;
     if (seen > after) ranges.push({ server, after, through: seen });
   }

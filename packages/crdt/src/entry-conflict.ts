@@ -48,7 +48,7 @@ export const overwritesIn = (attributes: LiveEntry["attributes"]): OverwriteConf
   const conflicts: OverwriteConflict[] = [];
   for (const [attribute, state] of attributes) {
     if (!hasSiblings(state)) continue;
-    for (const [key, register] of shownRegisters(state)) {
+    for (const [key, register] of visibleRegisters(state)) {
       const losers = register.siblings.filter(({ value }) => !sameValue(value, register.value));
       if (losers.length > 0) conflicts.push({ kind: "overwrite", attribute, key, winner: register, losers });
     }
@@ -65,7 +65,7 @@ const hasSiblings = ({ register, map }: AttributeState): boolean => {
 
 const NO_REGISTERS: readonly RegisterState[] = [];
 
-const shownRegisters = (state: AttributeState): Iterable<readonly [string | undefined, RegisterState]> => {
+const visibleRegisters = (state: AttributeState): Iterable<readonly [string | undefined, RegisterState]> => {
   const kind = visibleKind(state);
   if (kind === "register" && state.register) return [[undefined, state.register]];
   return kind === "map" ? (state.map?.keys ?? []) : [];

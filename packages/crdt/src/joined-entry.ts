@@ -9,7 +9,7 @@ import { hasUnseenValue, lostUpdates } from "./lost-updates.js";
 import { mergeEntry } from "./merge-entry.js";
 import { withoutMarks } from "./purge-entry.js";
 import { filteredRegister, versionsOf } from "./register-state.js";
-import { deletedAnew, renewedRemovals } from "./renewed-removals.js";
+import { deletedAgain, renewedRemovals } from "./renewed-removals.js";
 import { isUnseen, type Seen } from "./ruv.js";
 
 /** The changes that each of two replicas has seen. */
@@ -105,7 +105,7 @@ export const deletedElsewhere = (
 ): EntryState | undefined => {
   const isSeen = [...newestChangesByServer(entry)].every(([server, ts]) => ts <= seen(server));
   if (isSeen) return undefined;
-  if (losesUpdates(entry, seen)) return deletedAnew(entry, seen, nextChange(entry));
+  if (losesUpdates(entry, seen)) return deletedAgain(entry, seen, nextChange(entry));
   return entry.kind === "tombstone" ? entry : undefined;
 };
 

@@ -63,7 +63,9 @@ export const lateValues = (
   const isLate = (change: ChangeId): boolean => change.ts <= until && isUnseen(change, seen);
   const filter: AttributeFilter = {
     register: (one, there) =>
-      one.value !== undefined && !there && isLate(one.changeId) ? writtenAnew(one, lags, lateChange()) : undefined,
+      one.value !== undefined && !there && isLate(one.changeId)
+        ? rewrittenRegister(one, lags, lateChange())
+        : undefined,
     element: (one, there) =>
       one.present && !there && isLate(one.changeId) ? { changeId: lateChange(), present: true } : undefined,
     total: () => false,
@@ -116,7 +118,7 @@ const keepingJoint = (late: AttributeState): AttributeState => {
   return { ...late, named: new Map(late.named).set(JOINT, registerOf([{ changeId, value, context: NO_CONTEXT }])) };
 };
 
-const writtenAnew = (register: RegisterState, lags: readonly ServerLag[], changeId: ChangeId): RegisterState => {
+const rewrittenRegister = (register: RegisterState, lags: readonly ServerLag[], changeId: ChangeId): RegisterState => {
   const removals = lags
     .filter(({ purged }) => purged >= register.changeId.ts)
     .map(({ server, purged }) => ({ changeId: { server, ts: purged }, context: NO_CONTEXT }));

@@ -103,7 +103,7 @@ export const partIndexOf = (server: ServerUuid): number =>
 const digitOf = (character: number): number => (character < 58 ? character - 48 : character - 87);
 
 /** Yields the rows of `ruv` that may differ from `other`, skipping the parts that both share. */
-export function* rowsBeside(ruv: Ruv, other: Ruv): Generator<readonly [ServerUuid, RuvRow]> {
+export function* differingRows(ruv: Ruv, other: Ruv): Generator<readonly [ServerUuid, RuvRow]> {
   if (!(ruv instanceof PartedRuv && other instanceof PartedRuv)) {
     yield* ruv;
     return;

@@ -35,7 +35,7 @@ export type IsDue = (change: ChangeId, context: CausalContext) => boolean;
  * See section 7 of the data model.
  */
 export const purgeEntry = (entry: EntryState, isDue: IsDue): PurgedEntry | undefined =>
-  (entry.kind === "tombstone" && purgeTombstone(entry, isDue)) || purgeMarks(entry, isDue);
+  (entry.kind === "tombstone" && purgeTombstone(entry, isDue)) || purgeTombstones(entry, isDue);
 
 /** Returns `entry` after purging everything that can ever be purged, or `undefined` if nothing remains. */
 export const withoutMarks = (entry: EntryState): EntryState | undefined => {
@@ -49,37 +49,37 @@ export const withoutMarks = (entry: EntryState): EntryState | undefined => {
 export const purgeableSince = (entry: EntryState): number | undefined => {
   if (entry.kind === "tombstone" && isElsewhere(entry)) return deletedAtOf(entry).ts;
   let oldest = entry.kind === "live" || lostUpdates(entry) ? undefined : entry.deletion.changeId.ts;
-  const note = (change: ChangeId, _: CausalContext, isMark: boolean): boolean => {
-    if (isMark) oldest = Math.min(change.ts, oldest ?? change.ts);
+  const observe = (change: ChangeId, _: CausalContext, isTombstone: boolean): boolean => {
+    if (isTombstone) oldest = Math.min(change.ts, oldest ?? change.ts);
     return true;
   };
   // Skip plain attributes, which are the majority and have no element tombstones.
-  for (const state of entry.attributes.values()) if (!isPlainAttribute(state)) unpurged(state, note);
+  for (const state of entry.attributes.values()) if (!isPlainAttribute(state)) unpurged(state, observe);
   return oldest;
 };
 
 const purgeTombstone = (entry: Tombstone, isDue: IsDue): PurgedEntry | undefined => {
   const purged = versionsOf(entry.deletion).filter(({ changeId, context }) => isDue(changeId, context));
-  const goes = ({ changeId }: CausalChange): boolean => purged.some((due) => due.changeId.ts === changeId.ts);
-  if (!versionsOf(entry.deletion).every(goes) || lostUpdates(entry)) return undefined;
+  const isPurged = ({ changeId }: CausalChange): boolean => purged.some((due) => due.changeId.ts === changeId.ts);
+  if (!versionsOf(entry.deletion).every(isPurged) || lostUpdates(entry)) return undefined;
   return { entry: undefined, purged: newestRemovals(entry, isDue) };
 };
 
 /** Returns, for each server, the latest timestamp among the due deletions and element tombstones, in microseconds. */
 export const newestRemovals = (entry: EntryState, isDue: IsDue = () => true): Map<ServerUuid, number> => {
   const newest = new Map<ServerUuid, number>();
-  const note = ({ changeId, context }: CausalChange): void => {
+  const observe = ({ changeId, context }: CausalChange): void => {
     const { server, ts } = changeId;
     if (isDue(changeId, context)) newest.set(server, Math.max(ts, newest.get(server) ?? 0));
   };
-  if (entry.kind === "tombstone") versionsOf(entry.deletion).forEach(note);
+  if (entry.kind === "tombstone") versionsOf(entry.deletion).forEach(observe);
   const filter: AttributeFilter = {
     register: (register) => {
-      for (const version of versionsOf(register)) if (version.value === undefined) note(version);
+      for (const version of versionsOf(register)) if (version.value === undefined) observe(version);
       return register;
     },
     element: (element) => {
-      if (!element.present) note({ changeId: element.changeId, context: NO_CONTEXT });
+      if (!element.present) observe({ changeId: element.changeId, context: NO_CONTEXT });
       return element;
     },
     total: () => true,
@@ -88,10 +88,10 @@ export const newestRemovals = (entry: EntryState, isDue: IsDue = () => true): Ma
   return newest;
 };
 
-const purgeMarks = (entry: EntryState, isDue: IsDue): PurgedEntry | undefined => {
+const purgeTombstones = (entry: EntryState, isDue: IsDue): PurgedEntry | undefined => {
   const purged = new Map<ServerUuid, number>();
-  const keep = (change: ChangeId, context: CausalContext, isMark: boolean): boolean => {
-    if (!isMark || !isDue(change, context)) return true;
+  const keep = (change: ChangeId, context: CausalContext, isTombstone: boolean): boolean => {
+    if (!isTombstone || !isDue(change, context)) return true;
     purged.set(change.server, Math.max(change.ts, purged.get(change.server) ?? 0));
     return false;
   };
@@ -106,7 +106,7 @@ const purgeMarks = (entry: EntryState, isDue: IsDue): PurgedEntry | undefined =>
 /** Returns the state of one attribute that remains after purging, or `undefined` if nothing remains. */
 const unpurged = (
   state: AttributeState,
-  keep: (change: ChangeId, context: CausalContext, isMark: boolean) => boolean,
+  keep: (change: ChangeId, context: CausalContext, isTombstone: boolean) => boolean,
 ): AttributeState | undefined => {
   if (kindsOf(state) > 1) return state;
   return filteredAttribute(state, {

@@ -28,7 +28,7 @@ export const renewedRemovals = (
     const deletion = renewedDeletion(entry.deletion, isDue, changeId);
     return deletion === entry.deletion ? entry : { ...entry, deletion };
   }
-  const attributes = replaced(entry.attributes, (state) => renewedMarks(state, isDue, changeId));
+  const attributes = replaced(entry.attributes, (state) => renewedTombstones(state, isDue, changeId));
   return attributes === entry.attributes ? entry : { ...entry, attributes };
 };
 
@@ -36,7 +36,7 @@ export const renewedRemovals = (
  * Renews an attribute's element tombstones, unless it has several merge types, where a newer tombstone could hide
  * another type.
  */
-const renewedMarks = (
+const renewedTombstones = (
   state: AttributeState,
   isDue: (changeId: ChangeId) => boolean,
   changeId: ChangeId,
@@ -75,7 +75,7 @@ export const purgedRemovals = (
   changeId: ChangeId,
 ): EntryState | undefined => {
   if (theirs.kind === "tombstone" || isUnseen(theirs.createdAt, seen)) return undefined;
-  if (ours === undefined) return deletedAnew(theirs, seen, changeId);
+  if (ours === undefined) return deletedAgain(theirs, seen, changeId);
   const attributes = new Map<string, AttributeState>();
   for (const [name, state] of theirs.attributes) {
     const removed = removedFrom(state, ours.attributes.get(name) ?? {}, seen, changeId.server);
@@ -85,7 +85,7 @@ export const purgedRemovals = (
 };
 
 /** Returns `entry` as deleted at `changeId`. The deletion covers the changes in `seen` and all existing deletions. */
-export const deletedAnew = (entry: EntryState, seen: Seen, changeId: ChangeId): EntryState => {
+export const deletedAgain = (entry: EntryState, seen: Seen, changeId: ChangeId): EntryState => {
   const known: CausalChange[] = [{ changeId: entry.createdAt, context: NO_CONTEXT }];
   if (entry.kind === "tombstone") known.push(...versionsOf(entry.deletion));
   for (const state of entry.attributes.values())
@@ -100,7 +100,7 @@ export const deletedAnew = (entry: EntryState, seen: Seen, changeId: ChangeId): 
 export const deletedAsBefore = (entry: EntryState, before: Tombstone, changeId: ChangeId): EntryState => {
   const known = knownToAny(before);
   const seen: Seen = (server) => known(server === entry.createdAt.server ? before.createdAt.server : server);
-  return deletedAnew(entry, seen, changeId);
+  return deletedAgain(entry, seen, changeId);
 };
 
 /**

@@ -15,14 +15,14 @@ import { KindReader } from "./query/kind-reader.js";
 import type { KindQueryOptions } from "./query/parsed-query.js";
 import type { Queries } from "./query/queries.js";
 import type { TotalsOptions, TotalsRow } from "./query/totals-query.js";
-import type { EntryKindWriter, ProgramTransaction } from "./transaction/kind-writer.js";
+import type { ApplicationTransaction, EntryKindWriter } from "./transaction/kind-writer.js";
 
 /** Implements `replica.kinds.NAME`. Each write runs in its own transaction. */
 export class KindCalls extends KindReader<Queries> {
   constructor(
     kind: EntryKind,
     queries: Queries,
-    private readonly write: <T>(work: (transaction: ProgramTransaction) => Promise<T>) => Promise<T>,
+    private readonly write: <T>(work: (transaction: ApplicationTransaction) => Promise<T>) => Promise<T>,
   ) {
     super(kind, queries);
   }

@@ -2,7 +2,7 @@ import type { EntryLimits } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
 import { expectStorage, expectTaskOptions } from "./api/arguments.js";
 import type { RestoreOptions, RestoreOutcome } from "./api/replacement.js";
-import { contentOf, openedOrReason, withCurrent } from "./database/current-database.js";
+import { describeContent, openedOrReason, withCurrent } from "./database/current-database.js";
 import type { Database } from "./database/database.js";
 import { storedEntryLimits } from "./database/rows.js";
 import { restore } from "./replacement/restore.js";
@@ -85,6 +85,6 @@ const unreadableIn = async (storage: Storage, current: string, limits: EntryLimi
   const names = await storage.names();
   if (names.includes(current)) return [current];
   const found: string[] = [];
-  for (const name of names) if (await contentOf(storage, name, limits)) found.push(name);
+  for (const name of names) if (await describeContent(storage, name, limits)) found.push(name);
   return found;
 };

@@ -52,7 +52,7 @@ export const totalsOfEntries = async (replica: Replica, options: EntryTotalsOpti
   const isQueryable =
     queries &&
     names &&
-    (kind ? await isShownByKind(queries, kind, names) : !Object.keys(kinds).length || !names.length);
+    (kind ? await isConvertedByKind(queries, kind, names) : !Object.keys(kinds).length || !names.length);
   const queried = isQueryable ? await byQuery(queries, kind, names, filter, createTotals) : undefined;
   return [...(queried ?? (await byFullScan(replica, kind, filter, createTotals()))).all].sort(compareGroups);
 };
@@ -67,7 +67,7 @@ const namesRead = ({ by, filter, of }: EntryTotalsOptions): readonly string[] | 
 };
 
 /** Tools also see undeclared attributes and values of the wrong type, which a query of the kind omits. */
-const isShownByKind = async (queries: Queries, kind: EntryKind, names: readonly string[]): Promise<boolean> =>
+const isConvertedByKind = async (queries: Queries, kind: EntryKind, names: readonly string[]): Promise<boolean> =>
   names.every((name) => kind.attributes.has(name)) && (names.length === 0 || !(await queries.mayHaveInvalid()));
 
 /** Returns `undefined` if the indexes cannot be used at the moment. */
@@ -108,10 +108,10 @@ const byFullScan = async (
   filter: Filter,
   totals: GroupTotals,
 ): Promise<GroupTotals> => {
-  const shown = attributesByKind(replica);
+  const visible = attributesByKind(replica);
   for await (const entry of replica.entries()) {
     if (kind && !isOfKind(entry, kind)) continue;
-    const attributes = shown(entry);
+    const attributes = visible(entry);
     if (filter?.accepts(attributes) ?? true) totals.add(attributes);
   }
   return totals;

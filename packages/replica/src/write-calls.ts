@@ -10,7 +10,7 @@ import { revert } from "./history/revert/revert.js";
 import { KindCalls } from "./kind-calls.js";
 import { closedError } from "./query/queries.js";
 import type { ReplicaServices } from "./replica-services.js";
-import type { ProgramTransaction } from "./transaction/kind-writer.js";
+import type { ApplicationTransaction } from "./transaction/kind-writer.js";
 import type { Writer } from "./transaction/writer.js";
 
 /** The methods of a replica that write entries, and that the history records under one actor. */
@@ -32,7 +32,7 @@ export const actorCalls = (services: ReplicaServices, actor: string): ActorCalls
     expectOnlyOptions(options, { by: true });
     return actorWith(actor, options.by);
   };
-  const write = async <T>(work: (transaction: ProgramTransaction & Transaction) => Promise<T>): Promise<T> =>
+  const write = async <T>(work: (transaction: ApplicationTransaction & Transaction) => Promise<T>): Promise<T> =>
     (await writable().transact(work, asActor)).result;
 
   let kinds: [EntryKinds | undefined, Readonly<Record<string, KindCalls>>] = [undefined, {}];

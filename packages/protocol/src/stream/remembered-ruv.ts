@@ -1,11 +1,11 @@
 import {
+  differingRows,
   NO_LINEAGE,
   PartedRuv,
   RUV_PARTS,
   type Ruv,
   type RuvPart,
   type RuvRow,
-  rowsBeside,
   sameBytes,
 } from "@concordat/crdt";
 import { type ProtocolLimits, serversMaxFor } from "../limits.js";
@@ -186,8 +186,8 @@ const NO_PARTS = new Uint8Array(RUV_PARTS / 8);
 
 /** Returns the rows that turn `known` into `ruv`. An all-zero row removes a server. */
 const rowsOver = (known: PartedRuv, ruv: PartedRuv): WireRuvRow[] => {
-  const moved = [...rowsBeside(ruv, known)].filter(([server, row]) => !sameRow(row, known.get(server) ?? NO_ROW));
-  const gone = [...rowsBeside(known, ruv)].filter(([server, row]) => !ruv.has(server) && !sameRow(row, NO_ROW));
+  const moved = [...differingRows(ruv, known)].filter(([server, row]) => !sameRow(row, known.get(server) ?? NO_ROW));
+  const gone = [...differingRows(known, ruv)].filter(([server, row]) => !ruv.has(server) && !sameRow(row, NO_ROW));
   return [...moved.map(([server, row]) => ({ server, ...row })), ...gone.map(([server]) => ({ server, ...NO_ROW }))];
 };
 

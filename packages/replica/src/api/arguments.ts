@@ -75,10 +75,10 @@ export const expectMembers = (given: unknown, what: string): void => {
 export const uuidArgument = (given: unknown): Uuid => {
   const uuid = typeof given === "string" ? parseUuid(given) : undefined;
   if (uuid !== undefined) return uuid;
-  const shown = typeof given === "string" ? JSON.stringify(given.slice(0, 60)) : typeof given;
+  const printed = typeof given === "string" ? JSON.stringify(given.slice(0, 60)) : typeof given;
   throw new ReplicaError(
     "invalid_argument",
-    `Invalid UUID: ${shown}. Pass a UUID that create() returned, or one in the form 3f2504e0-4f89-41d3-9a0c-0305e82c3301.`,
+    `Invalid UUID: ${printed}. Pass a UUID that create() returned, or one in the form 3f2504e0-4f89-41d3-9a0c-0305e82c3301.`,
   );
 };
 

@@ -33,9 +33,9 @@ const isConverted = (value: unknown): boolean => {
 };
 
 /** Converts the stored strings of a `date` attribute to `Date` objects. Other values are returned unchanged. */
-export const withDates = (shown: Value): Value => {
-  if (typeof shown === "string") return (dateOf(shown) as unknown as Value | undefined) ?? shown;
-  if (Array.isArray(shown)) return shown.map(withDates);
-  if (!isRecord(shown)) return shown;
-  return Object.fromEntries(Object.entries(shown).map(([key, value]) => [key, withDates(value as Value)]));
+export const withDates = (visible: Value): Value => {
+  if (typeof visible === "string") return (dateOf(visible) as unknown as Value | undefined) ?? visible;
+  if (Array.isArray(visible)) return visible.map(withDates);
+  if (!isRecord(visible)) return visible;
+  return Object.fromEntries(Object.entries(visible).map(([key, value]) => [key, withDates(value as Value)]));
 };

@@ -48,7 +48,7 @@ export const expectOptionValues = (options: object | undefined, known: object): 
     if (value === undefined || value === null || !Object.hasOwn(known, name)) continue;
     const takes = CHECKS[name]?.(value);
     if (takes === undefined) continue;
-    const shown = typeof value === "string" ? JSON.stringify(value.slice(0, 60)) : String(value);
-    throw new ReplicaError("invalid_argument", `The option ${name} must be ${takes}, but got ${shown}.`);
+    const printed = typeof value === "string" ? JSON.stringify(value.slice(0, 60)) : String(value);
+    throw new ReplicaError("invalid_argument", `The option ${name} must be ${takes}, but got ${printed}.`);
   }
 };

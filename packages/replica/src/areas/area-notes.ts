@@ -11,7 +11,7 @@ import {
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import { FOLLOWS } from "../constraint/retimed-value.js";
-import { writeNamed } from "../merge-type/kind-writes.js";
+import { writeNamed } from "../merge-type/merge-type-writes.js";
 import { withArea } from "./area-writes.js";
 
 /** Returns `child` moved into the area of `parent` by the change `at`. */

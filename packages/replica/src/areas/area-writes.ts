@@ -14,7 +14,7 @@ import { encodeValue, type SiteRights } from "@concordat/protocol";
 import { ReplicaError } from "../api/replica-error.js";
 import type { WriteBatch } from "../batch/write-batch.js";
 import { isIn, mayGive, placementOf } from "../database/area.js";
-import { withKeptMarks } from "../merge-type/kind-writes.js";
+import { withKeptTombstones } from "../merge-type/merge-type-writes.js";
 
 /**
  * Checks a write at a site, and returns the state to store. A new entry without an area gets the first area that the
@@ -88,5 +88,8 @@ export const withArea = (
   const register =
     had && compareChangeIds(had.changeId, at) === 0 ? { ...had, value } : writtenRegister(had, at, value);
   const state = { ...before, register };
-  return { ...entry, attributes: new Map(entry.attributes).set(attribute, value ? state : withKeptMarks(state, at)) };
+  return {
+    ...entry,
+    attributes: new Map(entry.attributes).set(attribute, value ? state : withKeptTombstones(state, at)),
+  };
 };

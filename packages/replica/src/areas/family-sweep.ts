@@ -2,15 +2,15 @@ import type { Uuid } from "@concordat/crdt";
 import { messageOf } from "../api/replica-error.js";
 import { ownChangeIn } from "../batch/own-change.js";
 import { WriteBatch } from "../batch/write-batch.js";
+import { withVisible } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 import { entriesAfter, uuidAtEnd } from "../database/key-space.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { pageOf } from "../database/snapshot-reads.js";
-import { withShown } from "../database/united-rows.js";
 import { hexadecimal } from "../runtime/hexadecimal.js";
 import { retryDelayMs } from "../runtime/retry-delay.js";
 import { sha256Of } from "../runtime/sha256-of.js";
-import { FAMILIES_PLACED, moveChildren } from "./keep-places.js";
+import { FAMILIES_PLACED, moveChildren } from "./keep-areas.js";
 import { parentRulesOf } from "./parents.js";
 
 export interface SweepContext extends ReplicaContext {
@@ -60,7 +60,7 @@ export class FamilySweep {
       const fingerprint = fingerprintOf(circumstances);
       if (!this.#isCurrent(circumstances) || (await FAMILIES_PLACED.read(database.store)) === fingerprint)
         return undefined;
-      const { rows, more } = await withShown(database, (shown) => pageOf(shown, entriesAfter(after)));
+      const { rows, more } = await withVisible(database, (visible) => pageOf(visible, entriesAfter(after)));
       const uuids = rows.map(({ key }) => uuidAtEnd(key));
       const batch = new WriteBatch(database);
       await moveChildren(batch, uuids, attribute, ownChangeIn(batch));

@@ -57,9 +57,9 @@ export const parentOf = (database: Database, entry: EntryState | undefined): Par
 const readParentRules = (list: RuleList): ParentRules => {
   const byKind = new Map<string | undefined, ParentRule>();
   let unnamed: { readonly kind: string; readonly atMicros: number } | undefined;
-  for (const [place, [atMicros, , rules]] of Object.entries(list).sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const end = place.indexOf("\0");
-    const [kind, attribute] = [place.slice(0, end), place.slice(end + 1)];
+  for (const [ruleName, [atMicros, , rules]] of Object.entries(list).sort(([a], [b]) => (a < b ? -1 : 1))) {
+    const end = ruleName.indexOf("\0");
+    const [kind, attribute] = [ruleName.slice(0, end), ruleName.slice(end + 1)];
     if (kind === "") continue;
     if (attribute === KIND && rules.default === kind && atMicros > (unnamed?.atMicros ?? -1))
       unnamed = { kind, atMicros };

@@ -2,7 +2,7 @@ import { type EntryState, mergeEntry, newestChangeOfEntry, type ServerUuid, type
 import { encodeEntry, readEntry } from "@concordat/protocol";
 import type { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
-import { readNotes } from "../database/notes.js";
+import { readLocalNotes } from "../database/local-notes.js";
 import { ServerTable } from "../database/server-table.js";
 import { hexadecimal, hexadecimalBytes } from "../runtime/hexadecimal.js";
 
@@ -17,14 +17,14 @@ export interface WaitingWrite {
   readonly state: EntryState;
 }
 
-/** The prefix of the notes that hold waiting writes. Notes are local to a database, and are never replicated. */
+/** The prefix of the local notes that hold waiting writes. Local notes are never replicated. */
 export const WAITING = "x.concordat/waiting/";
 
 /** Returns the name of the note for one creation and the site with the given tag. */
 export const waitingName = (tag: string, { conflictOf, createdAt, uuid }: EntryState): string =>
   `${waitingFor(conflictOf ?? uuid)}${createdAt.ts}.${tag}`;
 
-/** Returns the prefix of the notes for one entry. */
+/** Returns the prefix of the local notes for one entry. */
 export const waitingFor = (uuid: Uuid): string => `${WAITING}${uuid}.`;
 
 /** Decodes the text of a note. */
@@ -38,8 +38,8 @@ export const readWaiting = async (
   batch: WriteBatch,
   names: readonly string[],
 ): Promise<(WaitingWrite | undefined)[]> => {
-  const stored = await readNotes(batch.database.store, names);
-  const notes = names.map((name, at) => (batch.notes.has(name) ? batch.notes.get(name) : stored[at]));
+  const stored = await readLocalNotes(batch.database.store, names);
+  const notes = names.map((name, at) => (batch.localNotes.has(name) ? batch.localNotes.get(name) : stored[at]));
   return notes.map((note) => (note === undefined ? undefined : waitingOf(note)));
 };
 
@@ -56,14 +56,17 @@ export const keepWaiting = async (batch: WriteBatch, name: string, write: Waitin
   if (state === before?.state) return false;
   const table = new ServerTable([]);
   const record = hexadecimal(encodeEntry(state, table.indexOf));
-  batch.notes.set(name, JSON.stringify([write.origin, table.servers, record]));
+  batch.localNotes.set(name, JSON.stringify([write.origin, table.servers, record]));
   CHANGED.add(batch.database);
   return true;
 };
 
-/** Removes a waiting write, as part of the batch or transaction to which `notes` belong. */
-export const removeWaiting = ({ database, notes }: Pick<WriteBatch, "database" | "notes">, name: string): void => {
-  notes.set(name, undefined);
+/** Removes a waiting write, as part of the batch or transaction to which `localNotes` belong. */
+export const removeWaiting = (
+  { database, localNotes }: Pick<WriteBatch, "database" | "localNotes">,
+  name: string,
+): void => {
+  localNotes.set(name, undefined);
   CHANGED.add(database);
 };
 

@@ -1,9 +1,9 @@
 import { type EntryState, sameBytes, sameCreation, type Uuid, uuidFromBytes } from "@concordat/crdt";
+import { type CombinedRow, combinedRowOf } from "../database/combined-rows.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
-import { derivedKey, entryKey, togetherKey } from "../database/key-space.js";
-import { type UnitedRow, unitedRowOf } from "../database/united-rows.js";
-import { shownEntry } from "../merge-type/shown-state.js";
+import { combinedKey, derivedKey, entryKey } from "../database/key-space.js";
+import { visibleEntry } from "../merge-type/visible-state.js";
 import { EntrySlot } from "./entry-slot.js";
 
 /** The fields that distinguish one creation of a UUID from another. */
@@ -15,7 +15,7 @@ export class BatchEntries {
   /** For each UUID that was created more than once, the derived UUIDs under which its later creations are stored. */
   protected readonly later = new Map<Uuid, Set<Uuid>>();
   /** The stored combined rows of the UUIDs that have been looked up. */
-  protected readonly united = new Map<Uuid, UnitedRow | undefined>();
+  protected readonly combinedRows = new Map<Uuid, CombinedRow | undefined>();
   /** Maps a derived UUID that a later creation no longer uses to the entry's real UUID. */
   readonly #former = new Map<Uuid, Uuid>();
 
@@ -24,7 +24,7 @@ export class BatchEntries {
   /** Loads the entries that are not cached yet, together with all other creations of their UUIDs. */
   async load(uuids: readonly Uuid[]): Promise<void> {
     await this.#loadStored(uuids);
-    if (!this.database.hasUnited) return;
+    if (!this.database.hasCombined) return;
     const absent = uuids.filter((uuid) => this.slots.get(uuid)?.stored === undefined);
     for (const [uuid, row] of await this.#read(absent, derivedKey))
       if (row) this.#former.set(uuid, uuidFromBytes<Uuid>(row));
@@ -33,9 +33,9 @@ export class BatchEntries {
 
   /** Loads one entry like `load`, but returns a promise only if it actually has to wait. */
   loadOne(uuid: Uuid): Promise<void> | undefined {
-    if (!this.database.hasUnited && this.slots.has(uuid)) return undefined;
-    const { store, hasUnited } = this.database;
-    if (!store.readNow || hasUnited) return this.load([uuid]);
+    if (!this.database.hasCombined && this.slots.has(uuid)) return undefined;
+    const { store, hasCombined } = this.database;
+    if (!store.readNow || hasCombined) return this.load([uuid]);
     const value = store.readNow(entryKey(uuid), (buffer, length) => buffer?.slice(0, length));
     return value instanceof Promise ? value.then((read) => this.#take(uuid, read)) : this.#take(uuid, value);
   }
@@ -57,31 +57,31 @@ export class BatchEntries {
 
   /** Returns all creations of a UUID, which must be loaded. */
   creationsOf(name: Uuid): EntryState[] {
-    if (this.later.has(name)) return this.placesOf(name).flatMap((uuid) => this.current(uuid) ?? []);
+    if (this.later.has(name)) return this.storedUuidsOf(name).flatMap((uuid) => this.current(uuid) ?? []);
     // Every write comes here, and `flatMap` is slow.
     const only = this.current(name);
     return only ? [only] : [];
   }
 
   /** Returns the UUIDs under which the creations of a loaded UUID are stored. */
-  protected placesOf(name: Uuid): Uuid[] {
+  protected storedUuidsOf(name: Uuid): Uuid[] {
     return [name, ...[...(this.later.get(name) ?? [])].sort()];
   }
 
   /** Records that a later creation of `name` is stored under `uuid`, or will be. */
-  protected noteLater(name: Uuid, uuid: Uuid): void {
-    this.database.hasUnited = true;
+  protected trackLater(name: Uuid, uuid: Uuid): void {
+    this.database.hasCombined = true;
     this.later.set(name, (this.later.get(name) ?? new Set()).add(uuid));
   }
 
   protected async loadCreations(names: readonly Uuid[]): Promise<void> {
-    const missing = [...new Set(names)].filter((name) => !this.united.has(name));
-    for (const [name, value] of await this.#read(missing, togetherKey)) {
-      const row = value && unitedRowOf(value);
-      this.united.set(name, row);
-      for (const uuid of row?.later ?? []) this.noteLater(name, uuid);
+    const missing = [...new Set(names)].filter((name) => !this.combinedRows.has(name));
+    for (const [name, value] of await this.#read(missing, combinedKey)) {
+      const row = value && combinedRowOf(value);
+      this.combinedRows.set(name, row);
+      for (const uuid of row?.later ?? []) this.trackLater(name, uuid);
     }
-    await this.#loadStored(missing.flatMap((name) => this.placesOf(name)));
+    await this.#loadStored(missing.flatMap((name) => this.storedUuidsOf(name)));
   }
 
   async #loadStored(uuids: readonly Uuid[]): Promise<void> {
@@ -104,9 +104,9 @@ export class BatchEntries {
   }
 
   /** Returns the combined entry of a loaded UUID, including this batch's writes. No values are hidden. */
-  shown(uuid: Uuid): EntryState | undefined {
+  visible(uuid: Uuid): EntryState | undefined {
     const name = this.nameOf(uuid);
-    return this.later.has(name) ? shownEntry(this.creationsOf(name), this.merges) : this.current(name);
+    return this.later.has(name) ? visibleEntry(this.creationsOf(name), this.merges) : this.current(name);
   }
 
   /** Returns the state that is stored under a loaded UUID, including this batch's writes. */
@@ -131,7 +131,7 @@ export class BatchEntries {
   /** Returns the entries that this batch writes, as readers will see them. A removed entry maps to `undefined`. */
   staged(): Map<Uuid, EntryState | undefined> {
     const states = new Map<Uuid, EntryState | undefined>();
-    for (const [uuid, { write }] of this.slots) if (write) states.set(this.nameOf(uuid), this.shown(uuid));
+    for (const [uuid, { write }] of this.slots) if (write) states.set(this.nameOf(uuid), this.visible(uuid));
     return states;
   }
 

@@ -15,15 +15,15 @@ import {
 import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
 import {
   changeElements,
-  shownKeys,
   sumOf,
+  visibleKeys,
   withCounted,
   withElements,
-  withWhole,
+  withPlainValue,
   writeKey,
   writeNamed,
-} from "../merge-type/kind-writes.js";
-import { JOINT } from "../merge-type/shown-state.js";
+} from "../merge-type/merge-type-writes.js";
+import { JOINT } from "../merge-type/visible-state.js";
 import { replacedAttribute } from "./write-attribute.js";
 
 /**
@@ -103,7 +103,8 @@ const replacedIn = (state: AttributeState, written: Written, declared: DeclaredM
   if (whole && hasValue(state.register)) return overwritten(state, undefined, written);
   if (whole) return replacedAttribute(state, undefined, { changeId, merge: declared ?? "register" });
   let after = removed.length > 0 ? changeElements(state, removed, [], changeId) : state;
-  for (const [key] of keys) if (hasValue(shownKeys(after).get(key))) after = writeKey(after, key, undefined, changeId);
+  for (const [key] of keys)
+    if (hasValue(visibleKeys(after).get(key))) after = writeKey(after, key, undefined, changeId);
   for (const [kind] of named)
     if (hasValue(after?.named?.get(kind))) after = writeNamed(after, kind, undefined, changeId);
   return after;
@@ -113,7 +114,7 @@ const overwritten = (state: AttributeState, value: Version["value"], written: Wr
   const { changeId, waiting } = written;
   const versions = state.register ? versionsOf(state.register) : [];
   const left = versions.filter((one) => waiting.some((other) => compareChangeIds(one.changeId, other.changeId) === 0));
-  if (!state.register || left.length === 0) return withWhole(state, value, changeId);
+  if (!state.register || left.length === 0) return withPlainValue(state, value, changeId);
   if (value === undefined && left.length === versions.length) return state;
   return { ...state, register: writtenBeside(state.register, left, changeId, value) };
 };

@@ -28,15 +28,15 @@ import {
   addToCounter,
   changeElements,
   presentElements,
-  shownKeys,
-  withWhole,
+  visibleKeys,
+  withPlainValue,
   writeCounts,
   writeKeys,
   writeNamed,
-} from "../merge-type/kind-writes.js";
-import { hasOtherKinds, isAlone, shownState } from "../merge-type/shown-state.js";
+} from "../merge-type/merge-type-writes.js";
+import { hasOtherTypes, isAlone, visibleState } from "../merge-type/visible-state.js";
 import { encodedValue, joinedValue, visibleValue } from "../merge-type/visible-value.js";
-import { hasLostValues } from "../view/shown-conflicts.js";
+import { hasLostValues } from "../view/visible-conflicts.js";
 
 /** The context in which a local change writes one attribute. */
 export interface AttributeWrite {
@@ -68,7 +68,7 @@ export type WriteAttribute = (
  */
 export const replacedAttribute: WriteAttribute = (state, value, write) => {
   const { changeId, hidden, merge } = write;
-  if (value === undefined) return state && removeShown(state, write);
+  if (value === undefined) return state && removeVisible(state, write);
   if (isDefinedKind(merge)) return writeUsers(state, merge, value as Value, changeId, true);
   if (merge === "set" && !Array.isArray(value))
     throw invalid("A set must be written as an array. modify also accepts { add: […], remove: […] }.");
@@ -79,7 +79,7 @@ export const replacedAttribute: WriteAttribute = (state, value, write) => {
   if (merge === "counter" && !Number.isSafeInteger(value))
     throw invalid("A counter must be written as an integer. modify also accepts { increment: n }.");
   const keys = merge === "map" && Object.entries(value).filter(([, one]) => one !== undefined);
-  return writeWhole(state, merge, (keys ? Object.fromEntries(keys) : value) as Value, changeId, hidden);
+  return writeCompleteValue(state, merge, (keys ? Object.fromEntries(keys) : value) as Value, changeId, hidden);
 };
 
 /**
@@ -135,7 +135,7 @@ const invalid = (message: string): ReplicaError => new ReplicaError("invalid_cha
  * attribute has values of other merge types, the new value replaces them all. Otherwise only the differences are
  * written.
  */
-const writeWhole = (
+const writeCompleteValue = (
   state: AttributeState | undefined,
   merge: MergeKind,
   value: Value,
@@ -144,33 +144,33 @@ const writeWhole = (
 ): AttributeState | undefined => {
   const spared = merge === "set" ? presentElements(state).filter((key) => hidden.has(key)) : undefined;
   const elements = spared ? new Set([...keysOf(value as readonly Value[]), ...spared].sort()) : NO_ELEMENTS;
-  if (state && hasOtherKinds(state, merge)) {
+  if (state && hasOtherTypes(state, merge)) {
     const whole = merge === "set" ? [...elements].map((key) => readValue(elementBytes(key))) : value;
     const isEmpty = (merge === "set" || merge === "map") && Object.keys(whole).length === 0;
-    const shown = visibleValue(state, merge);
-    const before = shown === undefined ? undefined : encodeValue(shown);
+    const visible = visibleValue(state, merge);
+    const before = visible === undefined ? undefined : encodeValue(visible);
     const after = isEmpty ? undefined : encodeValue(whole);
     if (sameValue(before, after)) return state;
     const hasParts = (merge === "set" || merge === "map") && before !== undefined && after !== undefined;
-    if (!hasParts || hasLostValues(state, merge)) return withWhole(state, after, changeId);
+    if (!hasParts || hasLostValues(state, merge)) return withPlainValue(state, after, changeId);
   }
   switch (merge) {
     case "register": {
       const [bytes, current] = [encodeValue(value), state?.register?.value];
-      if (current && isShown(state, merge) && sameBytes(current, bytes)) return state;
+      if (current && isVisible(state, merge) && sameBytes(current, bytes)) return state;
       return { ...state, register: writtenRegister(state?.register, changeId, bytes) };
     }
     case "set":
       return changeElements(state, presentElements(state), [...elements], changeId);
     case "map":
-      return writeKeys(state, [...shownKeys(state).keys()], value as Attributes, changeId);
+      return writeKeys(state, [...visibleKeys(state).keys()], value as Attributes, changeId);
     case "counter":
       return addToCounter(state, (value as number) - countedIn(state ?? {}), changeId);
   }
 };
 
-const isShown = (state: AttributeState | undefined, kind: MergeKind | NamedKind): boolean =>
-  state === undefined || (visibleKind(state) ?? kind) === kind;
+const isVisible = (state: AttributeState | undefined, type: MergeKind | NamedKind): boolean =>
+  state === undefined || (visibleKind(state) ?? type) === type;
 
 const keysOf = (elements: readonly Value[]): ElementKey[] =>
   elements.map((element) => elementKey(encodeValue(element)));
@@ -181,14 +181,14 @@ const NO_ELEMENTS: ReadonlySet<ElementKey> = new Set();
  * Removes every value that the writer can see, of any merge type. Hidden values are kept. See section 2 of the data
  * model.
  */
-const removeShown = (state: AttributeState, write: AttributeWrite): AttributeState | undefined => {
+const removeVisible = (state: AttributeState, write: AttributeWrite): AttributeState | undefined => {
   const { changeId, hidden = NO_ELEMENTS } = write;
   const unread = shownNamed(state);
   if (unread) return writeNamed(state, unread.kind, undefined, changeId);
   if (!isAlone(state, undefined)) return removeSeveral(state, write);
   const merge = visibleKind(state);
   if (merge === "set" || merge === "map" || merge === "counter")
-    return writeWhole(state, merge, EMPTY[merge], changeId, hidden);
+    return writeCompleteValue(state, merge, EMPTY[merge], changeId, hidden);
   const value = state.register?.value;
   if (value === undefined || hidden.has(elementKey(value))) return state;
   return { ...state, register: writtenRegister(state.register, changeId, undefined) };
@@ -197,14 +197,14 @@ const removeShown = (state: AttributeState, write: AttributeWrite): AttributeSta
 const EMPTY = { set: [], map: {}, counter: 0 } as const;
 
 const removeSeveral = (state: AttributeState, { changeId, hidden, merge }: AttributeWrite): AttributeState => {
-  const shown = visibleValue(state, merge);
+  const visible = visibleValue(state, merge);
   // A removed counter reads as 0, so there is nothing left to remove.
-  if (shown === undefined || (merge === "counter" && shown === 0)) return state;
+  if (visible === undefined || (merge === "counter" && visible === 0)) return state;
   const isHidden = (value: Value): boolean => hidden?.has(elementKey(encodeValue(value))) ?? false;
-  if (!Array.isArray(shown)) return isHidden(shown) ? state : withWhole(state, undefined, changeId);
-  const left = shown.filter(isHidden);
-  if (left.length === shown.length) return state;
-  return withWhole(state, left.length === 0 ? undefined : encodeValue(left), changeId);
+  if (!Array.isArray(visible)) return isHidden(visible) ? state : withPlainValue(state, undefined, changeId);
+  const left = visible.filter(isHidden);
+  if (left.length === visible.length) return state;
+  return withPlainValue(state, left.length === 0 ? undefined : encodeValue(left), changeId);
 };
 
 /**
@@ -221,10 +221,10 @@ const writeUsers = (
   isWhole: boolean,
 ): AttributeState => {
   const [first, ...others] = valuesIn(state?.named?.get(merge.name));
-  const isCurrent = first !== undefined && isShown(state, merge.name);
+  const isCurrent = first !== undefined && isVisible(state, merge.name);
   const stored = first && joinedValue(merge, [first, ...others]);
-  const shown = state && !isCurrent ? valueOfOtherKind(state, merge) : undefined;
-  const current = stored !== undefined && shown !== undefined ? merge.join(stored, shown) : (stored ?? shown);
+  const visible = state && !isCurrent ? valueOfOtherType(state, merge) : undefined;
+  const current = stored !== undefined && visible !== undefined ? merge.join(stored, visible) : (stored ?? visible);
   if (state && isCurrent && isWhole && sameBytes(encodeValue(merge.show(current)), encodeValue(written))) return state;
   const base = current ?? merge.empty;
   const value = encodedValue(merge, merge.join(base, merge.change(base, written, changeId)));
@@ -236,7 +236,7 @@ const writeUsers = (
  * Converts the attribute's current value from another merge type, if the custom type accepts it. The conversion uses
  * that value's change ID, so that it counts once even if two nodes convert it.
  */
-const valueOfOtherKind = <T>(state: AttributeState, merge: DefinedKind<T>): T | undefined => {
+const valueOfOtherType = <T>(state: AttributeState, merge: DefinedKind<T>): T | undefined => {
   const [value, changeId] = [visibleValue(state, undefined), newestChangeOf(state)];
   if (value === undefined || changeId === undefined) return undefined;
   try {
@@ -258,7 +258,7 @@ export const visibleCopy = (
 ): Map<string, AttributeState> => {
   const copies = new Map<string, AttributeState>();
   for (const [name, stored] of attributes) {
-    const state = shownState(stored, merges.get(name));
+    const state = visibleState(stored, merges.get(name));
     const [named, value] = [shownNamed(state), visibleValue(state, undefined)];
     if (named === undefined && value === undefined) continue;
     const copy = named
@@ -280,10 +280,10 @@ export const revertedAttribute = (
   changeId: ChangeId,
   merge: DeclaredMerge,
 ): AttributeState => {
-  const named = shownNamed(shownState(before, merge));
+  const named = shownNamed(visibleState(before, merge));
   if (named) return writeNamed(state, named.kind, oneValue(name, named, merge), changeId);
   const value = visibleValue(before, merge);
-  return withWhole(state, value === undefined ? undefined : encodeValue(value), changeId);
+  return withPlainValue(state, value === undefined ? undefined : encodeValue(value), changeId);
 };
 
 /**
@@ -292,12 +292,12 @@ export const revertedAttribute = (
  *
  * @throws ReplicaError `unknown_merge_kind`.
  */
-const oneValue = (attribute: string, { kind, values }: ShownNamed, known: DeclaredMerge): ValueBytes => {
+const oneValue = (attribute: string, { kind: type, values }: ShownNamed, known: DeclaredMerge): ValueBytes => {
   const [value, ...others] = values;
   if (others.length === 0) return value;
-  if (typeof known === "object" && known.name === kind) return encodedValue(known, joinedValue(known, values));
+  if (typeof known === "object" && known.name === type) return encodedValue(known, joinedValue(known, values));
   throw new ReplicaError(
     "unknown_merge_kind",
-    `Attribute ${JSON.stringify(attribute)} has ${values.length} values that cannot be merged, because this node does not know the merge type ${kind}. Resolve the conflict on a node that has this merge type, or keep the winner.`,
+    `Attribute ${JSON.stringify(attribute)} has ${values.length} values that cannot be merged, because this node does not know the merge type ${type}. Resolve the conflict on a node that has this merge type, or keep the winner.`,
   );
 };

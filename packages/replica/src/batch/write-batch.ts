@@ -17,18 +17,18 @@ import { encodeEntry, type IncomingWrites, overwrittenRecord } from "@concordat/
 import type { Operation } from "@concordat/storage";
 import { referrersOf } from "../constraint/dangling-references.js";
 import { UniqueChanges } from "../constraint/unique-index.js";
+import { combinedRowBytes } from "../database/combined-rows.js";
 import { CommitBuilder } from "../database/commit-builder.js";
 import { counterBaseOperations } from "../database/counter-base.js";
 import type { Database } from "../database/database.js";
 import { isHistoryRecord } from "../database/history-record.js";
-import { derivedKey, entryKey, togetherKey } from "../database/key-space.js";
-import { noteOperations } from "../database/notes.js";
+import { combinedKey, derivedKey, entryKey } from "../database/key-space.js";
+import { localNoteOperations } from "../database/local-notes.js";
 import { stateOf } from "../database/stored-state.js";
-import { unitedRowBytes } from "../database/united-rows.js";
 import { inTurns } from "../runtime/in-turns.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { conflictOperation, purgeOperations, RowChanges } from "../view/derived-rows.js";
-import { hasConflicts, isPlainUnder } from "../view/shown-conflicts.js";
+import { hasConflicts, isPlainUnder } from "../view/visible-conflicts.js";
 import { BatchEntries } from "./batch-entries.js";
 import { changedCreations } from "./changed-creations.js";
 import { EntrySlot, type SlotWrite } from "./entry-slot.js";
@@ -47,8 +47,8 @@ export class WriteBatch extends BatchEntries {
   readonly builder: CommitBuilder;
   /** The batch's changes to unique values. It is `undefined` if the schema has no unique attributes. */
   readonly claims: UniqueChanges | undefined;
-  /** The notes to write, by name. `undefined` removes a note. */
-  readonly notes = new Map<string, string | undefined>();
+  /** The local notes to write, by name. `undefined` removes a note. */
+  readonly localNotes = new Map<string, string | undefined>();
   writes = false;
   /** The first entry that was not written because it is too large. */
   tooLarge: TooLargeEntry | undefined;
@@ -77,8 +77,8 @@ export class WriteBatch extends BatchEntries {
    *
    * @param record the encoding of `after`.
    */
-  stageShown(after: EntryState, record: Uint8Array, changeId: ChangeId): void {
-    const before = this.shown(after.uuid);
+  stageCombined(after: EntryState, record: Uint8Array, changeId: ChangeId): void {
+    const before = this.visible(after.uuid);
     const creations = before ? this.creationsOf(after.uuid) : [];
     if (before && !sameCreation(before, after)) {
       for (const one of liveCreations(creations)) this.stage(deletedEntry(one, changeId), undefined, true);
@@ -96,12 +96,12 @@ export class WriteBatch extends BatchEntries {
   }
 
   /** Writes `state` under its UUID, which must be loaded. */
-  stage(state: EntryState, record: Uint8Array = this.encode(state), areClaimsNoted = false): void {
+  stage(state: EntryState, record: Uint8Array = this.encode(state), areClaimsTracked = false): void {
     if (record.length > this.recordBytesMax) {
       this.tooLarge ??= { uuid: state.uuid, bytes: record.length };
       return;
     }
-    this.#replace(state.uuid, { record, state, kind: "put" }, areClaimsNoted);
+    this.#replace(state.uuid, { record, state, kind: "put" }, areClaimsTracked);
     this.builder.raiseClock(newestChangeOfEntry(state).ts);
   }
 
@@ -155,8 +155,8 @@ export class WriteBatch extends BatchEntries {
    */
   async commit(): Promise<number> {
     const { builder, claims, database } = this;
-    const joined = await this.#joinedWrites();
-    for (const name of joined) this.#order(name);
+    const combined = await this.#combinedWrites();
+    for (const name of combined) this.#order(name);
     const rows = new RowChanges(database.index);
     let written = 0;
     await inTurns(database.store, this.slots, ([uuid, slot]) => {
@@ -174,30 +174,30 @@ export class WriteBatch extends BatchEntries {
       } else if (stored) builder.removeEntry(uuid, stored);
       if (write.kind === "plain") return;
       const before = slot.before;
-      if (before && !record && database.hasUnited) builder.addOperations([this.#otherName(before)]);
-      const isJoined = joined.size > 0 && joined.has(this.nameOf(uuid));
+      if (before && !record && database.hasCombined) builder.addOperations([this.#otherName(before)]);
+      const isCombined = combined.size > 0 && combined.has(this.nameOf(uuid));
       // A plain or missing entry has no purge, counter or conflict rows.
       if (!this.#isPlain(before) || !this.#isPlain(state)) {
         builder.addOperations(purgeOperations(uuid, before, state));
         builder.addOperations(counterBaseOperations(database, uuid, before, state));
-        const [had, has] = isJoined ? [] : [hasConflicts(before, this.merges), hasConflicts(state, this.merges)];
+        const [had, has] = isCombined ? [] : [hasConflicts(before, this.merges), hasConflicts(state, this.merges)];
         if (had !== has) builder.addOperations([conflictOperation(uuid, has === true)]);
       }
-      if (isJoined) return;
+      if (isCombined) return;
       if (state && this.#drawn.has(uuid)) rows.create(state);
       else rows.replace(uuid, before, state);
     });
-    const joinedCreations = joined.size === 0 ? database.joinedCreations : this.#followJoined(joined, rows);
+    const combinedCreations = combined.size === 0 ? database.combinedCreations : this.#writeCombined(combined, rows);
     builder.addOperations(await rows.operations(database.store));
     if (claims) {
       await claims.load(database.store);
       await inTurns(database.store, claims.changed, (key) => builder.addOperations(claims.operationsFor(key)));
     }
-    await this.#showAnew(rows.targets);
-    builder.addOperations(noteOperations(this.notes));
+    await this.#republishAffected(rows.targets);
+    builder.addOperations(localNoteOperations(this.localNotes));
     await builder.commit();
-    if (database.areaNews.isWatched) database.areaNews.note(this.#records(), database.table.servers);
-    database.joinedCreations = joinedCreations;
+    if (database.areaNews.isWatched) database.areaNews.observe(this.#records(), database.table.servers);
+    database.combinedCreations = combinedCreations;
     return written;
   }
 
@@ -214,9 +214,9 @@ export class WriteBatch extends BatchEntries {
   }
 
   /** Returns the UUIDs that have several creations, at least one of which this batch writes. */
-  async #joinedWrites(): Promise<ReadonlySet<Uuid>> {
+  async #combinedWrites(): Promise<ReadonlySet<Uuid>> {
     const names = new Set<Uuid>();
-    if (!this.database.hasUnited) return names;
+    if (!this.database.hasCombined) return names;
     for (const [uuid, slot] of this.slots) {
       const lost = slot.write && slot.lostUuid;
       if (lost) names.add(lost);
@@ -245,22 +245,22 @@ export class WriteBatch extends BatchEntries {
    * Writes the combined entry of each UUID and its derived rows. Returns the new number of live creations that are part
    * of another entry.
    */
-  #followJoined(names: ReadonlySet<Uuid>, rows: RowChanges): number {
-    let joined = this.database.joinedCreations;
+  #writeCombined(names: ReadonlySet<Uuid>, rows: RowChanges): number {
+    let combined = this.database.combinedCreations;
     for (const name of names) {
-      const row = this.united.get(name);
+      const row = this.combinedRows.get(name);
       const holder = this.slots.get(name);
-      const before = row ? stateOf(this.database, row.shown) : holder?.before;
-      const after = this.shown(name);
+      const before = row ? stateOf(this.database, row.visible) : holder?.before;
+      const after = this.visible(name);
       const creations = this.creationsOf(name);
       const later = creations.flatMap(({ uuid, conflictOf }) => (conflictOf ? [uuid] : []));
-      const now = { later, joined: Math.max(0, creations.filter(({ kind }) => kind === "live").length - 1) };
-      const value = after && now.later.length > 0 ? unitedRowBytes(now, this.encode(after)) : undefined;
-      this.builder.addOperations([{ key: togetherKey(name), value }]);
-      for (const uuid of this.placesOf(name)) {
+      const now = { later, extraLive: Math.max(0, creations.filter(({ kind }) => kind === "live").length - 1) };
+      const value = after && now.later.length > 0 ? combinedRowBytes(now, this.encode(after)) : undefined;
+      this.builder.addOperations([{ key: combinedKey(name), value }]);
+      for (const uuid of this.storedUuidsOf(name)) {
         // A single creation can only have a deletion conflict. All other conflicts belong to the combined entry.
-        const [creation, shown] = [this.current(uuid), uuid === name ? after : undefined];
-        const states = [creation?.kind === "tombstone" && creation, shown?.kind === "live" && shown];
+        const [creation, visible] = [this.current(uuid), uuid === name ? after : undefined];
+        const states = [creation?.kind === "tombstone" && creation, visible?.kind === "live" && visible];
         const hasConflict = states.some((state) => state && hasConflicts(state, this.merges));
         const hasApart = uuid === name && creationsApart(creations).length > 0;
         this.builder.addOperations([conflictOperation(uuid, hasConflict || hasApart)]);
@@ -273,21 +273,22 @@ export class WriteBatch extends BatchEntries {
       // too.
       this.claims?.replace(name, before, after);
       this.claims?.replace(name, this.current(name), after);
-      joined += now.joined - (row?.joined ?? 0);
+      combined += now.extraLive - (row?.extraLive ?? 0);
     }
-    return joined;
+    return combined;
   }
 
   /** Moves entries to the end of the feed if this batch changes their hidden values without writing them. */
-  async #showAnew(targets: readonly Uuid[]): Promise<void> {
-    const anew = await referrersOf(this.database, targets);
-    for (const uuid of this.claims?.settledAnew(this.database.index.constraints.uniquePolicy) ?? []) anew.add(uuid);
-    const others = [...anew].filter((uuid) => this.slots.get(uuid)?.write === undefined);
+  async #republishAffected(targets: readonly Uuid[]): Promise<void> {
+    const affected = await referrersOf(this.database, targets);
+    for (const uuid of this.claims?.withChangedVisibility(this.database.index.constraints.uniquePolicy) ?? [])
+      affected.add(uuid);
+    const others = [...affected].filter((uuid) => this.slots.get(uuid)?.write === undefined);
     for (let start = 0; start < others.length; start += REPLICA_LIMITS.entriesReadMax) {
       const uuids = others.slice(start, start + REPLICA_LIMITS.entriesReadMax);
-      const places = this.database.hasUnited ? await this.#storedPlaces(uuids) : uuids;
-      const values = await this.database.store.getMany(places.map(entryKey));
-      for (const [at, uuid] of places.entries()) this.builder.moveEntry(uuid, values[at]);
+      const storedUuids = this.database.hasCombined ? await this.#storedUuids(uuids) : uuids;
+      const values = await this.database.store.getMany(storedUuids.map(entryKey));
+      for (const [at, uuid] of storedUuids.entries()) this.builder.moveEntry(uuid, values[at]);
     }
   }
 
@@ -295,17 +296,21 @@ export class WriteBatch extends BatchEntries {
    * Returns, for each UUID, the UUID under which one of its creations is stored. Creations that the batch writes are
    * skipped.
    */
-  async #storedPlaces(uuids: readonly Uuid[]): Promise<Uuid[]> {
+  async #storedUuids(uuids: readonly Uuid[]): Promise<Uuid[]> {
     await this.load(uuids);
-    const places = uuids.map((uuid) => this.placesOf(uuid).find((place) => this.slots.get(place)?.stored));
-    return places.filter((place) => place !== undefined && this.slots.get(place)?.write === undefined) as Uuid[];
+    const storedUuids = uuids.map((uuid) =>
+      this.storedUuidsOf(uuid).find((storedUuid) => this.slots.get(storedUuid)?.stored),
+    );
+    return storedUuids.filter(
+      (storedUuid) => storedUuid !== undefined && this.slots.get(storedUuid)?.write === undefined,
+    ) as Uuid[];
   }
 
-  #replace(uuid: Uuid, write: SlotWrite, areClaimsNoted = false): void {
+  #replace(uuid: Uuid, write: SlotWrite, areClaimsTracked = false): void {
     const slot = this.slots.get(uuid) ?? new EntrySlot(this.database, undefined);
     const lost = write.state?.conflictOf ?? slot.lostUuid;
-    if (lost) this.noteLater(lost, uuid);
-    else if (!areClaimsNoted) this.claims?.replace(uuid, slot.known, write.state);
+    if (lost) this.trackLater(lost, uuid);
+    else if (!areClaimsTracked) this.claims?.replace(uuid, slot.known, write.state);
     slot.write = write;
     this.slots.set(uuid, slot);
     this.writes = true;

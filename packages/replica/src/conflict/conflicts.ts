@@ -11,23 +11,23 @@ import {
   type ValueKey,
   valueKeyBytes,
 } from "../constraint/ruled-values.js";
+import { visibleIn } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 import {
   behind,
   conflictKey,
   contestedKey,
   invalidKey,
-  noteKey,
-  notesFrom,
+  localNoteKey,
+  localNotesFrom,
   referenceKey,
   SPACES,
 } from "../database/key-space.js";
 import { pagesOf, withSnapshot } from "../database/snapshot-reads.js";
 import { creationsOf, readStates } from "../database/stored-state.js";
-import { shownIn } from "../database/united-rows.js";
 import { invalidEntries, referenceConflicts, uniqueConflicts } from "./constraint-conflicts.js";
 import { type ConflictReading, entryConflicts } from "./entry-conflicts.js";
-import { noteOfWaiting, waitingConflicts } from "./waiting-conflicts.js";
+import { localNoteOfWaiting, waitingConflicts } from "./waiting-conflicts.js";
 
 /** The key ranges that point to conflicts, in the order in which conflicts are listed. */
 const SOURCES = {
@@ -35,7 +35,7 @@ const SOURCES = {
   unique: { range: SPACES.contested, conflictsOf: uniqueConflicts },
   reference: { range: SPACES.reference, conflictsOf: referenceConflicts },
   invalid: { range: SPACES.invalid, conflictsOf: invalidEntries },
-  waiting: { range: notesFrom(WAITING), conflictsOf: waitingConflicts },
+  waiting: { range: localNotesFrom(WAITING), conflictsOf: waitingConflicts },
 } as const;
 
 type Source = keyof typeof SOURCES;
@@ -59,37 +59,40 @@ export const listConflicts = async (database: Database, options: ConflictsOption
 
 /** Returns the conflict with this ID, or `undefined` if it is unknown or already resolved. */
 export const findConflict = async (database: Database, id: string): Promise<Conflict | undefined> => {
-  const place = placeOf(id);
-  const found = place && (await reading(database, (context) => conflictsAt(context, place.source, [place.key])));
+  const location = locationOf(id);
+  const found =
+    location && (await reading(database, (context) => conflictsAt(context, location.source, [location.key])));
   return found?.find((conflict) => conflict.id === id);
 };
 
 const reading = <T>(database: Database, read: (context: ConflictReading) => Promise<T>): Promise<T> => {
   const { index } = database;
-  return withSnapshot(database.store, (stored) => read({ database, index, stored, shown: shownIn(database, stored) }));
+  return withSnapshot(database.store, (stored) =>
+    read({ database, index, stored, visible: visibleIn(database, stored) }),
+  );
 };
 
 async function* conflictsAfter(context: ConflictReading, after = ""): AsyncGenerator<Conflict> {
-  const place = placeOf(after);
-  if (place) yield* (await conflictsAt(context, place.source, [place.key])).filter(({ id }) => id > after);
-  for (const source of IN_ORDER.slice(place && IN_ORDER.indexOf(place.source)))
-    for await (const keys of keysAfter(context, source, source === place?.source ? place.key : undefined))
+  const location = locationOf(after);
+  if (location) yield* (await conflictsAt(context, location.source, [location.key])).filter(({ id }) => id > after);
+  for (const source of IN_ORDER.slice(location && IN_ORDER.indexOf(location.source)))
+    for await (const keys of keysAfter(context, source, source === location?.source ? location.key : undefined))
       yield* await SOURCES[source].conflictsOf(context, keys);
 }
 
 async function* keysAfter(
-  { database, index, stored, shown }: ConflictReading,
+  { database, index, stored, visible }: ConflictReading,
   source: Source,
   key: Uint8Array | undefined,
 ): AsyncGenerator<readonly Uint8Array[]> {
-  if (source === "reference") yield* doubtfulReferences(database, shown, index, key);
+  if (source === "reference") yield* doubtfulReferences(database, visible, index, key);
   else for await (const rows of pagesOf(stored, behind(SOURCES[source].range, key))) yield rows.map((row) => row.key);
 }
 
 /** Returns the conflicts in which an entry is the winner or a loser. */
 const conflictsOfEntry = async (context: ConflictReading, uuid: Uuid): Promise<Conflict[]> => {
   const { index } = context.database;
-  const [state] = await readStates(context.database, [uuid], context.shown);
+  const [state] = await readStates(context.database, [uuid], context.visible);
   const creations = await creationsOf(context.database, context.stored, state?.uuid ?? uuid);
   const claims = [...uniqueValuesOf(state, index).keys()];
   const targets = [...targetsOf(referencesOf(state, index.constraints))];
@@ -100,7 +103,7 @@ const conflictsOfEntry = async (context: ConflictReading, uuid: Uuid): Promise<C
     invalid: [invalidKey(uuid)],
     waiting: [],
   };
-  for await (const rows of pagesOf(context.stored, notesFrom(waitingFor(uuid))))
+  for await (const rows of pagesOf(context.stored, localNotesFrom(waitingFor(uuid))))
     keys.waiting.push(...rows.map(({ key }) => key));
   const conflicts: Conflict[] = [];
   for (const source of IN_ORDER) conflicts.push(...(await conflictsAt(context, source, keys[source])));
@@ -117,13 +120,13 @@ const conflictsAt = async (context: ConflictReading, source: Source, keys: Uint8
  * Returns the key of the row that points to a conflict. A conflict ID starts with the conflict's kind and the parts of
  * that key.
  */
-const placeOf = (id: string): { readonly source: Source; readonly key: Uint8Array } | undefined => {
+const locationOf = (id: string): { readonly source: Source; readonly key: Uint8Array } | undefined => {
   const [kind = "", first = "", second = ""] = id.split(".");
   if (kind === "unique" && CLAIM_KEY.test(first))
     return { source: kind, key: contestedKey(valueKeyBytes(first as ValueKey)) };
   const [uuid, other] = [parseUuid(first), parseUuid(second)];
   if (uuid === undefined) return undefined;
-  if (kind === "waiting") return { source: kind, key: noteKey(noteOfWaiting(id)) };
+  if (kind === "waiting") return { source: kind, key: localNoteKey(localNoteOfWaiting(id)) };
   if (kind === "invalid") return { source: kind, key: invalidKey(uuid) };
   if (kind === "reference") return other && { source: kind, key: referenceKey(uuid, other) };
   return ["creation", "deletion", "overwrite"].includes(kind) ? { source: "entry", key: conflictKey(uuid) } : undefined;

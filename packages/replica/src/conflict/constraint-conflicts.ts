@@ -15,17 +15,17 @@ import { readUniqueRows } from "../constraint/unique-index.js";
 import { violationsOf, violationText } from "../constraint/violations.js";
 import { uuidAtEnd, uuidsOfReferenceKey } from "../database/key-space.js";
 import { readStates } from "../database/stored-state.js";
-import { standingsOf } from "../merge-type/shown-state.js";
+import { standingsOf } from "../merge-type/visible-state.js";
 import { contentView } from "../view/entry-view.js";
 import { type ConflictsAt, conflictNames, deletedEntryOf } from "./entry-conflicts.js";
 
 /** Builds the conflicts over unique values. `rows` are the keys of the contested values. */
-export const uniqueConflicts: ConflictsAt = async ({ database, shown }, rows) => {
+export const uniqueConflicts: ConflictsAt = async ({ database, visible }, rows) => {
   const { constraints } = database.index;
   const keys = rows.map((key) => valueKeyOfBytes(key.subarray(1)));
-  const claimants = await readUniqueRows(shown, keys);
+  const claimants = await readUniqueRows(visible, keys);
   const uuids = [...claimants.values()].flatMap((claims) => [...claims.keys()]);
-  const states = new Map((await readStates(database, uuids, shown)).map((state) => [state?.uuid, state]));
+  const states = new Map((await readStates(database, uuids, visible)).map((state) => [state?.uuid, state]));
   return keys.flatMap((key) => {
     const { holder, masked } = settleUnique([...(claimants.get(key)?.values() ?? [])], constraints.uniquePolicy);
     const [first] = masked;
@@ -34,7 +34,7 @@ export const uniqueConflicts: ConflictsAt = async ({ database, shown }, rows) =>
     const value = readValue(claim.bytes);
     const side = ({ uuid, changeId }: UniqueClaim): ConflictSide => ({ uuid, changeId, value });
     const { name, isHidden, isKept } = ruledAttribute(claim.attribute, constraints);
-    const place = holder
+    const subject = holder
       ? `Entry ${holder.uuid} had the value first, so it is hidden in the others.`
       : "The value is hidden in all of them.";
     const all = `Entry ${holder?.uuid ?? first.uuid} had the value first. Give the others a different value.`;
@@ -44,7 +44,7 @@ export const uniqueConflicts: ConflictsAt = async ({ database, shown }, rows) =>
       uuid: first.uuid,
       attribute: name,
       key: undefined,
-      message: `${count} entries have the same value for the unique attribute ${JSON.stringify(name)}. ${isHidden ? place : all}`,
+      message: `${count} entries have the same value for the unique attribute ${JSON.stringify(name)}. ${isHidden ? subject : all}`,
       winner: holder && side(holder),
       losers: masked.map(side),
       resolutions: isKept ? [] : holder ? (["keep-winner", "keep-loser"] as const) : (["keep-loser"] as const),
@@ -52,16 +52,16 @@ export const uniqueConflicts: ConflictsAt = async ({ database, shown }, rows) =>
   });
 };
 
-export const referenceConflicts: ConflictsAt = async ({ database, stored, shown }, keys) => {
+export const referenceConflicts: ConflictsAt = async ({ database, stored, visible }, keys) => {
   const { constraints } = database.index;
   const pairs = keys.map(uuidsOfReferenceKey);
-  const targets = await readTargets(database, shown, new Set(pairs.map(({ target }) => target)));
+  const targets = await readTargets(database, visible, new Set(pairs.map(({ target }) => target)));
   const dangling = pairs.filter(({ target }) => !targets.has(target));
   const referrers = dangling.map(({ referrer }) => referrer);
-  const states = await readStates(database, referrers, shown);
+  const states = await readStates(database, referrers, visible);
   const missing = [...new Set(dangling.map(({ target }) => target))];
   const deleted = new Map<Uuid | undefined, { readonly target: ConflictSide }>();
-  for (const [at, state] of (await readStates(database, missing, shown)).entries()) {
+  for (const [at, state] of (await readStates(database, missing, visible)).entries()) {
     if (state?.kind !== "tombstone") continue;
     const content = contentView((await deletedEntryOf(database, stored, state)).entry.attributes, constraints.merges);
     deleted.set(missing[at], { target: { uuid: state.uuid, changeId: deletedAtOf(state), ...content } });
@@ -95,10 +95,10 @@ const isAccepted = (state: AttributeState | undefined, target: Uuid): boolean =>
   state !== undefined &&
   standingsOf(state).some(([value, , , , isMeant]) => isMeant && parseUuid(String(value)) === target);
 
-export const invalidEntries: ConflictsAt = async ({ database, shown }, keys) => {
+export const invalidEntries: ConflictsAt = async ({ database, visible }, keys) => {
   const { constraints } = database.index;
   const uuids = keys.map(uuidAtEnd);
-  const states = await readStates(database, uuids, shown);
+  const states = await readStates(database, uuids, visible);
   return uuids.flatMap((uuid, at) => {
     const state = states[at];
     const violations = violationsOf(state, constraints);

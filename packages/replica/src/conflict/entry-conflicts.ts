@@ -19,16 +19,16 @@ import type { Conflict, ConflictKind, ConflictSide } from "../api/conflict.js";
 import { fitsType } from "../api/entry-kinds.js";
 import { ruledAttribute } from "../constraint/constraints.js";
 import { uniqueValuesOf } from "../constraint/ruled-values.js";
+import type { RowSource } from "../database/combined-rows.js";
 import type { ConstraintIndex, Constraints, DeclaredMerges, RowRules } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { uuidAtEnd } from "../database/key-space.js";
 import { creationsOf, readStates } from "../database/stored-state.js";
-import type { RowSource } from "../database/united-rows.js";
 import { ASSIGNED } from "../merge-type/counter-assignments.js";
-import { partedKind, shownEntry, takesValue } from "../merge-type/shown-state.js";
+import { partedType, takesValue, visibleEntry } from "../merge-type/visible-state.js";
 import { kindOfEntry, visibleValue } from "../merge-type/visible-value.js";
 import { contentView } from "../view/entry-view.js";
-import { shownConflicts } from "../view/shown-conflicts.js";
+import { visibleConflicts } from "../view/visible-conflicts.js";
 
 /** The snapshot from which conflicts are read. */
 export interface ConflictReading {
@@ -37,7 +37,7 @@ export interface ConflictReading {
   readonly index: ConstraintIndex;
   readonly stored: Snapshot;
   /** A view of the same snapshot in which the creations of each UUID are combined into one entry. */
-  readonly shown: Snapshot;
+  readonly visible: Snapshot;
 }
 
 /** Builds the conflicts that the rows with these keys point to, sorted by key and ID. */
@@ -47,11 +47,11 @@ export type ConflictsAt = (reading: ConflictReading, keys: readonly Uint8Array[]
  * Builds the conflicts inside entries, in the order of `keys`. These are updates that lost to a deletion, creations in
  * different areas, and overwritten values.
  */
-export const entryConflicts: ConflictsAt = async ({ database, stored, shown }, keys) => {
+export const entryConflicts: ConflictsAt = async ({ database, stored, visible }, keys) => {
   const { constraints } = database.index;
   const uuids = keys.map(uuidAtEnd);
   const creations = await readStates(database, uuids, stored);
-  const entries = database.hasUnited ? await readStates(database, uuids, shown) : creations;
+  const entries = database.hasCombined ? await readStates(database, uuids, visible) : creations;
   const conflicts: Conflict[] = [];
   for (const [at, uuid] of uuids.entries()) {
     const [creation, entry] = [creations[at], entries[at]];
@@ -60,7 +60,7 @@ export const entryConflicts: ConflictsAt = async ({ database, stored, shown }, k
     const lost = gone?.deleted.find((one) => lostUpdates(one));
     if (gone && lost?.uuid === uuid) conflicts.push(deletionView(lost, gone.entry, constraints.merges));
     if (entry?.kind !== "live" || entry.uuid !== uuid) continue;
-    const apart = database.hasUnited ? creationsApart(await creationsOf(database, stored, uuid)) : [];
+    const apart = database.hasCombined ? creationsApart(await creationsOf(database, stored, uuid)) : [];
     if (apart.length > 0) conflicts.push(apartView(entry, apart, constraints.merges));
     conflicts.push(...overwriteViews(entry, database.index));
   }
@@ -73,12 +73,12 @@ export const entryConflicts: ConflictsAt = async ({ database, stored, shown }, k
 export const deletedEntryOf = async (database: Database, stored: RowSource, tombstone: Tombstone) => {
   const creations = await creationsOf(database, stored, tombstone.conflictOf ?? tombstone.uuid);
   const deleted = deletedWith(tombstone, creations);
-  return { deleted, entry: shownEntry(deleted.map(undeletedEntry), database.index.constraints.merges) as LiveEntry };
+  return { deleted, entry: visibleEntry(deleted.map(undeletedEntry), database.index.constraints.merges) as LiveEntry };
 };
 
 /** Builds the conflicts over values of an entry that were overwritten concurrently, sorted by ID. */
 const overwriteViews = (entry: LiveEntry, index: RowRules): Conflict[] =>
-  shownConflicts(entry, mergesOf(entry, index.constraints))
+  visibleConflicts(entry, mergesOf(entry, index.constraints))
     .flatMap((conflict) => (conflict.kind === "overwrite" ? [overwriteView(entry, conflict, index)] : []))
     .sort((left, right) => (left.id < right.id ? -1 : 1));
 
@@ -88,7 +88,7 @@ const overwriteViews = (entry: LiveEntry, index: RowRules): Conflict[] =>
  */
 const mergesOf = ({ attributes }: LiveEntry, constraints: Constraints): DeclaredMerges => {
   const own = Object.entries(kindOfEntry(attributes, constraints)?.stored ?? {}).flatMap(([name, rules]) => {
-    const [state, merge] = [attributes.get(name), partedKind(rules.merge)];
+    const [state, merge] = [attributes.get(name), partedType(rules.merge)];
     const value = state && merge && visibleValue(state, merge);
     return merge && value !== undefined && fitsType(value, rules) ? [[name, merge] as const] : [];
   });
@@ -135,13 +135,13 @@ const overwriteView = (state: LiveEntry, conflict: OverwriteConflict, index: Row
   const { constraints } = index;
   const { uuid } = state;
   const side = ({ changeId, value }: Version): ConflictSide => ({ uuid, changeId, value: value && readValue(value) });
-  const place = `${key === undefined ? "Attribute" : `Key ${JSON.stringify(key)} of`} ${JSON.stringify(attribute)}`;
+  const subject = `${key === undefined ? "Attribute" : `Key ${JSON.stringify(key)} of`} ${JSON.stringify(attribute)}`;
   // The loser cannot be restored as a second entry if that entry would need the same required unique values.
   const isOneOnly = [...uniqueValuesOf(state, index).values()].some((claim) => {
     const { isKept, name } = ruledAttribute(claim.attribute, constraints);
     return isKept && name !== attribute;
   });
-  const kind = partedKind(constraints.merges.get(attribute)) ?? "register";
+  const kind = partedType(constraints.merges.get(attribute)) ?? "register";
   const isFitting = losers.every(({ value }) => key !== undefined || !value || takesValue(kind, readValue(value)));
   const stored = state.attributes.get(attribute) ?? {};
   const isAssigned =
@@ -154,7 +154,7 @@ const overwriteView = (state: LiveEntry, conflict: OverwriteConflict, index: Row
     key,
     message: isAssigned
       ? `The counter ${JSON.stringify(attribute)} was set on several nodes at once, and its value includes all of those changes. Resolve the conflict, or set the counter again, to correct it.`
-      : `${place} was written concurrently on different nodes. The latest write won.`,
+      : `${subject} was written concurrently on different nodes. The latest write won.`,
     winner: side(winner),
     losers: losers.map(side),
     resolutions: isFitting ? ["keep-winner", ...forLoser] : ["keep-winner"],

@@ -20,8 +20,8 @@ import { uniqueValuesOf } from "../constraint/ruled-values.js";
 import { readUniqueRows } from "../constraint/unique-index.js";
 import { readStates } from "../database/stored-state.js";
 import { ASSIGNED } from "../merge-type/counter-assignments.js";
-import { withElements, withWhole, writeKey } from "../merge-type/kind-writes.js";
-import { hasOtherKinds, shownState } from "../merge-type/shown-state.js";
+import { withElements, withPlainValue, writeKey } from "../merge-type/merge-type-writes.js";
+import { hasOtherTypes, visibleState } from "../merge-type/visible-state.js";
 import { sha256Of } from "../runtime/sha256-of.js";
 import type { EntryTransaction } from "../transaction/entry-transaction.js";
 import { withAssignment, withStandings } from "../transaction/write-notes.js";
@@ -56,14 +56,14 @@ export const resolveConflict = async (
     throw new ReplicaError("conflict_not_found", `Conflict ${id} does not exist. It may already have been resolved.`);
   if (action === "bring-back" && first.target)
     return resolveDeletion(transaction, await transaction.stateOf(first.target.uuid), action);
-  const settled = conflicts.filter(({ losers, resolutions }) => losers[loser] && resolutions.includes(action));
-  if (settled.length === 0) throw notSettledBy(first, action, loser);
+  const resolved = conflicts.filter(({ losers, resolutions }) => losers[loser] && resolutions.includes(action));
+  if (resolved.length === 0) throw notResolvedBy(first, action, loser);
   let result: Uuid | undefined;
-  for (const one of settled) result = await settle(transaction, one, action, one.losers[loser] as ConflictSide);
+  for (const one of resolved) result = await resolve(transaction, one, action, one.losers[loser] as ConflictSide);
   return conflicts.length === 1 ? result : undefined;
 };
 
-const settle = async (
+const resolve = async (
   transaction: EntryTransaction,
   conflict: Conflict,
   action: Action,
@@ -85,14 +85,14 @@ const settle = async (
     if (side?.value === undefined) continue;
     const { uuid, value } = side;
     await transaction.rewrite(uuid, (entry) => {
-      const written = settledValue(transaction, entry, attribute, encodeValue(value), isAccepted || side === kept);
-      return withSettled(transaction, entry, attribute, written, isAccepted);
+      const written = resolvedValue(transaction, entry, attribute, encodeValue(value), isAccepted || side === kept);
+      return withResolved(transaction, entry, attribute, written, isAccepted);
     });
   }
   return (kept ?? chosen).uuid;
 };
 
-const notSettledBy = ({ id, resolutions, losers }: Conflict, action: string, loser: number): ReplicaError => {
+const notResolvedBy = ({ id, resolutions, losers }: Conflict, action: string, loser: number): ReplicaError => {
   if (action === "bring-back")
     return new ReplicaError(
       "invalid_change",
@@ -133,9 +133,9 @@ const resolveOverwrite = async (
   const withValue = (entry: EntryState, side: ConflictSide | undefined): EntryState => {
     const state = entry.attributes.get(attribute) ?? {};
     const bytes = side?.value === undefined ? undefined : encodeValue(side.value);
-    const written = key === undefined ? withWhole(state, bytes, changeId) : writeKey(state, key, bytes, changeId);
+    const written = key === undefined ? withPlainValue(state, bytes, changeId) : writeKey(state, key, bytes, changeId);
     const isCounter = key === undefined && state.named?.has(ASSIGNED);
-    return withSettled(transaction, entry, attribute, isCounter ? withAssignment(state, written, changeId) : written);
+    return withResolved(transaction, entry, attribute, isCounter ? withAssignment(state, written, changeId) : written);
   };
   const before = (await transaction.stateOf(uuid)) as EntryState;
   await transaction.rewrite(uuid, (entry) => withValue(entry, kept));
@@ -164,7 +164,7 @@ const restore = async (
     const { name, isKept } = ruledAttribute(attribute, constraints);
     const isTaken = [...(claimants.get(key)?.keys() ?? [])].some((other) => other !== uuid);
     if (isTaken && !isKept && name !== restored)
-      attributes.set(name, settledValue(transaction, { attributes }, name, bytes, false));
+      attributes.set(name, resolvedValue(transaction, { attributes }, name, bytes, false));
   }
   return transaction.createCopy(visibleCopy(attributes, changeId, constraints.merges), uuid);
 };
@@ -175,7 +175,7 @@ const restore = async (
  *
  * @param isAccepted whether references in the attribute are kept although their targets are gone.
  */
-const withSettled = (
+const withResolved = (
   { changeId, constraints: { merges } }: EntryTransaction,
   entry: EntryState,
   attribute: string,
@@ -191,7 +191,7 @@ const withSettled = (
  * Rewrites or removes one value. Other values that had lost to it are kept, because they are separate conflicts.
  * Rewriting the value makes it conflict with a concurrent removal on another node.
  */
-const settledValue = (
+const resolvedValue = (
   { changeId, constraints }: EntryTransaction,
   { attributes }: Pick<EntryState, "attributes">,
   attribute: string,
@@ -199,9 +199,9 @@ const settledValue = (
   isKept: boolean,
 ): AttributeState => {
   const state = attributes.get(attribute) ?? {};
-  if (visibleKind(shownState(state, constraints.merges.get(attribute))) === "set")
+  if (visibleKind(visibleState(state, constraints.merges.get(attribute))) === "set")
     return withElements(state, [elementKey(bytes)], { changeId, present: isKept });
-  if (state.register && !hasOtherKinds(state, "register"))
+  if (state.register && !hasOtherTypes(state, "register"))
     return { ...state, register: settledRegister(state.register, isKept ? undefined : bytes, changeId) };
-  return withWhole(state, isKept ? bytes : undefined, changeId);
+  return withPlainValue(state, isKept ? bytes : undefined, changeId);
 };

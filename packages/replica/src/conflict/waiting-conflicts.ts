@@ -15,12 +15,12 @@ import type { Conflict, ConflictSide } from "../api/conflict.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { readWaiting, removeWaiting, WAITING, waitingOf } from "../areas/waiting-writes.js";
 import { revertedAttribute, visibleCopy } from "../batch/write-attribute.js";
+import type { RowSource } from "../database/combined-rows.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
-import { nameOfNoteKey } from "../database/key-space.js";
+import { nameOfLocalNoteKey } from "../database/key-space.js";
 import { SiteOffers } from "../database/site-offers.js";
 import { creationsOf } from "../database/stored-state.js";
-import type { RowSource } from "../database/united-rows.js";
 import type { EntryTransaction } from "../transaction/entry-transaction.js";
 import { contentView } from "../view/entry-view.js";
 import { type ConflictsAt, conflictNames } from "./entry-conflicts.js";
@@ -43,7 +43,7 @@ export const waitingConflicts: ConflictsAt = async ({ database, stored }, keys) 
     const { held, merged } = await sidesOf(database, stored, state);
     if (merged === undefined || merged === held) continue;
     const uuid = state.conflictOf ?? state.uuid;
-    const name = nameOfNoteKey(keys[at] as Uint8Array);
+    const name = nameOfLocalNoteKey(keys[at] as Uint8Array);
     const [, createdMicros = "", tag = ""] = name.slice(WAITING.length).split(".");
     const side = (entry: EntryState): ConflictSide => ({
       uuid,
@@ -65,7 +65,7 @@ export const waitingConflicts: ConflictsAt = async ({ database, stored }, keys) 
 };
 
 /** Returns the name of the note that holds the waiting write with the conflict id `id`. */
-export const noteOfWaiting = (id: string): string => `${WAITING}${id.slice(id.indexOf(".") + 1)}`;
+export const localNoteOfWaiting = (id: string): string => `${WAITING}${id.slice(id.indexOf(".") + 1)}`;
 
 /**
  * Accepts or rejects a waiting write. Both decisions merge the site's changes, because another node may have applied
@@ -80,15 +80,15 @@ export const resolveWaiting = async (
   isAccepted: boolean,
 ): Promise<Uuid | undefined> => {
   const { batch, database } = transaction;
-  const [waiting] = await readWaiting(batch, [noteOfWaiting(id)]);
+  const [waiting] = await readWaiting(batch, [localNoteOfWaiting(id)]);
   if (waiting === undefined) return undefined;
   const { held, merged } = await sidesOf(database, database.store, waiting.state);
-  removeWaiting(transaction, noteOfWaiting(id));
+  removeWaiting(transaction, localNoteOfWaiting(id));
   // The site's next offer is what lets this node cover the changes.
   SiteOffers.forget(database);
   if (merged === undefined) return undefined;
   await batch.loadFor([merged]);
-  for (const [server, ts] of newestChangesByServer(waiting.state)) batch.builder.noteUncovered(server, ts);
+  for (const [server, ts] of newestChangesByServer(waiting.state)) batch.builder.trackUncovered(server, ts);
   await (isAccepted ? transaction.setCreation(merged) : reject(transaction, held, merged));
   return (isAccepted ? merged : held)?.kind === "live" ? (merged.conflictOf ?? merged.uuid) : undefined;
 };

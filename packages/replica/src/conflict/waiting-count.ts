@@ -3,7 +3,7 @@ import type { WaitingWrites } from "../api/replica-status.js";
 import { takeWaitingChange, WAITING, waitingOf } from "../areas/waiting-writes.js";
 import { placementOf } from "../database/area.js";
 import type { Database } from "../database/database.js";
-import { nameOfNoteKey, notesFrom } from "../database/key-space.js";
+import { localNotesFrom, nameOfLocalNoteKey } from "../database/key-space.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { SiteOffers } from "../database/site-offers.js";
 import { pagesOf, withSnapshot } from "../database/snapshot-reads.js";
@@ -23,7 +23,7 @@ export interface WaitingContext extends Pick<ReplicaContext, "clock" | "closing"
 interface StoredWrite {
   readonly origin: string;
   /** Describes where this node has the entry, and changes with each move. */
-  readonly place: string | undefined;
+  readonly placement: string | undefined;
 }
 
 /**
@@ -54,7 +54,7 @@ export class WaitingCount {
   }
 
   /** Call it after each commit, and after the database has been replaced. */
-  noteCommit(): void {
+  observeCommit(): void {
     const database = this.context.database();
     const hasChanged = takeWaitingChange(database) || database !== this.#database;
     this.#database = database;
@@ -87,19 +87,19 @@ export class WaitingCount {
     const [entries, sites] = [new Set<Uuid>(), new Set<string>()];
     const stored = new Map<string, StoredWrite>();
     await withSnapshot(database.store, async (snapshot) => {
-      for await (const rows of pagesOf(snapshot, notesFrom(WAITING)))
+      for await (const rows of pagesOf(snapshot, localNotesFrom(WAITING)))
         for (const { key, value } of rows) {
           const { origin, state } = waitingOf(new TextDecoder().decode(value));
           const { held, merged } = await sidesOf(database, snapshot, state);
-          const place = held && JSON.stringify(placementOf(held, this.context.placing() ?? ""));
-          stored.set(nameOfNoteKey(key), { origin, place });
+          const placement = held && JSON.stringify(placementOf(held, this.context.placing() ?? ""));
+          stored.set(nameOfLocalNoteKey(key), { origin, placement });
           if (merged === undefined || merged === held) continue;
           entries.add(state.conflictOf ?? state.uuid);
           sites.add(origin);
         }
     });
     const changed = [...this.#stored].filter(
-      ([name, { place }]) => !stored.has(name) || stored.get(name)?.place !== place,
+      ([name, { placement }]) => !stored.has(name) || stored.get(name)?.placement !== placement,
     );
     if (changed.length > 0) SiteOffers.forget(database);
     for (const origin of new Set(changed.map(([, write]) => write.origin))) this.context.reconnect(origin);

@@ -2,7 +2,7 @@ import { type Uuid, uuidFromBytes } from "@concordat/crdt";
 import { compareKeys, type Snapshot } from "@concordat/storage";
 import type { ConstraintIndex } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
-import { canGoOnFrom, type FeedPosition } from "../database/feed-position.js";
+import { canResumeFrom, type FeedPosition } from "../database/feed-position.js";
 import { behind, referenceKey, referencesTo, SPACES, uuidAtEnd, uuidsOfReferenceKey } from "../database/key-space.js";
 import { feedPagesBetween, firstRowOf, pagesOf, readHead, withSnapshot } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
@@ -26,7 +26,7 @@ interface DanglingReferences {
 const KNOWN = new WeakMap<ConstraintIndex, DanglingReferences>();
 
 /**
- * Yields the keys of the references after `place` that may have no target, in order. The first call scans all
+ * Yields the keys of the references that follow `after` that may have no target, in order. The first call scans all
  * references. Later calls check only the cached ones and the entries that have changed.
  *
  * @param index the database's constraints from just before the snapshot, which therefore contains their rows.
@@ -35,7 +35,7 @@ export async function* doubtfulReferences(
   database: Database,
   snapshot: Snapshot,
   index: ConstraintIndex,
-  place: Uint8Array | undefined,
+  after: Uint8Array | undefined,
 ): AsyncGenerator<readonly Uint8Array[]> {
   const isRemembered = index.rows === "whole";
   const head = await readHead(snapshot);
@@ -44,18 +44,18 @@ export async function* doubtfulReferences(
   const known = before && (await keysSince(database, snapshot, before, head.sequence));
   if (known) {
     KNOWN.set(index, { position, keys: known });
-    yield place ? known.filter((key) => compareKeys(key, place) > 0) : known;
+    yield after ? known.filter((key) => compareKeys(key, after) > 0) : known;
     return;
   }
   const found: Uint8Array[] = [];
-  for await (const rows of pagesOf(snapshot, behind(SPACES.reference, place))) {
+  for await (const rows of pagesOf(snapshot, behind(SPACES.reference, after))) {
     const all = rows.map(({ key }) => key);
     const keys = await doubtfulOf(database, snapshot, all);
     // Copy the keys, because each may be a view that keeps its whole page alive.
     if (found.length <= REMEMBERED_MAX) found.push(...keys.map((key) => Uint8Array.from(key)));
     yield keys;
   }
-  if (isRemembered && !place && found.length <= REMEMBERED_MAX) KNOWN.set(index, { position, keys: found });
+  if (isRemembered && !after && found.length <= REMEMBERED_MAX) KNOWN.set(index, { position, keys: found });
 }
 
 /**
@@ -68,7 +68,7 @@ const keysSince = async (
   sequence: number,
 ): Promise<readonly Uint8Array[] | undefined> => {
   const changes = sequence - position.sequence;
-  if (changes < 0 || changes > CHANGES_MAX || !(await canGoOnFrom(database, snapshot, position))) return undefined;
+  if (changes < 0 || changes > CHANGES_MAX || !(await canResumeFrom(database, snapshot, position))) return undefined;
   if (changes === 0) return keys;
   const changed = new Set<Uuid>();
   const found: Uint8Array[] = [];

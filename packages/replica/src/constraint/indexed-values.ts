@@ -11,7 +11,7 @@ import { type KeyRange, type Operation, prefixRange } from "@concordat/storage";
 import type { CreateHash } from "../api/ports.js";
 import type { DeclaredMerge } from "../database/constraint-index.js";
 import { indexKey, memberKey, NOTHING, NUMBER_BYTES, numberBytes, readNumber } from "../database/key-space.js";
-import { shownState } from "../merge-type/shown-state.js";
+import { visibleState } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 import { remembered } from "../runtime/remembered.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
@@ -48,14 +48,14 @@ const indexedValueOf = (value: Value): IndexedValue => elementKey(encodeIndexed(
 
 /** Returns the encoded values under which an attribute is indexed, including hidden ones. It usually avoids copying. */
 export const indexedBytes = (stored: AttributeState | undefined, declared: DeclaredMerge): readonly Uint8Array[] => {
-  const state = stored && shownState(stored, declared);
+  const state = stored && visibleState(stored, declared);
   const value = state?.register?.value;
   if (value && isOwnIndexed(value[0] as number)) return [value];
   const keys = [...(state?.set?.elements ?? [])].filter(([, { present }]) => present).map(([key]) => key);
   if (state?.set && keys.every((key) => key.charCodeAt(0) !== FLOAT64)) return keys.map(elementBytes);
   // Values of custom merge types are not indexed.
-  const shown = state && visibleValue(state, undefined);
-  return shown === undefined ? [] : [...new Set(elementsOf(shown).map(indexedValueOf))].map(elementBytes);
+  const visible = state && visibleValue(state, undefined);
+  return visible === undefined ? [] : [...new Set(elementsOf(visible).map(indexedValueOf))].map(elementBytes);
 };
 
 const FLOAT64 = 0xcb;

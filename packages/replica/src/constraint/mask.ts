@@ -1,8 +1,8 @@
 import { type AttributeState, type ElementKey, type EntryState, elementKey, visibleKind } from "@concordat/crdt";
+import type { RowSource } from "../database/combined-rows.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
-import type { RowSource } from "../database/united-rows.js";
-import { shownState } from "../merge-type/shown-state.js";
+import { visibleState } from "../merge-type/visible-state.js";
 import { masksAnything } from "./constraints.js";
 import { readTargets, referencesOf, targetsOf, uniqueValuesOf } from "./ruled-values.js";
 import { maskedHolders, readUniqueRows } from "./unique-index.js";
@@ -52,13 +52,13 @@ export const maskedAttributes = (
   merges: DeclaredMerges,
 ): ReadonlyMap<string, AttributeState> => {
   if (mask.size === 0) return attributes;
-  const shown = new Map(attributes);
+  const visible = new Map(attributes);
   for (const [name, hidden] of mask) {
     const stored = attributes.get(name);
-    const state = stored && shownState(stored, merges.get(name));
+    const state = stored && visibleState(stored, merges.get(name));
     const isSet = state !== undefined && visibleKind(state) === "set";
     const elements = [...((isSet && state.set?.elements) || [])].filter(([key]) => !hidden.has(key));
-    shown.set(name, isSet ? { set: { elements: new Map(elements) } } : {});
+    visible.set(name, isSet ? { set: { elements: new Map(elements) } } : {});
   }
-  return shown;
+  return visible;
 };

@@ -1,6 +1,6 @@
 import type { NamedKind, ValueBytes } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
-import { JOINT, STANDING, type Standing } from "../merge-type/shown-state.js";
+import { JOINT, STANDING, type Standing } from "../merge-type/visible-state.js";
 
 /**
  * A hidden note next to a reference to a UUID that was created more than once. It names the creation that holds the

@@ -11,19 +11,19 @@ import {
 import { joinedBytes, readEntryKind, readValue } from "@concordat/protocol";
 import { isColumn } from "../api/column.js";
 import type { CreateHash } from "../api/ports.js";
+import { type RowSource, visibleRows } from "../database/combined-rows.js";
 import type { Constraints, DeclaredMerges, RowRules } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { entryKey } from "../database/key-space.js";
 import { storedEntryOf } from "../database/rows.js";
-import { type RowSource, shownRows } from "../database/united-rows.js";
-import { shownState } from "../merge-type/shown-state.js";
+import { visibleState } from "../merge-type/visible-state.js";
 import { hexadecimal, hexadecimalBytes } from "../runtime/hexadecimal.js";
 import { remembered } from "../runtime/remembered.js";
 import { sha256Of } from "../runtime/sha256-of.js";
 import { withColumns } from "./with-columns.js";
 
 /** One visible value of an entry: an element of a set, or the value of a register. */
-export interface ShownValue {
+export interface VisibleValue {
   readonly attribute: string;
   readonly bytes: Uint8Array;
   readonly changeId: ChangeId;
@@ -34,18 +34,18 @@ export type ValueKey = string & { readonly claim: true };
 
 export const CLAIM_KEY_BYTES = 20;
 
-export const shownValues = (state: EntryState, names: readonly string[], merges: DeclaredMerges): ShownValue[] => {
-  const values: ShownValue[] = [];
+export const visibleValues = (state: EntryState, names: readonly string[], merges: DeclaredMerges): VisibleValue[] => {
+  const values: VisibleValue[] = [];
   for (const attribute of names) {
     const stored = state.attributes.get(attribute);
     if (stored === undefined) continue;
-    const shown = shownState(stored, merges.get(attribute));
-    const kind = visibleKind(shown);
-    if (kind === "register" && shown.register?.value) {
-      values.push({ attribute, bytes: shown.register.value, changeId: shown.register.changeId });
+    const visible = visibleState(stored, merges.get(attribute));
+    const kind = visibleKind(visible);
+    if (kind === "register" && visible.register?.value) {
+      values.push({ attribute, bytes: visible.register.value, changeId: visible.register.changeId });
     }
     if (kind !== "set") continue;
-    for (const [key, { changeId, present }] of shown.set?.elements ?? []) {
+    for (const [key, { changeId, present }] of visible.set?.elements ?? []) {
       if (present) values.push({ attribute, bytes: elementBytes(key), changeId });
     }
   }
@@ -53,7 +53,7 @@ export const shownValues = (state: EntryState, names: readonly string[], merges:
 };
 
 /** Hashes an attribute's value. The key is a truncated SHA-256 of the name's length, the name and the encoded value. */
-export const valueKeyOf = (value: Omit<ShownValue, "changeId">, createHash: CreateHash): ValueKey => {
+export const valueKeyOf = (value: Omit<VisibleValue, "changeId">, createHash: CreateHash): ValueKey => {
   const bytes = hashed(value);
   const text = createHash.hexadecimalOf?.(bytes) ?? hexadecimal(sha256Of(createHash, bytes));
   return text.slice(0, 2 * CLAIM_KEY_BYTES) as ValueKey;
@@ -62,10 +62,10 @@ export const valueKeyOf = (value: Omit<ShownValue, "changeId">, createHash: Crea
 /**
  * Returns a Latin-1 string that starts with the bytes of `valueKeyOf`. This form is faster when hashing many values.
  */
-export const valueTextOf = (value: Omit<ShownValue, "changeId">, createHash: CreateHash): string =>
+export const valueTextOf = (value: Omit<VisibleValue, "changeId">, createHash: CreateHash): string =>
   createHash.latin1Of?.(hashed(value)) ?? elementKey(valueKeyBytes(valueKeyOf(value, createHash)));
 
-const hashed = ({ attribute, bytes }: Omit<ShownValue, "changeId">): Uint8Array =>
+const hashed = ({ attribute, bytes }: Omit<VisibleValue, "changeId">): Uint8Array =>
   joinedBytes([prefixOf(attribute), bytes]);
 
 const prefixOf = remembered((attribute) => {
@@ -78,8 +78,8 @@ export const uniqueValuesOf = (
   state: EntryState | undefined,
   { constraints, createHash }: RowRules,
   names = constraints.claimed,
-): Map<ValueKey, UniqueClaim & ShownValue> => {
-  const claims = new Map<ValueKey, UniqueClaim & ShownValue>();
+): Map<ValueKey, UniqueClaim & VisibleValue> => {
+  const claims = new Map<ValueKey, UniqueClaim & VisibleValue>();
   for (const value of ruledValues(state, constraints, names))
     claims.set(valueKeyOf(value, createHash), { uuid: (state as EntryState).uuid, ...value });
   return claims;
@@ -90,9 +90,9 @@ const ruledValues = (
   state: EntryState | undefined,
   constraints: Constraints,
   names: readonly string[],
-): ShownValue[] => {
+): VisibleValue[] => {
   if (state?.kind !== "live" || names.length === 0) return [];
-  return shownValues(names.some(isColumn) ? withColumns(state, constraints) : state, names, constraints.merges);
+  return visibleValues(names.some(isColumn) ? withColumns(state, constraints) : state, names, constraints.merges);
 };
 
 export const valueKeyBytes: (key: ValueKey) => Uint8Array = hexadecimalBytes;
@@ -101,7 +101,7 @@ export const valueKeyOfBytes = (bytes: Uint8Array): ValueKey =>
   hexadecimal(bytes.subarray(0, CLAIM_KEY_BYTES)) as ValueKey;
 
 /** One value of a reference attribute. `target` is `undefined` if the value is not a UUID. */
-export interface Reference extends ShownValue {
+export interface Reference extends VisibleValue {
   readonly target: Uuid | undefined;
 }
 
@@ -130,7 +130,7 @@ export const readTargets = async (
 ): Promise<ReadonlySet<Uuid>> => {
   const all = [...uuids];
   if (all.length === 0 || database.site) return uuids;
-  const rows = await shownRows(database, source).getMany(all.map(entryKey));
+  const rows = await visibleRows(database, source).getMany(all.map(entryKey));
   const kinds = rows.map((row) => row && readEntryKind(storedEntryOf(row).record));
   return new Set(all.filter((_, at) => kinds[at] === "live"));
 };

@@ -13,11 +13,11 @@ import {
 import { decodeValue, encodeValue, joinedBytes } from "@concordat/protocol";
 import type { Operation } from "@concordat/storage";
 import type { CreateHash } from "../api/ports.js";
+import type { RowSource } from "../database/combined-rows.js";
 import type { RowRules } from "../database/constraint-index.js";
 import { contestedKey, NOTHING, NUMBER_BYTES, numberBytes, readNumber, uniqueKey } from "../database/key-space.js";
-import type { RowSource } from "../database/united-rows.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import { type ShownValue, uniqueValuesOf, type ValueKey, valueKeyBytes, valueKeyOf } from "./ruled-values.js";
+import { uniqueValuesOf, type ValueKey, type VisibleValue, valueKeyBytes, valueKeyOf } from "./ruled-values.js";
 import { haveSameRows } from "./with-columns.js";
 
 type Claims = ReadonlyMap<Uuid, UniqueClaim>;
@@ -57,7 +57,7 @@ export class UniqueChanges {
   constructor(private readonly index: RowRules) {}
 
   /** Records that an entry changes from `before` to `after`, and returns the values that it newly claims. */
-  replace(uuid: Uuid, before: EntryState | undefined, after: EntryState | undefined): [ValueKey, ShownValue][] {
+  replace(uuid: Uuid, before: EntryState | undefined, after: EntryState | undefined): [ValueKey, VisibleValue][] {
     if (haveSameRows(before, after, this.index.constraints)) return [];
     const gone = uniqueValuesOf(before, this.index);
     const made = uniqueValuesOf(after, this.index);
@@ -99,7 +99,7 @@ export class UniqueChanges {
   }
 
   /** Yields the entries that win or lose a unique value through these changes. All rows must be loaded. */
-  *settledAnew(policy: UniquePolicy): Generator<Uuid> {
+  *withChangedVisibility(policy: UniquePolicy): Generator<Uuid> {
     for (const [key, changes] of this.#changes) {
       const stored = this.#stored.get(key) ?? new Map();
       if (stored.size + changes.size < 2) continue;
@@ -131,7 +131,7 @@ export class UniqueChanges {
  * Returns the keys of the other Unicode normalization forms of a string, which look identical
  * (https://unicode.org/reports/tr15).
  */
-export const otherSpellingsOf = ({ attribute, bytes }: ShownValue, createHash: CreateHash): ValueKey[] => {
+export const otherSpellingsOf = ({ attribute, bytes }: VisibleValue, createHash: CreateHash): ValueKey[] => {
   const value = bytes.some((byte, index) => index > 0 && byte > 0x7f) && decodeValue(bytes);
   if (typeof value !== "string") return [];
   const others = new Set([value.normalize("NFC"), value.normalize("NFD")]);

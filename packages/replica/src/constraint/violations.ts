@@ -6,7 +6,7 @@ import type { AttributeSchema } from "../api/schema.js";
 import { issuesOf } from "../api/standard-schema.js";
 import { isValueType, typedPartsOf, typeProblem } from "../api/value-type.js";
 import type { Constraints, DeclaredMerge } from "../database/constraint-index.js";
-import { shownState } from "../merge-type/shown-state.js";
+import { visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, visibleValue } from "../merge-type/visible-value.js";
 import { referencesOf } from "./ruled-values.js";
 
@@ -64,8 +64,8 @@ const problemsOf = (
   const value = visibleValue(stored, declared);
   // A value of an unknown merge type counts as present.
   if (value === undefined) return required && !shownNamed(stored) ? [MISSING] : [];
-  const problem = isValueType(type) && typeProblem(type, value, visibleKind(shownState(stored, declared)));
-  return [...(problem ? [problem] : []), ...refusalsOf(value, rules)];
+  const problem = isValueType(type) && typeProblem(type, value, visibleKind(visibleState(stored, declared)));
+  return [...(problem ? [problem] : []), ...rejectionsOf(value, rules)];
 };
 
 const problemsInKind = (
@@ -74,12 +74,12 @@ const problemsInKind = (
 ): readonly string[] => {
   const { merge, required, type } = rules;
   if (value === undefined) return required && instead === undefined ? [MISSING] : [];
-  if (fitsType(value, rules)) return refusalsOf(value, rules);
+  if (fitsType(value, rules)) return rejectionsOf(value, rules);
   return [(isValueType(type) && typeProblem(type, value)) || `is a ${merge}, but the stored value is not`];
 };
 
 /** Returns the messages from the attribute's `validate` rule, and from its `type` if that is a validator. */
-const refusalsOf = (value: Value, { merge, type, validate }: AttributeSchema): readonly string[] => {
+const rejectionsOf = (value: Value, { merge, type, validate }: AttributeSchema): readonly string[] => {
   if (validate === undefined && (isValueType(type) || !type)) return [];
   const given = type === "date" ? withDates(value) : value;
   const ofType = isValueType(type) || !type ? [] : typedPartsOf(given, merge).flatMap((part) => issuesOf(type, part));

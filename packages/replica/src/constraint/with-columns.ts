@@ -13,7 +13,7 @@ import { columnName, isColumn, isColumnOf } from "../api/column.js";
 import { type EntryKinds, fitsType, type KeyPart } from "../api/entry-kinds.js";
 import type { AttributeSchema } from "../api/schema.js";
 import type { Constraints, DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
-import { isAlone, shownState } from "../merge-type/shown-state.js";
+import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, stateFor, visibleValue } from "../merge-type/visible-value.js";
 import { encodeKey } from "./composite-key.js";
 import { encodeCompound, IRREGULAR } from "./compound-index.js";
@@ -69,7 +69,7 @@ const columnsOf = (state: LiveEntry, entryKinds: EntryKinds, known: DeclaredMerg
     if (!value) continue;
     for (const column of names) {
       const claim = key && isColumnOf("unique", column) ? keyState(key, state, known) : undefined;
-      columns.push([column, claim ?? shownState(value, known.get(stored))]);
+      columns.push([column, claim ?? visibleState(value, known.get(stored))]);
     }
   }
   const kind = kindOfEntry(state.attributes, { entryKinds, merges: known });
@@ -124,9 +124,9 @@ const valuesOfParts = (key: readonly KeyPart[], entry: LiveEntry, known: Declare
   let changeId = entry.createdAt;
   const values = key.map(({ rules, stored }) => {
     const written = entry.attributes.get(stored);
-    const shown = written && inKind(written, rules, known.get(stored));
-    if (shown?.register) changeId = laterChangeId(changeId, shown.register.changeId);
-    return shown && visibleValue(shown, known.get(stored));
+    const visible = written && inKind(written, rules, known.get(stored));
+    if (visible?.register) changeId = laterChangeId(changeId, visible.register.changeId);
+    return visible && visibleValue(visible, known.get(stored));
   });
   return { changeId, values };
 };

@@ -1,4 +1,4 @@
-import { type Ruv, rowsBeside, type ServerUuid } from "@concordat/crdt";
+import { differingRows, type Ruv, type ServerUuid } from "@concordat/crdt";
 import type { Operation } from "@concordat/storage";
 import { CommitSignal } from "../runtime/commit-signal.js";
 import { jsonRow } from "./meta.js";
@@ -61,7 +61,7 @@ export const advanceSent = (position: SentPosition, own: OwnChanges, theirs: Ruv
   // A refresh keeps local changes under their former writers, which the new database cannot tell from other nodes.
   const isFirst = position.serverCount === 0;
   let hasUnsent = false;
-  for (const [server, { seen }] of rowsBeside(own.ruv, theirs)) {
+  for (const [server, { seen }] of differingRows(own.ruv, theirs)) {
     const through = Math.max(isFirst ? 0 : sentThrough(position, own, server), theirs.get(server)?.seen ?? 0);
     if (through >= seen) continue;
     sentMicros[server] = through;
@@ -93,7 +93,7 @@ export class Acknowledgements {
   }
 
   /** Records that a full node has acknowledged the version vector `theirs`. */
-  noteSent(own: OwnChanges, theirs: Ruv): void {
+  observeSent(own: OwnChanges, theirs: Ruv): void {
     const next = advanceSent(this.#sent, own, theirs);
     if (JSON.stringify(next) === JSON.stringify(this.#sent)) return;
     this.#sent = next;
@@ -105,7 +105,7 @@ export class Acknowledgements {
     return this.#partners.get(origin);
   }
 
-  noteProgress(origin: string, progress: PartnerProgress): void {
+  observeProgress(origin: string, progress: PartnerProgress): void {
     const before = this.#partners.get(origin);
     if (before?.sequence === progress.sequence && before.oldestMicros === progress.oldestMicros) return;
     this.#partners.set(origin, progress);

@@ -22,7 +22,7 @@ test("the number of agreement rows stays bounded if a partner keeps changing its
   const database = new Database("one", store, identity, [], DEFAULT_LIMITS, systemRandom);
   await new CommitBuilder(database).commit(identityOperations(identity));
   for (let micros = 1; micros <= REPLICA_LIMITS.agreementsMax + 10; micros += 1) {
-    database.agreements.note(randomUuid<ServerUuid>(random.bytes(16)), micros);
+    database.agreements.observe(randomUuid<ServerUuid>(random.bytes(16)), micros);
     await store.commit({ operations: database.agreements.takeOperations() });
   }
   const read = await Database.open("one", store, DEFAULT_LIMITS);

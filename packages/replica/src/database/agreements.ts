@@ -39,7 +39,7 @@ export class Agreements {
   /**
    * Records an agreement, which is stored with the next commit. If a crash loses it, the next pull records it again.
    */
-  note(partner: ServerUuid, micros: number): void {
+  observe(partner: ServerUuid, micros: number): void {
     if (micros <= this.untilMicros(partner)) return;
     const isFull = this.#untilMicros.size >= REPLICA_LIMITS.agreementsMax;
     if (isFull && !this.#untilMicros.has(partner)) this.#forgetOldest();
@@ -51,7 +51,7 @@ export class Agreements {
    * Records that this server's changes up to `micros` are being sent to a partner that would accept them. This is
    * stored with the next commit.
    */
-  noteShared(micros: number): void {
+  observeShared(micros: number): void {
     if (micros <= this.#sharedMicros) return;
     this.#sharedMicros = micros;
     this.#unwritten.add(this.#server);

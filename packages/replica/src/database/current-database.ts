@@ -34,7 +34,11 @@ export const openedOrReason = async (
  * Describes the contents of the database `name` for a message. Returns `undefined` for an unfinished copy, or a domain
  * without any writes. The database must not be open.
  */
-export const contentOf = async (storage: Storage, name: string, limits: EntryLimits): Promise<string | undefined> => {
+export const describeContent = async (
+  storage: Storage,
+  name: string,
+  limits: EntryLimits,
+): Promise<string | undefined> => {
   const database = await openedOrReason(storage, name, limits);
   if (typeof database !== "object") return database === undefined ? undefined : UNREADABLE;
   const { identity, state, store, storedEntries } = database;
@@ -62,7 +66,7 @@ export const findCurrent = async (
   if (named !== undefined) return named;
   const found: { readonly name: string; readonly content: string }[] = [];
   for (const name of await storage.names()) {
-    const content = await contentOf(storage, name, limits);
+    const content = await describeContent(storage, name, limits);
     if (content !== undefined) found.push({ name, content });
   }
   if (found.length <= 1) return found[0]?.name;

@@ -31,7 +31,7 @@ export class FeedMarks {
   }
 
   /** Adds a mark if one is due. A mark is also due after the clock was set back. */
-  note(mark: FeedMark, ageMs: number): void {
+  observe(mark: FeedMark, ageMs: number): void {
     if (!this.isDue(mark[0], ageMs)) return;
     this.#marks = [...this.#marks, mark];
     this.#isWritten = false;

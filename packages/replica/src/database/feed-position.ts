@@ -40,7 +40,7 @@ const POSITION = /^([^.]+)\.(\d{1,15})(?:\.(\d{1,15})\.([0-9a-f]{16}))?$/;
  * Returns whether the feed still has every change since `position`. Returns `false` if the database was replaced, if
  * the disk was rolled back to before `position` was issued, or if a deletion after `position` was purged.
  */
-export const canGoOnFrom = async (
+export const canResumeFrom = async (
   { serverUuid, state }: Database,
   snapshot: Snapshot,
   { server, sequence, newest }: FeedPosition,

@@ -22,7 +22,7 @@ export class PartnerLimits {
   }
 
   /** Records the limit of a partner. `undefined` means that the partner supports as many servers as this node. */
-  note(origin: string, serversMax: number | undefined): void {
+  observe(origin: string, serversMax: number | undefined): void {
     if (this.#serversMax.get(origin) === serversMax) return;
     if (serversMax === undefined) this.#serversMax.delete(origin);
     else this.#serversMax.set(origin, serversMax);
@@ -31,7 +31,7 @@ export class PartnerLimits {
 
   /** Forgets the limit of every origin for which `isKept` returns false. */
   forget(isKept: (origin: string) => boolean): void {
-    for (const origin of this.#serversMax.keys()) if (!isKept(origin)) this.note(origin, undefined);
+    for (const origin of this.#serversMax.keys()) if (!isKept(origin)) this.observe(origin, undefined);
   }
 
   takeOperations(): Operation[] {

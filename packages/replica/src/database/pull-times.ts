@@ -32,14 +32,14 @@ export class PartnerPullTimes {
     return this.#times.get(origin);
   }
 
-  notePulled(origin: string, times: PullTimes): void {
+  observePulled(origin: string, times: PullTimes): void {
     this.#times.set(origin, times);
   }
 
   /**
    * Records that this node was still in sync at `wholeAtMicros`, because the partner would have announced any change.
    */
-  noteWhole(origin: string, wholeAtMicros: number): void {
+  observeWhole(origin: string, wholeAtMicros: number): void {
     const times = this.#times.get(origin);
     if (times) this.#times.set(origin, { ...times, wholeAtMicros });
   }

@@ -1,4 +1,4 @@
-import { PartedRuv, type Ruv, rowsBeside, type ServerUuid } from "@concordat/crdt";
+import { differingRows, PartedRuv, type Ruv, type ServerUuid } from "@concordat/crdt";
 
 /**
  * Maps the server indexes in stored records to server UUIDs. The table is append-only, so that old records stay
@@ -37,13 +37,13 @@ export class ServerTable {
   seenMicros(ruv: Ruv): number[] {
     for (const server of this.#servers.slice(this.#seenMicros.length))
       this.#seenMicros.push(this.#ruv.get(server)?.seen ?? 0);
-    for (const [server] of rowsBeside(this.#ruv, ruv)) this.#noteSeen(server, 0);
-    for (const [server, { seen }] of rowsBeside(ruv, this.#ruv)) this.#noteSeen(server, seen);
+    for (const [server] of differingRows(this.#ruv, ruv)) this.#observeSeen(server, 0);
+    for (const [server, { seen }] of differingRows(ruv, this.#ruv)) this.#observeSeen(server, seen);
     this.#ruv = ruv;
     return this.#seenMicros.slice();
   }
 
-  #noteSeen(server: ServerUuid, seen: number): void {
+  #observeSeen(server: ServerUuid, seen: number): void {
     const index = this.#indexes.get(server);
     if (index !== undefined) this.#seenMicros[index] = seen;
   }

@@ -1,4 +1,4 @@
-import { type PartedRuv, rowsBeside } from "@concordat/crdt";
+import { differingRows, type PartedRuv } from "@concordat/crdt";
 import type { Snapshot } from "@concordat/storage";
 import type { Database } from "./database.js";
 import { ruvKey } from "./key-space.js";
@@ -45,7 +45,7 @@ export const withStatedSnapshot = async <T>(
 
 /** Returns the snapshot's version vector, reading only the rows that differ between `before` and the running commit. */
 const readMovedRows = async (database: Database, snapshot: Snapshot, before: PartedRuv): Promise<PartedRuv> => {
-  const moved = [...rowsBeside(database.pendingRuv, before)].filter(([server, row]) => before.get(server) !== row);
+  const moved = [...differingRows(database.pendingRuv, before)].filter(([server, row]) => before.get(server) !== row);
   const stored = await snapshot.getMany(moved.map(([server]) => ruvKey(database.table.indexOf(server))));
   return ruvOfRows(stored.filter((bytes) => bytes !== undefined).map(ruvRowOf), before);
 };

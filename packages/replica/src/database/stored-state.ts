@@ -2,10 +2,10 @@ import type { EntryState, LiveEntry, Uuid } from "@concordat/crdt";
 import { readEntry, readPlainPart } from "@concordat/protocol";
 import type { Snapshot } from "@concordat/storage";
 import { ReplicaError } from "../api/replica-error.js";
+import { combinedRowOf, type RowSource } from "./combined-rows.js";
 import type { Database } from "./database.js";
-import { entryKey, togetherKey } from "./key-space.js";
+import { combinedKey, entryKey } from "./key-space.js";
 import { storedEntryOf } from "./rows.js";
-import { type RowSource, unitedRowOf } from "./united-rows.js";
 
 /**
  * Decodes the row of an entry, without validating it again. Only `verify` does that.
@@ -61,7 +61,7 @@ export const readStates = async (
 
 /** Reads all creations of a UUID, whether live or deleted. */
 export const creationsOf = async (database: Database, stored: RowSource, uuid: Uuid): Promise<EntryState[]> => {
-  const [row] = database.hasUnited ? await stored.getMany([togetherKey(uuid)]) : [];
-  const states = await readStates(database, [uuid, ...(row ? unitedRowOf(row).later : [])], stored);
+  const [row] = database.hasCombined ? await stored.getMany([combinedKey(uuid)]) : [];
+  const states = await readStates(database, [uuid, ...(row ? combinedRowOf(row).later : [])], stored);
   return states.filter((state) => state !== undefined);
 };

@@ -1,4 +1,4 @@
-import { type ChangeId, type Ruv, type RuvRow, rowsBeside, type ServerUuid } from "@concordat/crdt";
+import { type ChangeId, differingRows, type Ruv, type RuvRow, type ServerUuid } from "@concordat/crdt";
 import type { ForkEvidence } from "../api/pull-outcome.js";
 import type { Database } from "../database/database.js";
 import { isWriterOf } from "../database/writer-uuid.js";
@@ -31,7 +31,7 @@ export const compareHistories = async (database: Database, theirs: Ruv): Promise
   const { latestWriter, serverUuid, state, withdrawn } = database;
   // Equal rows cannot show a fork. The latest writer is compared anyway, to learn how far the partner agrees.
   const writers = new Set([latestWriter]);
-  for (const [server] of rowsBeside(theirs, state.ruv))
+  for (const [server] of differingRows(theirs, state.ruv))
     if (isWriterOf(serverUuid, server) && !withdrawn.has(server)) writers.add(server);
   const forked: [ServerUuid, RuvRow][] = [];
   let agreedMicros = 0;
@@ -58,7 +58,7 @@ export const forkEvidence = async (
   if (copy) return copy;
   const { forked, agreedMicros } = await compareHistories(database, theirs);
   if (forked[0]) return evidenceOfRow(database, partner, ...forked[0]);
-  database.agreements.note(partner, agreedMicros);
+  database.agreements.observe(partner, agreedMicros);
   return undefined;
 };
 

@@ -10,13 +10,13 @@ export class PartnerClocks {
   /** For each origin, the partner's wall clock minus this process's monotonic clock, in microseconds. */
   readonly #offsets = new Map<string, number>();
 
-  /** @param isBelieved whether a partner's clock may influence this node. The clock of a read-only partner may not. */
+  /** @param isTrusted whether a partner's clock may influence this node. The clock of a read-only partner may not. */
   constructor(
     private readonly clock: Clock,
-    private readonly isBelieved: (origin: string) => boolean,
+    private readonly isTrusted: (origin: string) => boolean,
   ) {}
 
-  note(origin: string, clockMicros: number): void {
+  observe(origin: string, clockMicros: number): void {
     this.#offsets.set(origin, clockMicros - this.#monotonicMicros());
   }
 
@@ -30,8 +30,8 @@ export class PartnerClocks {
     return offset === undefined ? undefined : offset + this.#monotonicMicros();
   }
 
-  believedMicros(): number[] {
-    return [...this.#offsets.keys()].filter(this.isBelieved).map((origin) => this.of(origin) as number);
+  trustedMicros(): number[] {
+    return [...this.#offsets.keys()].filter(this.isTrusted).map((origin) => this.of(origin) as number);
   }
 
   allMicros(): number[] {

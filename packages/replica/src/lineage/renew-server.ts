@@ -147,7 +147,7 @@ const reannounce = async (
         if (state === before) continue;
         // The lowered rows do not cover the changes of the other history until a partner has sent them again.
         for (const [server, ts] of isFork ? newestChangesByServer(state) : [])
-          if (otherTimes.has(server) && ts > how.after) batch.builder.noteUncovered(server, ts);
+          if (otherTimes.has(server) && ts > how.after) batch.builder.trackUncovered(server, ts);
         await batch.restage(before.uuid, records.restamped(before, state));
         moved += 1;
       }
@@ -186,7 +186,7 @@ const splitCounters = ({ attributes }: EntryState, { from, after }: { from: Serv
 const unclaimOthers = (builder: CommitBuilder, writers: readonly ServerUuid[], after: number): void => {
   for (const [server, { seen, purged }] of builder.database.state.ruv) {
     if (writers.includes(server) || seen <= after) continue;
-    builder.noteUncovered(server, seen);
+    builder.trackUncovered(server, seen);
     builder.setRow(server, { seen: Math.max(after, purged), purged, lineage: NO_LINEAGE });
   }
 };

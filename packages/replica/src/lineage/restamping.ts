@@ -1,4 +1,4 @@
-import { causalChangesOf, type EntryState, PartedRuv, type Ruv, rowsBeside, type ServerUuid } from "@concordat/crdt";
+import { causalChangesOf, differingRows, type EntryState, PartedRuv, type Ruv, type ServerUuid } from "@concordat/crdt";
 import { messageOf } from "../api/replica-error.js";
 import type { Database } from "../database/database.js";
 import { ALL_ENTRIES } from "../database/key-space.js";
@@ -46,7 +46,7 @@ export class Restamping {
       ownMicros,
       sharedMicros: current.agreements.sharedMicros,
       othersMicros,
-      partnerClocksMicros: partnerClocks.believedMicros(),
+      partnerClocksMicros: partnerClocks.trustedMicros(),
       hasWriters: hasWriters(),
     });
     if (ahead.kind === "none") this.#refusal = undefined;
@@ -75,13 +75,13 @@ export class Restamping {
    * Records that local changes are being sent to a partner. If the partner's clock or version vector would accept them,
    * they count as shared even if it never confirms them.
    */
-  noteSupplied(origin: string, database: Database, ownMicros: number, ruv: Ruv): void {
+  observeSupplied(origin: string, database: Database, ownMicros: number, ruv: Ruv): void {
     const { live, partnerClocks } = this.context;
     const { clockErrorMicrosMax, writesAheadMicrosMax } = REPLICA_LIMITS;
     const clockMicros = partnerClocks.of(origin) ?? Number.POSITIVE_INFINITY;
     const byItsClock = clockMicros + live().clockSkewMaxMs * 1_000 + clockErrorMicrosMax;
     const isAccepted = ownMicros <= byItsClock || ownMicros <= newestIn(ruv) + writesAheadMicrosMax;
-    if (isAccepted) database.agreements.noteShared(ownMicros);
+    if (isAccepted) database.agreements.observeShared(ownMicros);
   }
 
   /** Returns the times of the newest local and remote changes. It reads only the rows that changed since the last call. */
@@ -91,7 +91,7 @@ export class Restamping {
     const known = this.#seen?.database === database ? this.#seen : undefined;
     if (known?.ruv === state.ruv) return known;
     let { ownMicros, othersMicros } = known ?? { ownMicros: 0, othersMicros: 0 };
-    for (const [server, { seen }] of rowsBeside(state.ruv, known?.ruv ?? PartedRuv.EMPTY)) {
+    for (const [server, { seen }] of differingRows(state.ruv, known?.ruv ?? PartedRuv.EMPTY)) {
       if (isWriterOf(serverUuid, server)) ownMicros = Math.max(ownMicros, seen);
       else othersMicros = Math.max(othersMicros, seen);
     }

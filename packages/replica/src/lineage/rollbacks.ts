@@ -1,4 +1,11 @@
-import { type EntryState, newestChangesByServer, type Ruv, rowsBeside, type ServerUuid, seenIn } from "@concordat/crdt";
+import {
+  differingRows,
+  type EntryState,
+  newestChangesByServer,
+  type Ruv,
+  type ServerUuid,
+  seenIn,
+} from "@concordat/crdt";
 import type { Rollback } from "../api/replica-status.js";
 import type { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
@@ -45,10 +52,10 @@ export class Rollbacks {
     const { serverUuid, state, withdrawn, writerUuid } = database;
     const ours = seenIn(state.ruv);
     const isFirst = this.#noticed === undefined;
-    for (const [writer, { seen }] of rowsBeside(theirs, state.ruv)) {
+    for (const [writer, { seen }] of differingRows(theirs, state.ruv)) {
       const isFormerWriter = writer !== writerUuid && isWriterOf(serverUuid, writer) && !withdrawn.has(writer);
       if (isFormerWriter && seen > ours(writer))
-        this.noteLost(origin, writer, { afterMicros: ours(writer), throughMicros: seen });
+        this.observeLost(origin, writer, { afterMicros: ours(writer), throughMicros: seen });
     }
     if (!isFirst || this.#noticed === undefined) return;
     const outlook = this.context.isReader(origin) ? "" : " The writes are recovered automatically.";
@@ -57,7 +64,7 @@ export class Rollbacks {
   }
 
   /** Records that the partner at `origin` has changes by `writer` that this node has lost. */
-  noteLost(origin: string, writer: ServerUuid, lost: LostChanges): void {
+  observeLost(origin: string, writer: ServerUuid, lost: LostChanges): void {
     this.#noticed ??= { noticedAtMicros: this.context.clock.wallMicros(), origin };
     if (this.#lost.size >= LOST_WRITERS_MAX && !this.#lost.has(writer)) return;
     const { afterMicros, throughMicros } = this.#lost.get(writer) ?? lost;
@@ -79,7 +86,7 @@ export class Rollbacks {
   }
 
   /** Records that a pull from `origin` has durably recovered lost changes of `entries` entries. */
-  noteRecovered(origin: string, entries: number): void {
+  observeRecovered(origin: string, entries: number): void {
     if (entries === 0) return;
     this.#recoveredEntries += entries;
     const message = `Recovered writes to ${entriesText(entries)} from ${origin} after a rollback of this node's disk.`;

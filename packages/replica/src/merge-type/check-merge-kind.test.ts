@@ -1,7 +1,7 @@
 import type { Value } from "@concordat/crdt";
 import { describe, expect, test } from "vitest";
 import { type DefinedKind, defineMergeKind, type MergeKindDefinition } from "../api/merge-kind.js";
-import { max, words } from "../testing/users-kinds.js";
+import { max, words } from "../testing/custom-merge-types.js";
 import { checkMergeKind, type MergeKindLaw, MergeKindLawError } from "./check-merge-kind.js";
 
 const NUMBERS = [1, 2, 3, -5, 0.5];

@@ -48,18 +48,18 @@ export const assignmentNote = (
  * Returns, for each of several concurrent assignments, the value that the counter would have without the others. The
  * newest comes first. Returns an empty list if the assignments have not distorted the value `shown`.
  */
-export const concurrentAssignments = (state: AttributeState, shown: number): readonly Version[] => {
+export const concurrentAssignments = (state: AttributeState, visible: number): readonly Version[] => {
   const notes = notesOf(state);
   if (notes.length < 2) return [];
-  const incremented = shown - sumOfRows(rowsIn(notes));
+  const incremented = visible - sumOfRows(rowsIn(notes));
   const values = notes.map((note) => incremented + sumOfRows(rowsIn([note])));
-  if (values.every((value) => value === shown)) return [];
+  if (values.every((value) => value === visible)) return [];
   return notes.map(({ changeId }, at) => ({ changeId, context: NO_CONTEXT, value: encodeValue(values[at] as number) }));
 };
 
 /** Returns `state` without the note, or `state` itself if it has none. */
 export const withoutAssignments = (state: AttributeState): AttributeState => {
   if (!state.named?.has(ASSIGNED)) return state;
-  const named = new Map([...state.named].filter(([kind]) => kind !== ASSIGNED));
+  const named = new Map([...state.named].filter(([type]) => type !== ASSIGNED));
   return { ...state, named: named.size === 0 ? undefined : named };
 };

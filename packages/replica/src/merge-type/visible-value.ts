@@ -18,11 +18,11 @@ import { type DefinedKind, isDefinedKind } from "../api/merge-kind.js";
 import { messageOf } from "../api/replica-error.js";
 import type { AttributeSchema } from "../api/schema.js";
 import type { Constraints, DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
-import { isLeft, kindShown, PARTED_KINDS, shownState, statesOf, takesValue } from "./shown-state.js";
+import { isLeft, PARTED_TYPES, statesOf, takesValue, visibleState, visibleType } from "./visible-state.js";
 
 /** Returns the value of an attribute as readers see it, or `undefined` if it is removed, empty or unreadable. */
 export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Value | undefined => {
-  const state = shownState(attribute, kind);
+  const state = visibleState(attribute, kind);
   switch (visibleKind(state)) {
     case "register":
       return state.register?.value && readValue(state.register.value);
@@ -54,11 +54,11 @@ export const partedFor = (
   const fits = (value: Value | undefined): boolean => value === undefined || fitsType(value, rules);
   const isSeen = ({ value }: Version): boolean => fits(value && readValue(value));
   const versions = state.register ? versionsOf(state.register) : [];
-  const unfit = PARTED_KINDS.filter((kind) => state[kind] && !fits(visibleValue({ [kind]: state[kind] }, undefined)));
+  const unfit = PARTED_TYPES.filter((kind) => state[kind] && !fits(visibleValue({ [kind]: state[kind] }, undefined)));
   if (unfit.length === 0 && versions.every(isSeen)) return undefined;
-  const part = (isShown: boolean): AttributeState => {
-    const [newest, ...others] = versions.filter((version) => isSeen(version) === isShown);
-    const kinds = PARTED_KINDS.filter((kind) => state[kind] && unfit.includes(kind) !== isShown);
+  const part = (isVisible: boolean): AttributeState => {
+    const [newest, ...others] = versions.filter((version) => isSeen(version) === isVisible);
+    const kinds = PARTED_TYPES.filter((kind) => state[kind] && unfit.includes(kind) !== isVisible);
     return {
       ...Object.fromEntries(kinds.map((kind) => [kind, state[kind]])),
       ...(newest && { register: registerOf([newest, ...others]) }),
@@ -76,7 +76,7 @@ export const stateFor = (state: AttributeState, rules: AttributeSchema): Attribu
   const merge = isDefinedKind(rules.merge) ? undefined : rules.merge;
   for (const one of [state, partedFor(state, rules)?.seen]) {
     const value = one && visibleValue(one, merge);
-    if (one && value !== undefined && fitsType(value, rules)) return shownState(one, merge);
+    if (one && value !== undefined && fitsType(value, rules)) return visibleState(one, merge);
   }
   return undefined;
 };
@@ -106,23 +106,23 @@ export const mergeInEntry = (
   const declared = merges.get(name);
   if (declared !== undefined || !counters?.names.has(name)) return declared;
   const state = attributes.get(name);
-  if (!state?.counter || !state.register || shownNamed(shownState(state, undefined))) return undefined;
+  if (!state?.counter || !state.register || shownNamed(visibleState(state, undefined))) return undefined;
   const kind = kindOfEntry(attributes, { entryKinds: counters.entryKinds, merges });
   if (kind?.byStored.get(name)?.rules.merge !== "counter") return undefined;
   const parts = statesOf(state);
-  const hidesIncrements = isLeft(parts, "counter") && kindShown(parts, undefined) === "register";
+  const hidesIncrements = isLeft(parts, "counter") && visibleType(parts, undefined) === "register";
   const plain = parts.plain[0]?.value;
   return hidesIncrements && (!plain || takesValue("counter", readValue(plain))) ? "counter" : undefined;
 };
 
 /** Returns the raw versions of an attribute whose merge type is unknown or fails to decode them. */
 export const unreadView = (state: AttributeState, kind: DeclaredMerge): UnreadAttribute | undefined => {
-  const shown = shownNamed(state);
-  if (shown === undefined) return undefined;
-  const reading = readingOf(shown, kind);
+  const visible = shownNamed(state);
+  if (visible === undefined) return undefined;
+  const reading = readingOf(visible, kind);
   if (reading && "value" in reading) return undefined;
-  const versions = shown.values.map((bytes) => readValue(bytes));
-  return { merge: shown.kind, versions, ...reading };
+  const versions = visible.values.map((bytes) => readValue(bytes));
+  return { merge: visible.kind, versions, ...reading };
 };
 
 /**
@@ -130,12 +130,12 @@ export const unreadView = (state: AttributeState, kind: DeclaredMerge): UnreadAt
  * instead of thrown, so that the entry stays readable whatever a partner has sent.
  */
 const readingOf = (
-  shown: ShownNamed | undefined,
+  visible: ShownNamed | undefined,
   kind: DeclaredMerge,
 ): { readonly value: Value } | { readonly problem: string } | undefined => {
-  if (typeof kind !== "object" || shown?.kind !== kind.name) return undefined;
+  if (typeof kind !== "object" || visible?.kind !== kind.name) return undefined;
   try {
-    return { value: kind.show(joinedValue(kind, shown.values)) };
+    return { value: kind.show(joinedValue(kind, visible.values)) };
   } catch (error) {
     return { problem: messageOf(error) };
   }

@@ -1,10 +1,19 @@
-import { type IsDue, isUnseen, purgeEntry, type Ruv, rowsBeside, type Seen, seenIn, type Uuid } from "@concordat/crdt";
+import {
+  differingRows,
+  type IsDue,
+  isUnseen,
+  purgeEntry,
+  type Ruv,
+  type Seen,
+  seenIn,
+  type Uuid,
+} from "@concordat/crdt";
 import { WriteBatch } from "../batch/write-batch.js";
 import { CommitBuilder } from "../database/commit-builder.js";
 import type { Database } from "../database/database.js";
 import { isHistoryRecord } from "../database/history-record.js";
 import { behind, purgeRowsThrough, uuidAtEnd } from "../database/key-space.js";
-import { notesAfterPurge } from "../database/notes.js";
+import { localNotesAfterPurge } from "../database/local-notes.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { firstPageOf } from "../database/snapshot-reads.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
@@ -65,7 +74,7 @@ export const purgeAsSupplier = async (context: PurgeContext, database: Database,
   // them to be due.
   const common: Seen = (server) => Math.min(supplier.get(server)?.purged ?? 0, ours(server));
   const before = database.purgedAsSupplier;
-  const rows = [...rowsBeside(supplier, before)];
+  const rows = [...differingRows(supplier, before)];
   const risen = rows.map(([server]) => server).filter((server) => common(server) > (before.get(server)?.purged ?? 0));
   if (risen.length > 0) {
     await purge(context, database, {
@@ -108,6 +117,6 @@ const purgeEntries = async (
     }
     for (const [server, ts] of left.purged) batch.builder.raisePurged(server, ts);
   }
-  for (const [name, text] of await notesAfterPurge(database.store, removed)) batch.notes.set(name, text);
+  for (const [name, text] of await localNotesAfterPurge(database.store, removed)) batch.localNotes.set(name, text);
   return batch.commit();
 };

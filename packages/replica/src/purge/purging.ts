@@ -52,7 +52,7 @@ export class Purging {
   }
 
   /** Trims the history once it is well over its size limit, which many writes can cause long before the next purge. */
-  noteCommit(): void {
+  observeCommit(): void {
     const { closing, database } = this.context;
     const bytes = database().state.history?.bytes ?? 0;
     if (bytes === 0 || this.#trimming || closing.aborted) return;
@@ -112,7 +112,7 @@ export class Purging {
   #horizonMicros(): number | undefined {
     const { clock, links, live, partnerClocks } = this.context;
     // If this node pulls from no full node, the other partners' clocks can delay a purge, but never cause one.
-    const clocks = links.hasWriters ? partnerClocks.believedMicros() : partnerClocks.allMicros();
+    const clocks = links.hasWriters ? partnerClocks.trustedMicros() : partnerClocks.allMicros();
     if (links.partners.length > 0 && clocks.length === 0) return undefined;
     const latest = clocks.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...clocks);
     return Math.max(0, Math.min(clock.wallMicros(), latest) - live().changelogMaxAgeMs * 1_000);
@@ -149,7 +149,7 @@ export class Purging {
     const { feedMarks, state } = database();
     const isOverdue = feedMarks.isDue(clock.wallMicros(), live().changelogMaxAgeMs);
     if (isOverdue && !feedMarks.isEmpty) return links.partners.length > 0 ? REPLICA_LIMITS.purgeAfterStartMs : 0;
-    feedMarks.note([clock.wallMicros(), state.head.sequence], live().changelogMaxAgeMs);
+    feedMarks.observe([clock.wallMicros(), state.head.sequence], live().changelogMaxAgeMs);
     return this.#intervalMs();
   }
 
@@ -165,7 +165,7 @@ export class Purging {
     const { acknowledgements, feedMarks, pullTimes, state } = database();
     const nowMicros = clock.wallMicros();
     const { sequence } = state.head;
-    if (isConfirmed) feedMarks.note([nowMicros, sequence], live().changelogMaxAgeMs);
+    if (isConfirmed) feedMarks.observe([nowMicros, sequence], live().changelogMaxAgeMs);
     pullTimes.forget((origin) => links.get(origin) !== undefined, throughMicros);
     acknowledgements.forget((origin) => links.get(origin) !== undefined || pullTimes.of(origin) !== undefined);
     database().partnerLimits.forget((origin) => links.get(origin) !== undefined || pullTimes.of(origin) !== undefined);

@@ -52,10 +52,10 @@ const normalized = (value: Value, period: Period): string => {
   // A day without a time belongs to no time zone, so converting it could move it to another day.
   const text = typeof value === "string" && value.includes("T") ? storedDateText(value) : "";
   if (isDateText(text)) return text;
-  const shown = typeof value === "string" ? JSON.stringify(value.slice(0, 60)) : `a value of type ${typeof value}`;
+  const printed = typeof value === "string" ? JSON.stringify(value.slice(0, 60)) : `a value of type ${typeof value}`;
   throw new ReplicaError(
     "invalid_argument",
-    `Cannot group by ${period}, because ${shown} is not a date with a time and an offset, such as "2026-01-31T09:00Z". Exclude such entries with a filter.`,
+    `Cannot group by ${period}, because ${printed} is not a date with a time and an offset, such as "2026-01-31T09:00Z". Exclude such entries with a filter.`,
   );
 };
 

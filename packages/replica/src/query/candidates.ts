@@ -26,7 +26,7 @@ import {
 import { partsOf } from "../database/rows.js";
 import { pageOf, visitPage } from "../database/snapshot-reads.js";
 import { isMetByNone } from "./matching.js";
-import type { OrderPlace } from "./order-place.js";
+import type { OrderPosition } from "./order-position.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import {
   attributesOfWhere,
@@ -35,7 +35,7 @@ import {
   type ParsedWhere,
   soughtValues,
 } from "./parsed-where.js";
-import { type Candidate, type CandidatePage, type CandidateSource, unitedSource } from "./sorted-source.js";
+import { type Candidate, type CandidatePage, type CandidateSource, mergedSource } from "./sorted-source.js";
 
 /** A way to find the candidates of a query by an index. */
 export interface Way {
@@ -82,7 +82,7 @@ const alternativesWay = (
     if (way === undefined) return undefined;
     sources.push(way.source);
   }
-  return { index: "or", answered: ["or"], source: unitedSource(sources) };
+  return { index: "or", answered: ["or"], source: mergedSource(sources) };
 };
 
 /**
@@ -102,21 +102,21 @@ const wayOf = (
     if (ordered === undefined || orderBy === undefined) return undefined;
     return { ...found, source: orderedSource(ordered, rangeOf(condition)), mayRepeat: !hasOneValue(of, attribute) };
   }
-  const united = (sourceOf: (value: Value) => CandidateSource): Way => ({
+  const combined = (sourceOf: (value: Value) => CandidateSource): Way => ({
     ...found,
-    source: unitedSource(values.map(sourceOf)),
+    source: mergedSource(values.map(sourceOf)),
   });
   const indexed = rowsNamed(constraints, "index", of, attribute);
   if (indexed !== undefined) {
     const keys = values.map((value) => indexKeyOf(indexed, encodeIndexed(value), createHash));
-    return { ...found, source: unitedSource(keys.map(indexedSource)), size: (snapshot) => countIn(snapshot, keys) };
+    return { ...found, source: mergedSource(keys.map(indexedSource)), size: (snapshot) => countIn(snapshot, keys) };
   }
   // An entry that matches only through its default has no unique or reference row.
   const hasRow = !isMetByNone(of, condition);
   const unique = hasRow ? rowsNamed(constraints, "unique", of, attribute) : undefined;
-  if (unique !== undefined) return united((value) => uniqueSource(unique, value, createHash));
-  if (hasRow && rowsNamed(constraints, "reference", of, attribute) !== undefined) return united(referenceSource);
-  return ordered === undefined ? undefined : united((eq) => orderedSource(ordered, rangeOf({ eq })));
+  if (unique !== undefined) return combined((value) => uniqueSource(unique, value, createHash));
+  if (hasRow && rowsNamed(constraints, "reference", of, attribute) !== undefined) return combined(referenceSource);
+  return ordered === undefined ? undefined : combined((eq) => orderedSource(ordered, rangeOf({ eq })));
 };
 
 /** Whether each entry of the kind has at most one row in an index on the attribute. */
@@ -184,12 +184,12 @@ export const membersKey = ({ constraints, createHash }: RowRules, of: EntryKind)
 export const sourceOfAll = async (
   database: Database,
   snapshot: Snapshot,
-  { of, refusesRow }: ParsedQuery,
+  { of, rejectsRow }: ParsedQuery,
 ): Promise<CandidateSource> => {
   const key = of && membersKey(database.index, of);
   // A full scan reads an entry in half the time of an index lookup, so the index pays off only for smaller kinds.
   if (key && 2 * (await countIn(snapshot, [key])) <= database.scannedEntries) return indexedSource(key);
-  return refusesRow ? searchedSource(refusesRow) : entrySource;
+  return rejectsRow ? searchedSource(rejectsRow) : entrySource;
 };
 
 /**
@@ -220,7 +220,7 @@ const isChanging = ({ former }: Constraints, attribute: string): boolean =>
 const rowSource =
   (
     range: KeyRange,
-    keyAt: (place: OrderPlace) => Uint8Array,
+    keyAt: (position: OrderPosition) => Uint8Array,
     candidateOf = ({ key }: Row): Candidate => ({ value: undefined, key }),
   ): CandidateSource =>
   async (snapshot, after, reverse, rowsMax) => {
@@ -285,17 +285,17 @@ const entrySource = rowSource(
 const SEARCHED_TOGETHER = 1_024;
 
 /**
- * Like `entrySource`, but skips the rows that `refusesRow` rules out without copying them. A page ends with the last
+ * Like `entrySource`, but skips the rows that `rejectsRow` rules out without copying them. A page ends with the last
  * row that was tested, even if it is ruled out, so that the next page starts after it.
  */
 const searchedSource =
-  (refusesRow: (row: Uint8Array) => boolean): CandidateSource =>
+  (rejectsRow: (row: Uint8Array) => boolean): CandidateSource =>
   async (snapshot, after, reverse, rowsMax) => {
     const candidates: Candidate[] = [];
     let skipped = 0;
     const range = behind({ ...ALL_ENTRIES, reverse }, after && entryKey(after.uuid));
     const last = await visitPage(snapshot, range, SEARCHED_TOGETHER, (key, row) => {
-      if (refusesRow(row)) skipped += 1;
+      if (rejectsRow(row)) skipped += 1;
       else candidates.push({ value: undefined, key: key.slice(), stored: row.slice() });
       return candidates.length < rowsMax;
     });
@@ -320,11 +320,16 @@ const claimantSource = (keys: readonly ValueKey[]): CandidateSource => {
   };
 };
 
-const amongFew = (row: Uint8Array, after: OrderPlace | undefined, reverse: boolean, rowsMax: number): CandidatePage => {
-  const place = after && uuidToBytes(after.uuid);
+const amongFew = (
+  row: Uint8Array,
+  after: OrderPosition | undefined,
+  reverse: boolean,
+  rowsMax: number,
+): CandidatePage => {
+  const position = after && uuidToBytes(after.uuid);
   const uuids = partsOf(row, UUID_BYTES);
   if (reverse) uuids.reverse();
-  const left = place ? uuids.filter((uuid) => compareKeys(uuid, place) * (reverse ? -1 : 1) > 0) : uuids;
+  const left = position ? uuids.filter((uuid) => compareKeys(uuid, position) * (reverse ? -1 : 1) > 0) : uuids;
   const candidates = left.slice(0, rowsMax).map((key) => ({ value: undefined, key }));
   return { candidates, more: left.length > rowsMax };
 };

@@ -7,7 +7,7 @@ import { elementsOf, encodeIndexed } from "../constraint/indexed-values.js";
 import { orderedValue } from "../constraint/ordered-value.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { actualValue } from "../view/kind-view.js";
-import { compareValues } from "./order-place.js";
+import { compareValues } from "./order-position.js";
 
 /** The aggregates of one group of entries. */
 export interface Total {
@@ -85,25 +85,25 @@ export class GroupTotals {
 
   /** @internal Implements `MatchSink.valuesAdder`. */
   valuesAdder(names: readonly string[]): (values: readonly (Value | undefined)[]) => void {
-    const places = this.#by.map(({ attribute }) => names.indexOf(attribute));
-    const place = this.attribute === undefined ? -1 : names.indexOf(this.attribute);
+    const columns = this.#by.map(({ attribute }) => names.indexOf(attribute));
+    const column = this.attribute === undefined ? -1 : names.indexOf(this.attribute);
     return (values) => {
       let node = this.#root;
-      for (let level = 0; level < places.length; level += 1)
-        node = childOf(node, values[places[level] as number], (this.#by[level] as Grouping).periodOf);
+      for (let level = 0; level < columns.length; level += 1)
+        node = childOf(node, values[columns[level] as number], (this.#by[level] as Grouping).periodOf);
       const { total } = node.group ?? this.#groupAt(node);
       total.count += 1;
-      const value = place < 0 ? undefined : values[place];
+      const value = column < 0 ? undefined : values[column];
       if (value !== undefined) addValue(total, value);
     };
   }
 
   /** Returns what one entry contributes to each of its groups. */
   totalOf(attributes: Attributes): Total {
-    const shown = this.attribute === undefined ? undefined : actualValue(attributes, this.attribute);
-    if (typeof shown === "number") return { count: 1, sum: shown, min: shown, max: shown };
+    const visible = this.attribute === undefined ? undefined : actualValue(attributes, this.attribute);
+    if (typeof visible === "number") return { count: 1, sum: visible, min: visible, max: visible };
     const total: Total = { count: 1, sum: 0 };
-    for (const value of shown === undefined ? [] : elementsOf(shown)) addValue(total, value);
+    for (const value of visible === undefined ? [] : elementsOf(visible)) addValue(total, value);
     return total;
   }
 
@@ -135,8 +135,8 @@ export class GroupTotals {
   #groupsOfSets(start: GroupNode, by: readonly Grouping[], attributes: Attributes): readonly Group[] {
     let nodes = [start];
     for (const { attribute, periodOf } of by) {
-      const shown = actualValue(attributes, attribute);
-      const values = shown === undefined || elementsOf(shown).length === 0 ? [undefined] : elementsOf(shown);
+      const visible = actualValue(attributes, attribute);
+      const values = visible === undefined || elementsOf(visible).length === 0 ? [undefined] : elementsOf(visible);
       if (nodes.length > 1 && values.length > 1 && nodes.length * values.length > REPLICA_LIMITS.groupsOfEntryMax)
         throw new ReplicaError(
           "invalid_argument",

@@ -21,7 +21,7 @@ import { firstRowOf, pagesOf, visitKeys } from "../database/snapshot-reads.js";
 import { unmaskedView } from "../read/entry-reader.js";
 import { countIn, hasOneValue, membersKey, orderedRows, rowsNamed } from "./candidates.js";
 import type { Group } from "./group-totals.js";
-import { isMetByNone, isMetByPlaceholder, placeInResult } from "./matching.js";
+import { isMetByNone, isMetByPlaceholder, positionInResult } from "./matching.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import type { ParsedCondition } from "./parsed-where.js";
 import type { QueryContext } from "./query-context.js";
@@ -40,7 +40,7 @@ export const onlyMatch = (
   const { conditions, of, orderBy, after } = query;
   const [condition] = conditions;
   const { store, index } = database;
-  const isAsStored = index.rows === "whole" && !masksAnything(index.constraints) && !database.hasUnited;
+  const isAsStored = index.rows === "whole" && !masksAnything(index.constraints) && !database.hasCombined;
   const isOne = condition?.eq !== undefined && conditions.length === 1 && orderBy === undefined && !after;
   if (!store.readNow || !isAsStored || !isOne) return undefined;
   const key = onlyKey(database, of, condition);
@@ -52,9 +52,9 @@ export const onlyMatch = (
 };
 
 const pageOfOne = (entry: Entry | undefined, query: ParsedQuery): MatchPage => {
-  const place = entry && placeInResult(entry, query);
+  const position = entry && positionInResult(entry, query);
   return {
-    matches: entry && place && (!query.filter || query.filter(entry)) ? [{ entry, place }] : [],
+    matches: entry && position && (!query.filter || query.filter(entry)) ? [{ entry, position }] : [],
     reached: undefined,
   };
 };
@@ -153,7 +153,7 @@ const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQ
   const { conditions, of } = query;
   const [condition] = conditions;
   if (condition === undefined) {
-    if (of === undefined) return database.shownEntries;
+    if (of === undefined) return database.visibleEntries;
     const key = membersKey(database.index, of);
     return key && countIn(snapshot, [key]);
   }

@@ -8,7 +8,7 @@ import { AbortScope } from "../runtime/abort-scope.js";
 import { CommitSignal } from "../runtime/commit-signal.js";
 import { firstIndex } from "../runtime/first-index.js";
 import { listedView, NONE_INCLUDED } from "../view/kind-view.js";
-import { compareInOrder, type OrderPlace } from "./order-place.js";
+import { compareInOrder, type OrderPosition } from "./order-position.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import type { QuerySource } from "./query-source.js";
 import { type IncludingEntry, includedOf, type Match, matchesIn } from "./run-query.js";
@@ -133,7 +133,7 @@ const includedIn = (entry: Entry): readonly Entry[] =>
 class LiveWindow {
   readonly #limit: number;
   #matches: Match[] = [];
-  readonly #places = new Map<Uuid, OrderPlace>();
+  readonly #positions = new Map<Uuid, OrderPosition>();
   /** Whether more entries may follow the window. */
   #hasMore = true;
 
@@ -156,7 +156,7 @@ class LiveWindow {
   async #fill(): Promise<void> {
     while (this.#hasMore && this.#matches.length < this.#limit) {
       const limit = this.#limit - this.#matches.length;
-      const after = this.#matches.at(-1)?.place ?? this.query.after;
+      const after = this.#matches.at(-1)?.position ?? this.query.after;
       const { matches, reached } = await this.source.matchesOf({ ...this.query, after, limit, mayEndEarly: false });
       for (const match of matches) this.#put(match);
       this.#hasMore = reached !== undefined;
@@ -176,13 +176,13 @@ class LiveWindow {
     });
     const found = stale.map(({ entry }) => entry);
     const entries = await source.including(found, query);
-    for (const [at, entry] of entries.entries()) this.#put({ entry, place: (stale[at] as Match).place });
+    for (const [at, entry] of entries.entries()) this.#put({ entry, position: (stale[at] as Match).position });
   }
 
   #apply(change: Change): void {
     if (change.kind === "reset") {
       this.#matches = [];
-      this.#places.clear();
+      this.#positions.clear();
       this.#hasMore = true;
       return;
     }
@@ -190,10 +190,10 @@ class LiveWindow {
     if (change.kind === "delete") return;
     const { after, of, reverse } = this.query;
     const [match] = matchesIn([listedView(change.entry, of)], this.query);
-    if (match === undefined || (after && compareInOrder(match.place, after, reverse) <= 0)) return;
+    if (match === undefined || (after && compareInOrder(match.position, after, reverse) <= 0)) return;
     const last = this.#matches.at(-1);
     // An entry beyond the end of the window is ignored now, and is read when the window has to be refilled.
-    if (this.#hasMore && (last === undefined || compareInOrder(match.place, last.place, reverse) > 0)) return;
+    if (this.#hasMore && (last === undefined || compareInOrder(match.position, last.position, reverse) > 0)) return;
     this.#put(match);
     if (this.#matches.length <= this.#limit) return;
     this.#hasMore = true;
@@ -203,17 +203,17 @@ class LiveWindow {
   #put(match: Match): void {
     const { uuid } = match.entry;
     this.#remove(uuid);
-    this.#places.set(uuid, match.place);
-    this.#matches.splice(this.#indexOf(match.place), 0, match);
+    this.#positions.set(uuid, match.position);
+    this.#matches.splice(this.#indexOf(match.position), 0, match);
   }
 
   #remove(uuid: Uuid): void {
-    const place = this.#places.get(uuid);
-    if (place && this.#places.delete(uuid)) this.#matches.splice(this.#indexOf(place), 1);
+    const position = this.#positions.get(uuid);
+    if (position && this.#positions.delete(uuid)) this.#matches.splice(this.#indexOf(position), 1);
   }
 
-  /** Returns the index at which `place` is, or at which it would be inserted. */
-  #indexOf(place: OrderPlace): number {
-    return firstIndex(this.#matches, (one) => compareInOrder(one.place, place, this.query.reverse) < 0);
+  /** Returns the index at which `position` is, or at which it would be inserted. */
+  #indexOf(position: OrderPosition): number {
+    return firstIndex(this.#matches, (one) => compareInOrder(one.position, position, this.query.reverse) < 0);
   }
 }

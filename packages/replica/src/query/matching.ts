@@ -9,7 +9,7 @@ import { orderedValue } from "../constraint/ordered-value.js";
 import { RECORD_OFFSET } from "../database/rows.js";
 import { inOneBuffer } from "../read/one-buffer.js";
 import { actualValue, ownOf } from "../view/kind-view.js";
-import { compareValues, type OrderPlace } from "./order-place.js";
+import { compareValues, type OrderPosition } from "./order-position.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import type { ParsedCondition, ParsedTest, ParsedWhere } from "./parsed-where.js";
 
@@ -19,23 +19,23 @@ import type { ParsedCondition, ParsedTest, ParsedWhere } from "./parsed-where.js
  *
  * @param found the `orderBy` value under which an index found the entry, if that value is known to match.
  */
-export const placeInResult = (
+export const positionInResult = (
   entry: Pick<Entry, "attributes" | "uuid">,
   query: ParsedQuery,
   found?: Uint8Array,
-): OrderPlace | undefined => {
+): OrderPosition | undefined => {
   const { attributes, uuid } = entry;
   const { conditions, orderBy } = query;
   for (const condition of conditions)
     if (condition.attribute !== orderBy && !isMatching(attributes, condition)) return undefined;
   for (const test of query.tests) if (!passes(attributes, test)) return undefined;
   // When sorting by UUID, the entry itself serves as its position.
-  if (orderBy === undefined) return entry as OrderPlace;
+  if (orderBy === undefined) return entry as OrderPosition;
   const condition = conditions.find(({ attribute }) => attribute === orderBy);
   // Without a condition on it, a placeholder sorts where it is displayed.
-  const shown = condition ? actualValue(attributes, orderBy) : ownOf(attributes, orderBy);
-  if (found && shown !== undefined && !Array.isArray(shown)) return { value: found.slice(), uuid };
-  const values = matchingValues(shown, condition ?? { attribute: orderBy }).map(orderedValue);
+  const visible = condition ? actualValue(attributes, orderBy) : ownOf(attributes, orderBy);
+  if (found && visible !== undefined && !Array.isArray(visible)) return { value: found.slice(), uuid };
+  const values = matchingValues(visible, condition ?? { attribute: orderBy }).map(orderedValue);
   if (values.length === 0) return undefined;
   // An entry with several values sorts by whichever comes first in the requested direction.
   return { value: values.reduce((best, one) => (compareKeys(one, best) < 0 !== query.reverse ? one : best)), uuid };
@@ -46,7 +46,7 @@ export const placeInResult = (
  * scanned entries do not match, and building one takes ten times as long. Returns `undefined` if no condition can be
  * tested this way.
  */
-export const rowRefusal = (
+export const rowRejection = (
   { of, orderBy }: ParsedQuery,
   conditions: readonly ParsedCondition[],
 ): ((row: Uint8Array) => boolean) | undefined => {
@@ -79,8 +79,8 @@ export const matchesWhere = (attributes: Attributes, { conditions, tests }: Pars
 
 const passes = (attributes: Attributes, test: ParsedTest): boolean => {
   if (test.kind === "or") return test.branches.some((branch) => matchesWhere(attributes, branch));
-  const shown = actualValue(attributes, test.attribute);
-  const values = shown === undefined ? [] : elementsOf(storedValue(shown));
+  const visible = actualValue(attributes, test.attribute);
+  const values = visible === undefined ? [] : elementsOf(storedValue(visible));
   if (test.kind === "present") return values.some(isNotEmpty) === test.isPresent;
   return !values.some((value) => test.values.some((other) => isSameValue(value, other)));
 };
@@ -92,14 +92,14 @@ const isNotEmpty = (value: Value | null): boolean => {
 };
 
 const isMatching = (attributes: Attributes, condition: ParsedCondition): boolean => {
-  const shown = actualValue(attributes, condition.attribute);
-  if (typeof shown === "string" || typeof shown === "number") return meets(shown, condition);
-  return matchingValues(shown, condition).length > 0;
+  const visible = actualValue(attributes, condition.attribute);
+  if (typeof visible === "string" || typeof visible === "number") return meets(visible, condition);
+  return matchingValues(visible, condition).length > 0;
 };
 
 /** Returns the values that satisfy a condition. Each element of an array is tested separately. */
-const matchingValues = (shown: Value | undefined, condition: ParsedCondition): readonly Value[] =>
-  shown === undefined ? [] : elementsOf(storedValue(shown)).filter((value) => meets(value, condition));
+const matchingValues = (visible: Value | undefined, condition: ParsedCondition): readonly Value[] =>
+  visible === undefined ? [] : elementsOf(storedValue(visible)).filter((value) => meets(value, condition));
 
 /** Returns whether an entry without a value satisfies `condition` through the attribute's default. */
 export const isMetByNone = (of: EntryKind | undefined, condition: ParsedCondition): boolean => {

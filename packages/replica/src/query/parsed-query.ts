@@ -8,8 +8,8 @@ import { ReplicaError } from "../api/replica-error.js";
 import { rulesOf, type Schema } from "../api/schema.js";
 import { storedChange } from "../api/stored-change.js";
 import { isSameValue } from "../constraint/indexed-values.js";
-import { searchRefusal, searchTest } from "../read/search.js";
-import { type OrderPlace, placeOfNext } from "./order-place.js";
+import { searchRejection, searchTest } from "../read/search.js";
+import { type OrderPosition, positionOfNext } from "./order-position.js";
 import {
   attributesOfWhere,
   expectMeetable,
@@ -29,10 +29,10 @@ export interface ParsedQuery extends ParsedWhere {
   readonly orderBy: string | undefined;
   readonly reverse: boolean;
   readonly limit: number | undefined;
-  readonly after: OrderPlace | undefined;
+  readonly after: OrderPosition | undefined;
   readonly filter: QueryOptions["filter"];
   /** Returns true for some of the stored rows whose entries `filter` would reject, without building them. */
-  readonly refusesRow: ((row: Uint8Array) => boolean) | undefined;
+  readonly rejectsRow: ((row: Uint8Array) => boolean) | undefined;
   /** Whether a page may end before it is full if `filter` rejects very many entries. */
   readonly mayEndEarly: boolean;
 }
@@ -63,7 +63,7 @@ export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: 
   const filter: ParsedQuery["filter"] = isFound
     ? (entry) => isFound(entry.attributes) && (options.filter?.(entry) ?? true)
     : options.filter;
-  const refusesRow = isFound && of && searchRefusal(search as string, of);
+  const rejectsRow = isFound && of && searchRejection(search as string, of);
   const include = Object.keys(included).filter((name) => included[name]);
   const { conditions, tests } = parseWhere(where, { schema, isOfKind: of !== undefined });
   const isOrdered = (attribute: string): boolean => rulesOf(schema, attribute)?.ordered === true;
@@ -71,10 +71,10 @@ export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: 
   const orderBy = options.orderBy ?? ranged?.attribute;
   if (of) expectAttributes(of, [...attributesOfWhere({ conditions, tests }), ...[orderBy ?? []].flat()], include);
   const reverse = options.reverse ?? false;
-  const after = options.after === undefined ? undefined : placeOfNext(options.after, orderBy, reverse);
+  const after = options.after === undefined ? undefined : positionOfNext(options.after, orderBy, reverse);
   pageLimit(limit);
   const mayEndEarly = limit !== undefined;
-  return { of, include, conditions, tests, orderBy, reverse, limit, after, filter, refusesRow, mayEndEarly };
+  return { of, include, conditions, tests, orderBy, reverse, limit, after, filter, rejectsRow, mayEndEarly };
 };
 
 /**

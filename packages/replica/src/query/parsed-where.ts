@@ -10,7 +10,7 @@ import { storedChange } from "../api/stored-change.js";
 import { isValueType, soughtProblem } from "../api/value-type.js";
 import { encodeIndexed, isSameValue } from "../constraint/indexed-values.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import { kindOf } from "./order-place.js";
+import { kindOf } from "./order-position.js";
 
 /** Comparisons that one value of an attribute must satisfy, with operands in their stored form. An index can help. */
 export interface ParsedCondition extends Omit<ValueComparison<Value>, "ne" | "present"> {

@@ -8,7 +8,7 @@ import { answersAll, compoundWays } from "./compound-way.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import { namesOfWhere } from "./parsed-where.js";
 import { planScan } from "./plan-scan.js";
-import { type Candidate, type CandidatePage, type CandidateSource, placeOf } from "./sorted-source.js";
+import { type Candidate, type CandidatePage, type CandidateSource, positionOf } from "./sorted-source.js";
 import { suggestedIndex } from "./suggested-index.js";
 
 /** How a page of a query is read. */
@@ -111,7 +111,7 @@ const firstOf = async (source: CandidateSource, snapshot: Snapshot, most: number
   const candidates: Candidate[] = [];
   for (;;) {
     const last = candidates.at(-1);
-    const page = await source(snapshot, last && placeOf(last), false, most - candidates.length);
+    const page = await source(snapshot, last && positionOf(last), false, most - candidates.length);
     for (const candidate of page.candidates) candidates.push(candidate);
     if (!page.more || candidates.length >= most) return { candidates, more: page.more };
   }

@@ -2,9 +2,9 @@ import { UUID_BYTES, type Uuid } from "@concordat/crdt";
 import type { Snapshot } from "@concordat/storage";
 import type { Entry } from "../api/entry.js";
 import type { EntryKind } from "../api/entry-kinds.js";
+import { withVisible } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 import { entryKeyOfBytes } from "../database/key-space.js";
-import { withShown } from "../database/united-rows.js";
 import { storedViews } from "../read/entry-reader.js";
 import type { Candidate } from "./sorted-source.js";
 
@@ -19,7 +19,7 @@ export interface QueryContext {
 
 /** Runs `read` on a snapshot of the latest commit. */
 export const readingEntries = <T>(database: Database, read: (context: QueryContext) => Promise<T>): Promise<T> =>
-  withShown(database, (snapshot) =>
+  withVisible(database, (snapshot) =>
     read({ database, snapshot, viewsOf: (stored, of) => storedViews(database, snapshot, stored, of) }),
   );
 

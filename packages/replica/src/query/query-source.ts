@@ -7,8 +7,8 @@ import type { Database } from "../database/database.js";
 import { kindView } from "../view/kind-view.js";
 import type { Group } from "./group-totals.js";
 import type { MatchSink } from "./match-sink.js";
-import { placeInResult } from "./matching.js";
-import { nextOf, type OrderPlace } from "./order-place.js";
+import { positionInResult } from "./matching.js";
+import { nextOf, type OrderPosition } from "./order-position.js";
 import { type KindQueryOptions, type ParsedQuery, parseQuery, secondReading } from "./parsed-query.js";
 import { type IncludingEntry, includedOf, type MatchPage } from "./run-query.js";
 
@@ -79,8 +79,8 @@ export abstract class QuerySource {
       const kind = kindNamed(this.constraints.declared, referrer?.kind ?? of?.targets.get(name));
       if (kind === undefined) return undefined;
       if (referrer) return (await this.query({ where: { [referrer.attribute]: entry.uuid } }, kind)).entries;
-      const shown = includedOf(entry, [name]).flatMap((uuid) => targets.get(uuid) ?? []);
-      const entriesOf = shown.flatMap((target) => kindView(target, kind) ?? []);
+      const visible = includedOf(entry, [name]).flatMap((uuid) => targets.get(uuid) ?? []);
+      const entriesOf = visible.flatMap((target) => kindView(target, kind) ?? []);
       return of?.schema[name]?.merge === "set" ? entriesOf : entriesOf[0];
     };
     const all: IncludingEntry[] = [];
@@ -96,6 +96,6 @@ export abstract class QuerySource {
 /** Returns the cursor with which a query of a kind continues after one entry of its result. */
 export const cursorAfter = (entry: Entry, options: KindQueryOptions, of: EntryKind): string => {
   const query = parseQuery(options, of.schema, of);
-  const place = placeInResult(entry, query) ?? placeInResult(entry, secondReading(query, of.schema) ?? query);
-  return nextOf(place as OrderPlace, query.orderBy, query.reverse);
+  const position = positionInResult(entry, query) ?? positionInResult(entry, secondReading(query, of.schema) ?? query);
+  return nextOf(position as OrderPosition, query.orderBy, query.reverse);
 };

@@ -1,9 +1,9 @@
 import { type EntryState, elementKey, type Uuid, uuidToBytes } from "@concordat/crdt";
 import { encodeIndexed, type IndexedValue, indexedBytes } from "../constraint/indexed-values.js";
+import { withVisible } from "../database/combined-rows.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { entryKey } from "../database/key-space.js";
-import { withShown } from "../database/united-rows.js";
 import { unmaskedView } from "../read/entry-reader.js";
 import { hasSeveral, liveView } from "../view/entry-view.js";
 import { listedView } from "../view/kind-view.js";
@@ -68,7 +68,7 @@ const reading = <T>(
 ): Promise<T> => {
   const viewsOf: QueryContext["viewsOf"] = async (stored, of) =>
     stored.map((value) => unmaskedView(database, value, undefined, undefined, of));
-  return withShown(database, (snapshot) => read({ database, snapshot, viewsOf, isReplaced }));
+  return withVisible(database, (snapshot) => read({ database, snapshot, viewsOf, isReplaced }));
 };
 
 const liveViews = ({ index }: Database, states: readonly (EntryState | undefined)[], { of }: ParsedQuery) =>
@@ -97,7 +97,7 @@ export class WrittenEntries extends Map<Uuid, EntryState> {
   }
 
   override set(uuid: Uuid, state: EntryState): this {
-    for (const [name, uuids] of this.#byValue) this.#note(uuids, name, uuid, state);
+    for (const [name, uuids] of this.#byValue) this.#observe(uuids, name, uuid, state);
     return super.set(uuid, state);
   }
 
@@ -133,12 +133,12 @@ export class WrittenEntries extends Map<Uuid, EntryState> {
     const known = this.#byValue.get(name);
     if (known) return known;
     const uuids = new Map<IndexedValue, Set<Uuid>>();
-    for (const [uuid, state] of this.all()) this.#note(uuids, name, uuid, state);
+    for (const [uuid, state] of this.all()) this.#observe(uuids, name, uuid, state);
     this.#byValue.set(name, uuids);
     return uuids;
   }
 
-  #note(uuids: Map<IndexedValue, Set<Uuid>>, name: string, uuid: Uuid, entry: EntryState | undefined): void {
+  #observe(uuids: Map<IndexedValue, Set<Uuid>>, name: string, uuid: Uuid, entry: EntryState | undefined): void {
     const state = entry?.attributes.get(name);
     const values = state && hasSeveral(state) ? [SEVERAL] : indexedBytes(state, this.merges.get(name)).map(elementKey);
     for (const value of values) uuids.set(value, (uuids.get(value) ?? new Set()).add(uuid));

@@ -26,22 +26,22 @@ export const rowProjection = (
   if (stored.some((name) => constraints.merges.has(name)) || (!of && masksAnything(constraints)))
     return () => undefined;
   const found = new PlainValues(stored);
-  const places = stored.map((name) => found.names.indexOf(name));
-  const kindPlace = found.names.indexOf(KIND);
+  const columns = stored.map((name) => found.names.indexOf(name));
+  const kindIndex = found.names.indexOf(KIND);
   const kindName = encodeValue(of?.name ?? "");
   return (whole) => {
     const row = inOneBuffer(whole);
     if (!found.find(row, RECORD_OFFSET, whole.length)) return undefined;
     if (of) {
-      const start = found.values[kindPlace] as number;
+      const start = found.values[kindIndex] as number;
       if (start === 0 ? !of.isUnnamed : !startsWith(row, start, kindName)) return "other-kind";
     }
     const attributes: Record<string, Value> = {};
     for (let at = 0; at < wanted.length; at += 1) {
       const { name, attribute } = wanted[at] as (typeof wanted)[number];
-      const place = places[at] as number;
-      const start = found.values[place] as number;
-      const value = start === 0 ? attribute?.default : readValue(whole.subarray(start, found.ends[place]));
+      const column = columns[at] as number;
+      const start = found.values[column] as number;
+      const value = start === 0 ? attribute?.default : readValue(whole.subarray(start, found.ends[column]));
       if (value === undefined ? attribute?.absent !== undefined : attribute && !fitsType(value, attribute.rules))
         return undefined;
       if (value !== undefined) setOwn(attributes, name, value);

@@ -4,8 +4,8 @@ import type { Entry } from "../api/entry.js";
 import { isRangeExact } from "../constraint/ordered-value.js";
 import { entryKey, uuidAtEnd } from "../database/key-space.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import { placeInResult, rowRefusal } from "./matching.js";
-import { compareInOrder, type OrderPlace } from "./order-place.js";
+import { positionInResult, rowRejection } from "./matching.js";
+import { compareInOrder, type OrderPosition } from "./order-position.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import type { ParsedCondition } from "./parsed-where.js";
 import { type ChosenPlan, planQuery } from "./plan-query.js";
@@ -18,13 +18,13 @@ const READ_TOGETHER = 256;
 
 export interface Match {
   readonly entry: Entry;
-  readonly place: OrderPlace;
+  readonly position: OrderPosition;
 }
 
 export interface MatchPage {
   readonly matches: readonly Match[];
   /** The position after which the next page starts, or `undefined` on the last page. */
-  readonly reached: OrderPlace | undefined;
+  readonly reached: OrderPosition | undefined;
 }
 
 /** An entry of a kind, with the related entries that the query includes. */
@@ -54,11 +54,11 @@ export const runQuery = async (context: QueryContext, query: ParsedQuery): Promi
 
 /** Merges two pages of the same query. They may have entries in common. */
 export const mergePages = (one: MatchPage, other: MatchPage, query: ParsedQuery): MatchPage => {
-  const compare = (left: OrderPlace, right: OrderPlace): number => compareInOrder(left, right, query.reverse);
+  const compare = (left: OrderPosition, right: OrderPosition): number => compareInOrder(left, right, query.reverse);
   const [end] = [one.reached ?? [], other.reached ?? []].flat().sort(compare);
   const all = new Map([...one.matches, ...other.matches].map((match) => [match.entry.uuid, match]));
   // Matches beyond the end of this page belong to the next page.
-  const here = [...all.values()].filter(({ place }) => end === undefined || compare(place, end) <= 0);
+  const here = [...all.values()].filter(({ position }) => end === undefined || compare(position, end) <= 0);
   const { matches, reached } = sorted(here, query, query.limit ?? Number.POSITIVE_INFINITY);
   return { matches, reached: reached ?? end };
 };
@@ -71,7 +71,7 @@ const followSource = async (
   const { limit = Number.POSITIVE_INFINITY } = query;
   const matches: Match[] = [];
   let reached = query.after;
-  let [refused, lookedAt, gatheredAt] = [0, 0, REPLICA_LIMITS.gatheredEntriesMax];
+  let [rejected, lookedAt, gatheredAt] = [0, 0, REPLICA_LIMITS.gatheredEntriesMax];
   // Read some extra candidates, because not all will match and a second read costs more than a few rows.
   const first = query.conditions.length === (way?.compound ? way.answered.length : 0) ? limit : 1.5 * limit;
   for (let rowsMax = Math.min(Math.ceil(first), READ_TOGETHER); ; ) {
@@ -81,14 +81,14 @@ const followSource = async (
     const taken = candidates.slice(0, rowsMax);
     const { met, skipped } = await matchesAmong(context, taken, query, way?.answered);
     const accepted = acceptedBy(query, met);
-    const room = limit - matches.length;
-    matches.push(...accepted.slice(0, room));
-    if (accepted.length > room) return { matches, reached: matches.at(-1)?.place };
-    refused += (page.skipped ?? 0) + skipped + met.length - accepted.length;
+    const remaining = limit - matches.length;
+    matches.push(...accepted.slice(0, remaining));
+    if (accepted.length > remaining) return { matches, reached: matches.at(-1)?.position };
+    rejected += (page.skipped ?? 0) + skipped + met.length - accepted.length;
     const last = taken.at(-1);
     if (last === undefined || (!more && taken.length === candidates.length)) return { matches, reached: undefined };
     reached = { value: query.orderBy === undefined ? undefined : last.value, uuid: uuidAtEnd(last.key) };
-    if (matches.length === limit || (query.mayEndEarly && refused >= REPLICA_LIMITS.refusedEntriesMax))
+    if (matches.length === limit || (query.mayEndEarly && rejected >= REPLICA_LIMITS.refusedEntriesMax))
       return { matches, reached };
     lookedAt += taken.length;
     // Estimate the candidates needed to fill the page from the match rate so far, and add a quarter.
@@ -115,11 +115,11 @@ const matchesAmong = async (
 ): Promise<{ readonly met: Match[]; readonly skipped: number }> => {
   // Nearly all candidates meet the conditions that the index has answered, so it does not pay to test those twice.
   const isOpen = ({ attribute }: ParsedCondition): boolean => !answered.includes(attribute);
-  const failsCondition = rowRefusal(query, query.conditions.filter(isOpen));
+  const failsCondition = rowRejection(query, query.conditions.filter(isOpen));
   let skipped = 0;
   const left = (await storedRowsOf(context, candidates)).map((row) => {
     if (row === undefined || failsCondition?.(row)) return undefined;
-    if (!query.refusesRow?.(row)) return row;
+    if (!query.rejectsRow?.(row)) return row;
     skipped += 1;
     return undefined;
   });
@@ -129,19 +129,20 @@ const matchesAmong = async (
   const matches: Match[] = [];
   for (const [at, { value }] of candidates.entries()) {
     const entry = views[at];
-    const place = entry && placeInResult(entry, query, isExact ? value : undefined);
-    if (entry === undefined || place === undefined || context.isReplaced?.(entry.uuid)) continue;
+    const position = entry && positionInResult(entry, query, isExact ? value : undefined);
+    if (entry === undefined || position === undefined || context.isReplaced?.(entry.uuid)) continue;
     // The index lists an entry under each of its values, but the entry may appear in the result only once.
-    const isPlace = value === place.value || !value || !place.value || compareKeys(value, place.value) === 0;
-    if (isPlace) matches.push({ entry, place });
+    const isAtPosition =
+      value === position.value || !value || !position.value || compareKeys(value, position.value) === 0;
+    if (isAtPosition) matches.push({ entry, position });
   }
   return { met: matches, skipped };
 };
 
 /** Returns the `entries` that match a query. Each must come from `listedView`. */
 export const matchesIn = (entries: readonly (Entry | undefined)[], query: ParsedQuery): readonly Match[] => {
-  const all = entries.map((entry) => ({ entry, place: entry && placeInResult(entry, query) }));
-  const met = all.filter((one): one is Match => one.place !== undefined);
+  const all = entries.map((entry) => ({ entry, position: entry && positionInResult(entry, query) }));
+  const met = all.filter((one): one is Match => one.position !== undefined);
   return acceptedBy(query, met);
 };
 
@@ -154,7 +155,7 @@ const sortedAmong = async (
   pages: AsyncIterable<readonly Candidate[]> | Iterable<readonly Candidate[]>,
   query: ParsedQuery,
 ): Promise<MatchPage> => {
-  const best = new BestPlaces<Match>(query);
+  const best = new BestPositions<Match>(query);
   for await (const candidates of pages)
     for (let start = 0; start < candidates.length; start += READ_TOGETHER) {
       const some = candidates.slice(start, start + READ_TOGETHER).map(({ key }) => ({ value: undefined, key }));
@@ -165,31 +166,31 @@ const sortedAmong = async (
 
 /** Sorts without an index. Scans only the values that decide the order, and then reads the entries of the page. */
 const bestMatches = async (context: QueryContext, query: ParsedQuery): Promise<MatchPage> => {
-  const best = new BestPlaces<{ readonly place: OrderPlace }>(query);
+  const best = new BestPositions<{ readonly position: OrderPosition }>(query);
   const conditions = query.conditions.filter(({ attribute }) => attribute === query.orderBy);
   const ordering = { ...query, conditions, tests: [] };
   await scanMatches(context, query, [query.orderBy as string], {
     add: (attributes, key) => {
-      const place = placeInResult({ attributes, uuid: uuidAtEnd(key) }, ordering);
-      if (place) best.add({ place });
+      const position = positionInResult({ attributes, uuid: uuidAtEnd(key) }, ordering);
+      if (position) best.add({ position });
     },
   });
-  const { matches: places, reached } = best.page();
+  const { matches: positions, reached } = best.page();
   const matches: Match[] = [];
-  for (let start = 0; start < places.length; start += READ_TOGETHER) {
-    const some = places.slice(start, start + READ_TOGETHER);
-    const rows = await context.snapshot.getMany(some.map(({ place }) => entryKey(place.uuid)));
+  for (let start = 0; start < positions.length; start += READ_TOGETHER) {
+    const some = positions.slice(start, start + READ_TOGETHER);
+    const rows = await context.snapshot.getMany(some.map(({ position }) => entryKey(position.uuid)));
     for (const [at, entry] of (await context.viewsOf(rows, query.of)).entries())
-      if (entry) matches.push({ entry, place: some[at]?.place as OrderPlace });
+      if (entry) matches.push({ entry, position: some[at]?.position as OrderPosition });
   }
   return { matches, reached };
 };
 
 /** Collects one page from matches that arrive in any order. Holds at most about twice as many as the page has. */
-class BestPlaces<T extends { readonly place: OrderPlace }> {
+class BestPositions<T extends { readonly position: OrderPosition }> {
   #kept: T[] = [];
-  /** Once enough matches are known, one after this place cannot be on the page. */
-  #last: OrderPlace | undefined;
+  /** Once enough matches are known, one after this position cannot be on the page. */
+  #last: OrderPosition | undefined;
   readonly #limit: number;
 
   constructor(private readonly query: ParsedQuery) {
@@ -197,7 +198,7 @@ class BestPlaces<T extends { readonly place: OrderPlace }> {
   }
 
   add(match: T): void {
-    if (this.#last && compareInOrder(match.place, this.#last, this.query.reverse) > 0) return;
+    if (this.#last && compareInOrder(match.position, this.#last, this.query.reverse) > 0) return;
     if (this.#kept.push(match) <= 2 * (this.#limit + 1)) return;
     // One extra match reveals whether there is another page.
     const { matches, reached } = sorted(this.#kept, this.query, this.#limit + 1);
@@ -205,20 +206,20 @@ class BestPlaces<T extends { readonly place: OrderPlace }> {
     this.#last = reached ?? this.#last;
   }
 
-  page(): { readonly matches: T[]; readonly reached: OrderPlace | undefined } {
+  page(): { readonly matches: T[]; readonly reached: OrderPosition | undefined } {
     return sorted(this.#kept, this.query, this.#limit);
   }
 }
 
 /** Returns a page of a completely read result. */
-const sorted = <T extends { readonly place: OrderPlace }>(
+const sorted = <T extends { readonly position: OrderPosition }>(
   matches: readonly T[],
   { after, reverse }: ParsedQuery,
   limit: number,
-): { readonly matches: T[]; readonly reached: OrderPlace | undefined } => {
+): { readonly matches: T[]; readonly reached: OrderPosition | undefined } => {
   const behind = matches
-    .filter(({ place }) => after === undefined || compareInOrder(place, after, reverse) > 0)
-    .sort((left, right) => compareInOrder(left.place, right.place, reverse));
+    .filter(({ position }) => after === undefined || compareInOrder(position, after, reverse) > 0)
+    .sort((left, right) => compareInOrder(left.position, right.position, reverse));
   const page = behind.slice(0, limit);
-  return { matches: page, reached: page.length < behind.length ? page.at(-1)?.place : undefined };
+  return { matches: page, reached: page.length < behind.length ? page.at(-1)?.position : undefined };
 };

@@ -57,7 +57,7 @@ const scanEntries = async (
   names: readonly string[],
   sink: MatchSink,
 ): Promise<void> => {
-  const { filter, of, refusesRow } = query;
+  const { filter, of, rejectsRow } = query;
   const needed = [...new Set([...names, ...attributesOfWhere(query)])];
   const project = filter ? undefined : rowProjection(context.database.index.constraints, of, needed);
   for await (const candidates of candidatePages(source, context.snapshot, ENTRIES_TOGETHER)) {
@@ -65,7 +65,7 @@ const scanEntries = async (
     const others: { readonly row: Uint8Array; readonly key: Uint8Array }[] = [];
     for (let at = 0; at < rows.length; at += 1) {
       const [row, key] = [rows[at], candidates[at]?.key as Uint8Array];
-      if (row === undefined || refusesRow?.(row)) continue;
+      if (row === undefined || rejectsRow?.(row)) continue;
       const attributes = project?.(row);
       if (attributes === undefined) others.push({ row, key });
       else if (attributes !== "other-kind" && matchesWhere(attributes, query)) sink.add(attributes, key);

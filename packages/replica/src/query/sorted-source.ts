@@ -2,7 +2,7 @@ import { UUID_BYTES, uuidToBytes } from "@concordat/crdt";
 import { compareKeys, type Snapshot } from "@concordat/storage";
 import { uuidAtEnd } from "../database/key-space.js";
 import { firstIndex } from "../runtime/first-index.js";
-import type { OrderPlace } from "./order-place.js";
+import type { OrderPosition } from "./order-position.js";
 
 /** An entry that an index has found, and that may match the query. */
 export interface Candidate {
@@ -24,12 +24,12 @@ export interface CandidatePage {
 /** Reads sorted candidates in pages, starting after a position. A source is used with one snapshot only. */
 export type CandidateSource = (
   snapshot: Snapshot,
-  after: OrderPlace | undefined,
+  after: OrderPosition | undefined,
   reverse: boolean,
   rowsMax: number,
 ) => Promise<CandidatePage>;
 
-export const placeOf = ({ value, key }: Candidate): OrderPlace => ({ value, uuid: uuidAtEnd(key) });
+export const positionOf = ({ value, key }: Candidate): OrderPosition => ({ value, uuid: uuidAtEnd(key) });
 
 /** Returns whether `source` has no candidates. This costs less than preparing to read them. */
 export const isEmpty = async (source: CandidateSource, snapshot: Snapshot): Promise<boolean> =>
@@ -41,13 +41,13 @@ export async function* candidatePages(
   snapshot: Snapshot,
   rowsMax: number,
 ): AsyncGenerator<readonly Candidate[]> {
-  for (let after: OrderPlace | undefined; ; ) {
+  for (let after: OrderPosition | undefined; ; ) {
     const { candidates, more } = await source(snapshot, after, false, rowsMax);
     const last = candidates.at(-1);
     if (last === undefined) return;
     yield candidates;
     if (!more) return;
-    after = placeOf(last);
+    after = positionOf(last);
   }
 }
 
@@ -74,8 +74,8 @@ export const resumingSource = (open: CandidateStream): CandidateSource => {
   return async (snapshot, after, reverse, rowsMax) => {
     const direction = reverse ? -1 : 1;
     const position = after && { value: after.value, key: uuidToBytes(after.uuid) };
-    const goesBack = previous && (!position || compareCandidates(position, previous) * direction < 0);
-    if (stream === undefined || direction !== streamDirection || goesBack) {
+    const regresses = previous && (!position || compareCandidates(position, previous) * direction < 0);
+    if (stream === undefined || direction !== streamDirection || regresses) {
       stream = open(snapshot, after, reverse, rowsMax);
       streamDirection = direction;
       buffer = [];
@@ -92,7 +92,7 @@ export const resumingSource = (open: CandidateStream): CandidateSource => {
 };
 
 /** Merges sources that are sorted by UUID, and returns each entry once. Reads each row of each source once. */
-export const unitedSource = (sources: readonly CandidateSource[]): CandidateSource => {
+export const mergedSource = (sources: readonly CandidateSource[]): CandidateSource => {
   const [only] = sources;
   return only && sources.length === 1 ? only : resumingSource((...start) => merged(sources, ...start));
 };
@@ -100,7 +100,7 @@ export const unitedSource = (sources: readonly CandidateSource[]): CandidateSour
 /** One source in a merge. */
 interface Branch {
   readonly source: CandidateSource;
-  after: OrderPlace | undefined;
+  after: OrderPosition | undefined;
   pageRows: number;
   buffer: readonly Candidate[];
   more: boolean;

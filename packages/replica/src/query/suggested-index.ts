@@ -26,8 +26,8 @@ export const suggestedIndex = (
     const leading = free ?? (registers[0] as string);
     const isDeclared = [...of.attributes.values()].some(({ indexParts = [] }) =>
       registers.every((name) => {
-        const place = indexParts.findIndex((part) => part.name === name);
-        return name === last ? place === registers.length - 1 : place >= 0 && place < registers.length;
+        const position = indexParts.findIndex((part) => part.name === name);
+        return name === last ? position === registers.length - 1 : position >= 0 && position < registers.length;
       }),
     );
     return isDeclared ? undefined : { [leading]: { indexWith: registers.filter((name) => name !== leading) } };

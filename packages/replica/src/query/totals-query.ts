@@ -61,17 +61,17 @@ export class TotalsQuery {
       group: Object.fromEntries(
         this.by.map(({ attribute, periodOf }, at) => [
           attribute,
-          periodOf ? values[at] : this.#shown(attribute, values[at]),
+          periodOf ? values[at] : this.#visible(attribute, values[at]),
         ]),
       ),
       count: total.count,
       sum: this.attribute === undefined || Number.isNaN(total.sum) ? undefined : total.sum,
-      min: this.#shown(this.attribute, total.min),
-      max: this.#shown(this.attribute, total.max),
+      min: this.#visible(this.attribute, total.min),
+      max: this.#visible(this.attribute, total.max),
     }));
   }
 
-  #shown(attribute: string | undefined, value: Value | undefined): Value | undefined {
+  #visible(attribute: string | undefined, value: Value | undefined): Value | undefined {
     const isDate = attribute !== undefined && this.kind.schema[attribute]?.type === "date";
     return isDate && value !== undefined ? withDates(value) : value;
   }

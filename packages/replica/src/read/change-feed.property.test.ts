@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type AttributeChanges, ReplicaError, type ReplicaOptions } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
+import { max } from "../testing/custom-merge-types.js";
 import { goBack, photographDisk } from "../testing/disks.js";
 import { FollowingCopy } from "../testing/following-copy.js";
 import {
@@ -15,7 +16,6 @@ import {
   type TestNode,
   testNode,
 } from "../testing/test-topology.js";
-import { max } from "../testing/users-kinds.js";
 
 /** One step in a random history of the followed node and its partner. */
 type Step =

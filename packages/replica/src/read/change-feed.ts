@@ -1,7 +1,8 @@
 import type { Change, ChangeFeed } from "../api/reading.js";
+import { withVisible } from "../database/combined-rows.js";
 import type { Database } from "../database/database.js";
 import {
-  canGoOnFrom,
+  canResumeFrom,
   type FeedPosition,
   feedPositionText,
   newestPosition,
@@ -10,7 +11,6 @@ import {
 import { isHistoryRecord } from "../database/history-record.js";
 import { feedPagesBetween } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
-import { withShown } from "../database/united-rows.js";
 import { AbortScope, endedByReturn } from "../runtime/abort-scope.js";
 import { storedViews } from "./entry-reader.js";
 
@@ -84,8 +84,8 @@ const resetOf = (database: Database): FeedPage => {
 /** Reads the next page of changes after `position`. Returns `undefined` if the feed no longer has all of them. */
 const pageAfter = (database: Database, position: FeedPosition): Promise<FeedPage | undefined> => {
   const newest = newestPosition(database);
-  return withShown(database, async (snapshot) => {
-    if (!(await canGoOnFrom(database, snapshot, position))) return undefined;
+  return withVisible(database, async (snapshot) => {
+    if (!(await canResumeFrom(database, snapshot, position))) return undefined;
     const { index } = database;
     for await (const rows of feedPagesBetween(snapshot, position.sequence, newest.sequence)) {
       const values = rows.map(({ entry }) => entry);

@@ -6,6 +6,7 @@ import type { EntryKind } from "../api/entry-kinds.js";
 import type { Clock } from "../api/ports.js";
 import { masksAnything } from "../constraint/constraints.js";
 import { masksOf } from "../constraint/mask.js";
+import { type RowSource, visibleIn, visibleRows } from "../database/combined-rows.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { ALL_ENTRIES, entryKey } from "../database/key-space.js";
@@ -13,7 +14,6 @@ import { LentSnapshot } from "../database/lent-snapshot.js";
 import { RECORD_OFFSET } from "../database/rows.js";
 import { pagesOf } from "../database/snapshot-reads.js";
 import { reading, readStates, stateOf } from "../database/stored-state.js";
-import { type RowSource, shownIn, shownRows } from "../database/united-rows.js";
 import { liveView, lookupView } from "../view/entry-view.js";
 import { listedView } from "../view/kind-view.js";
 import { plainEntryView } from "../view/plain-entry-view.js";
@@ -25,7 +25,7 @@ import { inOneBuffer } from "./one-buffer.js";
 export const readEntry = async (database: Database, uuid: Uuid): Promise<Entry | undefined> => {
   const { store } = database;
   const wanted = uuidArgument(uuid);
-  if (!store.readNow || masksAnything(database.index.constraints) || database.hasUnited)
+  if (!store.readNow || masksAnything(database.index.constraints) || database.hasCombined)
     return (await readEntries(database, [wanted]))[0];
   return store.readNow(entryKey(wanted), (buffer, length) => unmaskedView(database, buffer, length, wanted));
 };
@@ -50,13 +50,13 @@ export const unmaskedView = (
 };
 
 export const readLookup = async (database: Database, uuid: Uuid): Promise<Lookup> => {
-  const [state] = await readStates(database, [uuidArgument(uuid)], shownRows(database));
+  const [state] = await readStates(database, [uuidArgument(uuid)], visibleRows(database));
   const [mask] = await masksOf(database, database.store, [state]);
   return lookupView(state, database.index.constraints.merges, mask);
 };
 
 export const readEntries = async (database: Database, uuids: readonly Uuid[]): Promise<(Entry | undefined)[]> => {
-  const values = await shownRows(database).getMany(uuids.map((uuid) => entryKey(uuidArgument(uuid))));
+  const values = await visibleRows(database).getMany(uuids.map((uuid) => entryKey(uuidArgument(uuid))));
   return storedViews(database, database.store, values);
 };
 
@@ -91,7 +91,7 @@ export async function* allEntries(database: Database, clock: Clock): AsyncGenera
 
 /** Yields the rows of all entries from one snapshot. The reader must keep renewing `lent`. */
 async function* lentPages(database: Database, clock: Clock) {
-  const lent = new LentSnapshot(shownIn(database, await database.store.snapshot()), clock);
+  const lent = new LentSnapshot(visibleIn(database, await database.store.snapshot()), clock);
   try {
     for await (const rows of pagesOf(lent.snapshot, ALL_ENTRIES))
       yield { lent, values: rows.map(({ value }) => value) };
@@ -121,7 +121,7 @@ export async function* visitEntries(database: Database, clock: Clock, visitor: E
     if (masksAnything(database.index.constraints)) {
       for (const entry of await storedViews(database, lent.snapshot, values)) if (entry) visitor.entry(entry);
     } else {
-      const isAsStored = shownAsStored(database.index.constraints.merges);
+      const isAsStored = visibleAsStored(database.index.constraints.merges);
       for (const value of values) {
         if (isAsStored(value) && visitor.record(value, RECORD_OFFSET, value.length)) continue;
         const entry = unmaskedView(database, value);
@@ -137,7 +137,7 @@ export async function* visitEntries(database: Database, clock: Clock, visitor: E
  * Creates a test for rows that readers see exactly as stored. That excludes rows with an attribute that the schema
  * declares as a set, map or counter.
  */
-const shownAsStored = (merges: DeclaredMerges): ((row: Uint8Array) => boolean) => {
+const visibleAsStored = (merges: DeclaredMerges): ((row: Uint8Array) => boolean) => {
   const merged = new PlainValues([...merges].filter(([, kind]) => typeof kind === "string").map(([name]) => name));
   return (row) =>
     merged.names.length === 0 ||

@@ -2,11 +2,11 @@ import type { ServerUuid, Uuid } from "@concordat/crdt";
 import { readEntry } from "@concordat/protocol";
 import type { Operation, Store } from "@concordat/storage";
 import type { Entry } from "../api/entry.js";
+import { combinedRowOf } from "../database/combined-rows.js";
 import { NO_MERGES } from "../database/constraint-index.js";
 import { numberOfKey, SPACES, uuidAtEnd } from "../database/key-space.js";
 import { ruvRowOf, storedEntryOf } from "../database/rows.js";
 import { pagesIn } from "../database/snapshot-reads.js";
-import { unitedRowOf } from "../database/united-rows.js";
 import { liveView } from "../view/entry-view.js";
 
 /** An entry that a commit has written. `entry` is `undefined` if it was deleted. */
@@ -28,24 +28,24 @@ export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<En
   /**
    * The UUIDs that were created more than once. For these, the row of a single creation does not describe the entry.
    */
-  const united = new Set<Uuid>();
-  const note = (rows: readonly Operation[]): void => {
+  const combined = new Set<Uuid>();
+  const observe = (rows: readonly Operation[]): void => {
     for (const { key, value } of rows) {
       if (key[0] === SPACES.ruv.byte && value) servers[numberOfKey(key)] = ruvRowOf(value).server;
-      if (key[0] === SPACES.together.byte) united[value ? "add" : "delete"](uuidAtEnd(key));
+      if (key[0] === SPACES.together.byte) combined[value ? "add" : "delete"](uuidAtEnd(key));
     }
   };
-  for (const range of [SPACES.ruv, SPACES.together]) for await (const rows of pagesIn(store, range)) note(rows);
+  for (const range of [SPACES.ruv, SPACES.together]) for await (const rows of pagesIn(store, range)) observe(rows);
   return (operations) => {
     // Process the metadata first, because a record may refer to a server that the same commit adds.
-    note(operations);
+    observe(operations);
     return operations.flatMap(({ key, value }) => {
-      if (key[0] === SPACES.entry.byte) return united.has(uuidAtEnd(key)) ? [] : [entryRow(key, value, servers)];
+      if (key[0] === SPACES.entry.byte) return combined.has(uuidAtEnd(key)) ? [] : [entryRow(key, value, servers)];
       if (key[0] !== SPACES.together.byte || value === undefined) return [];
       // Report the combined entry, and drop the later creations. In a commit, this row comes after the rows of the
       // creations.
-      const { later, shown } = unitedRowOf(value);
-      return [...later.map((uuid) => ({ uuid, entry: undefined })), entryRow(key, shown, servers)];
+      const { later, visible } = combinedRowOf(value);
+      return [...later.map((uuid) => ({ uuid, entry: undefined })), entryRow(key, visible, servers)];
     });
   };
 };

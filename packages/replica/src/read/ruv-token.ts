@@ -1,7 +1,7 @@
 import {
+  differingRows,
   PartedRuv,
   type RuvRow,
-  rowsBeside,
   type ServerUuid,
   seenIn,
   UUID_BYTES,
@@ -44,7 +44,7 @@ export interface TokenRow {
  */
 export const tokenOf = ({ writerUuid, state: { ruv, writtenRuv } }: Database): string => {
   const known = writtenRuv ?? PartedRuv.EMPTY;
-  const risen = [...rowsBeside(ruv, known)].filter(([server, { seen }]) => seen > (known.get(server)?.seen ?? 0));
+  const risen = [...differingRows(ruv, known)].filter(([server, { seen }]) => seen > (known.get(server)?.seen ?? 0));
   const rows = risen.length > EXACT_ROWS_MAX ? latestWriters(risen) : risen;
   const own = writtenRuv && ruv.get(writerUuid);
   if (own && !rows.some(([server]) => server === writerUuid)) rows.push([writerUuid, own]);

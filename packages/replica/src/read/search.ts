@@ -33,7 +33,7 @@ export const searchTest = (search: string): ((attributes: Attributes) => boolean
  * Returns a test for whether the stored row of an entry certainly lacks a word of `search`. It compares bytes without
  * decoding them, which is several times faster than building the entry, and returns false whenever it is in doubt.
  */
-export const searchRefusal = (search: string, { attributes }: EntryKind): ((row: Uint8Array) => boolean) => {
+export const searchRejection = (search: string, { attributes }: EntryKind): ((row: Uint8Array) => boolean) => {
   const defaults = searchedText([...attributes.values()].map((attribute) => attribute.default));
   const sought = wordsOf(search).filter((spellings) => !spellings.some((one) => defaults.includes(one)));
   const words = sought.map((spellings) =>

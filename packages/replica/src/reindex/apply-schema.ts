@@ -3,6 +3,7 @@ import { readEntryKind, readLostUuid } from "@concordat/protocol";
 import { expectRoom, type KeyRange, type Row, type Snapshot, type Store } from "@concordat/storage";
 import { WriteBatch } from "../batch/write-batch.js";
 import { hasValidators } from "../constraint/constraints.js";
+import { withVisible } from "../database/combined-rows.js";
 import { CommitBuilder } from "../database/commit-builder.js";
 import { NO_CONSTRAINTS } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
@@ -11,11 +12,10 @@ import { FORMER_ROWS, ROWS_DESCRIPTION } from "../database/meta.js";
 import { storedEntryOf } from "../database/rows.js";
 import { freshPagesIn, pagesIn, pagesOf, removalsOfRows } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
-import { withShown } from "../database/united-rows.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { allRowsOf, checkedRowsOf } from "../view/derived-rows.js";
 import { BulkRows } from "./bulk-rows.js";
-import { appliedOperations, attributesSeenAnew, VIEWS, viewSchemaOf } from "./view-schema.js";
+import { appliedOperations, reinterpretedAttributes, VIEWS, viewSchemaOf } from "./view-schema.js";
 
 /**
  * Builds the index and constraint rows for the database's schema, unless they already exist. Entries that may now look
@@ -35,7 +35,7 @@ export const applySchema = async (database: Database, signal?: AbortSignal): Pro
   const description = await ROWS_DESCRIPTION.read(store);
   const isMade = description !== undefined && sameBytes(description, constraints.description);
   const before = await VIEWS.read(store);
-  const attributes = attributesSeenAnew(before ?? viewSchemaOf(NO_CONSTRAINTS), viewSchemaOf(constraints));
+  const attributes = reinterpretedAttributes(before ?? viewSchemaOf(NO_CONSTRAINTS), viewSchemaOf(constraints));
   if (isMade && attributes.size === 0) {
     if (hasValidators(constraints)) await checkEntries(database, signal);
     return;
@@ -148,7 +148,7 @@ const joinCreations = async (database: Database, signal: AbortSignal | undefined
   }
   if (later.length === 0) return;
   // Readers of the change feed know these creations as separate entries, so they have to start over.
-  if (hasLive && !database.hasUnited && database.state.head.sequence > 0)
+  if (hasLive && !database.hasCombined && database.state.head.sequence > 0)
     await new CommitBuilder(database).endFeed().commit();
   for (let start = 0; start < later.length; start += REPLICA_LIMITS.entriesReadMax) {
     signal?.throwIfAborted();
@@ -162,7 +162,7 @@ const joinCreations = async (database: Database, signal: AbortSignal | undefined
 
 /** Yields the combined entry of each UUID, in pages. For most entries, only the attributes in `named` are decoded. */
 export async function* shownStates(database: Database, named: ReadonlySet<string>): AsyncGenerator<EntryState[]> {
-  const scan: Snapshot["scan"] = (range, limits) => withShown(database, (shown) => shown.scan(range, limits));
+  const scan: Snapshot["scan"] = (range, limits) => withVisible(database, (visible) => visible.scan(range, limits));
   for await (const rows of pagesOf({ scan }, ALL_ENTRIES))
     yield rows.map(({ value }) => stateOf(database, value, named));
 }

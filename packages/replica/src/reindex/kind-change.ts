@@ -8,6 +8,7 @@ import { COMPOUND_ROWS_VERSION, describedBy, hasValidators, ROWS_VERSION } from 
 import { UniqueChanges } from "../constraint/unique-index.js";
 import { violationsOf } from "../constraint/violations.js";
 import { withColumnsOf } from "../constraint/with-columns.js";
+import { withVisible } from "../database/combined-rows.js";
 import { CommitBuilder } from "../database/commit-builder.js";
 import { type Constraints, type FormerKinds, NO_INDEX } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
@@ -15,7 +16,6 @@ import { entriesAfter, invalidKey, NOTHING, uuidAtEnd } from "../database/key-sp
 import { FORMER_ROWS, ROWS_DESCRIPTION, ROWS_REACHED } from "../database/meta.js";
 import { pageOf } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
-import { withShown } from "../database/united-rows.js";
 import { RowChanges } from "../view/derived-rows.js";
 import { VIEWS, viewSchemaOf } from "./view-schema.js";
 
@@ -131,7 +131,7 @@ export const changeNextRows = async (database: Database): Promise<boolean> => {
   const { constraints } = index;
   const { former, merges, named } = constraints;
   if (former === undefined) return true;
-  const { rows, more } = await withShown(database, (shown) => pageOf(shown, entriesAfter(former.reached)));
+  const { rows, more } = await withVisible(database, (visible) => pageOf(visible, entriesAfter(former.reached)));
   const states = rows.map(({ value }) => stateOf(database, value, named)).filter(({ kind }) => kind === "live");
   const invalid = await store.getMany(states.map(({ uuid }) => invalidKey(uuid)));
   const [changes, claims] = [new RowChanges(index), new UniqueChanges(index)];

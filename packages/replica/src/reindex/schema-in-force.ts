@@ -172,10 +172,10 @@ export class SchemaInForce {
     return this.#withStatement(database, HISTORY_RULE, { ...database.rules[HISTORY_RULE]?.[2], ...change });
   }
 
-  /** Returns the rule list with a new statement of this node, which replaces the one at `place`. */
-  #withStatement({ rules: list, serverUuid }: Database, place: string, rules: Declared[string]): RuleList {
-    const atMicros = Math.max(this.context.clock.wallMicros(), (list[place]?.[0] ?? 0) + 1);
-    return { ...list, [place]: [atMicros, serverUuid, rules] };
+  /** Returns the rule list with a new statement of this node, which replaces the one at `ruleName`. */
+  #withStatement({ rules: list, serverUuid }: Database, ruleName: string, rules: Declared[string]): RuleList {
+    const atMicros = Math.max(this.context.clock.wallMicros(), (list[ruleName]?.[0] ?? 0) + 1);
+    return { ...list, [ruleName]: [atMicros, serverUuid, rules] };
   }
 
   /**

@@ -124,9 +124,11 @@ export const schemaOfRules = (list: RuleList): StoredSchema => {
   const attributes: Record<string, AttributeSchema> = Object.create(null);
   const kinds: Record<string, Record<string, KindAttribute>> = Object.create(null);
   let unnamed: readonly [atMicros: number, kind: string] | undefined;
-  for (const [place, [atMicros, , { name, ...stated }]] of Object.entries(list).sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const end = place.indexOf("\0");
-    const [kind, stored] = [place.slice(0, end), place.slice(end + 1)];
+  for (const [ruleName, [atMicros, , { name, ...stated }]] of Object.entries(list).sort(([a], [b]) =>
+    a < b ? -1 : 1,
+  )) {
+    const end = ruleName.indexOf("\0");
+    const [kind, stored] = [ruleName.slice(0, end), ruleName.slice(end + 1)];
     const rules = Object.fromEntries(
       Object.entries(stated).filter(([rule]) => STATED_RULES.includes(rule) || rule === "default"),
     );
@@ -178,13 +180,13 @@ export const statedDefaults = (
 };
 
 export const statedRules = (list: RuleList): readonly StatedRule[] =>
-  Object.entries(list).flatMap(([place, [statedAtMicros, server, { name, ...rules }]]) => {
-    const [kind = "", stored = ""] = place.split("\0");
-    if (place === HISTORY_RULE) return [];
+  Object.entries(list).flatMap(([ruleName, [statedAtMicros, server, { name, ...rules }]]) => {
+    const [kind = "", stored = ""] = ruleName.split("\0");
+    if (ruleName === HISTORY_RULE) return [];
     if (stored === KIND && kind !== "" && Object.keys(rules).length === 0) return [];
     const attribute = typeof name === "string" ? name : stored;
-    const shown = withKeyRenamed(rules, (part) => declaredName(list, kind, part));
-    return [{ kind: kind === "" ? undefined : kind, attribute, rules: shown, statedAtMicros, server }];
+    const visible = withKeyRenamed(rules, (part) => declaredName(list, kind, part));
+    return [{ kind: kind === "" ? undefined : kind, attribute, rules: visible, statedAtMicros, server }];
   });
 
 const declaredName = (list: RuleList, kind: string, stored: string): string => {
@@ -194,7 +196,9 @@ const declaredName = (list: RuleList, kind: string, stored: string): string => {
 
 const storedName = (list: RuleList, kind: string, attribute: string): string => {
   const prefix = nameOfRule(kind, "");
-  const own = Object.entries(list).find(([place, [, , { name }]]) => name === attribute && place.startsWith(prefix));
+  const own = Object.entries(list).find(
+    ([ruleName, [, , { name }]]) => name === attribute && ruleName.startsWith(prefix),
+  );
   return own ? own[0].slice(prefix.length) : attribute;
 };
 
@@ -203,15 +207,18 @@ const storedName = (list: RuleList, kind: string, attribute: string): string => 
  *
  * @throws ReplicaError `invalid_schema`.
  */
-export const changedRule = (list: RuleList, change: RuleChange): readonly [place: string, rules: Declared[string]] => {
+export const changedRule = (
+  list: RuleList,
+  change: RuleChange,
+): readonly [ruleName: string, rules: Declared[string]] => {
   const { kind = "", attribute, rules } = change;
-  const place = nameOfRule(kind, storedName(list, kind, attribute));
-  if (place === HISTORY_RULE)
+  const ruleName = nameOfRule(kind, storedName(list, kind, attribute));
+  if (ruleName === HISTORY_RULE)
     throw new ReplicaError(
       "invalid_schema",
       `The name ${JSON.stringify(attribute)} is reserved for the history settings.`,
     );
-  const { name, ...before } = withKeyRenamed(list[place]?.[2] ?? {}, (part) => declaredName(list, kind, part));
+  const { name, ...before } = withKeyRenamed(list[ruleName]?.[2] ?? {}, (part) => declaredName(list, kind, part));
   const all = Object.entries({ ...(rules && before), ...rules }).filter(([, rule]) => rule !== undefined);
   const after = Object.fromEntries(all) as Declared[string];
   const known = kind === "" ? STATED_RULES : [...STATED_RULES, "default"];
@@ -225,17 +232,17 @@ export const changedRule = (list: RuleList, change: RuleChange): readonly [place
   if (kind === "") checkSchema({ ...attributes, [attribute]: { ...after, isListed: true } });
   else checkKinds({ ...kinds, [kind]: { ...keyPartsOf(after), ...kinds[kind], [attribute]: after } });
   const stated = withKeyRenamed(after, (part) => storedName(list, kind, part));
-  return [place, name === undefined ? stated : { ...stated, name }];
+  return [ruleName, name === undefined ? stated : { ...stated, name }];
 };
 
 /** Counts the entries that would violate the rules of an attribute after `change`. It reads every entry. */
 export const countBreaks = async (database: Database, change: RuleChange): Promise<number> => {
-  const [place, rules] = changedRule(database.rules, change);
-  const kind = nameOfRule(place.split("\0")[0] ?? "", KIND);
+  const [ruleName, rules] = changedRule(database.rules, change);
+  const kind = nameOfRule(ruleName.split("\0")[0] ?? "", KIND);
   const present = database.rules[kind];
   const { attributes, kinds, unnamed } = schemaOfRules({
     ...(present && { [kind]: present }),
-    [place]: [0, "", rules],
+    [ruleName]: [0, "", rules],
   });
   const constraints = constraintsOf(attributes, "earliest", kinds && entryKindsOf(kinds, unnamed));
   const claimed = new Set<string>();

@@ -30,7 +30,7 @@ export const viewSchemaOf = ({ unique, reference, uniquePolicy, merges }: Constr
 });
 
 /** Returns the attributes that may look different to readers after a schema change. */
-export const attributesSeenAnew = (before: ViewSchema, after: ViewSchema): ReadonlySet<string> => {
+export const reinterpretedAttributes = (before: ViewSchema, after: ViewSchema): ReadonlySet<string> => {
   const ruleOf = ({ unique, reference, uniquePolicy, kinds }: ViewSchema, name: string): string =>
     JSON.stringify([unique.includes(name) && uniquePolicy, reference.includes(name), new Map(kinds).get(name)]);
   const names = [before, after].flatMap(({ unique, reference, kinds }) => [

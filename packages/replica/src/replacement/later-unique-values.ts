@@ -12,7 +12,7 @@ import {
   visibleKind,
   writtenRegister,
 } from "@concordat/crdt";
-import { type ShownValue, uniqueValuesOf } from "../constraint/ruled-values.js";
+import { uniqueValuesOf, type VisibleValue } from "../constraint/ruled-values.js";
 import { readUniqueRows } from "../constraint/unique-index.js";
 import type { Database } from "../database/database.js";
 
@@ -41,7 +41,7 @@ export const withLaterUniqueValues = async (
   });
 };
 
-const writtenAgain = (state: EntryState, { attribute, bytes }: ShownValue, changeId: ChangeId): EntryState => {
+const writtenAgain = (state: EntryState, { attribute, bytes }: VisibleValue, changeId: ChangeId): EntryState => {
   const before = state.attributes.get(attribute) as AttributeState;
   const after: AttributeState =
     visibleKind(before) === "set"
@@ -49,12 +49,12 @@ const writtenAgain = (state: EntryState, { attribute, bytes }: ShownValue, chang
           ...before,
           set: { elements: new Map(before.set?.elements).set(elementKey(bytes), { changeId, present: true }) },
         }
-      : { ...before, register: shownAgain(before.register, changeId, bytes) };
+      : { ...before, register: rewrittenRegister(before.register, changeId, bytes) };
   return { ...state, attributes: new Map(state.attributes).set(attribute, after) };
 };
 
 /** Rewrites only the winning version of a register, so that the losing versions remain as conflicts. */
-const shownAgain = (before: RegisterState | undefined, changeId: ChangeId, bytes: ValueBytes): RegisterState => {
+const rewrittenRegister = (before: RegisterState | undefined, changeId: ChangeId, bytes: ValueBytes): RegisterState => {
   const written = writtenRegister(before && registerOf([before]), changeId, bytes);
   return before ? mergeRegisters(before, written) : written;
 };

@@ -31,7 +31,7 @@ import { lastEntryOf } from "../database/snapshot-reads.js";
 import { stateOfRecord } from "../database/stored-state.js";
 import type { BulkRows } from "../reindex/bulk-rows.js";
 import type { SchemaInForce } from "../reindex/schema-in-force.js";
-import { joinedParts, mergeStates } from "../replication/consumer/apply-entries.js";
+import { mergedParts, mergeStates } from "../replication/consumer/apply-entries.js";
 import type { BegunStream } from "../replication/consumer/pull-request.js";
 import { ReceivedEntry } from "../replication/consumer/step-group.js";
 import type { LinkedContext } from "../replication/link/partner-links.js";
@@ -175,7 +175,7 @@ export class RefreshCopy {
       this.#next.raiseClock(newestMicros);
       if (isEarly)
         for (const [server, ts] of newestChangesByServer(stateOfRecord(this.database, record)))
-          this.#next.noteUncovered(server, ts);
+          this.#next.trackUncovered(server, ts);
     }
     this.#bytes += records.bytes.length;
     this.#next.addOperations(derived);
@@ -202,10 +202,10 @@ export class RefreshCopy {
     await this.#index?.settled();
     this.#index = undefined;
     const batch = new WriteBatch(this.database, mergedEntryBytesMax(this.context.limits));
-    const states = joinedParts(Array.from(records, (record) => new ReceivedEntry(record, this.begin.servers, 0)));
+    const states = mergedParts(Array.from(records, (record) => new ReceivedEntry(record, this.begin.servers, 0)));
     for (const state of states) {
       refuseFalsePlace(state);
-      for (const [server, ts] of newestChangesByServer(state)) batch.builder.noteUncovered(server, ts);
+      for (const [server, ts] of newestChangesByServer(state)) batch.builder.trackUncovered(server, ts);
     }
     await mergeStates(batch, states);
     if (batch.tooLarge) throw tooLarge(batch.tooLarge);

@@ -107,8 +107,8 @@ export class RefreshService {
       await replacing.finish("stays");
       return outcome;
     } catch (error) {
-      const isAway = error instanceof ProtocolError && error.blame === "network";
-      if (!signal.aborted) this.#failed = isAway ? undefined : { origin, entries };
+      const isOffline = error instanceof ProtocolError && error.blame === "network";
+      if (!signal.aborted) this.#failed = isOffline ? undefined : { origin, entries };
       throw error;
     } finally {
       this.progress = undefined;

@@ -8,6 +8,7 @@ import type { ChangeId, Ruv, Uuid } from "@concordat/crdt";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type AttributeChange, type Lookup, type Replica, ReplicaError, type Schema } from "../index.js";
+import { wordsIn, words as wordsKind } from "../testing/custom-merge-types.js";
 import {
   closeAll,
   expectConverged,
@@ -18,7 +19,6 @@ import {
   type TestNode,
   testNode,
 } from "../testing/test-topology.js";
-import { wordsIn, words as wordsKind } from "../testing/users-kinds.js";
 
 /** One step in a random history in which deletions are purged within milliseconds. */
 type Step =

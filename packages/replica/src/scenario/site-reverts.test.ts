@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { type RevertMark, recordState } from "../database/history-record.js";
 import { transactionIdOf } from "../database/record-uuid.js";
 import { creationKeyOf } from "../history/record/creation-key.js";
-import type { EntryChange } from "../history/record/entry-change.js";
+import type { EntryDiff } from "../history/record/entry-diff.js";
 import { packRecords } from "../history/record/pack-records.js";
 import { defineKinds } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
@@ -84,7 +84,7 @@ describe("a site", () => {
 
 describe("a record that a modified site makes up", () => {
   /** Writes a record with any content in the area of `north`, and returns the ID of its transaction. */
-  const forge = async (north: TestNode, changes: [Uuid, EntryChange][], marks: RevertMark[] = []): Promise<string> => {
+  const forge = async (north: TestNode, changes: [Uuid, EntryDiff][], marks: RevertMark[] = []): Promise<string> => {
     const { result } = await north.replica.transact(async (tx) => {
       const { changeId } = tx;
       const facts = {
@@ -96,7 +96,7 @@ describe("a record that a modified site makes up", () => {
       const area = { attribute: "area", name: "north" };
       const { batch } = ownTransaction(tx);
       await batch.load(changes.map(([uuid]) => uuid));
-      const named = changes.map(([uuid, change]): [Uuid, EntryChange] => {
+      const named = changes.map(([uuid, change]): [Uuid, EntryDiff] => {
         const creations = batch.creationsOf(uuid).map(({ createdAt }) => creationKeyOf(createdAt));
         return [uuid, { ...change, creations }];
       });
@@ -106,10 +106,10 @@ describe("a record that a modified site makes up", () => {
     });
     return result;
   };
-  const priceWas = (before: Uint8Array, attribute = "price"): EntryChange => ({
+  const priceWas = (before: Uint8Array, attribute = "price"): EntryDiff => ({
     action: "changed",
     creations: [],
-    places: [
+    fields: [
       {
         attribute,
         type: "register",

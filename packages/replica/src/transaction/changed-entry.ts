@@ -26,7 +26,7 @@ import { replacedAttribute, type WriteAttribute } from "../batch/write-attribute
 import type { Mask } from "../constraint/mask.js";
 import type { Constraints, DeclaredMerges } from "../database/constraint-index.js";
 import { ASSIGNED, withoutAssignments } from "../merge-type/counter-assignments.js";
-import { isAlone, shownState } from "../merge-type/shown-state.js";
+import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, partedFor, unreadView, visibleValue } from "../merge-type/visible-value.js";
 import { withAssignment, withStandings } from "./write-notes.js";
 
@@ -36,7 +36,7 @@ export interface SchemaRules extends Pick<Constraints, "schema" | "isTyped"> {
   readonly kind?: EntryKind;
 }
 
-export interface EntryChange {
+export interface Modification {
   readonly changes: AttributeChanges;
   readonly write: WriteAttribute;
   readonly changeId: ChangeId;
@@ -54,7 +54,7 @@ export interface EntryChange {
  *
  * @throws ReplicaError `invalid_change`.
  */
-export const changedEntry = (entry: LiveEntry, context: EntryChange): LiveEntry => {
+export const changedEntry = (entry: LiveEntry, context: Modification): LiveEntry => {
   const { kind } = context.rules;
   const schema = schemaFor(entry, context);
   let attributes: Map<string, AttributeState> | undefined;
@@ -87,7 +87,7 @@ export const isSameGiven = (value: Value | undefined, given: AttributeChange): b
 };
 
 /** Returns the caller's schema, extended by the rules of the kind that the entry has after the change. */
-const schemaFor = ({ attributes }: LiveEntry, { changes, constraints, rules }: EntryChange): Schema => {
+const schemaFor = ({ attributes }: LiveEntry, { changes, constraints, rules }: Modification): Schema => {
   const { entryKinds } = constraints;
   if (entryKinds === undefined || rules.kind) return rules.schema;
   const kind = Object.hasOwn(changes, KIND)
@@ -120,7 +120,7 @@ const writeBySchema = (
   change: AttributeChange,
   entry: LiveEntry,
   schema: Schema,
-  context: EntryChange,
+  context: Modification,
 ): AttributeState | undefined => {
   const { changeId, constraints, isExclusive } = context;
   const before = entry.attributes.get(name);
@@ -142,14 +142,14 @@ const writeValue = (
   change: AttributeChange,
   state: AttributeState | undefined,
   schema: Schema,
-  { changeId, hidden, rules: { isTyped, kind }, write }: EntryChange,
+  { changeId, hidden, rules: { isTyped, kind }, write }: Modification,
   isNew: boolean,
 ): AttributeState | undefined => {
   if (isTyped && (change !== undefined || state === undefined)) expectNamed(name, schema, state);
   const merge = mergeKindOf(schema, name);
   const rules = rulesOf(schema, name);
   const writeAs = merge === "register" && takesObjects(rules?.type) ? replacedAttribute : write;
-  const held = merge === "register" && state && isRecord(change) ? visibleKind(shownState(state, undefined)) : merge;
+  const held = merge === "register" && state && isRecord(change) ? visibleKind(visibleState(state, undefined)) : merge;
   const current = (): Value | undefined =>
     (state && visibleValue(state, merge)) ?? (isNew ? undefined : kind?.byStored.get(name)?.default);
   const stored = storedChange(change, rules, exceptUnchanged(current, merge));
@@ -205,9 +205,9 @@ const checkName = (name: string, bytesMax: number): void => {
   // A UTF-16 code unit takes at most three bytes in UTF-8, so short names need not be encoded.
   const fits = name.length * 3 <= bytesMax || new TextEncoder().encode(name).length <= bytesMax;
   if (name.length > 0 && fits) return;
-  const shown = JSON.stringify(name.slice(0, 40));
+  const visible = JSON.stringify(name.slice(0, 40));
   throw new ReplicaError(
     "invalid_change",
-    `Invalid attribute name ${shown}. A name must be 1 to ${bytesMax} bytes long.`,
+    `Invalid attribute name ${visible}. A name must be 1 to ${bytesMax} bytes long.`,
   );
 };

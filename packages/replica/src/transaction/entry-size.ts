@@ -13,13 +13,13 @@ import type { WriteBatch } from "../batch/write-batch.js";
  * entry smaller, unless a single value is too large to replicate. An entry that has become too large through merging
  * still accepts small changes.
  *
- * @param isTakenOver whether the entry is a copy of existing data, which merging may have made large.
+ * @param isAdopted whether the entry is a copy of existing data, which merging may have made large.
  */
 export const sizeProblem = (
   batch: WriteBatch,
   after: EntryState,
   recordBytes: number,
-  isTakenOver: boolean,
+  isAdopted: boolean,
   limits: ProtocolLimits,
 ): string | undefined => {
   const { entryBytesMax } = limits;
@@ -29,12 +29,12 @@ export const sizeProblem = (
   const largest = largestNamedBytes(after);
   if (largest > recordsBytesMax(limits) - entryBytesMax / SMALL_PART)
     return `would have a value of ${largest} bytes, which is too large to replicate. Remove the attribute, or write less data to it.`;
-  const before = batch.shown(after.uuid);
+  const before = batch.visible(after.uuid);
   const growth = valueBytes(after) - (before ? valueBytes(before) : 0);
   if (growth <= 0) return undefined;
   const bytesOf = (state: EntryState): number => batch.encode(withoutMarks(state) ?? state).length;
   const heldBytes = bytesOf(after);
-  const isMerged = isTakenOver || (before && growth <= entryBytesMax / SMALL_PART && bytesOf(before) > entryBytesMax);
+  const isMerged = isAdopted || (before && growth <= entryBytesMax / SMALL_PART && bytesOf(before) > entryBytesMax);
   if (heldBytes > entryBytesMax && !isMerged)
     return `would be ${heldBytes} bytes, but the limit is ${entryBytesMax} bytes. Split it into several entries.`;
   // Allow only half of the limit for merged entries, because another node may be filling the entry too.

@@ -32,14 +32,14 @@ import { type ValueKey, valueKeyOf } from "../constraint/ruled-values.js";
 import type { Database } from "../database/database.js";
 import type { RevertMark } from "../database/history-record.js";
 import { countedIn } from "../merge-type/client-counts.js";
-import { withKeptMarks, withWhole } from "../merge-type/kind-writes.js";
+import { withKeptTombstones, withPlainValue } from "../merge-type/merge-type-writes.js";
 import type { ParsedQuery } from "../query/parsed-query.js";
 import { QuerySource } from "../query/query-source.js";
 import { countStaged, queryStaged, scanStaged, WrittenEntries } from "../query/query-staged.js";
 import type { MatchPage } from "../query/run-query.js";
 import type { MatchSink } from "../query/scan-matches.js";
 import { entryView, lookupView } from "../view/entry-view.js";
-import { changedEntry, type EntryChange, replacing, type SchemaRules } from "./changed-entry.js";
+import { changedEntry, type Modification, replacing, type SchemaRules } from "./changed-entry.js";
 import { expectFitting } from "./entry-size.js";
 import { entryDeleted, expectLive, expectVersion, isSeen, meantChanges } from "./expected-entry.js";
 import { placeChild } from "./family-writes.js";
@@ -63,7 +63,7 @@ export interface RevertStep {
   readonly id: Uuid;
   /** The marks to write. On a site, each has the area of the record that it belongs in. */
   readonly marks: readonly (RevertMark & { readonly area: string | undefined })[];
-  /** For each entry, when the value that each place gets was originally written, by `placeKey`. */
+  /** For each entry, when the value that each field gets was originally written, by `fieldKey`. */
   readonly origins: ReadonlyMap<Uuid, ReadonlyMap<string, number>>;
 }
 
@@ -84,13 +84,13 @@ export class EntryTransaction extends QuerySource implements Transaction {
    */
   readonly settled = new Set<Uuid>();
   /** The entries that are copies of existing data, which may be as large as merging has made it. */
-  readonly takenOver = new Set<Uuid>();
+  readonly adopted = new Set<Uuid>();
   /** The entries whose area the application has changed explicitly. */
   readonly movedByName = new Set<Uuid>();
   /** For each entry, the kind through which it was last written. */
   readonly writers = new Map<Uuid, EntryKind | undefined>();
   /** The notes that the application stores in the same commit. */
-  readonly notes = new Map<string, string | undefined>();
+  readonly localNotes = new Map<string, string | undefined>();
   resolvesConflict = false;
   revertStep: RevertStep | undefined;
   #isAnnounced = false;
@@ -232,7 +232,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
   rewrite(given: Uuid, rewritten: (state: EntryState) => EntryState): Promise<void> {
     return this.#operation(given, (state, uuid) => {
       if (state === undefined) return;
-      this.takenOver.add(uuid);
+      this.adopted.add(uuid);
       this.settled.add(uuid);
       this.written.set(uuid, rewritten(state));
     });
@@ -245,7 +245,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
    */
   createCopy(attributes: ReadonlyMap<string, AttributeState>, given: Uuid): Promise<Uuid> {
     return this.#operation(given, (existing, uuid) => {
-      this.takenOver.add(uuid);
+      this.adopted.add(uuid);
       this.settled.add(uuid);
       const copy = countedOnce({ ...this.#blank(uuid), attributes }, this.changeId, true);
       const later = asConflict(copy);
@@ -288,7 +288,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
       const loading = batch.loadOne(uuid);
       if (loading) await loading;
       const name = batch.nameOf(uuid);
-      const current = () => this.written.get(name) ?? batch.shown(name);
+      const current = () => this.written.get(name) ?? batch.visible(name);
       const isHiding = isMasked && masksAnything(this.constraints);
       const [mask = NO_MASK] = isHiding ? await masksOf(this.database, this.database.store, [current()]) : [];
       return work(current(), name, mask);
@@ -303,16 +303,16 @@ export class EntryTransaction extends QuerySource implements Transaction {
     const { constraints, createHash } = this.database.index;
     const whole: Record<string, Value> = hiddenValues ? Object.assign(Object.create(null), attributes) : attributes;
     for (const [attribute, value] of Object.entries(hiddenValues ?? {})) {
-      const shown = whole[attribute];
+      const visible = whole[attribute];
       const isSet = mergeKindOf(constraints.schema, attribute) === "set" && Array.isArray(value);
-      if (shown !== undefined && !isSet) continue;
+      if (visible !== undefined && !isSet) continue;
       const values = isSet ? (value as readonly Value[]) : [value];
       const encoded = ofAttribute(attribute, () => values.map((one) => encodeValue(one)));
       const lost = encoded.map((bytes) => valueKeyOf({ attribute, bytes }, createHash));
       this.lost.set(uuid, new Set([...(this.lost.get(uuid) ?? []), ...lost]));
-      whole[attribute] = isSet && Array.isArray(shown) ? [...shown, ...values] : value;
+      whole[attribute] = isSet && Array.isArray(visible) ? [...visible, ...values] : value;
     }
-    if (exported) this.takenOver.add(uuid);
+    if (exported) this.adopted.add(uuid);
     else if (isNew) expectFitting(uuid, whole, constraints.schema, this.context.limits.entryBytesMax);
     return whole;
   }
@@ -330,7 +330,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
       isExclusive: true,
     });
     for (const [name, state] of countedOnce(defaults, first).attributes)
-      if (!unique.has(name)) attributes.set(name, withKeptMarks(state, first));
+      if (!unique.has(name)) attributes.set(name, withKeptTombstones(state, first));
     return { ...entry, attributes };
   }
 
@@ -348,7 +348,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
     return write.then(async (result) => {
       const uuid = uuidArgument(given);
       // An export may be older than the last move of the parent, so its area is not taken as a choice.
-      await this.calls.run(() => placeChild(this, uuid, namesArea && !this.takenOver.has(uuid)));
+      await this.calls.run(() => placeChild(this, uuid, namesArea && !this.adopted.has(uuid)));
       return result;
     });
   }
@@ -362,7 +362,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
     changes: AttributeChanges,
     write: WriteAttribute,
     rules: SchemaRules,
-    { hidden = NO_MASK, changeId = this.changeId, isExclusive }: Partial<EntryChange> = {},
+    { hidden = NO_MASK, changeId = this.changeId, isExclusive }: Partial<Modification> = {},
   ): LiveEntry {
     const { context, constraints } = this;
     this.writers.set(entry.uuid, rules.kind);
@@ -409,6 +409,6 @@ export const countedOnce = (entry: LiveEntry, changeId = entry.createdAt, isCopy
   // A client's running total in a new entry is already idempotent, and stays as it is.
   for (const [name, state] of attributes)
     if (state.counter && (isCopy || !state.named))
-      attributes.set(name, withWhole(state, encodeValue(countedIn(state)), changeId));
+      attributes.set(name, withPlainValue(state, encodeValue(countedIn(state)), changeId));
   return { ...entry, attributes };
 };

@@ -9,7 +9,7 @@ import { isRecord } from "../api/is-record.js";
 import { ReplicaError } from "../api/replica-error.js";
 import type { Mask } from "../constraint/mask.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
-import { shownState } from "../merge-type/shown-state.js";
+import { visibleState } from "../merge-type/visible-state.js";
 import { mergeInEntry, visibleValue } from "../merge-type/visible-value.js";
 import { entryVersion, isAtVersion } from "../view/entry-version.js";
 import { withheldOf } from "../view/entry-view.js";
@@ -84,7 +84,7 @@ export const meantChanges = (
     const [state, declared, had] = [attributes.get(name), mergeInEntry(attributes, name, merges), seen[name]];
     const now = state && visibleValue(state, declared);
     const kind =
-      (state && visibleKind(shownState(state, declared))) ?? (typeof declared === "string" ? declared : undefined);
+      (state && visibleKind(visibleState(state, declared))) ?? (typeof declared === "string" ? declared : undefined);
     if (isSame(had, whole)) return [];
     const part = partsBetween(had, whole, kind);
     if (part) return [[name, part]];

@@ -19,7 +19,7 @@ export interface FamilyTransaction {
 
 /** Returns a loaded entry as the transaction sees it. */
 export const currentIn = ({ batch, written }: FamilyTransaction, uuid: Uuid): EntryState | undefined =>
-  written.get(batch.nameOf(uuid)) ?? batch.shown(uuid);
+  written.get(batch.nameOf(uuid)) ?? batch.visible(uuid);
 
 /**
  * Moves an entry that the transaction has just written into the area of its new parent, so that the transaction reads

@@ -17,7 +17,7 @@ import { asCreated } from "./initial-values.js";
 import { keyAttributeOf, SavedKey } from "./saved-key.js";
 
 /** The transaction object that an application receives, which adds `kinds`. */
-export class ProgramTransaction extends EntryTransaction {
+export class ApplicationTransaction extends EntryTransaction {
   #kinds: Readonly<Record<string, EntryKindWriter>> | undefined;
 
   /** The API of each kind within this transaction, by name. */

@@ -10,9 +10,9 @@ import { encodeValue, readValue } from "@concordat/protocol";
 import type { WriteBatch } from "../batch/write-batch.js";
 import { MEANT } from "../constraint/retimed-value.js";
 import { type Reference, referencesOf, targetsOf } from "../constraint/ruled-values.js";
-import { entryKey, togetherKey } from "../database/key-space.js";
+import { combinedKey, entryKey } from "../database/key-space.js";
 import { stateOf } from "../database/stored-state.js";
-import { writtenOver } from "../merge-type/kind-writes.js";
+import { writtenOver } from "../merge-type/merge-type-writes.js";
 
 /**
  * Adds a hidden note to each new reference to a UUID with several creations. Older versions need it to know which
@@ -29,11 +29,11 @@ export const sayWhoIsMeant = async (
     const references = referencesOf(state, constraints, constraints.reference).filter(isNew);
     const targets = [...targetsOf(references)];
     if (targets.length === 0) continue;
-    const rows = await database.store.getMany([...targets.map(togetherKey), ...targets.map(entryKey)]);
+    const rows = await database.store.getMany([...targets.map(combinedKey), ...targets.map(entryKey)]);
     const attributes = new Map(state.attributes);
     for (const [at, target] of targets.entries()) {
-      const [isJoined, holder] = [rows[at] !== undefined, rows[targets.length + at]];
-      if (!isJoined || holder === undefined) continue;
+      const [isCombined, holder] = [rows[at] !== undefined, rows[targets.length + at]];
+      if (!isCombined || holder === undefined) continue;
       const meant: Meant = [target, stateOf(database, holder).createdAt.ts, changeId.ts];
       for (const { attribute } of references.filter((one) => one.target === target))
         attributes.set(attribute, withMeant(attributes.get(attribute) ?? {}, meant, changeId));

@@ -1,18 +1,18 @@
 import { type EntryState, sameCreation, type Tombstone, type Uuid } from "@concordat/crdt";
 import { placementOf } from "../database/area.js";
-import { CONFIRMATION, type EntryChange, entryChangeOf } from "../history/record/entry-change.js";
+import { CONFIRMATION, type EntryDiff, entryDiffOf } from "../history/record/entry-diff.js";
+import { fieldKey, type HeldContent, heldContentOf } from "../history/record/fields.js";
 import { type AreaChanges, packRecords } from "../history/record/pack-records.js";
-import { contentOf, type EntryContent, placeKey } from "../history/record/places.js";
 import { RecordRules } from "../history/record/record-rules.js";
-import { shownEntry } from "../merge-type/shown-state.js";
+import { visibleEntry } from "../merge-type/visible-state.js";
 import { inTurns } from "../runtime/in-turns.js";
 import type { EntryTransaction } from "./entry-transaction.js";
 
 /** What a transaction did to one entry, with the states that it was derived from. */
 export interface WrittenChange {
   readonly uuid: Uuid;
-  readonly change: EntryChange;
-  readonly before: EntryContent | undefined;
+  readonly change: EntryDiff;
+  readonly before: HeldContent | undefined;
   readonly after: EntryState;
   /** The area in which a site records the change. It is `undefined` on a full node. */
   readonly area: string | undefined;
@@ -64,10 +64,10 @@ const changeOf = (
   const attribute = batch.database.site?.rights.attribute;
   const areaOf = (state: EntryState): string | undefined =>
     attribute === undefined ? undefined : placementOf(state, attribute).area;
-  const held = contentOf(batch.creationsOf(uuid), constraints.merges);
+  const held = heldContentOf(batch.creationsOf(uuid), constraints.merges);
   // Other sites receive the record, so it must not contain the values of a tombstone from another area.
-  const before = held?.shown.kind === "tombstone" && areaOf(held.shown) !== areaOf(after) ? undefined : held;
-  const area = areaOf(before?.shown ?? after);
+  const before = held?.visible.kind === "tombstone" && areaOf(held.visible) !== areaOf(after) ? undefined : held;
+  const area = areaOf(before?.visible ?? after);
   const [rules, former] = [allRules.forEntry(after), before && allRules.forEntry(before)];
   if (rules.isExcluded || former?.isExcluded || (attribute !== undefined && area === undefined)) return undefined;
   // For the same reason, only the move is recorded of an entry that leaves the area.
@@ -75,17 +75,17 @@ const changeOf = (
     area === areaOf(after) ? rules.isRecorded(name) && former?.isRecorded(name) !== false : name === attribute;
   const isPlain = attribute === undefined && (former ?? rules) === rules;
   const change =
-    entryChangeOf(before, after, changeId, isPlain ? rules : { ...rules, isRecorded }) ??
+    entryDiffOf(before, after, changeId, isPlain ? rules : { ...rules, isRecorded }) ??
     (resolvesConflict || revertStep ? CONFIRMATION : undefined);
   if (change === undefined) return undefined;
   if (revertStep === undefined) return { uuid, change, before, after, area };
   const origins = revertStep.origins.get(uuid);
-  // A place that the revert did not plan, such as the area of a child, counts as written just before the revert.
-  const places = change.places.map((place) => ({
-    ...place,
-    originMicros: origins?.get(placeKey(place)) ?? changeId.ts - 1,
+  // A field that the revert did not plan, such as the area of a child, counts as written just before the revert.
+  const fields = change.fields.map((field) => ({
+    ...field,
+    originMicros: origins?.get(fieldKey(field)) ?? changeId.ts - 1,
   }));
-  return { uuid, change: { ...change, places }, before, after, area };
+  return { uuid, change: { ...change, fields }, before, after, area };
 };
 
 /** Yields the entries of which the transaction has written only single creations, as readers will see them. */
@@ -98,6 +98,6 @@ function* entriesOfCreations(transaction: EntryTransaction): Generator<readonly 
   }
   for (const [uuid, states] of byUuid) {
     const kept = batch.creationsOf(uuid).filter((held) => !states.some((one) => sameCreation(one, held)));
-    yield [uuid, shownEntry([...kept, ...states], constraints.merges) as EntryState];
+    yield [uuid, visibleEntry([...kept, ...states], constraints.merges) as EntryState];
   }
 }

@@ -7,7 +7,7 @@ import { ReplicaError } from "../api/replica-error.js";
 import type { Transaction } from "../api/transaction.js";
 import { completeMove, writtenAtSite } from "../areas/area-writes.js";
 import { ruledAttribute } from "../constraint/constraints.js";
-import { referencesOf, type ShownValue, type ValueKey } from "../constraint/ruled-values.js";
+import { referencesOf, type ValueKey, type VisibleValue } from "../constraint/ruled-values.js";
 import { otherSpellingsOf } from "../constraint/unique-index.js";
 import { violationsOf, violationText } from "../constraint/violations.js";
 import { isHistoryOn } from "../database/history-settings.js";
@@ -35,7 +35,7 @@ export const stageTransaction = async (transaction: EntryTransaction): Promise<b
   const records = isHistoryOn(rules) ? await recordsOf(transaction) : [];
   // This must be the last step that can fail, because it records the unique values in the shared batch.
   await checkUnique(transaction, throwProblem);
-  await inTurns(store, encoded, ({ state, record }) => batch.stageShown(state, record, changeId));
+  await inTurns(store, encoded, ({ state, record }) => batch.stageCombined(state, record, changeId));
   for (const state of creations.values()) batch.stage(state);
   if (area) await inTurns(store, written, ([uuid]) => completeMove(batch, uuid, area, changeId));
   for (const record of records) batch.add(record);
@@ -80,7 +80,7 @@ const throwProblem: OnProblem = (_, error) => {
 
 /** Undoes a transaction's claims to unique values, because other transactions share the batch. */
 const releaseClaims = ({ batch, written }: EntryTransaction): void => {
-  for (const [uuid, state] of written) batch.claims?.replace(uuid, state, batch.shown(uuid));
+  for (const [uuid, state] of written) batch.claims?.replace(uuid, state, batch.visible(uuid));
 };
 
 interface EncodedEntry {
@@ -110,7 +110,7 @@ const checkedEntries = async (
       await checkEach([...states.values()], (state) =>
         states.set(state.uuid, writtenAtSite(batch, state, site.rights, changeId)),
       );
-  if (batch.database.hasUnited) await sayWhoIsMeant(batch, written, changeId);
+  if (batch.database.hasCombined) await sayWhoIsMeant(batch, written, changeId);
   const encoded: EncodedEntry[] = [];
   await checkEach(written.values(), (state) => encoded.push({ state, record: recordOf(transaction, state) }));
   await checkEach(written.values(), (state) => checkValues(transaction, state.uuid, state));
@@ -118,11 +118,11 @@ const checkedEntries = async (
   return encoded;
 };
 
-const recordOf = ({ batch, context: { limits }, takenOver }: EntryTransaction, state: EntryState): Uint8Array => {
+const recordOf = ({ batch, context: { limits }, adopted }: EntryTransaction, state: EntryState): Uint8Array => {
   try {
     const record = batch.encode(state);
     if (record.length <= limits.entryBytesMax) return record;
-    const problem = sizeProblem(batch, state, record.length, takenOver.has(state.uuid), limits);
+    const problem = sizeProblem(batch, state, record.length, adopted.has(state.uuid), limits);
     if (problem) throw new ReplicaError("entry_too_large", `Entry ${state.uuid} ${problem}`);
     return record;
   } catch (cause) {
@@ -132,7 +132,7 @@ const recordOf = ({ batch, context: { limits }, takenOver }: EntryTransaction, s
 
 const checkValues = (transaction: EntryTransaction, uuid: Uuid, state: EntryState): void => {
   const { batch, constraints } = transaction;
-  const before = batch.shown(uuid);
+  const before = batch.visible(uuid);
   const found = violationsOf(state, constraints, before);
   if (found.length === 0) return;
   const known = new Set(violationsOf(before, constraints).map(({ attribute }) => attribute));
@@ -155,7 +155,7 @@ const checkTargets = async (transaction: EntryTransaction, onProblem: OnProblem)
   );
   await batch.load(references.map(({ target }) => target));
   for (const { uuid, attribute, target } of references) {
-    const state = written.get(batch.nameOf(target)) ?? batch.shown(target);
+    const state = written.get(batch.nameOf(target)) ?? batch.visible(target);
     const [kind, own] = pairOfColumn(attribute);
     const wanted = entryKinds.byName.get(kind)?.targets.get(own);
     if (state?.kind !== "live" || wanted === undefined) continue;
@@ -173,9 +173,9 @@ const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem):
   const { claims } = batch;
   if (claims === undefined) return;
   const { index, store } = batch.database;
-  const claimed: { readonly uuid: Uuid; readonly value: ShownValue; readonly keys: readonly ValueKey[] }[] = [];
+  const claimed: { readonly uuid: Uuid; readonly value: VisibleValue; readonly keys: readonly ValueKey[] }[] = [];
   await inTurns(store, written, ([uuid, state]) => {
-    for (const [key, value] of claims.replace(uuid, batch.shown(uuid), state))
+    for (const [key, value] of claims.replace(uuid, batch.visible(uuid), state))
       if (!lost.get(uuid)?.has(key) && !settled.has(uuid))
         claimed.push({ uuid, value, keys: [key, ...otherSpellingsOf(value, index.createHash)] });
   });
@@ -187,11 +187,11 @@ const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem):
       for (const key of keys) other ??= claims.otherClaimant(key, uuid);
       if (other === undefined) continue;
       const { name, uniqueWith } = ruledAttribute(value.attribute, index.constraints);
-      const place = placeOf(transaction, uuid, name);
+      const subject = describeAttribute(transaction, uuid, name);
       const others = uniqueWith?.map((part) => JSON.stringify(part)).join(" and ");
       const message = others
-        ? `The ${place} must be unique together with ${others}, but entry ${other} already has the same values. Use other values, or change that entry first.`
-        : `The ${place} must be unique, but entry ${other} already has the same value. Use another value, or change that entry first.`;
+        ? `The ${subject} must be unique together with ${others}, but entry ${other} already has the same values. Use other values, or change that entry first.`
+        : `The ${subject} must be unique, but entry ${other} already has the same value. Use another value, or change that entry first.`;
       onProblem(uuid, new ReplicaError("unique_violation", message, { entry: uuid }), other);
     }
   } catch (error) {
@@ -201,7 +201,7 @@ const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem):
 };
 
 /** Describes an attribute for an error message, using the name that the entry's last writer used. */
-const placeOf = ({ writers }: EntryTransaction, uuid: Uuid, attribute: string): string =>
+const describeAttribute = ({ writers }: EntryTransaction, uuid: Uuid, attribute: string): string =>
   `attribute ${JSON.stringify(nameInKind(writers.get(uuid), attribute))} of entry ${uuid}`;
 
 const invalidEntry = ({ writers }: EntryTransaction, entry: Uuid, { attribute, message }: Violation): ReplicaError => {

@@ -1,13 +1,13 @@
 import { type AttributeState, type ChangeId, type EntryState, elementKey, type Value } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
-import { shownValues } from "../constraint/ruled-values.js";
+import { visibleValues } from "../constraint/ruled-values.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import { ASSIGNED, assignmentNote } from "../merge-type/counter-assignments.js";
-import { writeNamed } from "../merge-type/kind-writes.js";
-import { STANDING, type Standing, standingsOf } from "../merge-type/shown-state.js";
+import { writeNamed } from "../merge-type/merge-type-writes.js";
+import { STANDING, type Standing, standingsOf } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 
-export interface NotedWrite {
+export interface StandingWrite {
   readonly changeId: ChangeId;
   readonly merges: DeclaredMerges;
   /** Whether references in the attribute stay although their targets are gone. */
@@ -22,11 +22,11 @@ export const withStandings = (
   entry: EntryState,
   attribute: string,
   state: AttributeState,
-  { changeId, merges, isAccepted = false }: NotedWrite,
+  { changeId, merges, isAccepted = false }: StandingWrite,
 ): AttributeState => {
-  const shownBy = (one: EntryState) =>
-    new Map(shownValues(one, [attribute], merges).map((value) => [elementKey(value.bytes), value]));
-  const [before, after] = [shownBy(entry), shownBy({ ...entry, attributes: new Map([[attribute, state]]) })];
+  const visibleBy = (one: EntryState) =>
+    new Map(visibleValues(one, [attribute], merges).map((value) => [elementKey(value.bytes), value]));
+  const [before, after] = [visibleBy(entry), visibleBy({ ...entry, attributes: new Map([[attribute, state]]) })];
   const standings = new Map<string, Standing>();
   for (const one of standingsOf(state)) if (after.has(keyOf(one[0]))) standings.set(keyOf(one[0]), one);
   for (const [key, { bytes, changeId: written }] of after) {

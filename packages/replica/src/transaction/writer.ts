@@ -1,6 +1,6 @@
 import { nextTimestamp } from "@concordat/crdt";
 import type { Committed } from "../api/transaction.js";
-import { keepPlaces } from "../areas/keep-places.js";
+import { keepAreas } from "../areas/keep-areas.js";
 import { WriteBatch } from "../batch/write-batch.js";
 import { transactionIdOf } from "../database/record-uuid.js";
 import type { ReplicaContext } from "../database/replica-context.js";
@@ -9,7 +9,7 @@ import { AbortScope } from "../runtime/abort-scope.js";
 import { TRANSACTION_FRAME } from "../runtime/mutex.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { TransactionContext } from "./entry-transaction.js";
-import { ProgramTransaction } from "./kind-writer.js";
+import { ApplicationTransaction } from "./kind-writer.js";
 import { stageTransaction } from "./stage-transaction.js";
 import { LOOKS } from "./transaction-calls.js";
 
@@ -27,7 +27,7 @@ export interface JobOptions {
 
 interface Job {
   readonly options: JobOptions;
-  readonly work: (transaction: ProgramTransaction) => unknown;
+  readonly work: (transaction: ApplicationTransaction) => unknown;
   readonly finish: (committed: Committed<unknown>) => void;
   readonly fail: (error: unknown) => void;
 }
@@ -46,7 +46,7 @@ export class Writer {
 
   /** Queues a transaction. */
   transact<T>(
-    work: (transaction: ProgramTransaction) => T | Promise<T>,
+    work: (transaction: ApplicationTransaction) => T | Promise<T>,
     options: JobOptions = { actor: APPLICATION },
   ): Promise<Committed<T>> {
     const deadlock = this.context.writeLock.deadlock();
@@ -76,7 +76,7 @@ export class Writer {
     for (const job of jobs) await this.#run(job, batch, done);
     watching.abort();
     try {
-      await keepPlaces(batch, this.context.area());
+      await keepAreas(batch, this.context.area());
       await batch.commit();
     } catch (error) {
       for (const job of jobs) job.fail(error);
@@ -106,7 +106,7 @@ export class Writer {
     const { clock, writeLock } = this.context;
     const { writerUuid: server, writesAfterMicros } = batch.database;
     const ts = nextTimestamp(clock.wallMicros(), Math.max(batch.builder.clockMicros, writesAfterMicros));
-    const transaction = new ProgramTransaction(this.context, batch, { ts, server }, job.options.actor);
+    const transaction = new ApplicationTransaction(this.context, batch, { ts, server }, job.options.actor);
     writeLock.isTransacting = true;
     try {
       const result = await new Promise((resolve, reject) => {
@@ -116,7 +116,7 @@ export class Writer {
       transaction.calls.end();
       const changeId = transaction.wrote ? transaction.changeId : undefined;
       const isRecorded = changeId !== undefined && (await stageTransaction(transaction));
-      for (const [name, text] of transaction.notes) batch.notes.set(name, text);
+      for (const [name, text] of transaction.localNotes) batch.localNotes.set(name, text);
       if (changeId) batch.builder.addChange(server, ts);
       const committed = isRecorded
         ? { result, changeId, transactionId: transactionIdOf(changeId) }
@@ -132,7 +132,7 @@ export class Writer {
   }
 
   /** Awaits the application's callback, so that its calls have this method's name in their stack trace. */
-  private async [TRANSACTION_FRAME]({ work }: Job, transaction: ProgramTransaction): Promise<unknown> {
+  private async [TRANSACTION_FRAME]({ work }: Job, transaction: ApplicationTransaction): Promise<unknown> {
     return await work(transaction);
   }
 }

@@ -31,7 +31,7 @@ import {
 } from "../database/key-space.js";
 import { uuidsIn } from "../database/rows.js";
 import { firstPageOf, removalsOfRows } from "../database/snapshot-reads.js";
-import { hasConflicts } from "./shown-conflicts.js";
+import { hasConflicts } from "./visible-conflicts.js";
 
 /** Returns the rows from `ruledRowsOf`, and the row that marks the entry as invalid if it is. */
 const rowsOf = (state: EntryState | undefined, index: RowRules, other?: EntryState): Row[] => {
@@ -184,7 +184,7 @@ const amongFew = ({ key, shows }: SharedRow, uuids: readonly Uuid[]): Operation[
 const amongMany = async (store: Store, change: SharedRow, before: number): Promise<Operation[]> => {
   const { key, shows } = change;
   const [added, gone]: [Uint8Array[], Uint8Array[]] = [[], []];
-  for (const [uuid, isShown] of shows) (isShown ? added : gone).push(uuidToBytes(uuid));
+  for (const [uuid, isVisible] of shows) (isVisible ? added : gone).push(uuidToBytes(uuid));
   if (!fitsRow(before - gone.length + added.length)) {
     const removals = gone.map((uuid) => ({ key: memberKey(key, uuid), value: undefined }));
     return [...removals, ...rowsOfValue(key, added, before - gone.length)];

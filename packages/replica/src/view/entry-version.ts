@@ -8,7 +8,7 @@ import {
 } from "@concordat/crdt";
 import type { EntryContent } from "../api/entry.js";
 import type { Mask } from "../constraint/mask.js";
-import { UNITED_STANDING } from "../merge-type/shown-state.js";
+import { COMBINED_STANDING } from "../merge-type/visible-state.js";
 import { VersionHash } from "./version-hash.js";
 
 /**
@@ -90,7 +90,7 @@ const addAttribute = (hash: VersionHash, { register, set, map, counter, named }:
   }
   for (const [kind, one] of named ? inOrder(named) : []) {
     // Older versions do not have this note, and must compute the same version.
-    if (kind === UNITED_STANDING) continue;
+    if (kind === COMBINED_STANDING) continue;
     hash.number(MERGE_KINDS.length + 1);
     hash.text(kind);
     addRegister(hash, one);

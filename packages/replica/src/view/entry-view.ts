@@ -17,7 +17,7 @@ import type { Attributes, Entry, EntryContent, Lookup, UnreadAttribute } from ".
 import { withDates } from "../api/given-value.js";
 import { type Mask, maskedAttributes, NO_MASK } from "../constraint/mask.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
-import { isAlone, shownState } from "../merge-type/shown-state.js";
+import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { mergeInEntry, setOwn, unreadView, visibleValue } from "../merge-type/visible-value.js";
 import { entryVersion, withheldVersion } from "./entry-version.js";
 
@@ -62,7 +62,7 @@ const hiddenView = ({ attributes }: LiveEntry, mask: Mask, merges: DeclaredMerge
   const view: Record<string, Value> = {};
   for (const [name, hidden] of mask) {
     const values = [...hidden].sort().map((key) => readValue(elementBytes(key)));
-    const isSet = visibleKind(shownState(attributes.get(name) ?? {}, merges.get(name))) === "set";
+    const isSet = visibleKind(visibleState(attributes.get(name) ?? {}, merges.get(name))) === "set";
     setOwn(view, name, isSet ? values : (values[0] as Value));
   }
   return view;
@@ -72,12 +72,12 @@ export const lookupView = (state: EntryState | undefined, merges: DeclaredMerges
   if (state === undefined) return { kind: "absent" };
   if (state.kind === "tombstone") return { kind: "tombstone", deletedAt: deletedAtOf(state) };
   const entry = entryView(state, merges, mask);
-  const shown = maskedAttributes(state.attributes, mask, merges);
+  const visible = maskedAttributes(state.attributes, mask, merges);
   // For each attribute, find the change that wrote its visible value, or else its hidden value.
   const written: Record<string, ChangeId> = {};
   for (const name of [entry.attributes, entry.hiddenValues ?? {}, entry.unread].flatMap(Object.keys)) {
     const stored = state.attributes.get(name) ?? {};
-    const change = newestChangeOf(shownState(shown.get(name) ?? {}, merges.get(name))) ?? newestChangeOf(stored);
+    const change = newestChangeOf(visibleState(visible.get(name) ?? {}, merges.get(name))) ?? newestChangeOf(stored);
     if (change) setOwn(written, name, change.ts === DEFAULT_MICROS ? state.createdAt : change);
   }
   return { kind: "live", entry: { ...entry, written } };

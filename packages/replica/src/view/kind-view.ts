@@ -19,18 +19,18 @@ export const kindView = (entry: Entry, kind: EntryKind): Entry | undefined => {
   const attributes: Record<string, Value> = {};
   let known = Object.hasOwn(values, KIND) ? 1 : 0;
   for (const attribute of kind.attributes.values()) {
-    const newest = shownOf(ownOf(values, attribute.stored), attribute);
+    const newest = visibleOf(ownOf(values, attribute.stored), attribute);
     if (newest !== undefined) known += 1;
-    setShown(attributes, attribute, ownShown(written, attribute) ?? newest);
+    setVisible(attributes, attribute, ownVisible(written, attribute) ?? newest);
   }
   const isWhole = known === Object.keys(values).length;
   return { ...entry, attributes, unread: isWhole ? entry.unread : withOthers(entry.unread, values, kind) };
 };
 
 /** Sets an attribute in a view. If there is no value, it uses the default or placeholder. `null` counts as a value. */
-export const setShown = (attributes: Record<string, Value>, attribute: EntryAttribute, value: Value | undefined) => {
-  const { absent, name, shown } = attribute;
-  const own = value === undefined && absent !== undefined ? shown(absent) : value;
+export const setVisible = (attributes: Record<string, Value>, attribute: EntryAttribute, value: Value | undefined) => {
+  const { absent, name, visible } = attribute;
+  const own = value === undefined && absent !== undefined ? visible(absent) : value;
   if (own === undefined) return;
   setOwn(attributes, name, own);
   if (value === undefined && attribute.default === undefined)
@@ -71,7 +71,7 @@ export const isNamed = ({ isUnnamed, name }: EntryKind, named: Value | undefined
 
 /** Returns the stored value of an attribute, or `undefined` if there is none that matches the attribute's rules. */
 export const acceptedOf = (entry: Entry, attribute: EntryAttribute): Value | undefined =>
-  ownShown(allWritten(entry), attribute) ?? shownOf(ownOf(valuesOf(entry), attribute.stored), attribute);
+  ownVisible(allWritten(entry), attribute) ?? visibleOf(ownOf(valuesOf(entry), attribute.stored), attribute);
 
 /** Returns all values of an entry, including the hidden ones. */
 const valuesOf = ({ attributes, hiddenValues }: Entry): Attributes => {
@@ -87,15 +87,15 @@ const valuesOf = ({ attributes, hiddenValues }: Entry): Attributes => {
 export const ownOf = (values: Attributes, name: string): Value | undefined =>
   Object.hasOwn(values, name) ? values[name] : undefined;
 
-const ownShown = (written: ReturnType<typeof allWritten>, attribute: EntryAttribute): Value | undefined => {
+const ownVisible = (written: ReturnType<typeof allWritten>, attribute: EntryAttribute): Value | undefined => {
   const state = written?.get(attribute.stored);
-  const shown = state && !isDefinedKind(attribute.rules.merge) ? stateFor(state, attribute.rules) : undefined;
-  return shown && shownOf(visibleValue(shown, undefined), attribute);
+  const visible = state && !isDefinedKind(attribute.rules.merge) ? stateFor(state, attribute.rules) : undefined;
+  return visible && visibleOf(visibleValue(visible, undefined), attribute);
 };
 
 /** Converts a value for the application, or returns `undefined` if it does not match the attribute's type. */
-const shownOf = (value: Value | undefined, { shown }: EntryAttribute): Value | undefined =>
-  value === undefined ? undefined : shown(storedValue(value));
+const visibleOf = (value: Value | undefined, { visible }: EntryAttribute): Value | undefined =>
+  value === undefined ? undefined : visible(storedValue(value));
 
 export const unreadValue = (value: Value): UnreadAttribute => ({ merge: "x.concordat/value", versions: [value] });
 
@@ -104,7 +104,8 @@ const withOthers = (unread: Entry["unread"], values: Attributes, kind: EntryKind
   const all: Record<string, UnreadAttribute> = { ...unread };
   for (const [name, value] of Object.entries(values)) {
     const attribute = kind.byStored.get(name);
-    if (name !== KIND && !(attribute && shownOf(value, attribute) !== undefined)) setOwn(all, name, unreadValue(value));
+    if (name !== KIND && !(attribute && visibleOf(value, attribute) !== undefined))
+      setOwn(all, name, unreadValue(value));
   }
   return all;
 };

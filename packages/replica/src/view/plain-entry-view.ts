@@ -5,7 +5,7 @@ import { type EntryKind, KIND } from "../api/entry-kinds.js";
 import { withDates } from "../api/given-value.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import { setOwn } from "../merge-type/visible-value.js";
-import { isNamed, NONE_INCLUDED, setShown, unreadValue } from "./kind-view.js";
+import { isNamed, NONE_INCLUDED, setVisible, unreadValue } from "./kind-view.js";
 import { VersionHash } from "./version-hash.js";
 
 /**
@@ -59,8 +59,8 @@ class PlainEntryView implements PlainEntrySink {
 
   attribute({ text, sortsAsBytes }: AttributeName, changeId: ChangeId, value: Value): void {
     const attribute = this.of?.byStored.get(text);
-    const shown = attribute?.shown(value);
-    if (attribute && shown !== undefined) this.#values[attribute.place] = shown;
+    const visible = attribute?.visible(value);
+    if (attribute && visible !== undefined) this.#values[attribute.position] = visible;
     else this.#other(text, this.merges.dates?.has(text) ? withDates(value) : value);
     if (changeId !== this.#modifiedAt) this.#modifiedAt = laterChangeId(this.#modifiedAt as ChangeId, changeId);
     this.#hash.text(text);
@@ -82,7 +82,8 @@ class PlainEntryView implements PlainEntrySink {
     const version = this.#hash.hexadecimal();
     if (this.of === undefined) return { uuid, attributes, unread, createdAt, modifiedAt, conflictOf, version, hidden };
     if (!isNamed(this.of, this.#named)) return null;
-    for (const attribute of this.of.attributes.values()) setShown(attributes, attribute, this.#values[attribute.place]);
+    for (const attribute of this.of.attributes.values())
+      setVisible(attributes, attribute, this.#values[attribute.position]);
     // `included` is part of the literal, because adding it afterwards would take three times as long.
     const included = NONE_INCLUDED;
     return { uuid, attributes, unread, createdAt, modifiedAt, conflictOf, version, hidden, included } as Entry;

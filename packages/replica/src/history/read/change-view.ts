@@ -1,7 +1,7 @@
 import { sameValue, type Uuid } from "@concordat/crdt";
 import type { RecordedChange } from "../../api/history.js";
-import type { EntryChange } from "../record/entry-change.js";
-import type { EntryContent } from "../record/places.js";
+import type { EntryDiff } from "../record/entry-diff.js";
+import type { HeldContent } from "../record/fields.js";
 import type { EntryRules } from "../record/record-rules.js";
 import { attributesOf, type TypedValues, valuesAt } from "./past-entry.js";
 import { typeOfRow } from "./timeline.js";
@@ -11,7 +11,7 @@ import { typeOfRow } from "./timeline.js";
  *
  * @param whole all values of an entry that was created or deleted, if they are still known.
  */
-export const changeView = (uuid: Uuid, change: EntryChange, rules: EntryRules, whole?: TypedValues): RecordedChange => {
+export const changeView = (uuid: Uuid, change: EntryDiff, rules: EntryRules, whole?: TypedValues): RecordedChange => {
   const { kind } = rules;
   if (change.action !== "changed") {
     const values = whole?.attributes ?? {};
@@ -20,7 +20,7 @@ export const changeView = (uuid: Uuid, change: EntryChange, rules: EntryRules, w
       ? { uuid, kind, action: "deleted", before: values, after: {}, merges }
       : { uuid, kind, action: "created", before: {}, after: values, merges };
   }
-  const places = change.places.filter(({ type, before, after }) => type === "custom" || !sameValue(before, after));
+  const fields = change.fields.filter(({ type, before, after }) => type === "custom" || !sameValue(before, after));
   const [before, after] = [new Map<string, number>(), new Map<string, number>()];
   for (const count of change.counts) {
     before.set(count.attribute, count.before);
@@ -31,23 +31,23 @@ export const changeView = (uuid: Uuid, change: EntryChange, rules: EntryRules, w
     kind,
     action: "changed",
     before: attributesOf(
-      places.map((place) => [place, place.before]),
+      fields.map((field) => [field, field.before]),
       before,
       rules,
     ),
     after: attributesOf(
-      places.map((place) => [place, place.after]),
+      fields.map((field) => [field, field.after]),
       after,
       rules,
     ),
-    merges: Object.fromEntries([...places, ...change.counts].map((row) => [row.attribute, typeOfRow(row)])),
+    merges: Object.fromEntries([...fields, ...change.counts].map((row) => [row.attribute, typeOfRow(row)])),
   };
 };
 
 /** Returns the recorded attributes that an entry has now, or had when it was deleted. */
-export const currentValues = (content: EntryContent, rules: EntryRules): TypedValues => {
+export const currentValues = (content: HeldContent, rules: EntryRules): TypedValues => {
   const entry = {
-    uuid: content.shown.uuid,
+    uuid: content.visible.uuid,
     creations: content.creations,
     content,
     rules,

@@ -15,12 +15,12 @@ import { encodeValue } from "@concordat/protocol";
 import { placementOf } from "../../database/area.js";
 import type { HistoryRecord, RecordArea } from "../../database/history-record.js";
 import { type CreationKey, creationKeyFrom, creationKeyOf, numbersOfKey } from "../record/creation-key.js";
-import { CONFIRMATION, type EntryChange } from "../record/entry-change.js";
-import type { EntryContent } from "../record/places.js";
+import { CONFIRMATION, type EntryDiff } from "../record/entry-diff.js";
+import type { HeldContent } from "../record/fields.js";
 import { lifetimesOf } from "./lifetimes.js";
 
 /** What one record says about one entry. */
-export interface LoggedChange extends EntryChange {
+export interface LoggedChange extends EntryDiff {
   readonly record: HistoryRecord;
   /** Those of its `creations` that were deleted and created again without this change. */
   readonly lostIn?: readonly CreationKey[];
@@ -32,7 +32,7 @@ export const isRevert = ({ record }: LoggedChange): boolean => record.revert !==
 
 interface Held {
   readonly creations: readonly EntryState[];
-  readonly content: EntryContent | undefined;
+  readonly content: HeldContent | undefined;
 }
 
 /**
@@ -56,7 +56,7 @@ export const countedChanges = (changes: readonly LoggedChange[], entry: Held, se
   const isAmbiguous = entry.creations.some(apartBy);
   const counted = arrived.filter(({ record }) =>
     record.area
-      ? content === undefined || wasInArea(record, record.area, content.shown, isAmbiguous ? [] : ofFullNodes)
+      ? content === undefined || wasInArea(record, record.area, content.visible, isAmbiguous ? [] : ofFullNodes)
       : !isAmbiguous,
   );
   return withoutLostWrites(withCorrectedTimes(counted, entry), entry);
@@ -65,11 +65,12 @@ export const countedChanges = (changes: readonly LoggedChange[], entry: Held, se
 /** Returns, for each server, the time of its newest change that the creations hold or have replaced. */
 const knownIn = (creations: readonly EntryState[]): Seen => {
   const newest = new Map<ServerUuid, number>();
-  const note = (server: ServerUuid, ts: number): unknown => newest.set(server, Math.max(ts, newest.get(server) ?? 0));
+  const observe = (server: ServerUuid, ts: number): unknown =>
+    newest.set(server, Math.max(ts, newest.get(server) ?? 0));
   for (const creation of creations)
     for (const { changeId, context } of causalChangesOf(creation)) {
-      note(changeId.server, changeId.ts);
-      for (const [server, ts] of context) note(server, ts);
+      observe(changeId.server, changeId.ts);
+      for (const [server, ts] of context) observe(server, ts);
     }
   return (server) => newest.get(server) ?? 0;
 };
@@ -92,7 +93,7 @@ const wasInArea = (
   return ofFullNodes.some(
     (move) =>
       microsOf(move) > changeId.ts &&
-      move.places.some((place) => place.attribute === attribute && sameValue(place.before, value)),
+      move.fields.some((field) => field.attribute === attribute && sameValue(field.before, value)),
   );
 };
 
@@ -114,7 +115,7 @@ const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held
     return [{ key, rebornMicros, isCopied, deletions: versionsOf(creation.deletion) }];
   });
   const births = new Set(creations.map(({ createdAt }) => creationKeyOf(createdAt)));
-  const lastDeletions = content?.shown.kind === "tombstone" ? versionsOf(content.shown.deletion) : [];
+  const lastDeletions = content?.visible.kind === "tombstone" ? versionsOf(content.visible.deletion) : [];
   return changes.map((change) => {
     const { changeId } = change.record;
     const isThis = (version: Version): boolean => compareChangeIds(version.changeId, changeId) === 0;
@@ -151,12 +152,12 @@ const withCorrectedTimes = (changes: readonly LoggedChange[], { creations }: Hel
       const candidates = held.filter(({ ts }) => ts === timeOf(micros)).map(creationKeyOf);
       return candidates.length === 1 ? (candidates[0] as CreationKey) : corrected;
     };
-    const places = change.places.map((place) => ({
-      ...place,
-      beforeMicros: timeOf(place.beforeMicros),
-      beforeByCreation: place.beforeByCreation?.map(({ value, micros }) => ({ value, micros: timeOf(micros) })),
-      originMicros: timeOf(place.originMicros),
+    const fields = change.fields.map((field) => ({
+      ...field,
+      beforeMicros: timeOf(field.beforeMicros),
+      beforeByCreation: field.beforeByCreation?.map(({ value, micros }) => ({ value, micros: timeOf(micros) })),
+      originMicros: timeOf(field.originMicros),
     }));
-    return { ...change, creations: change.creations.map(correctedKey), places };
+    return { ...change, creations: change.creations.map(correctedKey), fields };
   });
 };

@@ -55,7 +55,7 @@ async function* deletedBy(log: HistoryLog, record: HistoryRecord, skipped: numbe
     if (index < skipped || action !== "deleted") continue;
     const entry = await readHeldEntry(log, uuid);
     const { content, rules } = entry;
-    if (content?.shown.kind !== "tombstone" || (kind !== undefined && rules.kind !== kind)) continue;
+    if (content?.visible.kind !== "tombstone" || (kind !== undefined && rules.kind !== kind)) continue;
     const latest = (await readEntryLog(log, entry)).changes.findLast((change) => change.action !== "changed");
     if (latest?.record.uuid !== record.uuid) continue;
     const deleted: DeletedEntry = {

@@ -1,8 +1,8 @@
 import { compareChangeIds, type EntryState, seenIn, type Uuid } from "@concordat/crdt";
 import type { HistoryRecord } from "../../database/history-record.js";
 import { creationsOf } from "../../database/stored-state.js";
-import type { EntryChange } from "../record/entry-change.js";
-import { contentOf, type EntryContent, everVisible } from "../record/places.js";
+import type { EntryDiff } from "../record/entry-diff.js";
+import { everVisible, type HeldContent, heldContentOf } from "../record/fields.js";
 import type { EntryRules } from "../record/record-rules.js";
 import { countedChanges, type LoggedChange } from "./counted-changes.js";
 import type { HistoryLog } from "./history-log.js";
@@ -13,7 +13,7 @@ export interface HeldEntry {
   /** All creations of the UUID that have ever been visible, whether live or deleted. */
   readonly creations: readonly EntryState[];
   /** It is `undefined` if the entry is unknown, has been purged, or has left the areas of this site. */
-  readonly content: EntryContent | undefined;
+  readonly content: HeldContent | undefined;
   readonly rules: EntryRules;
 }
 
@@ -27,7 +27,7 @@ export interface EntryLog<C extends LoggedChange = LoggedChange> extends HeldEnt
 
 export const heldEntryOf = (log: HistoryLog, uuid: Uuid, held: readonly EntryState[]): HeldEntry => {
   const creations = everVisible(held);
-  const content = contentOf(creations, log.database.index.constraints.merges);
+  const content = heldContentOf(creations, log.database.index.constraints.merges);
   return { uuid, creations, content, rules: log.rules.forEntry(content) };
 };
 
@@ -63,9 +63,9 @@ export const creationRecordsOf = async (log: HistoryLog, { uuid, creations }: He
 };
 
 /** Leaves out the attributes with the rule `history: false`, which the writing node may not have known yet. */
-export const recordedPart = ({ action, creations, places, counts }: EntryChange, rules: EntryRules): EntryChange => ({
+export const recordedPart = ({ action, creations, fields, counts }: EntryDiff, rules: EntryRules): EntryDiff => ({
   action,
   creations,
-  places: places.filter(({ attribute }) => rules.isRecorded(attribute)),
+  fields: fields.filter(({ attribute }) => rules.isRecorded(attribute)),
   counts: counts.filter(({ attribute }) => rules.isRecorded(attribute)),
 });

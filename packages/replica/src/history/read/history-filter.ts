@@ -46,8 +46,8 @@ export const LAST_MICROSECOND = 999;
 export const parseTime = (name: string, given: unknown, withinMillisecond: number): number => {
   const micros = isDate(given) ? given.getTime() * 1_000 + withinMillisecond : isRecord(given) ? given.ts : undefined;
   if (Number.isInteger(micros)) return Math.min(Math.max(micros as number, 0), ALL_TIME.untilMicros);
-  const shown = typeof given === "string" || typeof given === "number" ? `, but got ${JSON.stringify(given)}` : "";
-  throw invalid(`"${name}" must be a valid Date or a change ID${shown}.`);
+  const visible = typeof given === "string" || typeof given === "number" ? `, but got ${JSON.stringify(given)}` : "";
+  throw invalid(`"${name}" must be a valid Date or a change ID${visible}.`);
 };
 
 /** Returns `filter` for the page that follows the transaction `cursor`. */

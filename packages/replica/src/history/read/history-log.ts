@@ -18,7 +18,7 @@ import { pagesOf } from "../../database/snapshot-reads.js";
 import { withStatedSnapshot } from "../../database/stated-snapshot.js";
 import { readStates, stateOf } from "../../database/stored-state.js";
 import { bufferOf } from "../../runtime/hexadecimal.js";
-import { CREATION, type EntryChange } from "../record/entry-change.js";
+import { CREATION, type EntryDiff } from "../record/entry-diff.js";
 import { CREATION_RECORDS_MAX } from "../record/pack-records.js";
 import { NO_DETAILS, parseDetails, parseItem, type RecordDetails } from "../record/record-details.js";
 import { RecordRules } from "../record/record-rules.js";
@@ -155,7 +155,7 @@ export class HistoryLog {
   }
 
   /** Returns what `record` says about one entry. */
-  async changeIn(record: HistoryRecord, uuid: Uuid): Promise<EntryChange | undefined> {
+  async changeIn(record: HistoryRecord, uuid: Uuid): Promise<EntryDiff | undefined> {
     const index = indexIn(record.written, uuid);
     if (index === undefined) return indexIn(record.created, uuid) === undefined ? undefined : CREATION;
     const item = (await this.detailsOf(record)).items[index];
@@ -163,7 +163,7 @@ export class HistoryLog {
   }
 
   /** Yields what `record` says about each of its entries. */
-  async *changesIn(record: HistoryRecord): AsyncGenerator<readonly [Uuid, EntryChange]> {
+  async *changesIn(record: HistoryRecord): AsyncGenerator<readonly [Uuid, EntryDiff]> {
     for (const uuid of uuidsIn(record.created)) yield [uuid, CREATION];
     const { items } = await this.detailsOf(record);
     for (const [index, uuid] of uuidsIn(record.written).entries()) {

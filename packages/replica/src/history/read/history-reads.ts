@@ -16,7 +16,7 @@ import type {
 import { isRecord } from "../../api/is-record.js";
 import { setOwn } from "../../merge-type/visible-value.js";
 import type { Queries } from "../../query/queries.js";
-import { isNamed, ownOf, setShown } from "../../view/kind-view.js";
+import { isNamed, ownOf, setVisible } from "../../view/kind-view.js";
 import { listDeletedEntries } from "./deleted-entries.js";
 import { readHeldEntry } from "./entry-log.js";
 import { LAST_MICROSECOND, parseTime } from "./history-filter.js";
@@ -89,8 +89,8 @@ const partOfKind = (stored: Partial<Attributes>, kind: EntryKind): Attributes =>
   const attributes: Record<string, Value> = {};
   for (const [name, value] of Object.entries(stored)) {
     const attribute = kind.byStored.get(name);
-    const shown = value === undefined ? undefined : attribute?.shown(storedValue(value));
-    if (attribute && shown !== undefined) setOwn(attributes, attribute.name, shown);
+    const visible = value === undefined ? undefined : attribute?.visible(storedValue(value));
+    if (attribute && visible !== undefined) setOwn(attributes, attribute.name, visible);
   }
   return attributes;
 };
@@ -99,7 +99,7 @@ const partOfKind = (stored: Partial<Attributes>, kind: EntryKind): Attributes =>
 const wholeOfKind = (stored: Attributes, kind: EntryKind): Attributes => {
   const values = partOfKind(stored, kind);
   const attributes: Record<string, Value> = {};
-  for (const attribute of kind.attributes.values()) setShown(attributes, attribute, ownOf(values, attribute.name));
+  for (const attribute of kind.attributes.values()) setVisible(attributes, attribute, ownOf(values, attribute.name));
   return attributes;
 };
 

@@ -1,6 +1,6 @@
 import { deletedAtOf, type EntryState, versionsOf } from "@concordat/crdt";
 import { creationKeyOf } from "../record/creation-key.js";
-import type { EntryChange } from "../record/entry-change.js";
+import type { EntryDiff } from "../record/entry-diff.js";
 
 /** When one creation of a UUID was live, in microseconds. `untilMicros` is infinite if it still is. */
 export interface Lifetime {
@@ -9,7 +9,7 @@ export interface Lifetime {
   readonly untilMicros: number;
 }
 
-interface TimedChange extends Pick<EntryChange, "action" | "creations"> {
+interface TimedChange extends Pick<EntryDiff, "action" | "creations"> {
   readonly record: { readonly changeId: { readonly ts: number } };
 }
 

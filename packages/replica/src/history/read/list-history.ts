@@ -39,7 +39,7 @@ export const parseHistoryQuery = (options: HistoryOptions): HistoryQuery => {
 };
 
 /** A transaction that matches a query. Converting it is the expensive part, so that is left to the caller. */
-export interface Match {
+export interface MatchingTransaction {
   readonly transaction: LoggedTransaction;
   view(): Promise<RecordedTransaction>;
 }
@@ -54,7 +54,7 @@ export const listHistory = async (log: HistoryLog, query: HistoryQuery): Promise
 };
 
 /** Yields the transactions that match `query`, regardless of its limit. */
-export async function* matchesOf(log: HistoryLog, query: HistoryQuery): AsyncGenerator<Match> {
+export async function* matchesOf(log: HistoryLog, query: HistoryQuery): AsyncGenerator<MatchingTransaction> {
   const { entriesMax, filter } = query;
   if (query.entry === undefined) {
     for await (const transaction of matchingTransactions(log, filter))

@@ -13,13 +13,13 @@ import type { Attributes } from "../../api/entry.js";
 import { withDates } from "../../api/given-value.js";
 import type { PastLookup } from "../../api/history.js";
 import { setOwn } from "../../merge-type/visible-value.js";
-import type { AttributeType, EntryContent, Place } from "../record/places.js";
+import type { AttributeType, Field, HeldContent } from "../record/fields.js";
 import type { EntryRules } from "../record/record-rules.js";
 import { microsOf } from "./counted-changes.js";
 import { type EntryLog, readEntryLog, readHeldEntry } from "./entry-log.js";
 import type { HistoryLog } from "./history-log.js";
 import { lifetimesOf, wereCombined } from "./lifetimes.js";
-import { type PlaceTimeline, timelineOf } from "./timeline.js";
+import { type FieldTimeline, timelineOf } from "./timeline.js";
 
 /** Reads an entry with all changes up to the time `micros` that this node has now. */
 export const readPastEntry = async (log: HistoryLog, given: Uuid, micros: number): Promise<PastLookup> => {
@@ -44,20 +44,20 @@ export interface TypedValues {
 }
 
 /** Returns the values that an entry had at the time `micros`, whether or not it existed then. */
-export const valuesAt = (entry: EntryLog, content: EntryContent, micros: number): TypedValues => {
-  const { types, places, counters } = timelineOf(entry, content, (change) => microsOf(change) > micros);
+export const valuesAt = (entry: EntryLog, content: HeldContent, micros: number): TypedValues => {
+  const { types, fields, counters } = timelineOf(entry, content, (change) => microsOf(change) > micros);
   // The creations that were live then started with all of their values, so nothing older counts.
   const live = lifetimesOf(entry.creations, entry.changes).filter(
     (one) => one.sinceMicros <= micros && micros <= one.untilMicros,
   );
   const floorMicros = live[0]?.sinceMicros ?? 0;
   const isPresent = micros >= Math.max(...entry.creations.map((one) => newestChangeOfEntry(one).ts));
-  const valueThen = ({ current, values }: PlaceTimeline<unknown>): ValueBytes | undefined => {
+  const valueThen = ({ current, values }: FieldTimeline<unknown>): ValueBytes | undefined => {
     if (isPresent) return current;
     const known = values.find((one) => one.micros <= micros);
     return known && (known.micros >= floorMicros || known.micros === DEFAULT_MICROS) ? known.value : undefined;
   };
-  const chosen = places.map((place) => [place, valueThen(place)] as const);
+  const chosen = fields.map((field) => [field, valueThen(field)] as const);
   const numbers = counters.flatMap(({ attribute, current, counts }) => {
     const later = counts.filter(({ changes: [first] }) => microsOf(first) > micros);
     if (current === undefined && later.length === 0) return [];
@@ -66,14 +66,14 @@ export const valuesAt = (entry: EntryLog, content: EntryContent, micros: number)
   return { attributes: attributesOf(chosen, numbers, entry.rules), types };
 };
 
-/** Assembles the values of places and counters into attributes as reads return them. */
+/** Assembles the values of fields and counters into attributes as reads return them. */
 export const attributesOf = (
-  places: readonly (readonly [Place, ValueBytes | undefined])[],
+  fields: readonly (readonly [Field, ValueBytes | undefined])[],
   counters: Iterable<readonly [attribute: string, value: number]>,
   { merges }: EntryRules,
 ): Attributes => {
   const values = new Map<string, Value>(counters);
-  const byPart = places.toSorted(([left], [right]) => (left.part === right.part ? 0 : left.part < right.part ? -1 : 1));
+  const byPart = fields.toSorted(([left], [right]) => (left.part === right.part ? 0 : left.part < right.part ? -1 : 1));
   for (const [{ attribute, type, part }, bytes] of byPart) {
     if (bytes === undefined) continue;
     const whole = values.get(attribute) ?? (type === "set" ? [] : {});
@@ -95,7 +95,7 @@ const isRecordedAfter = ({ changes, creations, oldestMicros, rules }: EntryLog, 
     for (const { changeId } of causalChangesOf({ ...creation, attributes }))
       if (isUnrecorded(changeId.ts)) return false;
   }
-  if (changes.some(({ places }) => places.some(({ beforeMicros }) => isUnrecorded(beforeMicros)))) return false;
+  if (changes.some(({ fields }) => fields.some(({ beforeMicros }) => isUnrecorded(beforeMicros)))) return false;
   if (changes[0]?.action === "created") return true;
   // The entry is older than its records. An increment leaves no trace in it, and neither does a purged removal.
   if (micros < oldestMicros - 1 && changes.some(({ counts }) => counts.length > 0)) return false;

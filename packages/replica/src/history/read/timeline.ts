@@ -1,22 +1,22 @@
 import { elementKey, type ServerUuid, sameValue, type Value, type ValueBytes } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import { isRecord } from "../../api/is-record.js";
-import type { ClientStep, CountChange, PlaceChange } from "../record/entry-change.js";
+import type { ClientStep, CountChange, FieldChange } from "../record/entry-diff.js";
 import {
   type AttributeType,
   counterIn,
-  type EntryContent,
+  type Field,
+  type FieldVersion,
+  type HeldContent,
   heldVersions,
-  type Place,
-  type PlaceVersion,
   PRESENT,
   typeOf,
-} from "../record/places.js";
+} from "../record/fields.js";
 import { isRevert, type LoggedChange, microsOf } from "./counted-changes.js";
 import type { EntryLog } from "./entry-log.js";
 import { haveOverlapped, lifetimesOf } from "./lifetimes.js";
 
-/** A value that a place is known to have had, or its removal. */
+/** A value that a field is known to have had, or its removal. */
 export interface KnownValue<C> {
   readonly micros: number;
   readonly server?: ServerUuid;
@@ -30,12 +30,12 @@ export interface KnownValue<C> {
   readonly isPermanentlyUndone?: boolean;
 }
 
-export interface PlaceTimeline<C> extends Place {
+export interface FieldTimeline<C> extends Field {
   readonly current: ValueBytes | undefined;
   /** All known values, newest first. */
   readonly values: readonly KnownValue<C>[];
   /** The recorded writes, oldest first. */
-  readonly writes: readonly Write<C, PlaceChange>[];
+  readonly writes: readonly Write<C, FieldChange>[];
 }
 
 /** An amount that was added to a counter. Several nodes may have recorded the same step of a client. */
@@ -52,7 +52,7 @@ export interface CounterTimeline<C> {
 /** The values of an entry over time, as far as the entry and its records tell them. */
 export interface Timeline<C> {
   readonly types: ReadonlyMap<string, AttributeType>;
-  readonly places: readonly PlaceTimeline<C>[];
+  readonly fields: readonly FieldTimeline<C>[];
   readonly counters: readonly CounterTimeline<C>[];
 }
 
@@ -64,25 +64,25 @@ export interface Timeline<C> {
  */
 export const timelineOf = <C extends LoggedChange>(
   { changes, creations, oldestMicros, rules }: EntryLog<C>,
-  content: EntryContent,
+  content: HeldContent,
   isRelevant: (change: C) => boolean,
 ): Timeline<C> => {
   const writes = new Map<string, Write<C>[]>();
   for (const name of content.creations.flatMap(({ attributes }) => [...attributes.keys()]))
     if (rules.isRecorded(name)) writes.set(name, []);
   for (const change of changes)
-    for (const row of [...change.places, ...change.counts]) append(writes, row.attribute, { change, row });
+    for (const row of [...change.fields, ...change.counts]) append(writes, row.attribute, { change, row });
   const hasOverlap = haveOverlapped(lifetimesOf(creations, changes));
   const types = new Map<string, AttributeType>();
-  const places: PlaceTimeline<C>[] = [];
+  const fields: FieldTimeline<C>[] = [];
   const counters: CounterTimeline<C>[] = [];
   for (const [attribute, all] of writes) {
     const [state, declared] = [content.attributes.get(attribute), rules.mergeOf(attribute)];
-    const shown = typeOf(declared, [state]);
+    const visible = typeOf(declared, [state]);
     const hints = all
       .filter(({ change }) => state === undefined || isRelevant(change))
       .map(({ row }) => typeOfRow(row));
-    const type = shown === "register" ? (hints.findLast((hint) => hint !== "register") ?? shown) : shown;
+    const type = visible === "register" ? (hints.findLast((hint) => hint !== "register") ?? visible) : visible;
     types.set(attribute, type);
     if (type === "counter") {
       counters.push({ attribute, current: counterIn(state), counts: distinctCounts(all) });
@@ -90,24 +90,24 @@ export const timelineOf = <C extends LoggedChange>(
     }
     const held = heldVersions(content, { attribute, type }, declared);
     const hasPartialRemovals = hasOverlap || (state?.register !== undefined && (type === "set" || type === "map"));
-    const byPart = new Map<string, Write<C, PlaceChange>[]>([...held.keys()].map((part) => [part, []]));
+    const byPart = new Map<string, Write<C, FieldChange>[]>([...held.keys()].map((part) => [part, []]));
     for (const { change, row } of all)
-      for (const one of placesAs(row, type)) append(byPart, one.part, { change, row: one });
+      for (const one of fieldsAs(row, type)) append(byPart, one.part, { change, row: one });
     for (const [part, written] of byPart) {
       const versions = held.get(part) ?? [];
       const known = knownValues(versions, written, oldestMicros);
       const values = [...(hasPartialRemovals ? unhiddenValues(known, written, versions[0]) : []), ...known].sort(
         newestFirst,
       );
-      places.push({ attribute, type, part, current: versions[0]?.value, values, writes: written });
+      fields.push({ attribute, type, part, current: versions[0]?.value, values, writes: written });
     }
   }
-  return { types, places, counters };
+  return { types, fields, counters };
 };
 
-export const typeOfRow = (row: PlaceChange | CountChange): AttributeType => ("amount" in row ? "counter" : row.type);
+export const typeOfRow = (row: FieldChange | CountChange): AttributeType => ("amount" in row ? "counter" : row.type);
 
-export interface Write<C, Row = PlaceChange | CountChange> {
+export interface Write<C, Row = FieldChange | CountChange> {
   readonly change: C;
   readonly row: Row;
 }
@@ -118,10 +118,10 @@ const append = <K, V>(lists: Map<K, V[]>, key: K, value: V): void => {
   else lists.set(key, [value]);
 };
 
-/** Collects the values of one place from the entry, and from the records before and after each write. */
+/** Collects the values of one field from the entry, and from the records before and after each write. */
 const knownValues = <C extends LoggedChange>(
-  held: readonly PlaceVersion[],
-  writes: readonly Write<C, PlaceChange>[],
+  held: readonly FieldVersion[],
+  writes: readonly Write<C, FieldChange>[],
   oldestMicros: number,
 ): KnownValue<C>[] => {
   const values = new Map<number, KnownValue<C>[]>();
@@ -147,7 +147,7 @@ const knownValues = <C extends LoggedChange>(
  * Returns a test for the times of the values that were undone, and whose records have expired. The last revert that went
  * back beyond the oldest record shows which values those are.
  */
-export const expiredUndoneIn = (writes: readonly Write<LoggedChange, PlaceChange>[], oldestMicros: number) => {
+export const expiredUndoneIn = (writes: readonly Write<LoggedChange, FieldChange>[], oldestMicros: number) => {
   const last = writes.findLast(({ change, row }) => isRevert(change) && row.originMicros < oldestMicros);
   return (micros: number): boolean => last !== undefined && last.row.originMicros < micros && micros < oldestMicros;
 };
@@ -159,8 +159,8 @@ export const expiredUndoneIn = (writes: readonly Write<LoggedChange, PlaceChange
  */
 const unhiddenValues = <C extends LoggedChange>(
   known: readonly KnownValue<C>[],
-  writes: readonly Write<C, PlaceChange>[],
-  current: PlaceVersion | undefined,
+  writes: readonly Write<C, FieldChange>[],
+  current: FieldVersion | undefined,
 ): KnownValue<C>[] => {
   const sightings = writes.map(({ change, row }) => [row.before, row.beforeMicros, microsOf(change)] as const);
   if (current) sightings.push([current.value, current.changeId.ts, Number.POSITIVE_INFINITY]);
@@ -181,7 +181,7 @@ export const newestFirst = (left: KnownValue<unknown>, right: KnownValue<unknown
 };
 
 /** Converts a write to the type of the attribute. A node with another schema may have written a set or a map whole. */
-const placesAs = (row: PlaceChange | CountChange, type: Place["type"]): readonly PlaceChange[] => {
+const fieldsAs = (row: FieldChange | CountChange, type: Field["type"]): readonly FieldChange[] => {
   if ("amount" in row) return [];
   if (row.type === type) return [row];
   if (row.type !== "register" || type === "custom") return [];
@@ -198,7 +198,7 @@ const placesAs = (row: PlaceChange | CountChange, type: Place["type"]): readonly
   }));
 };
 
-const partsOf = (bytes: ValueBytes | undefined, type: Place["type"]): Map<string, ValueBytes> => {
+const partsOf = (bytes: ValueBytes | undefined, type: Field["type"]): Map<string, ValueBytes> => {
   if (bytes === undefined) return new Map();
   const value = readValue(bytes);
   if (type === "set")
@@ -234,7 +234,7 @@ const distinctCounts = <C extends LoggedChange>(writes: readonly Write<C>[]): Kn
 };
 
 /** Converts a write to a count. A node with another schema may have written the counter as a plain number. */
-const countOf = (row: PlaceChange | CountChange): CountChange | undefined => {
+const countOf = (row: FieldChange | CountChange): CountChange | undefined => {
   if ("amount" in row) return row;
   if (row.type !== "register") return undefined;
   const [before, after] = [row.before, row.after].map((bytes) => {

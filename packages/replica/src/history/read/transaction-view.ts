@@ -9,7 +9,7 @@ import type {
 import type { HistoryRecord } from "../../database/history-record.js";
 import { shortIdOf } from "../../database/record-uuid.js";
 import { printableActor } from "../record/actor.js";
-import type { EntryChange } from "../record/entry-change.js";
+import type { EntryDiff } from "../record/entry-diff.js";
 import { changeView } from "./change-view.js";
 import { type HeldEntry, readEntryLog, readHeldEntry, recordedPart } from "./entry-log.js";
 import { type HistoryLog, isUndoneAt, type LoggedTransaction } from "./history-log.js";
@@ -56,7 +56,7 @@ export const loggedChangeView = async (
   log: HistoryLog,
   entry: HeldEntry,
   record: HistoryRecord,
-  change: EntryChange,
+  change: EntryDiff,
 ): Promise<RecordedChange> => {
   const { uuid, content, rules } = entry;
   const isWhole = change.action !== "changed" && content !== undefined;

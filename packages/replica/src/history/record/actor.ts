@@ -16,10 +16,10 @@ const UNPRINTABLE = /[\p{Cc}\p{Cs}]/u;
 export const parseActor = (given: unknown): string => {
   if (typeof given === "string" && given.trim() !== "" && given.length <= CHARACTERS_MAX && !UNPRINTABLE.test(given))
     return given.trim();
-  const shown = typeof given === "string" ? JSON.stringify(given.slice(0, 60)) : typeof given;
+  const printed = typeof given === "string" ? JSON.stringify(given.slice(0, 60)) : typeof given;
   throw new ReplicaError(
     "invalid_argument",
-    `Invalid actor: ${shown}. Pass a string of 1 to ${CHARACTERS_MAX} characters, without control characters.`,
+    `Invalid actor: ${printed}. Pass a string of 1 to ${CHARACTERS_MAX} characters, without control characters.`,
   );
 };
 

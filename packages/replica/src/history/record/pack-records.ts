@@ -2,7 +2,7 @@ import { type ChangeId, type Tombstone, UUID_BYTES, type Uuid, writeUuid } from 
 import { pieceState, type RecordArea, type RevertMark, recordState } from "../../database/history-record.js";
 import { recordUuidFrom, transactionIdOf } from "../../database/record-uuid.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import type { EntryChange } from "./entry-change.js";
+import type { EntryDiff } from "./entry-diff.js";
 import { encodeDetails, encodeItem } from "./record-details.js";
 
 /** What all records of one transaction have in common. */
@@ -17,7 +17,7 @@ export interface TransactionFacts {
 /** What a transaction did in one area of a site, or everything that it did on a full node. */
 export interface AreaChanges {
   readonly area: RecordArea | undefined;
-  readonly changes: (readonly [Uuid, EntryChange])[];
+  readonly changes: (readonly [Uuid, EntryDiff])[];
   readonly marks: RevertMark[];
 }
 
@@ -90,7 +90,7 @@ const packEntries = (changes: AreaChanges["changes"], mayOmitCreations: boolean,
     bytes += item.length;
     counts[change.action] += 1;
     if (change.action === "changed")
-      for (const rows of [change.places, change.counts]) for (const { attribute } of rows) attributes.add(attribute);
+      for (const rows of [change.fields, change.counts]) for (const { attribute } of rows) attributes.add(attribute);
     if (bytes > bytesMax / 3) break;
   }
   const details = encodeDetails({

@@ -2,8 +2,8 @@ import { elementBytes, elementKey, sameValue, type Value, type ValueBytes } from
 import { decodeValue, type EntryLimits, encodeText, encodeValue } from "@concordat/protocol";
 import { isCount } from "../../database/history-record.js";
 import { type CreationKey, creationKeyFrom, numbersOfKey } from "./creation-key.js";
-import type { CountChange, EntryAction, EntryChange, FormerValue, PlaceChange } from "./entry-change.js";
-import type { AttributeType } from "./places.js";
+import type { CountChange, EntryAction, EntryDiff, FieldChange, FormerValue } from "./entry-diff.js";
+import type { AttributeType } from "./fields.js";
 
 /*
  * The details of a record describe the entries in its list `written`, in the same order:
@@ -11,19 +11,19 @@ import type { AttributeType } from "./places.js";
  *     details  [created, deleted, [attribute, ...], [item, ...]]
  *     item     the encoding of [action, [[time, server], ...], row, row, ...], where the cells of all rows follow each
  *              other
- *     place    type, attribute, part, before, time of before, after, origin, [[before, time of before], ...]
+ *     field    type, attribute, part, before, time of before, after, origin, [[before, time of before], ...]
  *     count    type, attribute, before, amount, is assignment, client, step, previous step + 1, total
  *
  * The list after the action names the creations that the change was made to.
  *
  * Each item is encoded separately, so that the history of one entry decodes only that entry's item. A value is its
- * encoding as bytes, or `false` if there is none. `after` is `true` if it equals `before`. The last cell of a place
+ * encoding as bytes, or `false` if there is none. `after` is `true` if it equals `before`. The last cell of a field
  * has one pair for each creation, and is empty if the item names only one creation.
  */
 
 const ACTIONS: readonly EntryAction[] = ["changed", "created", "returned", "deleted"];
 const TYPES: readonly AttributeType[] = ["register", "set", "map", "counter", "custom"];
-const [PLACE_CELLS, COUNT_CELLS] = [8, 9];
+const [FIELD_CELLS, COUNT_CELLS] = [8, 9];
 
 export interface RecordDetails {
   /** The number of items with the action `created` or `returned`. */
@@ -49,9 +49,9 @@ export const parseDetails = (bytes: Uint8Array): RecordDetails => {
   return isValid ? { created, deleted, attributes, items } : NO_DETAILS;
 };
 
-export const encodeItem = ({ action, creations, places, counts }: EntryChange): Uint8Array => {
+export const encodeItem = ({ action, creations, fields, counts }: EntryDiff): Uint8Array => {
   const cells: Value[] = [ACTIONS.indexOf(action), creations.map(numbersOfKey)];
-  for (const { type, attribute, part, before, beforeMicros, beforeByCreation = [], after, originMicros } of places) {
+  for (const { type, attribute, part, before, beforeMicros, beforeByCreation = [], after, originMicros } of fields) {
     const afterCell = after === undefined ? false : sameValue(before, after) || after;
     const partCell = type === "set" ? elementBytes(part) : part;
     cells.push(TYPES.indexOf(type), attribute, partCell, before ?? false, beforeMicros, afterCell, originMicros);
@@ -68,27 +68,27 @@ export const encodeItem = ({ action, creations, places, counts }: EntryChange): 
  * Decodes an item, or returns `undefined` if it is malformed. A revert writes the names and values of an item, so they
  * are validated like those of an entry from a partner.
  */
-export const parseItem = (bytes: Uint8Array, limits: EntryLimits): EntryChange | undefined => {
+export const parseItem = (bytes: Uint8Array, limits: EntryLimits): EntryDiff | undefined => {
   const cells = cellsOf(bytes);
   const action = typeof cells[0] === "number" ? ACTIONS[cells[0]] : undefined;
   const creations = creationsIn(cells[1]);
   if (creations === undefined) return undefined;
-  const places: PlaceChange[] = [];
+  const fields: FieldChange[] = [];
   const counts: CountChange[] = [];
   for (let at = 2; at < cells.length; ) {
     const [index, attribute] = [cells[at], cells[at + 1]];
     const type = typeof index === "number" ? TYPES[index] : undefined;
     if (type === undefined || !isName(attribute, limits)) return undefined;
-    const end = at + (type === "counter" ? COUNT_CELLS : PLACE_CELLS);
+    const end = at + (type === "counter" ? COUNT_CELLS : FIELD_CELLS);
     const rest = cells.slice(at + 2, end);
-    const row = type === "counter" ? countIn(attribute, rest) : placeIn(attribute, type, rest, limits);
+    const row = type === "counter" ? countIn(attribute, rest) : fieldIn(attribute, type, rest, limits);
     if (row === undefined) return undefined;
     if ("amount" in row) counts.push(row);
-    else if ((row.beforeByCreation?.length ?? 1) === creations.length) places.push(row);
+    else if ((row.beforeByCreation?.length ?? 1) === creations.length) fields.push(row);
     else return undefined;
     at = end;
   }
-  return action && { action, creations, places, counts };
+  return action && { action, creations, fields, counts };
 };
 
 const creationsIn = (cell: Value | undefined): CreationKey[] | undefined => {
@@ -100,12 +100,12 @@ const creationsIn = (cell: Value | undefined): CreationKey[] | undefined => {
   return keys.every((key) => key !== undefined) ? keys : undefined;
 };
 
-const placeIn = (
+const fieldIn = (
   attribute: string,
-  type: PlaceChange["type"],
+  type: FieldChange["type"],
   [partCell, beforeCell, beforeMicros, afterCell, originMicros, pairs]: readonly Value[],
   limits: EntryLimits,
-): PlaceChange | undefined => {
+): FieldChange | undefined => {
   const isOptionalValue = (cell: unknown): cell is ValueBytes | false => cell === false || isValue(cell, limits);
   const element = type === "set" && isValue(partCell, limits) ? elementKey(partCell) : undefined;
   const part = type === "set" ? element : partCell;

@@ -59,9 +59,9 @@ export class RecordRules {
     const own = (kind === undefined ? undefined : declared.byName.get(kind)?.stored) ?? {};
     // The cluster's rules count even if this node enforces only its own, because the attribute may hold a secret.
     const prefixes = [nameOfRule("", ""), nameOfRule(kind ?? "", "")];
-    const listed = Object.entries(this.list).flatMap(([place, [, , rules]]) =>
-      rules.history === false && prefixes.some((prefix) => place.startsWith(prefix))
-        ? [place.slice(place.indexOf("\0") + 1)]
+    const listed = Object.entries(this.list).flatMap(([ruleName, [, , rules]]) =>
+      rules.history === false && prefixes.some((prefix) => ruleName.startsWith(prefix))
+        ? [ruleName.slice(ruleName.indexOf("\0") + 1)]
         : [],
     );
     const local = [...Object.entries(schema), ...Object.entries(own)].filter(([, { history }]) => history === false);

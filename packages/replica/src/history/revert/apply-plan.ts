@@ -9,9 +9,15 @@ import {
 import { visibleCopy } from "../../batch/write-attribute.js";
 import type { DeclaredMerges } from "../../database/constraint-index.js";
 import { COUNTED, carriedCounts } from "../../merge-type/client-counts.js";
-import { changeElements, withWhole, writeCounts, writeKey, writeNamed } from "../../merge-type/kind-writes.js";
+import {
+  changeElements,
+  withPlainValue,
+  writeCounts,
+  writeKey,
+  writeNamed,
+} from "../../merge-type/merge-type-writes.js";
 import { countedOnce } from "../../transaction/entry-transaction.js";
-import type { EntryContent } from "../record/places.js";
+import type { HeldContent } from "../record/fields.js";
 import type { EntryPlan } from "./plan-entry.js";
 
 /**
@@ -22,15 +28,17 @@ import type { EntryPlan } from "./plan-entry.js";
  */
 export const plannedState = (
   plan: EntryPlan,
-  content: EntryContent,
+  content: HeldContent,
   changeId: ChangeId,
   merges: DeclaredMerges,
 ): EntryState => {
-  const { shown } = content;
-  if (plan.action === "delete") return deletedEntry(shown, changeId);
-  const changed = withPlaces(content.attributes, plan, changeId);
+  const { visible } = content;
+  if (plan.action === "delete") return deletedEntry(visible, changeId);
+  const changed = withFields(content.attributes, plan, changeId);
   const entry =
-    shown.kind === "live" ? { ...shown, attributes: changed } : returnedEntry(shown, changed, plan, changeId, merges);
+    visible.kind === "live"
+      ? { ...visible, attributes: changed }
+      : returnedEntry(visible, changed, plan, changeId, merges);
   const attributes = new Map(entry.attributes);
   for (const [name, totals] of plan.counts) {
     const state = writeCounts(attributes.get(name), totals, changeId);
@@ -39,17 +47,17 @@ export const plannedState = (
   return { ...entry, attributes };
 };
 
-const withPlaces = (
-  before: EntryContent["attributes"],
-  { places }: EntryPlan,
+const withFields = (
+  before: HeldContent["attributes"],
+  { fields }: EntryPlan,
   changeId: ChangeId,
 ): Map<string, AttributeState> => {
   const attributes = new Map(before);
   const sets = new Map<string, { readonly add: ElementKey[]; readonly remove: ElementKey[] }>();
-  for (const { attribute, type, part, value, isDifferent } of places) {
+  for (const { attribute, type, part, value, isDifferent } of fields) {
     if (!isDifferent) continue;
     const state = attributes.get(attribute) ?? {};
-    if (type === "register") attributes.set(attribute, withWhole(state, value, changeId));
+    if (type === "register") attributes.set(attribute, withPlainValue(state, value, changeId));
     else if (type === "map") attributes.set(attribute, writeKey(state, part, value, changeId));
     else {
       const elements = sets.get(attribute) ?? { add: [], remove: [] };

@@ -1,15 +1,15 @@
 import { DEFAULT_MICROS, sameValue } from "@concordat/crdt";
 import { isRevert, microsOf } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
-import { expiredUndoneIn, type KnownValue, newestFirst, type PlaceTimeline } from "../read/timeline.js";
+import { expiredUndoneIn, type FieldTimeline, type KnownValue, newestFirst } from "../read/timeline.js";
 import { type CreationKey, creationKeyOf } from "../record/creation-key.js";
-import type { FormerValue } from "../record/entry-change.js";
-import { type EntryContent, versionsByPart } from "../record/places.js";
+import type { FormerValue } from "../record/entry-diff.js";
+import { type HeldContent, versionsByPart } from "../record/fields.js";
+import type { CreationAncestry } from "./creation-ancestry.js";
 import { isValueInForce, type JudgedChange } from "./existence.js";
-import type { Lineage } from "./lineage.js";
 
 /*
- * This file finds the value in force of one place, in an entry that disconnected nodes have created several times. Each
+ * This file finds the value in force of one field, in an entry that disconnected nodes have created several times. Each
  * creation has its own values, and they are combined as a read combines them. See sections 3 and 11 of the data model.
  */
 
@@ -18,15 +18,15 @@ type Known = KnownValue<JudgedChange>;
 const NEVER_WRITTEN: Known = { micros: 0, value: undefined };
 
 /**
- * Returns the value that a place is to have, or `undefined` if the records do not explain the value that it has now.
+ * Returns the value that a field is to have, or `undefined` if the records do not explain the value that it has now.
  */
 export const branchedValueOf = (
-  place: PlaceTimeline<JudgedChange>,
+  field: FieldTimeline<JudgedChange>,
   { oldestMicros, rules }: EntryLog<JudgedChange>,
-  content: EntryContent,
-  lineage: Lineage,
+  content: HeldContent,
+  lineage: CreationAncestry,
 ): Known | undefined => {
-  const { attribute, type, part, writes } = place;
+  const { attribute, type, part, writes } = field;
   const held = new Map<CreationKey, Known[]>();
   for (const { attributes, createdAt } of content.creations) {
     const versions = versionsByPart(attributes.get(attribute), type, rules.mergeOf(attribute)).get(part) ?? [];
@@ -35,10 +35,10 @@ export const branchedValueOf = (
   }
   const isExpiredUndone = expiredUndoneIn(writes, oldestMicros);
   const known = new Map(
-    lineage.members.map((creation) => [creation, valuesIn(creation, place, held.get(creation), lineage)]),
+    lineage.members.map((creation) => [creation, valuesIn(creation, field, held.get(creation), lineage)]),
   );
   const newest = lineage.current.flatMap((creation) => known.get(creation)?.toSorted(newestFirst)[0] ?? []);
-  if (!sameValue(combined(newest).value, place.current)) return undefined;
+  if (!sameValue(combined(newest).value, field.current)) return undefined;
 
   // A revert may be the only remaining source of the value that it has restored.
   const times = new Set([0, ...[...known.values()].flat().map(({ micros }) => micros)]);
@@ -66,15 +66,15 @@ const combined = (values: readonly Known[]): Known => {
 };
 
 /**
- * Collects the values that a place has had in one creation.
+ * Collects the values that a field has had in one creation.
  *
  * @param held the versions that the creation holds, if it is a current one.
  */
 const valuesIn = (
   creation: CreationKey,
-  { writes }: PlaceTimeline<JudgedChange>,
+  { writes }: FieldTimeline<JudgedChange>,
   held: readonly Known[] | undefined,
-  lineage: Lineage,
+  lineage: CreationAncestry,
 ): Known[] => {
   const own = writes.flatMap(({ change, row }) => {
     const index = change.creations.indexOf(creation);
@@ -83,8 +83,8 @@ const valuesIn = (
     const before: FormerValue | undefined =
       index < 0 ? undefined : (row.beforeByCreation?.[index] ?? { micros: row.beforeMicros, value: row.before });
     // A row that is not in the record was converted from a plain value, which replaces the whole set.
-    const addsElement = row.type === "set" && row.after !== undefined && change.places.includes(row);
-    // Any other write removes the place from the creations that are not its target.
+    const addsElement = row.type === "set" && row.after !== undefined && change.fields.includes(row);
+    // Any other write removes the field from the creations that are not its target.
     const isWritten = isTarget || !(addsElement || lineage.isBirth(change));
     return [{ change, before, isWritten, value: isTarget ? row.after : undefined }];
   });

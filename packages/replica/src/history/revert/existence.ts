@@ -4,7 +4,7 @@ import { isRevert, type LoggedChange, microsOf } from "../read/counted-changes.j
 import type { EntryLog } from "../read/entry-log.js";
 import { lifetimesOf } from "../read/lifetimes.js";
 import type { KnownValue } from "../read/timeline.js";
-import type { EntryContent } from "../record/places.js";
+import type { HeldContent } from "../record/fields.js";
 
 /** A recorded change, with the state of its transaction once the revert has marked it. */
 export interface JudgedChange extends LoggedChange {
@@ -34,8 +34,8 @@ export type Existence =
  * Decides whether an entry exists after a revert. That changes only through a selected creation or deletion, and only in
  * the direction of that change. The function is pure.
  */
-export const existenceOf = (entry: EntryLog<JudgedChange>, content: EntryContent): Existence => {
-  const { shown } = content;
+export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent): Existence => {
+  const { visible } = content;
   const recorded = new Set(entry.changes.map(microsOf));
   const lifetimes = lifetimesOf(entry.creations, entry.changes);
   // A deletion did not end the entry if the deleting node lacked one of its creations.
@@ -62,12 +62,12 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: EntryContent
   // Later work keeps an entry even if its creation is undone.
   const revival = entry.changes.find((change) => microsOf(change) > lastMicros && isCreation(change));
   const isNeeded = existsInForce || (revival !== undefined && isWrittenSince(entry, microsOf(revival), recorded));
-  if (shown.kind === "live") {
+  if (visible.kind === "live") {
     if (ending === undefined || (isBrought && existsInForce)) return "stays live";
-    const sinceMicros = ending.action === "deleted" ? shown.createdAt.ts : microsOf(ending);
+    const sinceMicros = ending.action === "deleted" ? visible.createdAt.ts : microsOf(ending);
     return isNeeded || isWrittenSince(entry, sinceMicros, recorded) ? "is kept live" : "is deleted";
   }
-  const isRevertible = versionsOf(shown.deletion).every(({ changeId }) => recorded.has(changeId.ts));
+  const isRevertible = versionsOf(visible.deletion).every(({ changeId }) => recorded.has(changeId.ts));
   if (isBrought && isRevertible && isNeeded) return "returns";
   return ending ? "stays deleted" : "is kept deleted";
 };
@@ -118,7 +118,7 @@ const isWrittenSince = (
       if (isUnrecorded(changeId.ts) && !notes.some((note) => note.changeId.ts === changeId.ts)) return true;
   }
   // A write without a record may since have been overwritten by one that is undone.
-  return changes.some(({ places }) =>
-    places.some(({ attribute, beforeMicros }) => isUnrecorded(beforeMicros) && !moved.has(attribute)),
+  return changes.some(({ fields }) =>
+    fields.some(({ attribute, beforeMicros }) => isUnrecorded(beforeMicros) && !moved.has(attribute)),
   );
 };

@@ -7,28 +7,28 @@ import { isRevert, microsOf } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
 import {
   type CounterTimeline,
+  type FieldTimeline,
   type KnownCount,
   type KnownValue,
-  type PlaceTimeline,
   type Timeline,
   timelineOf,
   typeOfRow,
 } from "../read/timeline.js";
-import type { AttributeType, EntryContent, Place } from "../record/places.js";
+import type { AttributeType, Field, HeldContent } from "../record/fields.js";
 import { branchedValueOf } from "./branched-value.js";
+import { CreationAncestry } from "./creation-ancestry.js";
 import { existenceOf, isValueInForce, type JudgedChange, recreatedMicros } from "./existence.js";
-import { Lineage } from "./lineage.js";
 
 /*
  * This file decides what a revert does to one entry. It is pure. A revert marks transactions as undone, and gives each
- * place that they wrote its newest value that is not undone. See section 11 of the data model.
+ * field that they wrote its newest value that is not undone. See section 11 of the data model.
  */
 
-/** The value that a place is to have, and when that value was originally written. */
-export interface PlannedPlace extends Place {
+/** The value that a field is to have, and when that value was originally written. */
+export interface PlannedField extends Field {
   readonly value: ValueBytes | undefined;
   readonly originMicros: number;
-  /** Whether the place has another value now. */
+  /** Whether the field has another value now. */
   readonly isDifferent: boolean;
 }
 
@@ -36,15 +36,15 @@ export type Skip = Pick<SkippedEntry, "reason" | "attributes">;
 
 export interface EntryPlan {
   readonly action: "keep" | "change" | "return" | "delete";
-  /** The places that the selected transactions wrote, or all places of an entry that returns. */
-  readonly places: readonly PlannedPlace[];
+  /** The fields that the selected transactions wrote, or all fields of an entry that returns. */
+  readonly fields: readonly PlannedField[];
   /** The totals to send to each counter. */
   readonly counts: ReadonlyMap<string, readonly ClientCount[]>;
   readonly types: ReadonlyMap<string, AttributeType>;
   readonly skip: Skip | undefined;
 }
 
-const NOTHING: EntryPlan = { action: "keep", places: [], counts: new Map(), types: new Map(), skip: undefined };
+const NOTHING: EntryPlan = { action: "keep", fields: [], counts: new Map(), types: new Map(), skip: undefined };
 
 /** @param ignored an attribute to leave alone, such as the area of a child, which follows its parent. */
 export const planEntry = (entry: EntryLog<JudgedChange>, ignored?: string): EntryPlan => {
@@ -54,7 +54,7 @@ export const planEntry = (entry: EntryLog<JudgedChange>, ignored?: string): Entr
   // The records do not count for this entry, for example because it is in another area than the site that wrote them.
   if (selected.length === 0) return entry.rules.isExcluded ? NOTHING : { ...NOTHING, skip: whole("changed-since") };
   const existence = existenceOf(entry, content);
-  const lineage = new Lineage(entry, content);
+  const lineage = new CreationAncestry(entry, content);
   const { isBranched } = lineage;
   if (isBranched && lineage.isAmbiguous(existence)) return { ...NOTHING, skip: whole("ambiguous") };
   if (existence === "is deleted") return { ...NOTHING, action: "delete" };
@@ -68,11 +68,11 @@ export const planEntry = (entry: EntryLog<JudgedChange>, ignored?: string): Entr
     content,
     ({ isSelected }) => isSelected,
   );
-  const inForce: PlaceScope["inForce"] = (place) =>
-    isBranched ? branchedValueOf(place, entry, content, lineage) : newestInForce(place, floorMicros);
-  const planned = plannedPlaces(timeline, { inForce, returns, ignored });
+  const inForce: FieldScope["inForce"] = (field) =>
+    isBranched ? branchedValueOf(field, entry, content, lineage) : newestInForce(field, floorMicros);
+  const planned = plannedFields(timeline, { inForce, returns, ignored });
   if (planned === undefined) return { ...NOTHING, skip: whole("ambiguous") };
-  const { places, superseded } = planned;
+  const { fields, superseded } = planned;
   const counts = new Map<string, readonly ClientCount[]>();
   for (const counter of timeline.counters) {
     const { totals, isSuperseded } = plannedCounts(counter, content, floorMicros);
@@ -84,8 +84,8 @@ export const planEntry = (entry: EntryLog<JudgedChange>, ignored?: string): Entr
     (isBranched && lineage.hasPartialDeletion(existence) ? whole("ambiguous") : undefined) ??
     some("changed-since", superseded) ??
     unrevertible(timeline, selected);
-  const isChanged = counts.size > 0 || places.some(({ isDifferent }) => isDifferent);
-  return { action: returns ? "return" : isChanged ? "change" : "keep", places, counts, types: timeline.types, skip };
+  const isChanged = counts.size > 0 || fields.some(({ isDifferent }) => isDifferent);
+  return { action: returns ? "return" : isChanged ? "change" : "keep", fields, counts, types: timeline.types, skip };
 };
 
 const whole = (reason: Skip["reason"]): Skip => ({ reason, attributes: [] });
@@ -94,30 +94,30 @@ const some = (reason: Skip["reason"], attributes: ReadonlySet<string>): Skip | u
   attributes.size === 0 ? undefined : { reason, attributes: [...attributes].sort() };
 
 /** Returns the newest value in force. Values from before `floorMicros` do not count. */
-const newestInForce = ({ values }: PlaceTimeline<JudgedChange>, floorMicros: number): KnownValue<JudgedChange> =>
+const newestInForce = ({ values }: FieldTimeline<JudgedChange>, floorMicros: number): KnownValue<JudgedChange> =>
   values.find((one) => one.micros >= floorMicros && isValueInForce(one)) ?? { micros: floorMicros, value: undefined };
 
-interface PlaceScope {
-  /** Returns the value that a place is to have, or `undefined` if the records cannot tell. */
-  readonly inForce: (place: PlaceTimeline<JudgedChange>) => KnownValue<JudgedChange> | undefined;
+interface FieldScope {
+  /** Returns the value that a field is to have, or `undefined` if the records cannot tell. */
+  readonly inForce: (field: FieldTimeline<JudgedChange>) => KnownValue<JudgedChange> | undefined;
   readonly returns: boolean;
   readonly ignored: string | undefined;
 }
 
-const plannedPlaces = (timeline: Timeline<JudgedChange>, { inForce, returns, ignored }: PlaceScope) => {
-  const places: PlannedPlace[] = [];
+const plannedFields = (timeline: Timeline<JudgedChange>, { inForce, returns, ignored }: FieldScope) => {
+  const fields: PlannedField[] = [];
   const superseded = new Set<string>();
-  for (const place of timeline.places) {
-    const { attribute, type, part, current, values } = place;
+  for (const field of timeline.fields) {
+    const { attribute, type, part, current, values } = field;
     const newestSelected = values.find(({ change }) => change?.isSelected && !isRevert(change));
     if (attribute === ignored || type === "custom" || (!returns && newestSelected === undefined)) continue;
-    const known = inForce(place);
+    const known = inForce(field);
     if (known === undefined) return undefined;
     const { micros: originMicros, value } = known;
     if (newestSelected && originMicros > newestSelected.micros) superseded.add(attribute);
-    places.push({ attribute, type, part, value, originMicros, isDifferent: !sameValue(current, value) });
+    fields.push({ attribute, type, part, value, originMicros, isDifferent: !sameValue(current, value) });
   }
-  return { places, superseded };
+  return { fields, superseded };
 };
 
 /**
@@ -126,7 +126,7 @@ const plannedPlaces = (timeline: Timeline<JudgedChange>, { inForce, returns, ign
  */
 const plannedCounts = (
   { attribute, counts }: CounterTimeline<JudgedChange>,
-  { attributes }: EntryContent,
+  { attributes }: HeldContent,
   floorMicros: number,
 ) => {
   const ofReverts = new Set(
@@ -168,7 +168,7 @@ const nameOfCount = ({ changes: [{ record }], client }: KnownCount<JudgedChange>
 const unrevertible = ({ types }: Timeline<JudgedChange>, selected: readonly JudgedChange[]): Skip | undefined => {
   const rows = selected
     .filter(({ action }) => action === "changed")
-    .flatMap(({ places, counts }) => [...places, ...counts]);
+    .flatMap(({ fields, counts }) => [...fields, ...counts]);
   const stuck = rows.filter((row) => {
     const [written, now] = [typeOfRow(row), types.get(row.attribute)];
     return now === "custom" || (written !== now && written !== "register");

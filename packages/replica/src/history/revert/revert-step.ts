@@ -10,7 +10,7 @@ import { currentIn } from "../../transaction/family-writes.js";
 import { rejectedEntries } from "../../transaction/stage-transaction.js";
 import { type EntryLog, heldEntryOf, readEntryLog } from "../read/entry-log.js";
 import { type HistoryLog, isUndoneAt, withHistoryLog } from "../read/history-log.js";
-import { placeKey } from "../record/places.js";
+import { fieldKey } from "../record/fields.js";
 import { plannedState } from "./apply-plan.js";
 import type { JudgedChange } from "./existence.js";
 import { type EntryPlan, planEntry, type Skip } from "./plan-entry.js";
@@ -20,7 +20,7 @@ export interface StepOutcome {
   readonly skipped: readonly SkippedEntry[];
   /** The entries that were left alone, but that may succeed once the other steps have run. */
   readonly blocked: readonly SkippedEntry[];
-  /** For each written entry, when the value of each place was originally written. */
+  /** For each written entry, when the value of each field was originally written. */
   readonly origins: ReadonlyMap<Uuid, ReadonlyMap<string, number>>;
 }
 
@@ -66,7 +66,7 @@ export const revertEntries = async (
   }
   const origins = new Map<Uuid, ReadonlyMap<string, number>>();
   for (const [uuid, { plan }] of writes) {
-    origins.set(uuid, new Map(plan.places.map((place) => [placeKey(place), place.originMicros])));
+    origins.set(uuid, new Map(plan.fields.map((field) => [fieldKey(field), field.originMicros])));
     if (plan.skip) skipped.push(skippedEntry(uuid, plan.skip));
   }
   return { skipped, blocked, origins };
@@ -100,10 +100,10 @@ const planned = async (
     return { plan, write: { plan, state: plannedState(plan, content, changeId, constraints.merges), settled } };
   };
   const first: { readonly plan: EntryPlan; readonly write?: EntryWrite } = withWrite(planEntry(entry));
-  const parent = area === undefined ? undefined : parentOf(database, first.write?.state ?? content?.shown)?.uuid;
+  const parent = area === undefined ? undefined : parentOf(database, first.write?.state ?? content?.visible)?.uuid;
   if (parent) await batch.load([parent]);
   // A child is always in the area of its parent, whatever area it had before.
-  return parent && batch.shown(parent)?.kind === "live" ? withWrite(planEntry(entry, area)) : first;
+  return parent && batch.visible(parent)?.kind === "live" ? withWrite(planEntry(entry, area)) : first;
 };
 
 /**
@@ -122,16 +122,13 @@ const obstaclesTo = async (
   return referencedDeletions(transaction);
 };
 
-const putWrites = (
-  { creations, takenOver, written }: EntryTransaction,
-  writes: ReadonlyMap<Uuid, EntryWrite>,
-): void => {
+const putWrites = ({ creations, adopted, written }: EntryTransaction, writes: ReadonlyMap<Uuid, EntryWrite>): void => {
   written.clear();
   creations.clear();
   for (const [uuid, { plan, state, settled }] of writes) {
     written.set(uuid, state);
     for (const creation of settled) creations.set(creation.uuid, creation);
-    if (plan.action === "return") takenOver.add(uuid);
+    if (plan.action === "return") adopted.add(uuid);
   }
 };
 

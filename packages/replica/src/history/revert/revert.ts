@@ -15,7 +15,7 @@ import { changeView, currentValues } from "../read/change-view.js";
 import { FILTER_OPTIONS, parseEntriesMax, parseFilter } from "../read/history-filter.js";
 import { withHistoryLog } from "../read/history-log.js";
 import { nameOf } from "../read/transaction-view.js";
-import { contentOf } from "../record/places.js";
+import { heldContentOf } from "../record/fields.js";
 import { RecordRules } from "../record/record-rules.js";
 import { type RevertSelection, selectRevert } from "./revert-selection.js";
 import { revertEntries } from "./revert-step.js";
@@ -141,16 +141,17 @@ class Revert {
     if (!transaction.wrote) return blocked;
     this.#id ??= transactionIdOf(changeId);
     transaction.revertStep = { id: this.#id, marks: isFirst ? marks : [], origins };
-    for (const change of await changesOf(transaction)) this.#note(change, RecordRules.of(database));
+    for (const change of await changesOf(transaction)) this.#observe(change, RecordRules.of(database));
     return blocked;
   }
 
-  #note({ uuid, change, before, after }: WrittenChange, allRules: RecordRules): void {
+  #observe({ uuid, change, before, after }: WrittenChange, allRules: RecordRules): void {
     const { action } = change;
     this.#counts[action === "created" ? "returned" : action] += 1;
     if (this.#entries.length >= this.entriesMax) return;
     const rules = allRules.forEntry(after);
-    const whole = action === "deleted" ? before : action === "changed" ? undefined : contentOf([after], rules.merges);
+    const whole =
+      action === "deleted" ? before : action === "changed" ? undefined : heldContentOf([after], rules.merges);
     this.#entries.push(changeView(uuid, change, rules, whole && currentValues(whole, rules)));
   }
 

@@ -16,7 +16,7 @@ import { pagesOf } from "../../database/snapshot-reads.js";
 import { withStatedSnapshot } from "../../database/stated-snapshot.js";
 import { stateOf } from "../../database/stored-state.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
-import { cutDigest, digestEntryOf, entryDigest } from "./entry-digest.js";
+import { digestEntryOf, entryDigest, truncatedDigest } from "./entry-digest.js";
 
 /**
  * Answers a `Digest` request from one snapshot, with a bounded amount of work. See section 13.6 of the protocol.
@@ -63,7 +63,7 @@ export const digestRanges = async (
   const ranges: DigestRange[] = [];
   let run: { readonly hash: Hash; through: DigestRange["through"]; count: number } | undefined;
   const endRun = (): void => {
-    if (run) ranges.push({ through: run.through, count: run.count, digest: cutDigest(run.hash.digest()) });
+    if (run) ranges.push({ through: run.through, count: run.count, digest: truncatedDigest(run.hash.digest()) });
     run = undefined;
   };
   let [entries, sum] = [0, 0];

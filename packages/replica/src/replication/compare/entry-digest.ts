@@ -12,7 +12,7 @@ const ATTRIBUTE_DIGEST_BYTES = 8;
 export const entryDigest = (state: EntryState, createHash: CreateHash): Uint8Array =>
   sha256Of(createHash, neutralRecord(state));
 
-export const cutDigest = (digest: Uint8Array): Uint8Array => new Uint8Array(digest.subarray(0, DIGEST_BYTES));
+export const truncatedDigest = (digest: Uint8Array): Uint8Array => new Uint8Array(digest.subarray(0, DIGEST_BYTES));
 
 /** Summarizes one entry for a comparison. If `isLasting` is set, only the data that a purge would leave is hashed. */
 export const digestEntryOf = (state: EntryState, createHash: CreateHash, isLasting: boolean): DigestEntry => {
@@ -20,7 +20,7 @@ export const digestEntryOf = (state: EntryState, createHash: CreateHash, isLasti
   return {
     uuid: state.uuid,
     kind: state.kind,
-    digest: cutDigest(entryDigest(digested, createHash)),
+    digest: truncatedDigest(entryDigest(digested, createHash)),
     newest: [...newestChangesByServer(state)].map(([server, ts]) => ({ server, ts })),
     attributes: attributeDigests(digested, createHash),
   };

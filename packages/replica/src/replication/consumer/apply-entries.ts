@@ -23,12 +23,12 @@ export const applyEntries = async (
     const others = some.filter(
       ({ uuid, record, newestMicros }) => !batch.overwrite(uuid, { record, indexOf }, newestMicros),
     );
-    await mergeStates(batch, joinedParts(others));
+    await mergeStates(batch, mergedParts(others));
   }
 };
 
 /** Decodes received entries, and merges consecutive parts of one large entry into a single state. */
-export const joinedParts = (entries: readonly ReceivedEntry[]): EntryState[] => {
+export const mergedParts = (entries: readonly ReceivedEntry[]): EntryState[] => {
   const states: EntryState[] = [];
   for (const entry of entries) {
     const before = states.at(-1);

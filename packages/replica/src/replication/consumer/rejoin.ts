@@ -20,7 +20,7 @@ import { newServerUuid } from "../../database/site-state.js";
 import { pagesIn } from "../../database/snapshot-reads.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import type { Joining, Removals } from "../session/joining.js";
-import { joinedParts } from "./apply-entries.js";
+import { mergedParts } from "./apply-entries.js";
 import type { BegunStream } from "./pull-request.js";
 import type { AppliedGroup, ReceivedEntry } from "./step-group.js";
 
@@ -79,7 +79,7 @@ export class Rejoin {
    * Returns whether the copy can continue in `database`. It cannot if one of its commits failed, or if another pull has
    * moved an entry, possibly to a UUID that the copy has already passed.
    */
-  goesOnIn(database: Database): boolean {
+  continuesIn(database: Database): boolean {
     return !this.#isMerging && database === this.database && database.movedCreations === this.#moves;
   }
 
@@ -103,7 +103,7 @@ export class Rejoin {
     // An entry that was missing when the stream passed its UUID may still arrive, and always needs a full merge.
     const ahead = passed === undefined ? [] : group.entries.filter(({ uuid }) => uuid > passed);
     const same = sameEntries(batch, ahead, servers);
-    const states = joinedParts(group.entries.filter(({ uuid }) => !same.has(uuid)));
+    const states = mergedParts(group.entries.filter(({ uuid }) => !same.has(uuid)));
     const { scanned } = placeOfCursor(group.cursor);
     await this.#look(batch, same, { scanned, theirs: seen.theirs });
     await this.context.joining.merge(batch, states, seen, this);
@@ -112,7 +112,7 @@ export class Rejoin {
       if (state.conflictOf || batch.held(state)?.uuid !== state.uuid) this.#met.add(nameOf(state));
     }
     this.#scanned = scanned;
-    if (this.#lateChange) batch.builder.noteUncovered(this.#lateChange.server, this.#lateChange.ts);
+    if (this.#lateChange) batch.builder.trackUncovered(this.#lateChange.server, this.#lateChange.ts);
     if (group.isEnd) await this.#removeAbsent(batch, seen.theirs);
   }
 

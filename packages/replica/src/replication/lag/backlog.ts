@@ -1,4 +1,4 @@
-import { type Ruv, rowsBeside, type ServerUuid } from "@concordat/crdt";
+import { differingRows, type Ruv, type ServerUuid } from "@concordat/crdt";
 
 /** For each server, the time in microseconds of the oldest change that one replica has and another is known to lack. */
 export type Backlog = ReadonlyMap<ServerUuid, number>;
@@ -14,7 +14,7 @@ export const NO_BACKLOG: Backlog = new Map();
  */
 export const nextBacklog = (before: Backlog, has: Ruv, offered: Ruv): Backlog => {
   const next = new Map<ServerUuid, number>();
-  for (const [server, { seen }] of rowsBeside(offered, has)) {
+  for (const [server, { seen }] of differingRows(offered, has)) {
     const reached = has.get(server)?.seen ?? 0;
     if (seen > reached) next.set(server, Math.min(seen, Math.max(before.get(server) ?? seen, reached + 1)));
   }

@@ -7,7 +7,7 @@ import type { LinkReason, LinkState } from "../../api/replica-status.js";
 import { durationText } from "../../runtime/duration-text.js";
 import { localTimeText } from "../../runtime/local-time.js";
 import type { MetClocks } from "../session/clock-skew.js";
-import { CALLS, refreshCall, uniteCall } from "./remedies.js";
+import { CALLS, mergeDomainsCall, refreshCall } from "./remedies.js";
 
 /** The state of a link, with an explanation and, if the operator has to act, a remedy. */
 export interface LinkReport {
@@ -55,7 +55,7 @@ export const reportOfOutcome = (outcome: PullOutcome, origin: string, isSite = f
       return {
         state: "domain-mismatch",
         message: `${origin} belongs to a different cluster. Its domain is ${outcome.domainUuid}.`,
-        remedy: uniteCall(origin),
+        remedy: mergeDomainsCall(origin),
       };
     case "refresh-required":
       if (isSite)

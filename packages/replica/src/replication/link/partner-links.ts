@@ -148,8 +148,8 @@ export class PartnerLinks {
 
   /** Returns whether a full node is known to have a change. It is also true if no partner is a full node. */
   isShared({ server, ts }: ChangeId): boolean {
-    const whole = this.#all.filter(({ site }) => site === undefined);
-    return whole.length === 0 || whole.some(({ record }) => record.position.hasChangesOf(server, ts));
+    const fullNodes = this.#all.filter(({ site }) => site === undefined);
+    return fullNodes.length === 0 || fullNodes.some(({ record }) => record.position.hasChangesOf(server, ts));
   }
 
   get(origin: string): PartnerLink | undefined {
@@ -191,8 +191,8 @@ export class PartnerLinks {
     await Promise.all(trying.map((link) => link.tried));
   }
 
-  noteCommit(state: DatabaseState): void {
-    for (const { record } of this.#links.values()) record.noteCommit(state);
+  observeCommit(state: DatabaseState): void {
+    for (const { record } of this.#links.values()) record.observeCommit(state);
   }
 
   wake(): void {

@@ -18,13 +18,13 @@ export const COMMANDS: Remedies = {
 
 /** The advice for applications that embed a replica. */
 export const CALLS: Remedies = {
-  replaceLost: (origin) => `If ${origin} has lost its database, refresh it from this node. ${uniteCall(origin)}`,
+  replaceLost: (origin) => `If ${origin} has lost its database, refresh it from this node. ${mergeDomainsCall(origin)}`,
   resume: (origin) => `To resume replication, call resumePartner(${JSON.stringify(origin)}).`,
   takeWrites: "call adjust({ readOnly: false })",
 };
 
 /** Returns the advice for merging two unrelated databases. */
-export const uniteCall = (origin: string): string =>
+export const mergeDomainsCall = (origin: string): string =>
   `To merge both databases, call ${refreshCall(origin, "keepLocalChanges: true")}. To replace this node's data instead, pass discardLocalChanges: true.`;
 
 export const refreshCall = (origin: string, ...options: string[]): string =>

@@ -1,4 +1,4 @@
-import { type Ruv, rowsBeside, seenIn } from "@concordat/crdt";
+import { differingRows, type Ruv, seenIn } from "@concordat/crdt";
 import type { SiteRights } from "@concordat/protocol";
 import type { BehindBy } from "../../api/replica-status.js";
 import type { Database } from "../../database/database.js";
@@ -61,7 +61,7 @@ export class SiteBacklog {
 
 const covers = (has: Ruv, ruv: Ruv): boolean => {
   const seen = seenIn(has);
-  for (const [server, row] of rowsBeside(ruv, has)) if (row.seen > seen(server)) return false;
+  for (const [server, row] of differingRows(ruv, has)) if (row.seen > seen(server)) return false;
   return true;
 };
 
@@ -69,6 +69,6 @@ const covers = (has: Ruv, ruv: Ruv): boolean => {
 const oldestMissingMicros = (has: Ruv, ruv: Ruv): number => {
   const seen = seenIn(has);
   let micros = Number.POSITIVE_INFINITY;
-  for (const [server, row] of rowsBeside(ruv, has)) if (row.seen > seen(server)) micros = Math.min(micros, row.seen);
+  for (const [server, row] of differingRows(ruv, has)) if (row.seen > seen(server)) micros = Math.min(micros, row.seen);
   return micros;
 };

@@ -87,7 +87,7 @@ export class Supplying {
     this.#silent.add(channel);
     const received = receiving.then(
       (hello) => {
-        if (hello) partnerClocks.note(channel.partner, hello.clockMicros);
+        if (hello) partnerClocks.observe(channel.partner, hello.clockMicros);
         return hello && restamping.restamp();
       },
       () => undefined,
@@ -135,10 +135,10 @@ export class Supplying {
         // A fork that a read-only partner reports is shown in the status, but never acted on.
         onFork: async (evidence) => {
           if (links.mayOnlyRead(partner) || !(await heal(partner, evidence)))
-            links.get(partner)?.noteShownFork(evidence);
+            links.get(partner)?.observeShownFork(evidence);
         },
         onSupplied: (ownMicros, ruv) => {
-          if (!links.mayOnlyRead(partner)) restamping.noteSupplied(partner, database, ownMicros, ruv);
+          if (!links.mayOnlyRead(partner)) restamping.observeSupplied(partner, database, ownMicros, ruv);
         },
       }).run();
     } catch (error) {

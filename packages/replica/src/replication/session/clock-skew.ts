@@ -14,7 +14,7 @@ export interface MetClocks {
  * @param partnerMicros the partner's clock, for the error message.
  * @throws ProtocolError `clock_skew`.
  */
-export const refuseFutureRows = (
+export const rejectFutureRows = (
   rows: readonly WireRuvRow[],
   { changeMicrosMax }: EntryLimits,
   partnerMicros?: number,

@@ -72,11 +72,11 @@ export class Joining {
     const purged: Seen = (server) => batch.database.state.ruv.get(server)?.purged ?? 0;
     for (const state of sent) {
       const held = batch.held(state);
-      const anew =
+      const fresh =
         state.kind === "tombstone" &&
         held?.kind === "tombstone" &&
         settledDeletion(held, { sent: state, seen: theirs, purged }, () => this.#nextChange(batch, held));
-      if (anew) batch.stage(anew);
+      if (fresh) batch.stage(fresh);
       const { ts, server } = state.createdAt;
       if (ts <= (batch.database.withdrawn.get(server) ?? ts)) continue;
       for (const again of batch.creationsOf(state.conflictOf ?? state.uuid)) {

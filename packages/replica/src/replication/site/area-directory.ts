@@ -23,7 +23,7 @@ interface Listed {
   uuids: Uint8Array;
   length: number;
   /** The number of these entries that readers see. */
-  shown: number;
+  visible: number;
 }
 
 /**
@@ -41,7 +41,7 @@ const CHANGED_SHARE_MAX = 0.1;
 export const scanAreas = (database: Database, attribute: string): Promise<Map<string | undefined, number>> =>
   withStatedSnapshot(database, async (stated) => {
     const byArea = await scanned(database, stated, attribute).byArea;
-    return new Map([...byArea].flatMap(([area, { shown }]) => (shown > 0 ? [[area, shown] as const] : [])));
+    return new Map([...byArea].flatMap(([area, { visible }]) => (visible > 0 ? [[area, visible] as const] : [])));
   });
 
 /**
@@ -81,9 +81,9 @@ const scan = async ({ table }: Database, { snapshot }: StatedSnapshot, attribute
     for (const { value } of rows) {
       const { record } = storedEntryOf(value);
       const { area } = placementOfRecord(record, table.servers, attribute);
-      const listed = byArea.get(area) ?? { uuids: new Uint8Array(UUID_BYTES), length: 0, shown: 0 };
-      if (listed.length + listed.shown === 0) byArea.set(area, listed);
-      if (readEntryKind(record) === "live" && readLostUuid(record) === undefined) listed.shown += 1;
+      const listed = byArea.get(area) ?? { uuids: new Uint8Array(UUID_BYTES), length: 0, visible: 0 };
+      if (listed.length + listed.visible === 0) byArea.set(area, listed);
+      if (readEntryKind(record) === "live" && readLostUuid(record) === undefined) listed.visible += 1;
       if (area !== undefined) append(listed, record);
     }
   return byArea;

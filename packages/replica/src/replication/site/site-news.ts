@@ -1,4 +1,4 @@
-import { type PartedRuv, rowsBeside, seenIn } from "@concordat/crdt";
+import { differingRows, type PartedRuv, seenIn } from "@concordat/crdt";
 import { SITE_TAG_BYTES, type SiteRights } from "@concordat/protocol";
 import type { Database } from "../../database/database.js";
 import type { RuleList } from "../../database/rule-list.js";
@@ -35,8 +35,8 @@ export class SiteNews {
     this.#rules = database.rules;
     this.#ruv = database.state.ruv;
     this.#reportedRuv = database.state.ruv;
-    database.news.listen(() => this.#noteRows());
-    database.commitStarted.listen(() => this.#noteRules());
+    database.news.listen(() => this.#observeRows());
+    database.commitStarted.listen(() => this.#observeRules());
   }
 
   /**
@@ -64,19 +64,19 @@ export class SiteNews {
     for (const listeners of groups) for (const { onNotice } of listeners) onNotice();
   }
 
-  #noteRows(): void {
+  #observeRows(): void {
     const { ruv } = this.database.state;
     if (ruv === this.#ruv) return;
     this.#reportedRuv = this.#ruv;
     this.#ruv = ruv;
     const before = seenIn(this.#reportedRuv);
-    for (const [server, { seen }] of rowsBeside(ruv, this.#reportedRuv)) {
+    for (const [server, { seen }] of differingRows(ruv, this.#reportedRuv)) {
       if (seen <= before(server)) continue;
       for (const { onCovered } of this.#byTag.get(server.slice(-2 * SITE_TAG_BYTES)) ?? []) onCovered();
     }
   }
 
-  #noteRules(): void {
+  #observeRules(): void {
     if (this.database.rules === this.#rules) return;
     this.#rules = this.database.rules;
     this.notify();

@@ -30,10 +30,10 @@ export class SitePermissions {
     const { database } = batch;
     if (parentRulesOf(database).size === 0) return new SitePermissions(site, batch, seen, new Set());
     const names = states.map(({ conflictOf, uuid }) => conflictOf ?? uuid);
-    const absent = new Set(names.filter((uuid) => batch.shown(uuid)?.kind !== "live"));
+    const absent = new Set(names.filter((uuid) => batch.visible(uuid)?.kind !== "live"));
     const referrers = [...(await referrersOf(database, [...absent]))];
     await batch.load(referrers);
-    const foreign = referrers.flatMap((uuid) => batch.shown(uuid) ?? []).filter((entry) => !isRead(site, entry));
+    const foreign = referrers.flatMap((uuid) => batch.visible(uuid) ?? []).filter((entry) => !isRead(site, entry));
     const parents = foreign.flatMap((entry) => parentOf(database, entry)?.uuid ?? []);
     return new SitePermissions(site, batch, seen, new Set(parents.filter((uuid) => absent.has(uuid))));
   }
@@ -75,7 +75,7 @@ export class SitePermissions {
     if (held && !isIn(site.was, this.#placementOf(held))) return false;
     if (now === undefined || site.gives === undefined) return true;
     await batch.load([now]);
-    const parent = batch.shown(now);
+    const parent = batch.visible(now);
     if (parent?.kind !== "live") return true;
     const to = this.#placementOf(parent);
     return this.#mayMoveTo(to) || this.#mayHaveBeenOwn(to);

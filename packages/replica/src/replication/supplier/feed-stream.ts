@@ -12,12 +12,12 @@ import {
 } from "@concordat/protocol";
 import type { Row, Snapshot } from "@concordat/storage";
 import { ReplicaError } from "../../api/replica-error.js";
+import { combinedRowOf, lostUuidOf } from "../../database/combined-rows.js";
 import type { Database } from "../../database/database.js";
-import { entriesAfter, entryKey, togetherKey, uuidAtEnd } from "../../database/key-space.js";
+import { combinedKey, entriesAfter, entryKey, uuidAtEnd } from "../../database/key-space.js";
 import { storedEntryOf } from "../../database/rows.js";
 import { feedPagesBetween, pagesOf } from "../../database/snapshot-reads.js";
 import { stateOfRecord } from "../../database/stored-state.js";
-import { lostUuidOf, unitedRowOf } from "../../database/united-rows.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { type StreamLimits, WHOLE_ENTRIES } from "../session/chunk-limits.js";
 import type { Selection } from "../site/part-for-site.js";
@@ -60,18 +60,18 @@ export async function* feedChunks(
   const { table } = database;
   const lacking = seen && { seen, seenMicros: ruv ? table.seenMicros(ruv) : table.servers.map(seen) };
   const filling = new FillingChunk(limits, rowsSilentMax);
-  const places = new PlacesOfStream(after);
+  const positions = new PlacesOfStream(after);
   let isLeftOut = false;
   const onLeftOut: PartedEntries["onLeftOut"] = (uuid, bytes) => {
     isLeftOut = true;
-    places.leaveOut();
+    positions.leaveOut();
     parted.onLeftOut?.(uuid, bytes);
   };
   /** Adds a large record in parts. Each part except the last ends a chunk. */
-  const addParts = function* (record: Uint8Array, placeBefore: () => NamedPlace): Generator<FeedChunk> {
+  const addParts = function* (record: Uint8Array, positionBefore: () => NamedPlace): Generator<FeedChunk> {
     for (const [index, part] of partsToSend(database, record, limits, { ...parted, onLeftOut }).entries()) {
-      if (index > 0 || !filling.hasRoomFor(part, limits.frameBytesMax))
-        yield { ...placeBefore(), records: filling.take() };
+      if (index > 0 || !filling.hasSpaceFor(part, limits.frameBytesMax))
+        yield { ...positionBefore(), records: filling.take() };
       filling.add(part, part);
     }
   };
@@ -80,14 +80,14 @@ export async function* feedChunks(
   const isSent = (bytes: Uint8Array, offset = 0): boolean =>
     sent.size > 0 && sent.has(uuidFromBytes<Uuid>(bytes, offset));
   const othersOf = async (rows: () => readonly StoredRow[]): Promise<OtherCreations> =>
-    lacking && database.hasUnited ? otherCreations(snapshot, rows()) : [];
+    lacking && database.hasCombined ? otherCreations(snapshot, rows()) : [];
   const addOthers = ({ uuid, entries }: NonNullable<OtherCreations[number]>): void => {
     sent.add(uuid);
     for (const entry of entries) {
       const record = recordToSend(database, entry, lacking, select);
       if (record === undefined || record.length > limits.recordBytesMax) continue;
       const other = readEntryUuid(record);
-      if (sent.has(other) || !filling.hasRoomFor(record, limits.frameBytesMax)) continue;
+      if (sent.has(other) || !filling.hasSpaceFor(record, limits.frameBytesMax)) continue;
       filling.add(record, entry);
       sent.add(other);
     }
@@ -98,9 +98,9 @@ export async function* feedChunks(
       const isDue = scanned === undefined || uuidFromBytes<Uuid>(uuid) <= scanned;
       const record = isDue && !isSent(uuid) ? recordToSend(database, entry, lacking, select) : undefined;
       if (record === undefined || record.length <= limits.recordBytesMax) filling.add(record, entry);
-      else yield* addParts(record, () => places.before({ sequence, scanned }, "feed"));
+      else yield* addParts(record, () => positions.before({ sequence, scanned }, "feed"));
       if (record && others[at]) addOthers(others[at]);
-      if (filling.isDue) yield { ...places.at({ sequence, scanned }), records: filling.take() };
+      if (filling.isDue) yield { ...positions.at({ sequence, scanned }), records: filling.take() };
     }
   }
   if (scanned !== undefined) {
@@ -113,17 +113,18 @@ export async function* feedChunks(
           ? undefined
           : recordToSend(database, value, isWhole ? undefined : lacking, select);
         if (record === undefined || record.length <= limits.recordBytesMax) filling.add(record, value);
-        else yield* addParts(record, () => places.before({ sequence: head, scanned: uuidAtEnd(key) }, "scan"));
+        else yield* addParts(record, () => positions.before({ sequence: head, scanned: uuidAtEnd(key) }, "scan"));
         if (record && others[at]) addOthers(others[at]);
-        if (filling.isDue) yield { ...places.at({ sequence: head, scanned: uuidAtEnd(key) }), records: filling.take() };
+        if (filling.isDue)
+          yield { ...positions.at({ sequence: head, scanned: uuidAtEnd(key) }), records: filling.take() };
       }
     }
   }
   const records = filling.take();
-  if (records.length > 0) yield { ...places.at({ sequence: head, scanned: undefined }), records };
+  if (records.length > 0) yield { ...positions.at({ sequence: head, scanned: undefined }), records };
   // This stream will have no `End`, and a consumer applies a chunk only when another message follows, so send an empty
   // chunk.
-  if (isLeftOut) yield { ...places.at({ sequence: head, scanned: undefined }), records: filling.take() };
+  if (isLeftOut) yield { ...positions.at({ sequence: head, scanned: undefined }), records: filling.take() };
 }
 
 interface Lacking {
@@ -190,12 +191,12 @@ const partsToSend = (
 const otherCreations = async (snapshot: Snapshot, rows: readonly StoredRow[]): Promise<OtherCreations> => {
   const uuids = rows.map(({ uuid }) => uuidFromBytes<Uuid>(uuid));
   const names = rows.map(({ entry }, at) => lostUuidOf(entry) ?? (uuids[at] as Uuid));
-  const united = await snapshot.getMany(names.map(togetherKey));
+  const combined = await snapshot.getMany(names.map(combinedKey));
   return Promise.all(
-    united.map(async (row, at) => {
+    combined.map(async (row, at) => {
       if (row === undefined) return undefined;
       const uuid = uuids[at] as Uuid;
-      const others = [names[at] as Uuid, ...unitedRowOf(row).later].filter((one) => one !== uuid);
+      const others = [names[at] as Uuid, ...combinedRowOf(row).later].filter((one) => one !== uuid);
       const entries = (await snapshot.getMany(others.map(entryKey))).filter((other) => other !== undefined);
       return { uuid, entries };
     }),

@@ -23,7 +23,7 @@ export class FillingChunk {
   }
 
   /** Returns whether `record` fits into the chunk. An empty chunk accepts any record. */
-  hasRoomFor(record: Uint8Array, bytesMax: number): boolean {
+  hasSpaceFor(record: Uint8Array, bytesMax: number): boolean {
     return this.#bytes === 0 || this.#bytes + record.length <= bytesMax;
   }
 

@@ -44,7 +44,7 @@ export class NewsWait {
   async next(isQuiet: boolean): Promise<Changed | Pong> {
     const { clock, database, signal } = this.context;
     const { pace } = this;
-    pace?.noteWait(isQuiet, () => this.#hasNews());
+    pace?.observeWait(isQuiet, () => this.#hasNews());
     const waiting = new AbortScope([signal]);
     const endWait = (): void => waiting.abort();
     // This timer need not keep the process alive, because the connection does.

@@ -1,9 +1,9 @@
 import {
   type DomainUuid,
+  differingRows,
   diffRuv,
   PartedRuv,
   type Ruv,
-  rowsBeside,
   type Seen,
   type ServerUuid,
   seenIn,
@@ -48,7 +48,7 @@ export const decideIncremental = (
  */
 export const hasNews = ({ pendingRuv }: Database, consumer: PartedRuv, except?: ServerUuid): boolean => {
   const seen = seenIn(consumer);
-  for (const [server, row] of rowsBeside(pendingRuv, consumer))
+  for (const [server, row] of differingRows(pendingRuv, consumer))
     if (server !== except && row.seen > seen(server)) return true;
   return false;
 };
@@ -61,6 +61,6 @@ export const hasNews = ({ pendingRuv }: Database, consumer: PartedRuv, except?: 
  */
 export const hasSeenAll = (theirs: Seen, { state }: Database, shared: Ruv = PartedRuv.EMPTY): boolean => {
   if (state.unclaimed.size > 0) return false;
-  for (const [server, { seen }] of rowsBeside(state.ruv, shared)) if (seen > theirs(server)) return false;
+  for (const [server, { seen }] of differingRows(state.ruv, shared)) if (seen > theirs(server)) return false;
   return true;
 };

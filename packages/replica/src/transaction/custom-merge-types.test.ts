@@ -3,6 +3,7 @@ import { memoryStorage } from "@concordat/storage";
 import * as v from "valibot";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { defineMergeKind, openReplica, type Schema } from "../index.js";
+import { max, words } from "../testing/custom-merge-types.js";
 import {
   closeAll,
   expectConverged,
@@ -12,7 +13,6 @@ import {
   type TestNode,
   testNode,
 } from "../testing/test-topology.js";
-import { max, words } from "../testing/users-kinds.js";
 
 const SCHEMA: Schema = { high: { merge: max }, text: { merge: words } };
 

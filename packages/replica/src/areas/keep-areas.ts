@@ -26,10 +26,10 @@ export const FAMILIES_PLACED = jsonRow<string>("families-placed");
  *
  * @param attribute the area attribute; `undefined` if this node knows no sites, or may not write.
  */
-export const keepPlaces = async (batch: WriteBatch, attribute: string | undefined): Promise<void> => {
+export const keepAreas = async (batch: WriteBatch, attribute: string | undefined): Promise<void> => {
   const { database } = batch;
   const hasFamilies = parentRulesOf(database).size > 0;
-  if (!batch.writes || database.site || !(hasFamilies || database.hasUnited)) return;
+  if (!batch.writes || database.site || !(hasFamilies || database.hasCombined)) return;
   if (attribute === undefined) {
     if (hasFamilies) batch.builder.addOperations([FAMILIES_PLACED.write(undefined)]);
     return;
@@ -38,7 +38,7 @@ export const keepPlaces = async (batch: WriteBatch, attribute: string | undefine
   await batch.load(replaced.map(([uuid]) => uuid));
   const written = [...new Set(replaced.map(([uuid]) => batch.nameOf(uuid)))];
   const ownChange = ownChangeIn(batch);
-  if (database.hasUnited) for (const uuid of written) keepApart(batch, batch.creationsOf(uuid), attribute, ownChange);
+  if (database.hasCombined) for (const uuid of written) keepApart(batch, batch.creationsOf(uuid), attribute, ownChange);
   if (!hasFamilies) return;
   const moved = replaced.filter(([uuid, record]) => hasMoved(batch, uuid, record, attribute));
   const children = await referrersOf(
@@ -84,7 +84,7 @@ export const moveChildren = async (
   for (let generation = entries; generation.length > 0; ) {
     await batch.load(generation);
     const links = generation.flatMap((child) => {
-      const parent = parentOf(database, batch.shown(child))?.uuid;
+      const parent = parentOf(database, batch.visible(child))?.uuid;
       return parent ? [{ child, parent }] : [];
     });
     await batch.load(links.map(({ parent }) => parent));
@@ -92,8 +92,8 @@ export const moveChildren = async (
     for (const { child, parent } of links) {
       const name = batch.nameOf(parent);
       childrenByParent.set(name, (childrenByParent.get(name) ?? new Set()).add(child));
-      if (!isOutOfPlace(batch, child, parent, attribute) || (await isOwnAncestor(batch, child))) continue;
-      const [target, at] = [batch.shown(parent) as EntryState, ownChange()];
+      if (!isInWrongArea(batch, child, parent, attribute) || (await isOwnAncestor(batch, child))) continue;
+      const [target, at] = [batch.visible(parent) as EntryState, ownChange()];
       for (const creation of liveCreations(batch.creationsOf(child)))
         batch.stage(inAreaOf(creation, target, attribute, at));
       moved.push(child);
@@ -112,8 +112,8 @@ const hasMoved = (batch: WriteBatch, uuid: Uuid, record: Uint8Array | undefined,
   return before.area !== after.area || before.movedMicros !== after.movedMicros;
 };
 
-const isOutOfPlace = (batch: WriteBatch, childUuid: Uuid, parentUuid: Uuid, attribute: string): boolean => {
-  const [child, parent] = [batch.shown(childUuid), batch.shown(parentUuid)];
+const isInWrongArea = (batch: WriteBatch, childUuid: Uuid, parentUuid: Uuid, attribute: string): boolean => {
+  const [child, parent] = [batch.visible(childUuid), batch.visible(parentUuid)];
   if (child === undefined || parent?.kind !== "live") return false;
   const [own, wanted] = [child, parent].map(({ attributes }) => attributes.get(attribute)?.register);
   // Losing values count too, so that two nodes that have followed different moves leave no conflict behind.
@@ -133,7 +133,7 @@ const isOwnAncestor = async (batch: WriteBatch, uuid: Uuid): Promise<boolean> =>
     const name: Uuid = batch.nameOf(next);
     if (visited.has(name)) return name === uuid;
     visited.add(name);
-    next = parentOf(batch.database, batch.shown(name))?.uuid;
+    next = parentOf(batch.database, batch.visible(name))?.uuid;
   }
   return false;
 };

@@ -3,14 +3,14 @@ import { isRevert, type LoggedChange } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
 import { lifetimesOf, wereCombined } from "../read/lifetimes.js";
 import { type CreationKey, creationKeyOf } from "../record/creation-key.js";
-import type { EntryContent } from "../record/places.js";
+import type { HeldContent } from "../record/fields.js";
 import type { Existence, JudgedChange } from "./existence.js";
 
 /**
  * Says how the creations of a UUID descend from each other. A creation that was made over a tombstone descends from the
  * creations in that tombstone, which are its parents.
  */
-export class Lineage {
+export class CreationAncestry {
   /** The creations that form the entry now. */
   readonly current: readonly CreationKey[];
   /** The current creations and their ancestors, earliest first. */
@@ -20,7 +20,7 @@ export class Lineage {
 
   constructor(
     private readonly entry: EntryLog<JudgedChange>,
-    content: EntryContent,
+    content: HeldContent,
   ) {
     this.#held = new Map(entry.creations.map(({ createdAt }) => [creationKeyOf(createdAt), createdAt]));
     for (const change of entry.changes)

@@ -17,32 +17,32 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import { isDefinedKind } from "../../api/merge-kind.js";
 import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-index.js";
-import { partedKind, shownEntry, shownState } from "../../merge-type/shown-state.js";
+import { partedType, visibleEntry, visibleState } from "../../merge-type/visible-state.js";
 import { visibleValue } from "../../merge-type/visible-value.js";
 
 /** The merge type by which the history treats an attribute. */
 export type AttributeType = MergeKind | "custom";
 
 /** A part of an entry that is overwritten as a whole: a register, one element of a set, or one key of a map. */
-export interface Place {
+export interface Field {
   readonly attribute: string;
   readonly type: Exclude<AttributeType, "counter">;
   /** The `ElementKey` of an element, or the key of a map. It is empty for the other types. */
   readonly part: string;
 }
 
-export const placeKey = ({ attribute, part }: Pick<Place, "attribute" | "part">): string =>
+export const fieldKey = ({ attribute, part }: Pick<Field, "attribute" | "part">): string =>
   `${attribute.length} ${attribute}${part}`;
 
-/** The value of the place of an element that is in its set. */
+/** The value of the field of an element that is in its set. */
 export const PRESENT: ValueBytes = encodeValue(true);
 
-export type PlaceVersion = Pick<Version, "changeId" | "value">;
+export type FieldVersion = Pick<Version, "changeId" | "value">;
 
 /** What an entry holds, or held when it was deleted. */
-export interface EntryContent {
+export interface HeldContent {
   /** The entry as readers see it, which may be a tombstone. */
-  readonly shown: EntryState;
+  readonly visible: EntryState;
   /** The creations that form the entry: the live ones, or else those that were deleted last. */
   readonly creations: readonly EntryState[];
   readonly attributes: ReadonlyMap<string, AttributeState>;
@@ -56,15 +56,15 @@ export const everVisible = (creations: readonly EntryState[]): readonly EntrySta
 };
 
 /** Combines the creations of a UUID. Returns `undefined` if there are none, or if the entry has left a site's areas. */
-export const contentOf = (held: readonly EntryState[], merges: DeclaredMerges): EntryContent | undefined => {
+export const heldContentOf = (held: readonly EntryState[], merges: DeclaredMerges): HeldContent | undefined => {
   const all = everVisible(held);
-  const shown = all.length === 1 && !all[0]?.conflictOf ? all[0] : shownEntry(all, merges);
-  if (shown === undefined || isElsewhere(shown)) return undefined;
-  if (all.length === 1) return { shown, creations: all, attributes: shown.attributes };
-  if (shown.kind === "live") return { shown, creations: liveCreations(all), attributes: shown.attributes };
-  const creations = deletedWith(shown, all).filter((one) => sameCreation(one, shown) || !isElsewhere(one));
+  const visible = all.length === 1 && !all[0]?.conflictOf ? all[0] : visibleEntry(all, merges);
+  if (visible === undefined || isElsewhere(visible)) return undefined;
+  if (all.length === 1) return { visible, creations: all, attributes: visible.attributes };
+  if (visible.kind === "live") return { visible, creations: liveCreations(all), attributes: visible.attributes };
+  const creations = deletedWith(visible, all).filter((one) => sameCreation(one, visible) || !isElsewhere(one));
   const undeleted = creations.map(({ deletion: _, ...creation }): EntryState => ({ ...creation, kind: "live" }));
-  return { shown, creations, attributes: (shownEntry(undeleted, merges) as EntryState).attributes };
+  return { visible, creations, attributes: (visibleEntry(undeleted, merges) as EntryState).attributes };
 };
 
 /**
@@ -72,29 +72,29 @@ export const contentOf = (held: readonly EntryState[], merges: DeclaredMerges): 
  */
 export const typeOf = (declared: DeclaredMerge, states: readonly (AttributeState | undefined)[]): AttributeType => {
   if (isDefinedKind(declared)) return "custom";
-  const parted = partedKind(declared);
+  const parted = partedType(declared);
   if (parted) return parted;
   for (const state of states) {
-    const kind = (state && visibleKind(shownState(state, undefined))) ?? "register";
+    const kind = (state && visibleKind(visibleState(state, undefined))) ?? "register";
     if (kind === "set" || kind === "map" || kind === "counter") return kind;
     if (kind !== "register" && !kind.startsWith("x.concordat/")) return "custom";
   }
   return "register";
 };
 
-/** Returns the concurrent versions of each place of an attribute, newest first, by `Place.part`. */
+/** Returns the concurrent versions of each field of an attribute, newest first, by `Field.part`. */
 export const versionsByPart = (
   state: AttributeState | undefined,
-  type: Place["type"],
+  type: Field["type"],
   declared: DeclaredMerge,
-): Map<string, readonly PlaceVersion[]> => {
-  const parts = new Map<string, readonly PlaceVersion[]>();
+): Map<string, readonly FieldVersion[]> => {
+  const parts = new Map<string, readonly FieldVersion[]>();
   if (state === undefined) return parts;
   if (type === "custom") {
     const changeId = newestChangeOf(state);
     return changeId ? parts.set("", [{ changeId, value: customValueOf(state, declared) }]) : parts;
   }
-  const { register, set, map } = shownState(state, type);
+  const { register, set, map } = visibleState(state, type);
   if (type === "register" && register) parts.set("", versionsOf(register));
   if (type === "map") for (const [key, one] of map?.keys ?? []) parts.set(key, versionsOf(one));
   if (type === "set")
@@ -105,10 +105,10 @@ export const versionsByPart = (
 
 /** Like `versionsByPart`, but adds the removals that the combination of several creations leaves out. */
 export const heldVersions = (
-  { attributes, creations }: EntryContent,
-  { attribute, type }: Omit<Place, "part">,
+  { attributes, creations }: HeldContent,
+  { attribute, type }: Omit<Field, "part">,
   declared: DeclaredMerge,
-): Map<string, readonly PlaceVersion[]> => {
+): Map<string, readonly FieldVersion[]> => {
   const parts = versionsByPart(attributes.get(attribute), type, declared);
   if (creations.length === 1) return parts;
   for (const creation of creations)

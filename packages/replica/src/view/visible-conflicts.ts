@@ -23,20 +23,20 @@ import {
   type AttributeParts,
   isAlone,
   isLeft,
-  kindShown,
-  PARTED_KINDS,
-  shownState,
+  PARTED_TYPES,
   stateAs,
   statesOf,
   takesValue,
-} from "../merge-type/shown-state.js";
+  visibleState,
+  visibleType,
+} from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 
 /**
  * Returns the conflicts in an entry. In addition to those of `conflictsIn`, it reports values that the attribute's
  * visible merge type cannot hold.
  */
-export const shownConflicts = (entry: EntryState, merges: DeclaredMerges): EntryConflict[] => {
+export const visibleConflicts = (entry: EntryState, merges: DeclaredMerges): EntryConflict[] => {
   if (entry.kind === "tombstone") return conflictsIn(entry);
   const mixed = [...entry.attributes].filter(([name, state]) => !isAlone(state, merges.get(name)));
   if (mixed.length === 0) return conflictsIn(entry);
@@ -53,7 +53,7 @@ export const hasLostValues = (state: AttributeState, kind: DeclaredMerge): boole
 
 /** Returns whether an entry has any conflict. Most entries are plain, and are ruled out without a search. */
 export const hasConflicts = (state: EntryState | undefined, merges: DeclaredMerges): boolean =>
-  state !== undefined && !isPlainUnder(state, merges) && shownConflicts(state, merges).length > 0;
+  state !== undefined && !isPlainUnder(state, merges) && visibleConflicts(state, merges).length > 0;
 
 /** Returns whether the entry has only single-valued registers, and the schema declares no other merge type for them. */
 export const isPlainUnder = (state: EntryState, merges: DeclaredMerges): boolean => {
@@ -63,16 +63,16 @@ export const isPlainUnder = (state: EntryState, merges: DeclaredMerges): boolean
 };
 
 const overwritesAmong = (attribute: string, state: AttributeState, declared: DeclaredMerge): OverwriteConflict[] => {
-  const shown = shownState(state, declared);
-  if (shown.named) return [];
+  const visible = visibleState(state, declared);
+  if (visible.named) return [];
   const parts = statesOf(state);
-  const kind = kindShown(parts, declared);
-  const value = visibleValue(shown, kind);
-  const winner = versionAt(newestChangeOf(shown) ?? (newestChangeOf(state) as ChangeId), value);
+  const kind = visibleType(parts, declared);
+  const value = visibleValue(visible, kind);
+  const winner = versionAt(newestChangeOf(visible) ?? (newestChangeOf(state) as ChangeId), value);
   const losers = [...plainLosers(parts, kind), ...otherLosers(parts, kind)]
     .filter((version) => version.value !== undefined && !sameValue(version.value, winner.value))
     .sort((one, other) => compareChangeIds(other.changeId, one.changeId));
-  const keys = kind === "map" ? overwritesIn(new Map([[attribute, shown]])) : [];
+  const keys = kind === "map" ? overwritesIn(new Map([[attribute, visible]])) : [];
   if (losers.length > 0) return [{ kind: "overwrite", attribute, key: undefined, winner, losers }, ...keys];
   const [latest, ...earlier] = kind === "counter" ? concurrentAssignments(state, Number(value ?? 0)) : [];
   return latest ? [{ kind: "overwrite", attribute, key: undefined, winner: latest, losers: earlier }] : keys;
@@ -97,7 +97,7 @@ const plainLosers = ({ plain }: AttributeParts, kind: MergeKind): readonly Versi
 
 /** Returns the attribute's values of other merge types as losers. A counter at 0 does not count as a lost value. */
 const otherLosers = (parts: AttributeParts, kind: MergeKind): readonly Version[] =>
-  PARTED_KINDS.filter((other) => other !== kind && isLeft(parts, other)).flatMap((other) => {
+  PARTED_TYPES.filter((other) => other !== kind && isLeft(parts, other)).flatMap((other) => {
     const { named } = parts.state;
     const own = { [other]: parts.state[other] };
     const alone = other === "counter" ? stateAs(parts, other) : stateAs(statesOf({ ...own, named }), other);

@@ -12,72 +12,72 @@ import {
 import { type HistoryTotals, withoutRecords } from "./history-rows.js";
 import {
   behind,
+  combinedKey,
+  combinedKeyOf,
   derivedKey,
   entryKey,
   entryKeyOfBytes,
   numberBytes,
   SPACES,
-  togetherKey,
-  togetherKeyOf,
   uuidAtEnd,
 } from "./key-space.js";
 import { NOT_IN_FEED, storedEntryOf, uuidsIn } from "./rows.js";
 import { visitPage, withSnapshot } from "./snapshot-reads.js";
 
 /** The row of a UUID that was created more than once. */
-export interface UnitedRow {
+export interface CombinedRow {
   /** The derived UUIDs under which all creations except the earliest are stored. */
   readonly later: readonly Uuid[];
   /** The number of live creations beyond the first. */
-  readonly joined: number;
+  readonly extraLive: number;
   /** The combined entry that readers see, in the format of an entry's row. */
-  readonly shown: Uint8Array;
+  readonly visible: Uint8Array;
 }
 
 /** The size of the row's header, which has two 16-bit counts. */
 const COUNT_BYTES = 4;
 
 /** Encodes the row of a UUID with several creations. `record` is the combined entry. */
-export const unitedRowBytes = ({ later, joined }: Omit<UnitedRow, "shown">, record: Uint8Array): Uint8Array =>
+export const combinedRowBytes = ({ later, extraLive }: Omit<CombinedRow, "visible">, record: Uint8Array): Uint8Array =>
   joinedBytes([
-    Uint8Array.of(later.length >> 8, later.length, joined >> 8, joined),
+    Uint8Array.of(later.length >> 8, later.length, extraLive >> 8, extraLive),
     ...later.map(uuidToBytes),
     numberBytes(NOT_IN_FEED),
     record,
   ]);
 
-export const unitedRowOf = (bytes: Uint8Array): UnitedRow => {
+export const combinedRowOf = (bytes: Uint8Array): CombinedRow => {
   const countAt = (at: number): number => ((bytes[at] as number) << 8) | (bytes[at + 1] as number);
   const end = COUNT_BYTES + countAt(0) * UUID_BYTES;
-  return { later: uuidsIn(bytes.subarray(COUNT_BYTES, end)), joined: countAt(2), shown: bytes.subarray(end) };
+  return { later: uuidsIn(bytes.subarray(COUNT_BYTES, end)), extraLive: countAt(2), visible: bytes.subarray(end) };
 };
 
 /** A store or a snapshot. */
 export type RowSource = Pick<Snapshot, "getMany">;
 
-interface Uniting {
-  readonly hasUnited: boolean;
+interface CombiningSource {
+  readonly hasCombined: boolean;
   readonly store: Store;
   readonly state: { readonly history: HistoryTotals | undefined };
 }
 
 /** Wraps `source` so that reading a UUID returns the combined entry of all its creations. */
-export const shownRows = (database: Uniting, source: RowSource = database.store): RowSource =>
-  database.hasUnited ? { getMany: (keys) => shownMany(source, keys) } : source;
+export const visibleRows = (database: CombiningSource, source: RowSource = database.store): RowSource =>
+  database.hasCombined ? { getMany: (keys) => visibleMany(source, keys) } : source;
 
 /** Runs `read` on a new snapshot in which the creations of each UUID are combined. */
-export const withShown = <T>(database: Uniting, read: (shown: Snapshot) => Promise<T>): Promise<T> =>
-  withSnapshot(database.store, (snapshot) => read(shownIn(database, snapshot)));
+export const withVisible = <T>(database: CombiningSource, read: (visible: Snapshot) => Promise<T>): Promise<T> =>
+  withSnapshot(database.store, (snapshot) => read(visibleIn(database, snapshot)));
 
 /**
  * Wraps `stored` so that reads and scans return the combined entry of each UUID, and scans skip the history records.
  */
-export const shownIn = (database: Uniting, stored: Snapshot): Snapshot => {
+export const visibleIn = (database: CombiningSource, stored: Snapshot): Snapshot => {
   const snapshot = withoutRecords(database.state.history, stored);
-  if (!database.hasUnited) return snapshot;
-  const scan: Snapshot["scan"] = (range, limits) => shownPage(snapshot, range, limits);
+  if (!database.hasCombined) return snapshot;
+  const scan: Snapshot["scan"] = (range, limits) => visiblePage(snapshot, range, limits);
   return {
-    getMany: (keys) => shownMany(snapshot, keys),
+    getMany: (keys) => visibleMany(snapshot, keys),
     scan,
     // Only the rows of entries have to be combined, so the store can still lend those of an index.
     visit: (range, { rowsMax, keysOnly }, use) =>
@@ -86,50 +86,50 @@ export const shownIn = (database: Uniting, stored: Snapshot): Snapshot => {
   };
 };
 
-const shownPage = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits): Promise<Page> => {
+const visiblePage = async (snapshot: Snapshot, range: KeyRange, limits: PageLimits): Promise<Page> => {
   const stored = await snapshot.scan(range, limits);
   const { from, to } = range;
   if (from[0] !== SPACES.entry.byte) return stored;
-  const united = await snapshot.scan({ ...range, from: togetherKeyOf(from), to: to && togetherKeyOf(to) }, limits);
+  const combined = await snapshot.scan({ ...range, from: combinedKeyOf(from), to: to && combinedKeyOf(to) }, limits);
   const inOrder = (left: Row, right: Row): number => compareKeys(left.key, right.key) * (range.reverse ? -1 : 1);
-  const found = united.rows.map(({ key, value }) => ({
+  const found = combined.rows.map(({ key, value }) => ({
     key: entryKeyOfBytes(key, 1),
-    value: unitedRowOf(value).shown,
+    value: combinedRowOf(value).visible,
   }));
   const names = new Set(found.map(({ key }) => elementKey(key)));
   const others = stored.rows.filter(({ key, value }) => !names.has(elementKey(key)) && !lostUuidOf(value));
   // Stop at the earlier end of the two pages, because rows after it may be missing from one of them.
-  const ends = [stored.more && stored.rows.at(-1), united.more && found.at(-1)].filter((row) => !!row);
+  const ends = [stored.more && stored.rows.at(-1), combined.more && found.at(-1)].filter((row) => !!row);
   const [end] = ends.sort(inOrder);
-  const whole = [...found, ...others].filter((row) => end === undefined || inOrder(row, end) <= 0).sort(inOrder);
-  const rows = whole.slice(0, limits.rowsMax);
-  if (rows.length === 0 && end) return shownPage(snapshot, behind(range, end.key), limits);
-  return { rows, more: end !== undefined || rows.length < whole.length };
+  const complete = [...found, ...others].filter((row) => end === undefined || inOrder(row, end) <= 0).sort(inOrder);
+  const rows = complete.slice(0, limits.rowsMax);
+  if (rows.length === 0 && end) return visiblePage(snapshot, behind(range, end.key), limits);
+  return { rows, more: end !== undefined || rows.length < complete.length };
 };
 
 /**
  * Reads combined entries. It also finds an entry by the derived UUID of a later creation, which applications may have
  * stored.
  */
-const shownMany = async (source: RowSource, keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> => {
+const visibleMany = async (source: RowSource, keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> => {
   const entries = [...keys.entries()].filter(([, key]) => key[0] === SPACES.entry.byte);
-  const beside = entries.flatMap(([, key]) => [togetherKeyOf(key), derivedKey(uuidAtEnd(key))]);
-  const shown = await source.getMany([...keys, ...beside]);
-  const others = shown.splice(keys.length);
+  const relatedKeys = entries.flatMap(([, key]) => [combinedKeyOf(key), derivedKey(uuidAtEnd(key))]);
+  const visible = await source.getMany([...keys, ...relatedKeys]);
+  const others = visible.splice(keys.length);
   const asked: { readonly at: number; readonly uuid: Uuid }[] = [];
   for (const [index, [at]] of entries.entries()) {
-    const [value, row, name] = [shown[at], others[2 * index], others[2 * index + 1]];
+    const [value, row, name] = [visible[at], others[2 * index], others[2 * index + 1]];
     const uuid = !row && (value ? lostUuidOf(value) : name && uuidFromBytes<Uuid>(name));
-    if (row) shown[at] = unitedRowOf(row).shown;
+    if (row) visible[at] = combinedRowOf(row).visible;
     if (uuid) asked.push({ at, uuid });
   }
-  if (asked.length === 0) return shown;
-  const rows = await source.getMany(asked.flatMap(({ uuid }) => [togetherKey(uuid), entryKey(uuid)]));
+  if (asked.length === 0) return visible;
+  const rows = await source.getMany(asked.flatMap(({ uuid }) => [combinedKey(uuid), entryKey(uuid)]));
   for (const [index, { at }] of asked.entries()) {
     const [row, holder] = [rows[2 * index], rows[2 * index + 1]];
-    shown[at] = row ? unitedRowOf(row).shown : (holder ?? shown[at]);
+    visible[at] = row ? combinedRowOf(row).visible : (holder ?? visible[at]);
   }
-  return shown;
+  return visible;
 };
 
 export const lostUuidOf = (value: Uint8Array | undefined): Uuid | undefined =>

@@ -5,20 +5,20 @@ import { ReplicaError } from "../api/replica-error.js";
 import { NOTHING, uuidAtEnd } from "../database/key-space.js";
 import { bufferOf } from "../runtime/hexadecimal.js";
 
-export interface OrderPlace {
+export interface OrderPosition {
   /** The sort key from `orderedValue`. It is `undefined` when sorting by UUID. */
   readonly value?: Uint8Array | undefined;
   readonly uuid: Uuid;
 }
 
 /** Compares two sort positions. The result is negative if `left` comes first. */
-export const compareInOrder = (left: OrderPlace, right: OrderPlace, reverse: boolean): number => {
+export const compareInOrder = (left: OrderPosition, right: OrderPosition, reverse: boolean): number => {
   const byValue = left.value && right.value ? compareKeys(left.value, right.value) : 0;
   return (byValue || (left.uuid < right.uuid ? -1 : left.uuid > right.uuid ? 1 : 0)) * (reverse ? -1 : 1);
 };
 
 /** Encodes a position as an opaque pagination cursor, which is valid only for the same sort order. */
-export const nextOf = ({ value, uuid }: OrderPlace, orderBy: string | undefined, reverse: boolean): string =>
+export const nextOf = ({ value, uuid }: OrderPosition, orderBy: string | undefined, reverse: boolean): string =>
   bufferOf(joinedBytes([orderMark(orderBy, reverse), value ?? NOTHING, uuidToBytes(uuid)])).toString("base64url");
 
 /**
@@ -26,7 +26,7 @@ export const nextOf = ({ value, uuid }: OrderPlace, orderBy: string | undefined,
  *
  * @throws ReplicaError `invalid_argument` if the cursor is malformed or belongs to another sort order.
  */
-export const placeOfNext = (cursor: string, orderBy: string | undefined, reverse: boolean): OrderPlace => {
+export const positionOfNext = (cursor: string, orderBy: string | undefined, reverse: boolean): OrderPosition => {
   const bytes = typeof cursor === "string" ? new Uint8Array(Buffer.from(cursor, "base64url")) : NOTHING;
   const mark = orderMark(orderBy, reverse);
   const valueLength = bytes.length - mark.length - UUID_BYTES;

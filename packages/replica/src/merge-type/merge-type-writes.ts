@@ -20,16 +20,20 @@ import { encodeValue } from "@concordat/protocol";
 import type { ClientCount } from "../api/entry.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { COUNTED, newInCounts, settledCounts } from "./client-counts.js";
-import { hasOtherKinds, JOINT, shownState } from "./shown-state.js";
+import { hasOtherTypes, JOINT, visibleState } from "./visible-state.js";
 
 /**
  * Writes a plain value that replaces everything in the attribute, or removes the attribute. If the attribute also has
  * other merge types, a hidden note tells every node that they are replaced, and records the counter's sum at that time.
  * See section 2 of the data model.
  */
-export const withWhole = (state: AttributeState, value: ValueBytes | undefined, changeId: ChangeId): AttributeState => {
+export const withPlainValue = (
+  state: AttributeState,
+  value: ValueBytes | undefined,
+  changeId: ChangeId,
+): AttributeState => {
   const after = { ...state, register: writtenOver(state, value, changeId) };
-  if (!hasOtherKinds(state, "register")) return after;
+  if (!hasOtherTypes(state, "register")) return after;
   const note = writtenOver(state, encodeValue([changeId.ts, sumOf(state)]), changeId);
   const noted = { ...after, named: new Map(state.named).set(JOINT, note) };
   const counts = settledCounts(state, changeId);
@@ -40,7 +44,7 @@ export const withWhole = (state: AttributeState, value: ValueBytes | undefined, 
  * Adds a hidden note that stops the purge from dropping the attribute's removals. Otherwise a default in another
  * creation could reappear.
  */
-export const withKeptMarks = (state: AttributeState, changeId: ChangeId): AttributeState =>
+export const withKeptTombstones = (state: AttributeState, changeId: ChangeId): AttributeState =>
   state.named ? state : writeNamed(state, JOINT, encodeValue([changeId.ts, 0]), changeId);
 
 /** Creates a register whose writer has seen everything in `state`, of any merge type. */
@@ -62,16 +66,16 @@ export const changeElements = (
   changeId: ChangeId,
 ): AttributeState | undefined => {
   const stored: ReadonlyMap<ElementKey, SetElement> = state?.set?.elements ?? new Map();
-  const shown = shownElements(state);
+  const visible = visibleElements(state);
   const after = new Map(stored);
   const adding = new Set(add);
   const isPresent = (key: ElementKey): boolean => stored.get(key)?.present === true;
   for (const key of remove)
-    if (!adding.has(key) && (shown.get(key)?.present || isPresent(key))) after.set(key, { changeId, present: false });
+    if (!adding.has(key) && (visible.get(key)?.present || isPresent(key))) after.set(key, { changeId, present: false });
   // An element that is visible only as part of a plain value is written too, because another node may replace that
   // value.
   for (const key of adding)
-    if (!shown.get(key)?.present || !isPresent(key)) after.set(key, { changeId, present: true });
+    if (!visible.get(key)?.present || !isPresent(key)) after.set(key, { changeId, present: true });
   const changed = after.size !== stored.size || [...after].some(([key, element]) => stored.get(key) !== element);
   return changed ? { ...state, set: { elements: after } } : state;
 };
@@ -84,10 +88,11 @@ export const writeKeys = (
 ): AttributeState | undefined => {
   let after = state;
   for (const key of remove)
-    if (!Object.hasOwn(set, key) && shownKeys(after).get(key)?.value) after = writeKey(after, key, undefined, changeId);
+    if (!Object.hasOwn(set, key) && visibleKeys(after).get(key)?.value)
+      after = writeKey(after, key, undefined, changeId);
   for (const [key, value] of Object.entries(set)) {
     const bytes = encodeValue(value);
-    const isThere = [shownKeys(state), state?.map?.keys].every((keys) => sameValue(keys?.get(key)?.value, bytes));
+    const isThere = [visibleKeys(state), state?.map?.keys].every((keys) => sameValue(keys?.get(key)?.value, bytes));
     if (!isThere) after = writeKey(after, key, bytes, changeId);
   }
   return after;
@@ -100,8 +105,8 @@ export const writeKey = (
   value: ValueBytes | undefined,
   changeId: ChangeId,
 ): AttributeState => {
-  const [shown, stored] = [shownKeys(state).get(key), state?.map?.keys.get(key)];
-  const before = shown && stored && shown !== stored ? mergeRegisters(shown, stored) : (shown ?? stored);
+  const [visible, stored] = [visibleKeys(state).get(key), state?.map?.keys.get(key)];
+  const before = visible && stored && visible !== stored ? mergeRegisters(visible, stored) : (visible ?? stored);
   const keys = new Map(state?.map?.keys).set(key, writtenRegister(before, changeId, value));
   return { ...state, map: { keys } };
 };
@@ -112,7 +117,7 @@ export const writeKey = (
  */
 export const withCounted = (state: AttributeState | undefined, amount: number, changeId: ChangeId): AttributeState => {
   const { server, ts } = changeId;
-  const sum = sumOf(shownState(state ?? {}, "counter")) + amount;
+  const sum = sumOf(visibleState(state ?? {}, "counter")) + amount;
   const total = countedTotal(state?.counter?.totals.get(server), amount, ts);
   if (![sum, total.increments, total.decrements].every(Number.isSafeInteger))
     throw new ReplicaError(
@@ -123,7 +128,7 @@ export const withCounted = (state: AttributeState | undefined, amount: number, c
 };
 
 export const addToCounter = (state: AttributeState | undefined, amount: number, changeId: ChangeId): AttributeState =>
-  amount === 0 && state && shownState(state, "counter").counter ? state : withCounted(state, amount, changeId);
+  amount === 0 && state && visibleState(state, "counter").counter ? state : withCounted(state, amount, changeId);
 
 export const sumOf = ({ counter }: AttributeState): number => (counter ? counterValue(counter) : 0);
 
@@ -139,19 +144,19 @@ export const writeCounts = (
 
 export const writeNamed = (
   state: AttributeState | undefined,
-  kind: NamedKind,
+  type: NamedKind,
   value: ValueBytes | undefined,
   changeId: ChangeId,
 ): AttributeState => ({
   ...state,
-  named: new Map(state?.named).set(kind, writtenRegister(state?.named?.get(kind), changeId, value)),
+  named: new Map(state?.named).set(type, writtenRegister(state?.named?.get(type), changeId, value)),
 });
 
 export const presentElements = (state: AttributeState | undefined): ElementKey[] =>
-  [...shownElements(state)].filter(([, { present }]) => present).map(([key]) => key);
+  [...visibleElements(state)].filter(([, { present }]) => present).map(([key]) => key);
 
-const shownElements = (state: AttributeState | undefined): ReadonlyMap<ElementKey, SetElement> =>
-  (state && shownState(state, "set").set?.elements) ?? new Map();
+const visibleElements = (state: AttributeState | undefined): ReadonlyMap<ElementKey, SetElement> =>
+  (state && visibleState(state, "set").set?.elements) ?? new Map();
 
-export const shownKeys = (state: AttributeState | undefined): ReadonlyMap<string, RegisterState> =>
-  (state && shownState(state, "map").map?.keys) ?? new Map();
+export const visibleKeys = (state: AttributeState | undefined): ReadonlyMap<string, RegisterState> =>
+  (state && visibleState(state, "map").map?.keys) ?? new Map();

@@ -20,18 +20,18 @@ export type ShownAttribute = (name: string, state: AttributeState) => AttributeS
  * its own creation, which its writer had seen. The result does not depend on anything that a purge removes. See section
  * 3 of the data model.
  */
-export const unitedEntry = (creations: readonly EntryState[], shownOf: ShownAttribute): EntryState | undefined => {
+export const combinedEntry = (creations: readonly EntryState[], visibleOf: ShownAttribute): EntryState | undefined => {
   const [first, ...others] = liveCreations(creations);
   if (first === undefined) return deletedCreation(creations);
   const { createdAt } = first;
   const uuid = first.conflictOf ?? first.uuid;
   if (others.length === 0) return { ...first, uuid, conflictOf: undefined };
-  const shown = [first, ...others].map((creation) => shownAttributes(creation, shownOf));
+  const visible = [first, ...others].map((creation) => visibleAttributes(creation, visibleOf));
   const attributes = new Map<string, AttributeState>();
-  for (const name of new Set(shown.flatMap((one) => [...one.keys()]))) {
-    const all = shown.flatMap((one) => one.get(name) ?? []);
+  for (const name of new Set(visible.flatMap((one) => [...one.keys()]))) {
+    const all = visible.flatMap((one) => one.get(name) ?? []);
     const states = all.map((state) => all.reduce(yielding, state));
-    attributes.set(name, states.length === 1 ? (states[0] as AttributeState) : unitedAttribute(states));
+    attributes.set(name, states.length === 1 ? (states[0] as AttributeState) : combinedAttribute(states));
   }
   return withoutMarks({ kind: "live", uuid, createdAt, conflictOf: undefined, attributes });
 };
@@ -62,8 +62,8 @@ export const liveCreations = (creations: readonly EntryState[]): LiveEntry[] => 
 
 /** Returns the live creations that are not part of the entry, because they are kept apart in another area. */
 export const creationsApart = (creations: readonly EntryState[]): EntryState[] => {
-  const together: readonly EntryState[] = liveCreations(creations);
-  return creations.filter((one) => one.kind === "live" && !together.includes(one));
+  const live: readonly EntryState[] = liveCreations(creations);
+  return creations.filter((one) => one.kind === "live" && !live.includes(one));
 };
 
 /**
@@ -82,9 +82,9 @@ const deletedCreation = (creations: readonly EntryState[]): EntryState | undefin
 };
 
 /** Returns a creation's visible attributes, including the removals that can never be purged. */
-const shownAttributes = (creation: LiveEntry, shownOf: ShownAttribute): LiveEntry["attributes"] => {
+const visibleAttributes = (creation: LiveEntry, visibleOf: ShownAttribute): LiveEntry["attributes"] => {
   const { attributes } = withoutMarks({ ...creation, conflictOf: undefined }) as LiveEntry;
-  return new Map([...attributes].map(([name, state]) => [name, shownOf(name, state)]));
+  return new Map([...attributes].map(([name, state]) => [name, visibleOf(name, state)]));
 };
 
 /** Drops the defaults in `state` for which another creation has an explicit value, a removal or a later default. */
@@ -94,21 +94,21 @@ const yielding = (state: AttributeState, other: AttributeState): AttributeState 
   return filteredAttribute(state, { register: left, element: left, total: () => true }, other) ?? {};
 };
 
-const unitedAttribute = (states: readonly AttributeState[]): AttributeState => {
-  const elements = unitedElements(states);
-  const keys = unitedRegisters(states.flatMap(({ map }) => map?.keys ?? []));
-  const named = unitedRegisters<NamedKind>(states.flatMap((state) => state.named ?? []));
+const combinedAttribute = (states: readonly AttributeState[]): AttributeState => {
+  const elements = combinedElements(states);
+  const keys = combinedRegisters(states.flatMap(({ map }) => map?.keys ?? []));
+  const named = combinedRegisters<NamedKind>(states.flatMap((state) => state.named ?? []));
   return {
-    register: unitedRegister(states.flatMap(({ register }) => register ?? [])),
+    register: combinedRegister(states.flatMap(({ register }) => register ?? [])),
     set: elements && { elements },
     map: keys && { keys },
-    counter: unitedCounter(states.flatMap(({ counter }) => counter ?? [])),
+    counter: combinedCounter(states.flatMap(({ counter }) => counter ?? [])),
     named,
   };
 };
 
 /** Combines registers so that the newest value wins and all other values become its siblings. */
-const unitedRegister = (registers: readonly RegisterState[]): RegisterState | undefined => {
+const combinedRegister = (registers: readonly RegisterState[]): RegisterState | undefined => {
   const [only, ...others] = registers;
   if (only === undefined || others.length === 0) return only;
   const valued = registers.filter(({ value }) => value !== undefined);
@@ -125,17 +125,17 @@ const unitedRegister = (registers: readonly RegisterState[]): RegisterState | un
 
 const newestFirst = (left: Version, right: Version): number => compareChangeIds(right.changeId, left.changeId);
 
-const unitedRegisters = <K>(
+const combinedRegisters = <K>(
   maps: readonly ReadonlyMap<K, RegisterState>[],
 ): ReadonlyMap<K, RegisterState> | undefined => {
   const registers = new Map<K, RegisterState[]>();
   for (const map of maps)
     for (const [key, register] of map) registers.set(key, [...(registers.get(key) ?? []), register]);
   if (registers.size === 0) return undefined;
-  return new Map([...registers].map(([key, some]) => [key, unitedRegister(some) as RegisterState]));
+  return new Map([...registers].map(([key, some]) => [key, combinedRegister(some) as RegisterState]));
 };
 
-const unitedElements = (states: readonly AttributeState[]): ReadonlyMap<ElementKey, SetElement> | undefined => {
+const combinedElements = (states: readonly AttributeState[]): ReadonlyMap<ElementKey, SetElement> | undefined => {
   const elements = new Map<ElementKey, SetElement>();
   for (const { set } of states)
     for (const [key, element] of set?.elements ?? []) {
@@ -146,7 +146,7 @@ const unitedElements = (states: readonly AttributeState[]): ReadonlyMap<ElementK
   return elements.size === 0 ? undefined : elements;
 };
 
-const unitedCounter = (counters: readonly CounterState[]): CounterState | undefined => {
+const combinedCounter = (counters: readonly CounterState[]): CounterState | undefined => {
   const totals = new Map<ServerUuid, CounterTotal>();
   for (const counter of counters)
     for (const [server, { ts, increments, decrements }] of counter.totals) {

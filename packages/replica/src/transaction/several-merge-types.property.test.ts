@@ -18,7 +18,7 @@ import { expect, test } from "vitest";
 import { changedAttribute, replacedAttribute } from "../batch/write-attribute.js";
 import { constraintsOf } from "../constraint/constraints.js";
 import { visibleValue } from "../merge-type/visible-value.js";
-import { shownConflicts } from "../view/shown-conflicts.js";
+import { visibleConflicts } from "../view/visible-conflicts.js";
 
 /**
  * A history in which each node declares its own merge type for one attribute, and can change that at any time. Every
@@ -56,7 +56,7 @@ const entryOf = (state: AttributeState): LiveEntry => ({
 const viewOf = (state: AttributeState | undefined, kind: Kind) => {
   if (state === undefined) return { value: undefined, conflicts: [] };
   const { merges } = constraintsOf({ a: { merge: kind } }, "earliest");
-  const conflicts = shownConflicts(entryOf(state), merges).flatMap((one) =>
+  const conflicts = visibleConflicts(entryOf(state), merges).flatMap((one) =>
     one.kind === "overwrite" ? one.losers.flatMap(({ value }) => (value ? [readValue(value)] : [])) : [],
   );
   // A removed counter reads as 0, whereas a counter that was never written has no value.

@@ -2,6 +2,7 @@ import {
   type AttributeState,
   type ChangeId,
   causalChangesOfAttribute,
+  combinedEntry,
   compareChangeIds,
   type ElementKey,
   type EntryState,
@@ -18,7 +19,6 @@ import {
   type ServerUuid,
   type SetElement,
   shownNamed,
-  unitedEntry,
   type Value,
   type Version,
   valuesIn,
@@ -35,15 +35,15 @@ import { ASSIGNED } from "./counter-assignments.js";
  * This file decides what readers see of an attribute that holds values of several merge types.
  *
  * That happens when nodes with different schemas write the same attribute, for example one as a register and another as
- * a set. Replication merges each type separately, and keeps them all. `shownState` then picks one type, which is the
+ * a set. Replication merges each type separately, and keeps them all. `visibleState` then picks one type, which is the
  * declared one or else the one with the newest change, and converts the other values to it. A value that does not fit
- * is listed as a conflict by `shown-conflicts.ts`.
+ * is listed as a conflict by `visible-conflicts.ts`.
  *
  * A plain value is the value of the register. When a writer replaces the whole attribute with a plain value, it also
  * writes a `JOINT` note, whose causal context says which set elements, map keys and increments it had seen. Those are
  * ignored from then on, whereas concurrent ones stay visible.
  *
- * `shownEntry` does the corresponding job for a UUID that was created more than once.
+ * `visibleEntry` does the corresponding job for a UUID that was created more than once.
  *
  * Everything here is pure, and depends only on the merged state and the schema, so all nodes reach the same result.
  * Most attributes have a single type, and `isAlone` lets them skip the rest.
@@ -69,27 +69,27 @@ export const STANDING: NamedKind = "x.concordat/standing";
  * The `STANDING` notes of all creations, in their combined entry. It is never stored in a creation, and does not affect
  * the entry's version.
  */
-export const UNITED_STANDING: NamedKind = "x.concordat/united-standing";
+export const COMBINED_STANDING: NamedKind = "x.concordat/united-standing";
 
 /** One row of a `STANDING` note. `isAccepted` marks a reference that is kept although its target is gone. */
 export type Standing = readonly [value: Value, writtenAt: number, since: number, by: string, isAccepted: boolean];
 
 export const standingsOf = ({ named }: AttributeState): readonly Standing[] =>
-  valuesIn(named?.get(STANDING) ?? named?.get(UNITED_STANDING)).flatMap(
+  valuesIn(named?.get(STANDING) ?? named?.get(COMBINED_STANDING)).flatMap(
     (value) => readValue(value) as unknown as Standing[],
   );
 
 /** A built-in merge type whose values consist of separately merged parts: a set, a map or a counter. */
-type PartedKind = Exclude<MergeKind, "register">;
+type PartedType = Exclude<MergeKind, "register">;
 
-export const PARTED_KINDS: readonly PartedKind[] = ["set", "map", "counter"];
+export const PARTED_TYPES: readonly PartedType[] = ["set", "map", "counter"];
 
-export const partedKind = (declared: DeclaredMerge): PartedKind | undefined =>
+export const partedType = (declared: DeclaredMerge): PartedType | undefined =>
   typeof declared === "string" && declared !== "register" ? declared : undefined;
 
-export const hasOtherKinds = (state: AttributeState, kind: MergeKind): boolean =>
-  (kind !== "register" && state.register !== undefined) ||
-  PARTED_KINDS.some((other) => other !== kind && state[other] !== undefined);
+export const hasOtherTypes = (state: AttributeState, type: MergeKind): boolean =>
+  (type !== "register" && state.register !== undefined) ||
+  PARTED_TYPES.some((other) => other !== type && state[other] !== undefined);
 
 /**
  * Returns whether readers see `state` exactly as it is stored. That is the case if it has one merge type, and the
@@ -97,10 +97,10 @@ export const hasOtherKinds = (state: AttributeState, kind: MergeKind): boolean =
  */
 export const isAlone = (state: AttributeState, declared: DeclaredMerge): boolean => {
   const { register, set, map, counter, named } = state;
-  const kinds = (register ? 1 : 0) + (set ? 1 : 0) + (map ? 1 : 0) + (counter ? 1 : 0);
-  if (kinds + (named?.size ?? 0) > 1) return false;
-  const parted = partedKind(declared);
-  return kinds === 0 || parted === undefined || state[parted] !== undefined;
+  const types = (register ? 1 : 0) + (set ? 1 : 0) + (map ? 1 : 0) + (counter ? 1 : 0);
+  if (types + (named?.size ?? 0) > 1) return false;
+  const parted = partedType(declared);
+  return types === 0 || parted === undefined || state[parted] !== undefined;
 };
 
 /**
@@ -108,21 +108,21 @@ export const isAlone = (state: AttributeState, declared: DeclaredMerge): boolean
  * been written in that type at their own change IDs, provided that they fit. Returns `state` itself if no conversion is
  * needed.
  */
-export const shownState = (state: AttributeState, declared: DeclaredMerge): AttributeState =>
-  isAlone(state, declared) ? state : sinceThen(ofOneKind(state, declared), standingsOf(state));
+export const visibleState = (state: AttributeState, declared: DeclaredMerge): AttributeState =>
+  isAlone(state, declared) ? state : sinceThen(ofOneType(state, declared), standingsOf(state));
 
-const ofOneKind = (state: AttributeState, declared: DeclaredMerge): AttributeState => {
+const ofOneType = (state: AttributeState, declared: DeclaredMerge): AttributeState => {
   if (isAlone(state, declared)) return state;
   const named = shownNamed(state);
   const own = named && !isHidden(named.kind) ? state.named?.get(named.kind) : undefined;
   if (named && own) return { named: new Map([[named.kind, own]]) };
   const parts = statesOf(state);
-  return stateAs(parts, kindShown(parts, declared));
+  return stateAs(parts, visibleType(parts, declared));
 };
 
 /** Gives rewritten values their original change IDs back, according to `standings`. */
-const sinceThen = (shown: AttributeState, standings: readonly Standing[]): AttributeState => {
-  let { register, set } = shown;
+const sinceThen = (visible: AttributeState, standings: readonly Standing[]): AttributeState => {
+  let { register, set } = visible;
   for (const [value, writtenAt, ts, by] of standings) {
     const changeId = { ts, server: by as ServerUuid };
     const key = elementKey(encodeValue(value));
@@ -131,45 +131,45 @@ const sinceThen = (shown: AttributeState, standings: readonly Standing[]): Attri
     if (element?.changeId.ts === writtenAt)
       set = { elements: new Map(set?.elements).set(key, { ...element, changeId }) };
   }
-  return standings.length === 0 ? shown : { ...shown, register, set };
+  return standings.length === 0 ? visible : { ...visible, register, set };
 };
 
-/** Combines the creations of a UUID into the one entry that readers see, as `unitedEntry` describes. */
-export const shownEntry = (creations: readonly EntryState[], merges: DeclaredMerges): EntryState | undefined => {
+/** Combines the creations of a UUID into the one entry that readers see, as `combinedEntry` describes. */
+export const visibleEntry = (creations: readonly EntryState[], merges: DeclaredMerges): EntryState | undefined => {
   const hasValue = ({ attributes }: EntryState, name: string): boolean => !!attributes.get(name)?.register?.value;
-  const shownOf = (name: string, state: AttributeState): AttributeState => {
-    const shown = ofOneKind(state, merges.get(name));
-    const isOnly = shown === state || creations.filter((one) => hasValue(one, name)).length < 2;
-    return isOnly || shown.counter === undefined ? shown : (withStart(statesOf(state)) ?? shown);
+  const visibleOf = (name: string, state: AttributeState): AttributeState => {
+    const visible = ofOneType(state, merges.get(name));
+    const isOnly = visible === state || creations.filter((one) => hasValue(one, name)).length < 2;
+    return isOnly || visible.counter === undefined ? visible : (withStart(statesOf(state)) ?? visible);
   };
-  const united = unitedEntry(creations, (name, state) => {
+  const combined = combinedEntry(creations, (name, state) => {
     const all = [...(state.named ?? [])];
-    const notes = all.filter(([kind]) => isCounterNote(kind));
-    if (notes.length === 0) return shownOf(name, state);
+    const notes = all.filter(([type]) => isCounterNote(type));
+    if (notes.length === 0) return visibleOf(name, state);
     // Counts that a client sent twice, and concurrent assignments, only become apparent in all creations together.
-    const shown = shownOf(name, { ...state, named: new Map(all.filter(([kind]) => !isCounterNote(kind))) });
-    return shown.counter ? { ...shown, named: new Map(notes) } : shown;
+    const visible = visibleOf(name, { ...state, named: new Map(all.filter(([type]) => !isCounterNote(type))) });
+    return visible.counter ? { ...visible, named: new Map(notes) } : visible;
   });
   const live = liveCreations(creations);
-  return united?.kind === "live" && live.length > 1 ? withStandings(united, live) : united;
+  return combined?.kind === "live" && live.length > 1 ? withStandings(combined, live) : combined;
 };
 
-const isCounterNote = (kind: NamedKind): boolean => kind === COUNTED || kind === ASSIGNED;
+const isCounterNote = (type: NamedKind): boolean => type === COUNTED || type === ASSIGNED;
 
 /**
  * Copies the `STANDING` notes of the creations to the combined entry. The note gets the change ID of the visible value,
  * so that it never wins over that value.
  */
-const withStandings = (united: LiveEntry, creations: readonly LiveEntry[]): LiveEntry => {
-  const attributes = new Map(united.attributes);
-  for (const [name, state] of united.attributes) {
+const withStandings = (combined: LiveEntry, creations: readonly LiveEntry[]): LiveEntry => {
+  const attributes = new Map(combined.attributes);
+  for (const [name, state] of combined.attributes) {
     const standings = creations.flatMap((one) => standingsOf(one.attributes.get(name) ?? {}));
     const changeId = standings.length > 0 && newestChangeOf(state);
     if (!changeId || state.named) continue;
     const note = writtenRegister(undefined, changeId, encodeValue(standings as unknown as Value));
-    attributes.set(name, { ...state, named: new Map([[UNITED_STANDING, note]]) });
+    attributes.set(name, { ...state, named: new Map([[COMBINED_STANDING, note]]) });
   }
-  return { ...united, attributes };
+  return { ...combined, attributes };
 };
 
 /**
@@ -182,7 +182,7 @@ const withStart = (parts: AttributeParts): AttributeState | undefined => {
 };
 
 /** Returns whether a merge type is one of this library's own hidden notes. */
-const isHidden = (kind: NamedKind): boolean => kind.startsWith("x.concordat/");
+const isHidden = (type: NamedKind): boolean => type.startsWith("x.concordat/");
 
 /** An attribute with several merge types, split into its parts. */
 export interface AttributeParts {
@@ -199,7 +199,7 @@ interface Note extends Version {
   readonly ts: number;
   readonly sum: number;
   /** Whether a complete value of another merge type replaced the register. */
-  readonly settles: boolean;
+  readonly replacesRegister: boolean;
   /** Whether this change wrote a register value that replaced the other merge types. */
   readonly isRegister: boolean;
 }
@@ -208,7 +208,7 @@ export const statesOf = (state: AttributeState): AttributeParts => {
   const joint = state.named?.get(JOINT);
   const notes = joint ? versionsOf(joint).map(noteOf) : [];
   const isReplaced = ({ changeId }: Version): boolean =>
-    notes.some((note) => note.settles && hasReplaced(note, changeId));
+    notes.some((note) => note.replacesRegister && hasReplaced(note, changeId));
   const standing = (state.register ? versionsOf(state.register) : []).filter((version) => !isReplaced(version));
   const hasParts = state.set !== undefined || state.map !== undefined;
   return { state, notes, plain: hasParts ? standing.map((version) => leftOf(state, version, notes)) : standing };
@@ -216,7 +216,7 @@ export const statesOf = (state: AttributeState): AttributeParts => {
 
 const noteOf = (version: Version): Note => {
   const [ts = -1, sum = 0] = (version.value ? readValue(version.value) : []) as readonly number[];
-  return { ...version, ts, sum, settles: ts === 0, isRegister: ts === version.changeId.ts };
+  return { ...version, ts, sum, replacesRegister: ts === 0, isRegister: ts === version.changeId.ts };
 };
 
 /** Returns whether `later` was written after seeing `change`. Writes of one transaction do not replace each other. */
@@ -265,43 +265,43 @@ const reduced = (version: Version, value: Value | undefined): Version => ({
 });
 
 /** Returns whether an attribute of the merge type `kind` can hold `value`. */
-export const takesValue = (kind: MergeKind, value: Value): boolean => {
-  if (kind === "map") return isRecord(value);
-  return kind !== "counter" || Number.isSafeInteger(value);
+export const takesValue = (type: MergeKind, value: Value): boolean => {
+  if (type === "map") return isRecord(value);
+  return type !== "counter" || Number.isSafeInteger(value);
 };
 
 /** Returns the merge type that readers see. It is the declared one, or else the one with the newest change. */
-export const kindShown = (parts: AttributeParts, declared: DeclaredMerge): MergeKind => {
-  const parted = partedKind(declared);
+export const visibleType = (parts: AttributeParts, declared: DeclaredMerge): MergeKind => {
+  const parted = partedType(declared);
   if (parted) return parted;
-  const left = PARTED_KINDS.filter((kind) => isLeft(parts, kind));
+  const left = PARTED_TYPES.filter((type) => isLeft(parts, type));
   const { register } = parts.state;
-  let [kind, newest]: [MergeKind, ChangeId | undefined] = ["register", register?.changeId];
+  let [type, newest]: [MergeKind, ChangeId | undefined] = ["register", register?.changeId];
   for (const one of left) {
     const change = newestChangeOf({ [one]: parts.state[one] });
     if (change === undefined || (newest !== undefined && compareChangeIds(change, newest) < 0)) continue;
-    [kind, newest] = [one, change];
+    [type, newest] = [one, change];
   }
-  return kind;
+  return type;
 };
 
 /** Returns whether the attribute has data of the merge type `kind` that no complete value has replaced. */
-export const isLeft = ({ state, notes }: AttributeParts, kind: PartedKind): boolean => {
-  if (state[kind] === undefined) return false;
-  for (const { changeId } of causalChangesOfAttribute({ [kind]: state[kind] }))
-    if (!notes.some((note) => (note.settles || note.isRegister) && hasReplaced(note, changeId))) return true;
+export const isLeft = ({ state, notes }: AttributeParts, type: PartedType): boolean => {
+  if (state[type] === undefined) return false;
+  for (const { changeId } of causalChangesOfAttribute({ [type]: state[type] }))
+    if (!notes.some((note) => (note.replacesRegister || note.isRegister) && hasReplaced(note, changeId))) return true;
   return false;
 };
 
 /** Converts the attribute to the merge type `kind`, keeping every value that this type can hold. */
-export const stateAs = (parts: AttributeParts, kind: MergeKind): AttributeState => {
+export const stateAs = (parts: AttributeParts, type: MergeKind): AttributeState => {
   const { plain } = parts;
-  if (kind === "register") {
+  if (type === "register") {
     const [newest, ...others] = plain;
     return newest ? { register: registerOf([newest, ...others]) } : {};
   }
-  const fitting = fittingIn(parts, kind);
-  switch (kind) {
+  const fitting = fittingIn(parts, type);
+  switch (type) {
     case "set":
       return { set: { elements: allElements(parts, fitting) } };
     case "map":
@@ -311,8 +311,8 @@ export const stateAs = (parts: AttributeParts, kind: MergeKind): AttributeState 
   }
 };
 
-const fittingIn = ({ plain }: AttributeParts, kind: MergeKind): readonly Version[] =>
-  plain.filter(({ value }) => value !== undefined && takesValue(kind, readValue(value)));
+const fittingIn = ({ plain }: AttributeParts, type: MergeKind): readonly Version[] =>
+  plain.filter(({ value }) => value !== undefined && takesValue(type, readValue(value)));
 
 const allElements = ({ state, notes }: AttributeParts, plain: readonly Version[]): Map<ElementKey, SetElement> => {
   const elements = new Map<ElementKey, SetElement>();

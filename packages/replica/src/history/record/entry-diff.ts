@@ -11,27 +11,27 @@ import {
 import { countedRowsOf } from "../../merge-type/client-counts.js";
 import { ASSIGNED } from "../../merge-type/counter-assignments.js";
 import { type CreationKey, creationKeyOf } from "./creation-key.js";
-import { counterIn, type EntryContent, heldVersions, type Place, typeOf, versionsByPart } from "./places.js";
+import { counterIn, type Field, type HeldContent, heldVersions, typeOf, versionsByPart } from "./fields.js";
 import type { EntryRules } from "./record-rules.js";
 
 /** A `returned` entry was created over its tombstone. A `created` one is new, and holds its first values itself. */
 export type EntryAction = "changed" | "created" | "returned" | "deleted";
 
 /** What one transaction did to one entry. */
-export interface EntryChange {
+export interface EntryDiff {
   readonly action: EntryAction;
   /**
    * The creations that formed the entry on the writing node, earliest first. New values went to the first
    * one. For an entry that was created again, these are the creations that it replaces.
    */
   readonly creations: readonly CreationKey[];
-  readonly places: readonly PlaceChange[];
+  readonly fields: readonly FieldChange[];
   readonly counts: readonly CountChange[];
 }
 
-export interface PlaceChange extends Place {
+export interface FieldChange extends Field {
   readonly before: ValueBytes | undefined;
-  /** When `before` was written. It is 0 if the place had never been written. */
+  /** When `before` was written. It is 0 if the field had never been written. */
   readonly beforeMicros: number;
   /** If the change has several `creations`, what each of them held. `before` is their combination. */
   readonly beforeByCreation?: readonly FormerValue[] | undefined;
@@ -42,7 +42,7 @@ export interface PlaceChange extends Place {
 
 export interface FormerValue {
   readonly value: ValueBytes | undefined;
-  /** When the value was written or removed. It is 0 if the place had never been written. */
+  /** When the value was written or removed. It is 0 if the field had never been written. */
   readonly micros: number;
 }
 
@@ -65,27 +65,27 @@ export interface ClientStep {
   readonly total: number;
 }
 
-export const CREATION: EntryChange = { action: "created", creations: [], places: [], counts: [] };
+export const CREATION: EntryDiff = { action: "created", creations: [], fields: [], counts: [] };
 
 /** A write that changed no value, such as the confirmation of a conflict's winner. */
-export const CONFIRMATION: EntryChange = { action: "changed", creations: [], places: [], counts: [] };
+export const CONFIRMATION: EntryDiff = { action: "changed", creations: [], fields: [], counts: [] };
 
 /**
  * Compares an entry before and after the transaction `changeId`. Returns `undefined` if the transaction wrote nothing
  * that is recorded. Changes by others that the transaction only merged are left out, because they have their own
  * records.
  */
-export const entryChangeOf = (
-  before: EntryContent | undefined,
+export const entryDiffOf = (
+  before: HeldContent | undefined,
   after: EntryState,
   changeId: ChangeId,
   rules: EntryRules,
-): EntryChange | undefined => {
+): EntryDiff | undefined => {
   const isOwn = (other: ChangeId | undefined): boolean =>
     other !== undefined && compareChangeIds(other, changeId) === 0;
-  const action = actionOf(before?.shown, after, isOwn);
+  const action = actionOf(before?.visible, after, isOwn);
   if (action === undefined || before === undefined) return action && CREATION;
-  const isReplaced = !sameCreation(before.shown, after) && isOwn(after.createdAt);
+  const isReplaced = !sameCreation(before.visible, after) && isOwn(after.createdAt);
   // No reader has seen the values of a creation that this transaction has also deleted.
   const names = isReplaced
     ? new Set(action === "deleted" ? [] : [...before.attributes.keys(), ...after.attributes.keys()])
@@ -94,7 +94,7 @@ export const entryChangeOf = (
     before.creations.length === 1
       ? before.creations
       : before.creations.toSorted((left, right) => compareChangeIds(left.createdAt, right.createdAt));
-  const places: PlaceChange[] = [];
+  const fields: FieldChange[] = [];
   const counts: CountChange[] = [];
   let isWritten = action !== "changed" || isReplaced;
   for (const attribute of names) {
@@ -126,7 +126,7 @@ export const entryChangeOf = (
         const version = parts.get(part)?.[0];
         return { value: version?.value, micros: version?.changeId.ts ?? 0 };
       });
-      places.push({
+      fields.push({
         attribute,
         type,
         part,
@@ -139,7 +139,7 @@ export const entryChangeOf = (
     }
   }
   return isWritten
-    ? { action, creations: creations.map(({ createdAt }) => creationKeyOf(createdAt)), places, counts }
+    ? { action, creations: creations.map(({ createdAt }) => creationKeyOf(createdAt)), fields, counts }
     : undefined;
 };
 

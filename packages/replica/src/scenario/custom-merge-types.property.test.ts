@@ -2,6 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Schema } from "../index.js";
+import { words, wordsIn } from "../testing/custom-merge-types.js";
 import {
   closeAll,
   expectConverged,
@@ -12,7 +13,6 @@ import {
   type TestNode,
   testNode,
 } from "../testing/test-topology.js";
-import { words, wordsIn } from "../testing/users-kinds.js";
 
 /** One step in a random history in which some nodes know a custom merge type, and others only store it. */
 type Step =

@@ -1,10 +1,10 @@
 import { type ChangeId, elementKey, newestChangeOf, type Uuid, type Value } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import type { Transaction } from "../api/transaction.js";
-import { nameOfNoteKey, notesFrom } from "../database/key-space.js";
-import { readNotes } from "../database/notes.js";
+import { localNotesFrom, nameOfLocalNoteKey } from "../database/key-space.js";
+import { readLocalNotes } from "../database/local-notes.js";
 import { pagesIn } from "../database/snapshot-reads.js";
-import { shownState } from "../merge-type/shown-state.js";
+import { visibleState } from "../merge-type/visible-state.js";
 import { ownTransaction } from "./entry-transaction.js";
 
 /**
@@ -22,21 +22,21 @@ export interface ProgramNotes {
 
 /** Returns the notes API for a transaction from `replica.transact`. */
 export const notesIn = (transaction: Transaction): ProgramNotes => {
-  const { batch, notes } = ownTransaction(transaction);
+  const { batch, localNotes: notes } = ownTransaction(transaction);
   return {
     read: async (names) => {
-      const missing = names.filter((name) => !notes.has(name) && !batch.notes.has(name));
-      const stored = missing.length === 0 ? [] : await readNotes(batch.database.store, missing);
+      const missing = names.filter((name) => !notes.has(name) && !batch.localNotes.has(name));
+      const stored = missing.length === 0 ? [] : await readLocalNotes(batch.database.store, missing);
       const found = new Map(missing.map((name, at) => [name, stored[at]]));
-      return names.map((name) => [notes, batch.notes, found].find((some) => some.has(name))?.get(name));
+      return names.map((name) => [notes, batch.localNotes, found].find((some) => some.has(name))?.get(name));
     },
     write: (name, text) => void notes.set(name, text),
     list: async function* (prefix) {
-      const staged = [...batch.notes].filter(([name]) => name.startsWith(prefix));
-      for await (const rows of pagesIn(batch.database.store, notesFrom(prefix)))
+      const staged = [...batch.localNotes].filter(([name]) => name.startsWith(prefix));
+      for await (const rows of pagesIn(batch.database.store, localNotesFrom(prefix)))
         for (const { key, value } of rows) {
-          const name = nameOfNoteKey(key);
-          if (!batch.notes.has(name)) yield [name, new TextDecoder().decode(value)];
+          const name = nameOfLocalNoteKey(key);
+          if (!batch.localNotes.has(name)) yield [name, new TextDecoder().decode(value)];
         }
       for (const [name, text] of staged) if (text !== undefined) yield [name, text];
     },
@@ -54,14 +54,14 @@ export interface Place {
 export const lastChangesIn = async (
   transaction: Transaction,
   uuid: Uuid,
-): Promise<(place: Place) => ChangeId | undefined> => {
+): Promise<(field: Place) => ChangeId | undefined> => {
   const { constraints } = ownTransaction(transaction);
   const state = await ownTransaction(transaction).stateOf(uuid);
   return ({ name, element, key }) => {
     const stored = state?.attributes.get(name);
-    const shown = stored && shownState(stored, constraints.merges.get(name));
-    if (element !== undefined) return shown?.set?.elements.get(elementKey(encodeValue(element)))?.changeId;
-    if (key !== undefined) return shown?.map?.keys.get(key)?.changeId;
-    return shown && newestChangeOf(shown);
+    const visible = stored && visibleState(stored, constraints.merges.get(name));
+    if (element !== undefined) return visible?.set?.elements.get(elementKey(encodeValue(element)))?.changeId;
+    if (key !== undefined) return visible?.map?.keys.get(key)?.changeId;
+    return visible && newestChangeOf(visible);
   };
 };

@@ -2,9 +2,9 @@ import type { Uuid } from "@concordat/crdt";
 import { memoryStorage, type Operation, type Storage, StorageError, type Store } from "@concordat/storage";
 import { expect, test } from "vitest";
 import { connect } from "../connect.js";
+import { combinedRowOf } from "../database/combined-rows.js";
 import { conflictKey, SPACES } from "../database/key-space.js";
 import { ROWS_DESCRIPTION } from "../database/meta.js";
-import { unitedRowOf } from "../database/united-rows.js";
 import { openReplica } from "../index.js";
 
 const UUIDS = [1, 2, 3].map((digit) => `3f2b8c1e-9d4a-4e6f-8a7b-00000000000${digit}` as Uuid);
@@ -41,7 +41,7 @@ const asReleased = async (storage: Storage): Promise<void> => {
   await snapshot.close();
   const operations = rows.flatMap(({ key, value }): Operation[] => [
     { key, value: undefined },
-    ...unitedRowOf(value).later.map((uuid) => ({ key: conflictKey(uuid), value: new Uint8Array(0) })),
+    ...combinedRowOf(value).later.map((uuid) => ({ key: conflictKey(uuid), value: new Uint8Array(0) })),
   ]);
   await store.commit({ operations: [...operations, ROWS_DESCRIPTION.write(undefined)] });
   await storage.close();

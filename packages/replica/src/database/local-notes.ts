@@ -1,0 +1,51 @@
+import { parseUuid, type Uuid } from "@concordat/crdt";
+import { decodeText, encodeText } from "@concordat/protocol";
+import type { Operation, Store } from "@concordat/storage";
+import { entryKey, localNoteKey, localNotesFrom, NOTHING, nameOfLocalNoteKey } from "./key-space.js";
+import { pagesIn } from "./snapshot-reads.js";
+
+/** The notes that a commit writes, by name. `undefined` removes a note. */
+export type WrittenLocalNotes = ReadonlyMap<string, string | undefined>;
+
+/** A row that exists if the database has ever had any notes. */
+const HAS_NOTES: Operation = { key: localNoteKey(""), value: NOTHING };
+
+export const localNoteOperations = (notes: WrittenLocalNotes): Operation[] => [
+  ...(notes.size > 0 ? [HAS_NOTES] : []),
+  ...[...notes].map(([name, text]) => ({
+    key: localNoteKey(name),
+    value: text === undefined ? text : encodeText(text),
+  })),
+];
+
+export const readLocalNotes = async (store: Store, names: readonly string[]): Promise<(string | undefined)[]> =>
+  (await store.getMany(names.map(localNoteKey))).map((bytes) => bytes && decodeText(bytes, 0, bytes.length));
+
+/**
+ * Returns the changes to the notes of purged entries. Each is truncated to its first line, or removed if that is empty.
+ */
+export const localNotesAfterPurge = async (store: Store, purged: readonly Uuid[]): Promise<WrittenLocalNotes> => {
+  const lines = purged.length === 0 ? [] : (await readLocalNotes(store, purged)).map((text) => text?.split("\n", 1)[0]);
+  return new Map(purged.flatMap((uuid, at) => (lines[at] === undefined ? [] : [[uuid, lines[at] || undefined]])));
+};
+
+/**
+ * Copies the notes into the database that replaces `from`. The note of an entry that the replacement lacks is truncated
+ * as after a purge. It is dropped if the entry is only missing because the replacement is an older backup.
+ */
+export const carryLocalNotes = async (from: Store, to: Store, isBackup = false): Promise<void> => {
+  if ((await from.getMany([HAS_NOTES.key]))[0] === undefined) return;
+  for await (const rows of pagesIn(from, localNotesFrom(""))) {
+    const uuids = rows.flatMap(({ key }) => parseUuid(nameOfLocalNoteKey(key)) ?? []);
+    const lacking = await lackingIn(to, uuids);
+    const left = await localNotesAfterPurge(from, isBackup ? await lackingIn(from, lacking) : lacking);
+    const gone = new Map<string, string | undefined>(lacking.map((uuid) => [uuid, left.get(uuid)]));
+    const kept = rows.filter(({ key }) => !gone.has(nameOfLocalNoteKey(key)));
+    await to.commit({ operations: [...kept, ...localNoteOperations(gone)] });
+  }
+};
+
+const lackingIn = async (store: Store, uuids: readonly Uuid[]): Promise<readonly Uuid[]> => {
+  const entries = uuids.length === 0 ? [] : await store.getMany(uuids.map(entryKey));
+  return uuids.filter((_, at) => entries[at] === undefined);
+};
