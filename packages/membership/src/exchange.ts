@@ -25,12 +25,19 @@ export const lackingStatements = (
   { statements }: Membership,
   announced: Uint8Array,
   mayLearn: (statement: Statement) => boolean = () => true,
+): readonly Uint8Array[] => lackingOf(statements.values(), announced, mayLearn);
+
+/** Like `lackingStatements`, but considers only the given statements. */
+export const lackingOf = (
+  statements: Iterable<Statement>,
+  announced: Uint8Array,
+  mayLearn: (statement: Statement) => boolean,
 ): readonly Uint8Array[] => {
   const text = Buffer.from(announced).toString("hex");
   const known = new Set(
     Array.from({ length: announced.length / ID_BYTES }, (_, at) => text.slice(at * 32, at * 32 + 32)),
   );
-  return [...statements.values()].filter((one) => !known.has(one.id) && mayLearn(one)).map(({ bytes }) => bytes);
+  return [...statements].filter((one) => !known.has(one.id) && mayLearn(one)).map(({ bytes }) => bytes);
 };
 
 /**

@@ -1,8 +1,8 @@
 import { sameBytes } from "@concordat/crdt";
-import { Audience } from "./audience.js";
-import { announcedStatements, lackingStatements, readUnknown } from "./exchange.js";
+import { Audience, statementsForSite } from "./audience.js";
+import { announcedStatements, lackingOf, lackingStatements, readUnknown } from "./exchange.js";
 import type { MemberKey } from "./member-key.js";
-import { membersOf } from "./members.js";
+import { memberKeysOf, membersOf } from "./members.js";
 import { type Membership, profileOf, withStatements } from "./membership.js";
 import type { Statement } from "./statement.js";
 import { statementId } from "./statement-bytes.js";
@@ -92,8 +92,8 @@ export const answerIntroduction = (
   if (![profileOf(membership, key), ...news].some(hasNamed)) return { kind: "stranger" };
   const taken = withStatements(membership, news);
   const known = membersOf(taken);
-  const { members, removed, waiting } = known;
-  const { mayLearn } = new Audience(known, { key, knowsSites });
+  const { removed, waiting } = known;
+  const { mayLearn, site } = new Audience(known, { key, knowsSites });
   // A removed node must not learn the current origins of the other members.
   if (removed.has(key))
     return {
@@ -101,11 +101,12 @@ export const answerIntroduction = (
       statements: lackingStatements(taken, announced, (one) => isNoProfile(one) && mayLearn(one)),
     };
   if (waiting.includes(key)) return { kind: "waiting", membership: taken };
-  if (!members.some((member) => member.key === key)) return { kind: "stranger" };
+  if (!memberKeysOf(known).has(key)) return { kind: "stranger" };
   const newest = profileOf(taken, key);
   if (newest !== undefined && !statements.some((bytes) => statementId(bytes) === newest.id))
     return { kind: "outdated", profile: newest.bytes };
-  return { kind: "member", membership: taken, statements: lackingStatements(taken, announced, mayLearn) };
+  const due = site ? statementsForSite(taken, site) : taken.statements.values();
+  return { kind: "member", membership: taken, statements: lackingOf(due, announced, mayLearn) };
 };
 
 const isNoProfile = ({ content }: Statement): boolean => content.kind !== "profile";

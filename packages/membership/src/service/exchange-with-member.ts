@@ -3,7 +3,7 @@ import { Audience, statementsForSite } from "../audience.js";
 import { announcedIds, announcedStatements, lackingStatements } from "../exchange.js";
 import { answerIntroduction, introduce } from "../introduction.js";
 import type { MemberKey } from "../member-key.js";
-import { certificateFingerprint, type Member, type Members, membersOf } from "../members.js";
+import { certificateFingerprint, fullNodesOf, type Members, membersOf } from "../members.js";
 import type { Membership } from "../membership.js";
 import type { Statement } from "../statement.js";
 import { readStatement } from "../statement-bytes.js";
@@ -59,8 +59,8 @@ const SPREAD_MS_PER_SITE = 30;
 /** The time is rounded up to a multiple of this, so that it does not tell a site how many others there are. */
 const SPREAD_STEP_MS = 5_000;
 
-const spreadMsFor = (members: readonly Member[]): number | undefined => {
-  const sites = members.filter(({ site }) => site !== undefined).length;
+const spreadMsFor = (known: Members): number | undefined => {
+  const sites = known.members.length - fullNodesOf(known).length;
   if (sites <= UNSPREAD_SITES_MAX) return undefined;
   return Math.ceil((sites * SPREAD_MS_PER_SITE) / SPREAD_STEP_MS) * SPREAD_STEP_MS;
 };
@@ -159,8 +159,8 @@ export const answerMeeting = async (
       await notes.takeMembership(answer.membership);
       if (process && notes.isCopied(key, process)) return sendMessage(meeting, { kind: "copied" });
       const change = asksForChange ? await notes.announce?.() : undefined;
-      const { members, sites } = membersOf(answer.membership);
-      const isSite = sites?.has(key) === true;
+      const known = membersOf(answer.membership);
+      const isSite = known.sites?.has(key) === true;
       const continues = !isSite;
       await sendMessage(meeting, {
         kind: "member",
@@ -172,7 +172,7 @@ export const answerMeeting = async (
         knowsSites,
         continues,
         letsSitesRest: isSite,
-        spreadMs: isSite ? spreadMsFor(members) : undefined,
+        spreadMs: isSite ? spreadMsFor(known) : undefined,
       });
       await sendStatements(meeting, answer.statements);
       await notes.take(await receiveStatements(meeting));

@@ -4,8 +4,7 @@ import type { Audience } from "../audience.js";
 import { isCaller } from "../caller.js";
 import { RELEASED_MEMBERS_MAX } from "../limits.js";
 import type { MemberKey } from "../member-key.js";
-import { type Member, type Members, memberAt } from "../members.js";
-import { memoized } from "../memoized.js";
+import { fullNodesOf, type Member, memberAt, memberKeysOf } from "../members.js";
 import type { Meeting } from "./conversation.js";
 import { CopiedDisks } from "./copied-disks.js";
 import { answerMeeting, type HubTerms, meetMember, type Notes } from "./exchange-with-member.js";
@@ -144,7 +143,9 @@ export class MemberMeetings {
   answer(meeting: Meeting, request: Extract<Request, { readonly kind: "meet" }>): Promise<void> {
     return answerMeeting(meeting, request, {
       ...this.#notes,
-      takeMembership: ({ statements }) => this.#kept.add(statements.values()),
+      takeMembership: async (membership) => {
+        if (membership !== this.#kept.state?.membership) await this.#kept.add(membership.statements.values());
+      },
       announce: this.#host.announce,
       isCopied: (key, process) => {
         const isCopied = this.#copiedDisks.note(key, process, this.#host.nowMs());
@@ -217,8 +218,10 @@ export class MemberMeetings {
   #reportsFor(peer: MemberKey | undefined, audience: Audience): readonly NodeReport[] {
     const own = audience.site ? this.#recentReport() : this.#ownReport();
     if (own === undefined) return [];
-    const { sites } = this.#kept.members;
-    return this.#relayed.choose([own, ...this.#reports.all], peer, audience, (key) => sites?.has(key) === true);
+    const { members } = this.#kept;
+    const keys = audience.site && [...fullNodesOf(members).map(({ key }) => key), audience.site];
+    const others = keys ? keys.flatMap((key) => this.#reports.of(key) ?? []) : this.#reports.all;
+    return this.#relayed.choose([own, ...others], peer, audience, (key) => members.sites?.has(key) === true);
   }
 
   #recentReport(): NodeReport | undefined {
@@ -231,9 +234,10 @@ export class MemberMeetings {
 
   async #takeReports(reports: readonly NodeReport[]): Promise<void> {
     const own = this.#kept.key;
-    const keys = memberKeys(this.#kept.members);
+    const keys = memberKeysOf(this.#kept.members);
     const before = reports.map(({ key }) => this.#reports.of(key));
-    this.#reports.take(reports, (key) => key !== own && keys.has(key), this.#host.nowMs());
+    const foreign = reports.filter(({ key }) => key !== own);
+    this.#reports.take(foreign, keys, this.#host.nowMs());
     // A full node whose domain has changed may now be eligible as a supplier, or may no longer be.
     const isOther = ({ key }: NodeReport, at: number): boolean => {
       const [earlier, now] = [before[at], this.#reports.of(key)];
@@ -243,5 +247,3 @@ export class MemberMeetings {
     if (reports.some(isOther)) await this.#host.onChange();
   }
 }
-
-const memberKeys = memoized(({ members }: Members) => new Set(members.map(({ key }) => key)));

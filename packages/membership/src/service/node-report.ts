@@ -68,6 +68,8 @@ const CLOCK_AHEAD_MAX_MS = 300_000;
 /** Stores the newest report of each node. */
 export class NodeReports {
   readonly #byKey = new Map<MemberKey, NodeReport>();
+  /** The members at the last call of `take`. Former members are looked for only when this changes. */
+  #members: ReadonlySet<MemberKey> | undefined;
 
   get all(): readonly NodeReport[] {
     return [...this.#byKey.values()];
@@ -77,14 +79,16 @@ export class NodeReports {
     return this.#byKey.get(key);
   }
 
-  take(reports: readonly NodeReport[], isMember: (key: MemberKey) => boolean, nowMs: number): void {
+  take(reports: readonly NodeReport[], members: ReadonlySet<MemberKey>, nowMs: number): void {
     for (const report of reports) {
       const before = this.#byKey.get(report.key);
       const isNewer = report.atMs > (before?.atMs ?? 0);
       // Keep the known backups, because the report may have been relayed by an older version that omits them.
-      if (isNewer && isMember(report.key) && report.atMs <= nowMs + CLOCK_AHEAD_MAX_MS)
+      if (isNewer && members.has(report.key) && report.atMs <= nowMs + CLOCK_AHEAD_MAX_MS)
         this.#byKey.set(report.key, { ...report, backups: report.backups ?? before?.backups });
     }
-    for (const key of this.#byKey.keys()) if (!isMember(key)) this.#byKey.delete(key);
+    if (members === this.#members) return;
+    this.#members = members;
+    for (const key of this.#byKey.keys()) if (!members.has(key)) this.#byKey.delete(key);
   }
 }

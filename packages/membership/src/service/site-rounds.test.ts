@@ -1,5 +1,5 @@
 import type { DomainUuid } from "@concordat/crdt";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { announcedStatements } from "../exchange.js";
 import { hubsOf } from "../hub-order.js";
 import { introduce } from "../introduction.js";
@@ -165,6 +165,16 @@ test.each([
   expect(site.follows).toBe(hub.origin);
   expect(site.service.spreadMs).toBe(given.sites === 0 ? 0 : 5_000);
   expect(site.applied).toMatchObject([{ origin: hub.origin }]);
+});
+
+test("a hub answers a site without looking at the statements about other sites", async () => {
+  const { a, site } = await chain(UNSPREAD_SITES_MAX);
+  await site.service.exchange();
+  const { statements } = (a.kept as MembershipState).membership;
+  const [walks, answers] = [vi.spyOn(statements, "values"), vi.spyOn(a.service, "accept")];
+  await site.service.exchange();
+  expect(answers).toHaveBeenCalled();
+  expect(walks).not.toHaveBeenCalled();
 });
 
 test("a site leaves a hub of an older version for one of this version, and prefers the latter after a loss", async () => {
