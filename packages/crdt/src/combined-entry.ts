@@ -3,6 +3,7 @@ import { type ChangeId, compareChangeIds, DEFAULT_MICROS } from "./change-id.js"
 import type { CounterState, CounterTotal } from "./counter-state.js";
 import { deletedAtOf, type EntryState, type LiveEntry, type Tombstone } from "./entry-state.js";
 import { filteredAttribute } from "./filtered-attribute.js";
+import { APART } from "./hidden-notes.js";
 import type { NamedKind } from "./named-kind.js";
 import { withoutMarks } from "./purge-entry.js";
 import { type RegisterState, registerOf, sameValue, type Version, versionsOf } from "./register-state.js";
@@ -35,12 +36,6 @@ export const combinedEntry = (creations: readonly EntryState[], visibleOf: Shown
   }
   return withoutMarks({ kind: "live", uuid, createdAt, conflictOf: undefined, attributes });
 };
-
-/**
- * A hidden note next to the area of a creation. A creation with this note forms one entry only with the creations of
- * its UUID that are in the same area. See section 10 of the data model.
- */
-export const APART: NamedKind = "x.concordat/apart";
 
 /** Returns the name of the area attribute if the creation is marked `APART`, and otherwise `undefined`. */
 export const apartBy = ({ attributes }: EntryState): string | undefined =>

@@ -5,7 +5,7 @@ import type { CounterState } from "./counter-state.js";
 import { lagsBehind, type ServerLag } from "./diff-ruv.js";
 import type { EntryState, LiveEntry } from "./entry-state.js";
 import { type AttributeFilter, filteredAttribute } from "./filtered-attribute.js";
-import type { NamedKind } from "./named-kind.js";
+import { HIDDEN_NOTES } from "./hidden-notes.js";
 import { type RegisterState, registerOf, versionsOf } from "./register-state.js";
 import { isUnseen, type Ruv, type Seen } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
@@ -74,7 +74,7 @@ export const lateValues = (
   for (const [name, state] of entry.attributes) {
     const there = held.attributes.get(name);
     const rewritten = filteredAttribute(rewritable(state), filter, there);
-    const late = rewritten && keepingJoint(rewritten);
+    const late = rewritten && keepingOriginalNotes(rewritten);
     // A late counter needs a new change too, because a removal of another merge type would otherwise hide it.
     const isCounted = !there && [...(state.counter?.totals ?? [])].some(([server, { ts }]) => isLate({ server, ts }));
     if (isCounted) attributes.set(name, { ...late, counter: nothingCounted(lateChange()) });
@@ -104,18 +104,14 @@ const rewritable = (state: AttributeState): AttributeState => {
   return { ...state, register: isEdited ? undefined : register, set: left?.set, map: left?.map };
 };
 
-/**
- * The note that records which states of other merge types a plain value has replaced. It is valid only with its original
- * change ID. See section 2 of the data model.
- */
-const JOINT: NamedKind = "x.concordat/joint";
-
-/** Makes a rewritten joint concurrent with the original one, so that both are kept. */
-const keepingJoint = (late: AttributeState): AttributeState => {
-  const joint = late.named?.get(JOINT);
-  if (joint === undefined) return late;
-  const { changeId, value } = joint;
-  return { ...late, named: new Map(late.named).set(JOINT, registerOf([{ changeId, value, context: NO_CONTEXT }])) };
+/** Makes each rewritten note that needs its original change ID concurrent with the original, so that both are kept. */
+const keepingOriginalNotes = (late: AttributeState): AttributeState => {
+  const duplicated = [...(late.named ?? [])].filter(([type]) => HIDDEN_NOTES.get(type)?.rewritten === "duplicated");
+  if (duplicated.length === 0) return late;
+  const named = new Map(late.named);
+  for (const [type, { changeId, value }] of duplicated)
+    named.set(type, registerOf([{ changeId, value, context: NO_CONTEXT }]));
+  return { ...late, named };
 };
 
 const rewrittenRegister = (register: RegisterState, lags: readonly ServerLag[], changeId: ChangeId): RegisterState => {

@@ -3,6 +3,7 @@ import {
   type ChangeId,
   compareChangeIds,
   type EntryState,
+  FOLLOWS,
   type NamedKind,
   type Uuid,
   type Value,
@@ -10,7 +11,6 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
-import { FOLLOWS } from "../constraint/retimed-value.js";
 import { writeNamed } from "../merge-type/merge-type-writes.js";
 import { withArea } from "./area-writes.js";
 

@@ -4,6 +4,7 @@ import {
   compareChangeIds,
   deletedEntry,
   type EntryState,
+  JOINT,
   type LiveEntry,
   liveCreations,
   type RegisterState,
@@ -23,7 +24,6 @@ import {
   writeKey,
   writeNamed,
 } from "../merge-type/merge-type-writes.js";
-import { JOINT } from "../merge-type/visible-state.js";
 import { replacedAttribute } from "./write-attribute.js";
 
 /**

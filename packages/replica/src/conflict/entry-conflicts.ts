@@ -1,4 +1,5 @@
 import {
+  ASSIGNED,
   type ChangeId,
   creationsApart,
   deletedAtOf,
@@ -24,7 +25,6 @@ import type { ConstraintIndex, Constraints, DeclaredMerges, RowRules } from "../
 import type { Database } from "../database/database.js";
 import { uuidAtEnd } from "../database/key-space.js";
 import { creationsOf, readStates } from "../database/stored-state.js";
-import { ASSIGNED } from "../merge-type/counter-assignments.js";
 import { partedType, takesValue, visibleEntry } from "../merge-type/visible-state.js";
 import { kindOfEntry, visibleValue } from "../merge-type/visible-value.js";
 import { contentView } from "../view/entry-view.js";

@@ -1,4 +1,5 @@
 import {
+  ASSIGNED,
   type AttributeState,
   deletedEntry,
   type EntryState,
@@ -19,7 +20,6 @@ import { ruledAttribute } from "../constraint/constraints.js";
 import { uniqueValuesOf } from "../constraint/ruled-values.js";
 import { readUniqueRows } from "../constraint/unique-index.js";
 import { readStates } from "../database/stored-state.js";
-import { ASSIGNED } from "../merge-type/counter-assignments.js";
 import { withElements, withPlainValue, writeKey } from "../merge-type/merge-type-writes.js";
 import { hasOtherTypes, visibleState } from "../merge-type/visible-state.js";
 import { sha256Of } from "../runtime/sha256-of.js";

@@ -2,6 +2,7 @@ import {
   type CounterTotal,
   type EntryState,
   extendLineage,
+  HIDDEN_NOTES,
   NO_LINEAGE,
   newestChangesByServer,
   type Reannouncement,
@@ -9,9 +10,9 @@ import {
   reannouncedEntry,
   type ServerUuid,
 } from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
 import type { Operation } from "@concordat/storage";
 import { WriteBatch } from "../batch/write-batch.js";
-import { retimedValue } from "../constraint/retimed-value.js";
 import type { CommitBuilder } from "../database/commit-builder.js";
 import { type CounterBase, readCounterBases } from "../database/counter-base.js";
 import { type Database, EMPTY_ROW } from "../database/database.js";
@@ -111,7 +112,10 @@ const reannounce = async (
   const [first] = writers;
   if (first === undefined) return { moved: 0, knownUntil: how.after };
   const forkCommit = await ownCommitBefore(database, first, how.after + 1);
-  const namedValueOf: Reannouncement["namedValueOf"] = (kind, value) => retimedValue(kind, value, how.timeOf);
+  const namedValueOf: Reannouncement["namedValueOf"] = (type, value) => {
+    const note = HIDDEN_NOTES.get(type);
+    return note ? encodeValue(note.restamped(readValue(value), how.timeOf)) : value;
+  };
   const otherTimes = new Map<ServerUuid, (ts: number) => boolean>();
   for (const from of isFork ? writers : []) otherTimes.set(from, await otherHistoryTimes(database, from, how.after));
   const records = new RecordRestamping();

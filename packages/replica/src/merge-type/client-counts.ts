@@ -1,23 +1,9 @@
-import {
-  type AttributeState,
-  type ChangeId,
-  counterValue,
-  type NamedKind,
-  type ValueBytes,
-  valuesIn,
-} from "@concordat/crdt";
+import { type AttributeState, type ChangeId, COUNTED, counterValue, type ValueBytes, valuesIn } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import type { ClientCount } from "../api/entry.js";
 
 /**
- * A hidden note next to a counter that clients update with their own running totals. A server adds the new part of a
- * total to the counter like any increment, and records that here. If two servers add the same part, the note cancels
- * the duplicate. See section 2 of the data model.
- */
-export const COUNTED: NamedKind = "x.concordat/counted";
-
-/**
- * The rows of the note. `+client` holds that client's total, and `-server` holds the negated sum that the server has
+ * The rows of a `COUNTED` note. `+client` holds that client's total, and `-server` holds the negated sum that the server has
  * added for clients.
  */
 export type Rows = Map<string, readonly [step: number, amount: number]>;

@@ -1,7 +1,7 @@
 import {
+  ASSIGNED,
   type AttributeState,
   type ChangeId,
-  type NamedKind,
   NO_CONTEXT,
   type ValueBytes,
   type Version,
@@ -10,15 +10,10 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import { encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js";
 
-/**
- * A hidden state next to a counter that was set to a number. Setting a counter adds the difference to the writer's own
- * total, so two nodes that set it at once both add theirs. This note records the differences, and two concurrent notes
- * reveal the conflict. It never changes the value of the counter.
- *
- * The rows hold, for each server, the sum of the differences that it has added. The row "" holds the difference that
- * plain numbers have made, of which only the latest counts.
+/*
+ * This file reads and writes the hidden note `ASSIGNED`. Its rows hold, for each server, the sum of the differences that
+ * it has added. The row "" holds the difference that plain numbers have made, of which only the latest counts.
  */
-export const ASSIGNED: NamedKind = "x.concordat/assigned";
 
 const notesOf = ({ named }: AttributeState): readonly Version[] => {
   const register = named?.get(ASSIGNED);

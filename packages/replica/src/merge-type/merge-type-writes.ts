@@ -1,11 +1,13 @@
 import {
   type AttributeState,
   type ChangeId,
+  COUNTED,
   causalChangesOfAttribute,
   contextOver,
   countedTotal,
   counterValue,
   type ElementKey,
+  JOINT,
   mergeRegisters,
   type NamedKind,
   type RegisterState,
@@ -19,8 +21,8 @@ import {
 import { encodeValue } from "@concordat/protocol";
 import type { ClientCount } from "../api/entry.js";
 import { ReplicaError } from "../api/replica-error.js";
-import { COUNTED, newInCounts, settledCounts } from "./client-counts.js";
-import { hasOtherTypes, JOINT, visibleState } from "./visible-state.js";
+import { newInCounts, settledCounts } from "./client-counts.js";
+import { hasOtherTypes, visibleState } from "./visible-state.js";
 
 /**
  * Writes a plain value that replaces everything in the attribute, or removes the attribute. If the attribute also has

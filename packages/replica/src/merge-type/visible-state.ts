@@ -1,13 +1,17 @@
 import {
   type AttributeState,
   type ChangeId,
+  COMBINED_STANDING,
   causalChangesOfAttribute,
   combinedEntry,
   compareChangeIds,
   type ElementKey,
   type EntryState,
   elementKey,
+  HIDDEN_NOTES,
+  isHiddenNote,
   isKnownTo,
+  JOINT,
   type LiveEntry,
   liveCreations,
   type MergeKind,
@@ -18,6 +22,7 @@ import {
   registerOf,
   type ServerUuid,
   type SetElement,
+  STANDING,
   shownNamed,
   type Value,
   type Version,
@@ -28,8 +33,7 @@ import {
 import { encodeValue, readValue } from "@concordat/protocol";
 import { isRecord } from "../api/is-record.js";
 import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
-import { COUNTED, countedIn } from "./client-counts.js";
-import { ASSIGNED } from "./counter-assignments.js";
+import { countedIn } from "./client-counts.js";
 
 /*
  * This file decides what readers see of an attribute that holds values of several merge types.
@@ -48,28 +52,6 @@ import { ASSIGNED } from "./counter-assignments.js";
  * Everything here is pure, and depends only on the merged state and the schema, so all nodes reach the same result.
  * Most attributes have a single type, and `isAlone` lets them skip the rest.
  */
-
-/**
- * A hidden note that records a plain value which was written over other merge types. It replicates like a custom merge
- * type.
- *
- * Its value is `[ts, sum]`: the time of that write, and the counter's sum that the writer had seen. Older versions also
- * wrote `[0, 0]`, which means that a complete value of another merge type replaced the register. See section 2 of the
- * data model.
- */
-export const JOINT: NamedKind = "x.concordat/joint";
-
-/**
- * A hidden note next to values that a conflict resolution has rewritten. It records their original change IDs, so that
- * the entry does not lose a unique value by appearing newer. See section 3 of the data model.
- */
-export const STANDING: NamedKind = "x.concordat/standing";
-
-/**
- * The `STANDING` notes of all creations, in their combined entry. It is never stored in a creation, and does not affect
- * the entry's version.
- */
-export const COMBINED_STANDING: NamedKind = "x.concordat/united-standing";
 
 /** One row of a `STANDING` note. `isAccepted` marks a reference that is kept although its target is gone. */
 export type Standing = readonly [value: Value, writtenAt: number, since: number, by: string, isAccepted: boolean];
@@ -114,7 +96,7 @@ export const visibleState = (state: AttributeState, declared: DeclaredMerge): At
 const ofOneType = (state: AttributeState, declared: DeclaredMerge): AttributeState => {
   if (isAlone(state, declared)) return state;
   const named = shownNamed(state);
-  const own = named && !isHidden(named.kind) ? state.named?.get(named.kind) : undefined;
+  const own = named && !isHiddenNote(named.kind) ? state.named?.get(named.kind) : undefined;
   if (named && own) return { named: new Map([[named.kind, own]]) };
   const parts = statesOf(state);
   return stateAs(parts, visibleType(parts, declared));
@@ -144,17 +126,17 @@ export const visibleEntry = (creations: readonly EntryState[], merges: DeclaredM
   };
   const combined = combinedEntry(creations, (name, state) => {
     const all = [...(state.named ?? [])];
-    const notes = all.filter(([type]) => isCounterNote(type));
+    const notes = all.filter(([type]) => isMergedNote(type));
     if (notes.length === 0) return visibleOf(name, state);
     // Counts that a client sent twice, and concurrent assignments, only become apparent in all creations together.
-    const visible = visibleOf(name, { ...state, named: new Map(all.filter(([type]) => !isCounterNote(type))) });
+    const visible = visibleOf(name, { ...state, named: new Map(all.filter(([type]) => !isMergedNote(type))) });
     return visible.counter ? { ...visible, named: new Map(notes) } : visible;
   });
   const live = liveCreations(creations);
   return combined?.kind === "live" && live.length > 1 ? withStandings(combined, live) : combined;
 };
 
-const isCounterNote = (type: NamedKind): boolean => type === COUNTED || type === ASSIGNED;
+const isMergedNote = (type: NamedKind): boolean => HIDDEN_NOTES.get(type)?.combined === "merged";
 
 /**
  * Copies the `STANDING` notes of the creations to the combined entry. The note gets the change ID of the visible value,
@@ -180,9 +162,6 @@ const withStart = (parts: AttributeParts): AttributeState | undefined => {
   const [number, ...others] = fittingIn(parts, "counter");
   return number && { ...countedFrom(parts, number, 0), register: registerOf([number, ...others]) };
 };
-
-/** Returns whether a merge type is one of this library's own hidden notes. */
-const isHidden = (type: NamedKind): boolean => type.startsWith("x.concordat/");
 
 /** An attribute with several merge types, split into its parts. */
 export interface AttributeParts {

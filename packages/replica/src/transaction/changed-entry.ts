@@ -1,4 +1,5 @@
 import {
+  ASSIGNED,
   type AttributeState,
   type ChangeId,
   type LiveEntry,
@@ -25,7 +26,7 @@ import { isValueType } from "../api/value-type.js";
 import { replacedAttribute, type WriteAttribute } from "../batch/write-attribute.js";
 import type { Mask } from "../constraint/mask.js";
 import type { Constraints, DeclaredMerges } from "../database/constraint-index.js";
-import { ASSIGNED, withoutAssignments } from "../merge-type/counter-assignments.js";
+import { withoutAssignments } from "../merge-type/counter-assignments.js";
 import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, partedFor, unreadView, visibleValue } from "../merge-type/visible-value.js";
 import { withAssignment, withStandings } from "./write-notes.js";

@@ -3,12 +3,12 @@ import {
   type ChangeId,
   compareChangeIds,
   type EntryState,
+  MEANT,
   type Uuid,
   valuesIn,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import type { WriteBatch } from "../batch/write-batch.js";
-import { MEANT } from "../constraint/retimed-value.js";
 import { type Reference, referencesOf, targetsOf } from "../constraint/ruled-values.js";
 import { combinedKey, entryKey } from "../database/key-space.js";
 import { stateOf } from "../database/stored-state.js";

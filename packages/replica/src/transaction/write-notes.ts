@@ -1,10 +1,18 @@
-import { type AttributeState, type ChangeId, type EntryState, elementKey, type Value } from "@concordat/crdt";
+import {
+  ASSIGNED,
+  type AttributeState,
+  type ChangeId,
+  type EntryState,
+  elementKey,
+  STANDING,
+  type Value,
+} from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import { visibleValues } from "../constraint/ruled-values.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
-import { ASSIGNED, assignmentNote } from "../merge-type/counter-assignments.js";
+import { assignmentNote } from "../merge-type/counter-assignments.js";
 import { writeNamed } from "../merge-type/merge-type-writes.js";
-import { STANDING, type Standing, standingsOf } from "../merge-type/visible-state.js";
+import { type Standing, standingsOf } from "../merge-type/visible-state.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 
 export interface StandingWrite {

@@ -1,5 +1,6 @@
 import {
   type AttributeState,
+  COMBINED_STANDING,
   type LiveEntry,
   MERGE_KINDS,
   type RegisterState,
@@ -8,7 +9,6 @@ import {
 } from "@concordat/crdt";
 import type { EntryContent } from "../api/entry.js";
 import type { Mask } from "../constraint/mask.js";
-import { COMBINED_STANDING } from "../merge-type/visible-state.js";
 import { VersionHash } from "./version-hash.js";
 
 /**

@@ -1,4 +1,5 @@
 import {
+  ASSIGNED,
   type AttributeState,
   type ChangeId,
   causalChangesOfAttribute,
@@ -9,7 +10,6 @@ import {
   type ValueBytes,
 } from "@concordat/crdt";
 import { countedRowsOf } from "../../merge-type/client-counts.js";
-import { ASSIGNED } from "../../merge-type/counter-assignments.js";
 import { type CreationKey, creationKeyOf } from "./creation-key.js";
 import { counterIn, type Field, type HeldContent, heldVersions, typeOf, versionsByPart } from "./fields.js";
 import type { EntryRules } from "./record-rules.js";

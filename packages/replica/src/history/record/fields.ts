@@ -5,6 +5,7 @@ import {
   deletedWith,
   type EntryState,
   isElsewhere,
+  isHiddenNote,
   liveCreations,
   type MergeKind,
   newestChangeOf,
@@ -77,7 +78,7 @@ export const typeOf = (declared: DeclaredMerge, states: readonly (AttributeState
   for (const state of states) {
     const kind = (state && visibleKind(visibleState(state, undefined))) ?? "register";
     if (kind === "set" || kind === "map" || kind === "counter") return kind;
-    if (kind !== "register" && !kind.startsWith("x.concordat/")) return "custom";
+    if (kind !== "register" && !isHiddenNote(kind)) return "custom";
   }
   return "register";
 };

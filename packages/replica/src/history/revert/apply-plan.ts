@@ -1,6 +1,7 @@
 import {
   type AttributeState,
   type ChangeId,
+  COUNTED,
   deletedEntry,
   type ElementKey,
   type EntryState,
@@ -8,7 +9,7 @@ import {
 } from "@concordat/crdt";
 import { visibleCopy } from "../../batch/write-attribute.js";
 import type { DeclaredMerges } from "../../database/constraint-index.js";
-import { COUNTED, carriedCounts } from "../../merge-type/client-counts.js";
+import { carriedCounts } from "../../merge-type/client-counts.js";
 import {
   changeElements,
   withPlainValue,

@@ -1,5 +1,4 @@
-import { APART, causalChangesOfAttribute, type NamedKind, versionsOf } from "@concordat/crdt";
-import { FOLLOWS } from "../../constraint/retimed-value.js";
+import { APART, causalChangesOfAttribute, FOLLOWS, type NamedKind, versionsOf } from "@concordat/crdt";
 import { isRevert, type LoggedChange, microsOf } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
 import { lifetimesOf } from "../read/lifetimes.js";
