@@ -1,0 +1,49 @@
+import type { ServerUuid } from "@concordat/crdt";
+import type { Cursor } from "@concordat/protocol";
+import type { WriteBatch } from "../../batch/write-batch.js";
+import type { CommitBuilder } from "../../database/commit-builder.js";
+import type { AppliedGroup } from "./step-group.js";
+
+/**
+ * The policy by which a stream is applied. `pull.ts` chooses one of the modes in `pull-modes.ts` for each stream, and
+ * `AppliedStream` does what all of them have in common.
+ */
+export interface PullMode {
+  /** Whether to trust what the supplier reports about purges and about this node's changes. */
+  readonly isTrusted: boolean;
+
+  /** Adds one group of received entries to `batch`. The caller holds the write lock. */
+  merge(batch: WriteBatch, group: AppliedGroup): Promise<void>;
+  /** Returns an error once the mode has left something out. Neither the cursor nor the version vector advances then. */
+  shortfall?(): Error | undefined;
+  /** Returns whether a local purge since the request has made the stream unsafe to apply. */
+  isOutdated(): boolean;
+
+  /** Returns whether the next commit may store the cursor that it reaches. `isEnd` is true for the last commit. */
+  advancesCursor(isEnd: boolean): boolean;
+  /**
+   * Returns whether the stream can continue. Only a mode that tracks its own progress defines this. Any other stream
+   * continues as long as no other pull has moved the stored cursor.
+   */
+  continues?(): boolean;
+
+  /** What the last commit claims, besides raising this node's rows to those of the supplier. */
+  readonly claim: StreamClaim;
+
+  /** Called after each durable commit, unless something has been left out. */
+  onCommitted?(cursor: Cursor | undefined, isEnd: boolean): void;
+  /** Called once the whole stream has been applied, without the write lock. */
+  finish?(): Promise<void>;
+}
+
+/** How a mode changes the commit that ends a stream. */
+export interface StreamClaim {
+  /** Stages the mode's last changes to entries, before any row rises. */
+  prepare?(batch: WriteBatch): Promise<void>;
+  /** The servers whose rows must not rise, because some of their changes were not merged. */
+  readonly withheld?: ReadonlySet<ServerUuid>;
+  /** Whether this node adopts the supplier's `purged` times as well as its `seen` times. */
+  readonly adoptsPurges?: boolean;
+  /** Adds the mode's own rows, after the supplier's rows have been adopted. */
+  addRows?(builder: CommitBuilder): void;
+}

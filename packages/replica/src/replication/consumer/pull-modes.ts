@@ -1,0 +1,136 @@
+import { diffRuv, PartedRuv, type Ruv, seenIn, withoutWithdrawn } from "@concordat/crdt";
+import { readEntryKind } from "@concordat/protocol";
+import type { WriteBatch } from "../../batch/write-batch.js";
+import type { Database } from "../../database/database.js";
+import { withdrawnChanges } from "../../lineage/own-history.js";
+import { purgeAsSupplier } from "../../purge/purge.js";
+import type { AtSite } from "../site/at-site.js";
+import type { FromSite } from "../site/from-site.js";
+import type { ApplyingContext } from "./applied-stream.js";
+import { applyEntries, mergedParts, mergeStates } from "./apply-entries.js";
+import type { PullMode } from "./pull-mode.js";
+import type { BegunStream } from "./pull-request.js";
+import type { Rejoin } from "./rejoin.js";
+import type { ReceivedEntry } from "./step-group.js";
+
+/** A stream that has begun, with the database that it is applied to. */
+export interface PulledStream {
+  readonly context: ApplyingContext;
+  readonly database: Database;
+  readonly begin: BegunStream;
+  /** This node's version vector when it sent the request. */
+  readonly askedRuv: Ruv;
+}
+
+/** The usual mode between two full nodes, neither of which has missed a deletion that the other has purged. */
+export const incrementalMode = (stream: PulledStream): PullMode => ({
+  isTrusted: true,
+  merge: async (batch, { entries }) => {
+    await applyUnlessWithdrawn(batch, entries, stream.begin);
+    settleDeletions(stream, batch, entries);
+  },
+  isOutdated: () => isSupplierLagging(stream) || hasPurgedBeyondRequest(stream),
+  advancesCursor: () => true,
+  claim: {},
+});
+
+/**
+ * The mode for a full node that does not pull from this node, and has missed deletions that this node has already
+ * purged. What this node has seen and no longer stores stays deleted.
+ */
+export const laggingSourceMode = (stream: PulledStream): PullMode => ({
+  isTrusted: true,
+  merge: async (batch, { entries }) => {
+    const seen = { ours: seenIn(stream.database.state.ruv), theirs: () => 0 };
+    await stream.context.joining.merge(batch, mergedParts(entries), seen);
+    settleDeletions(stream, batch, entries);
+  },
+  isOutdated: () => hasPurgedBeyondRequest(stream),
+  advancesCursor: () => true,
+  claim: {},
+});
+
+/**
+ * The mode for a full copy, after this node has missed deletions that the supplier has purged. The copy tracks its own
+ * progress, and infers deletions, so no purge can outdate it.
+ */
+export const rejoinMode = (stream: PulledStream, copy: Rejoin): PullMode => ({
+  isTrusted: true,
+  merge: async (batch, group) => {
+    await copy.merge(batch, group, stream.begin);
+    settleDeletions(stream, batch, group.entries);
+  },
+  isOutdated: () => false,
+  advancesCursor: (isEnd) => isEnd,
+  continues: () => copy.continuesIn(stream.database),
+  // A node that missed the supplier's purged deletions then needs a full copy from this node too.
+  claim: { adoptsPurges: true, addRows: (builder) => copy.claim(builder) },
+  onCommitted: (cursor) => copy.committed(cursor),
+  finish: () => {
+    // This node now covers everything that the supplier has purged, so the purge can be completed.
+    stream.database.purgedAsSupplier = PartedRuv.EMPTY;
+    return purgeAsSupplier(stream.context, stream.database, stream.begin.ruv);
+  },
+});
+
+/** The mode in which a site pulls from its full node. */
+export const atSiteMode = (stream: PulledStream, site: AtSite): PullMode => ({
+  isTrusted: true,
+  merge: (batch, { entries }) => site.merge(batch, mergedParts(entries)),
+  isOutdated: () => isSupplierLagging(stream) || hasPurgedBeyondRequest(stream),
+  advancesCursor: () => true,
+  claim: { prepare: (batch) => site.end(batch) },
+});
+
+/**
+ * The mode in which a full node pulls from a site. The site may have missed purged deletions, and its changes may have
+ * to wait for an operator's decision.
+ */
+export const fromSiteMode = (stream: PulledStream, site: FromSite): PullMode => ({
+  isTrusted: false,
+  merge: (batch, { entries }) => site.merge(batch, mergedParts(entries)),
+  shortfall: () => site.shortfall,
+  isOutdated: () => hasPurgedBeyondRequest(stream),
+  advancesCursor: () => site.uncovered.size === 0,
+  claim: { withheld: site.uncovered },
+  onCommitted: (cursor, isEnd) => {
+    if (isEnd) site.end(cursor, stream.begin.ruv, stream.context.clock.wallMicros());
+  },
+});
+
+/**
+ * Applies received entries without the changes that this node has withdrawn. It already has those under a new server
+ * UUID, so they would count twice. See section 6 of the data model.
+ */
+const applyUnlessWithdrawn = async (
+  batch: WriteBatch,
+  entries: readonly ReceivedEntry[],
+  { ruv, servers }: BegunStream,
+): Promise<void> => {
+  const isWithdrawn = await withdrawnChanges(batch.database, ruv);
+  if (isWithdrawn === undefined) return applyEntries(batch, entries, servers);
+  const seen = seenIn(batch.database.state.ruv);
+  const states = mergedParts(entries).flatMap((state) => withoutWithdrawn(state, isWithdrawn, seen) ?? []);
+  return mergeStates(batch, states);
+};
+
+/** Decides which updates lost to a deletion. Full nodes do that among themselves, so the modes for sites skip it. */
+const settleDeletions = (
+  { begin, context, database }: PulledStream,
+  batch: WriteBatch,
+  entries: readonly ReceivedEntry[],
+): void => {
+  const mayHaveTwins = database.withdrawn.size > 0 && database.hasCombined;
+  const open = entries.filter(({ record }) => mayHaveTwins || readEntryKind(record) === "tombstone");
+  context.joining.settle(batch, mergedParts(open), seenIn(begin.ruv));
+};
+
+/** Returns whether the supplier could revive entries whose deletions this node has purged. */
+const isSupplierLagging = ({ begin, database }: PulledStream): boolean => {
+  const { kind } = diffRuv(database.state.ruv, begin.ruv);
+  return kind === "supplier-lags" || kind === "critical";
+};
+
+/** Returns whether the supplier could resend a purged tombstone, which would delete an entry that was created again. */
+const hasPurgedBeyondRequest = ({ askedRuv, database }: PulledStream): boolean =>
+  diffRuv(askedRuv, database.state.ruv).kind === "consumer-lags";
