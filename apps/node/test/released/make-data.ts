@@ -12,6 +12,7 @@ import { packFolder } from "./folder-archive.js";
 import { makeCluster } from "./make-cluster.js";
 import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
+import { makeHistory } from "./make-history.js";
 import { makeNodeFiles } from "./make-node-files.js";
 import { SCHEMA } from "./released-schema.js";
 import { shownCommands } from "./shown-commands.js";
@@ -67,6 +68,9 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
 
 write("cluster.json", await makeCluster(folder("cluster")));
 archive("cluster");
+
+write("history.json", await makeHistory(folder("history-node")));
+archive("history-node");
 
 const [killed, stopped, partner] = [folder("killed-node"), folder("stopped-node"), folder("partner")];
 for (const directory of [killed, partner]) mkdirSync(directory);

@@ -4,6 +4,7 @@ import { type Channel, channelPair, ProtocolError } from "@concordat/protocol";
 import { openReplica, type PartnerOptions, type Replica, type ReplicaOptions, systemClock } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
+import { exchangeBootMarker } from "../testing/boot-marker.js";
 import { SCHEMA } from "./released-schema.js";
 
 /**
@@ -128,8 +129,10 @@ aheadMs += 8 * DAY_MS;
 await sync(a, b, c);
 for (const { replica } of [a, b, c]) await replica.purge();
 
-// Roll the disk back, so that the replica recovers from the fork under a new server UUID.
+// Roll the disk back together with its boot marker, as a snapshot with memory would. The replica then recovers from the
+// fork under a new server UUID.
 await a.replica.close();
+const marker = await exchangeBootMarker(directory);
 const snapshot = `${directory}.snapshot`;
 await cp(directory, snapshot, { recursive: true, filter: (path) => !path.endsWith(".sock") });
 await reopen(a);
@@ -139,6 +142,7 @@ await a.replica.close();
 await rm(directory, { recursive: true });
 await cp(snapshot, directory, { recursive: true });
 await rm(snapshot, { recursive: true });
+await exchangeBootMarker(directory, marker);
 await reopen(a);
 await a.replica.modify(counted, { title: "written again by A", hits: { increment: 100 } });
 const former: ServerUuid = a.replica.serverUuid;

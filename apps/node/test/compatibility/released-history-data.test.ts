@@ -1,0 +1,73 @@
+import { readFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { HISTORY_RELEASES } from "../released/releases.js";
+import { HISTORY_PORT, type StoredHistory, shownHistory } from "../released/shown-history.js";
+import { withApiPort } from "../testing/api-port.js";
+import { advanceClock } from "../testing/clock-shift.js";
+import { eventually } from "../testing/eventually.js";
+import { isFree } from "../testing/free-port.js";
+import { TestNode } from "../testing/node.js";
+import { unpackReleased } from "../testing/released-node.js";
+
+describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (release) => {
+  const stored: StoredHistory = JSON.parse(
+    readFileSync(new URL(`../released/${release}/history.json`, import.meta.url), "utf8"),
+  );
+  const { tea, order, line } = stored.uuids;
+  let directory: string;
+  let node: TestNode;
+
+  beforeEach(async () => {
+    // Another test run on this machine may be using the stored port.
+    await eventually(() => isFree(HISTORY_PORT), Boolean);
+    advanceClock(Date.parse(stored.shownAt) - Date.now());
+    directory = await unpackReleased(release, "history-node");
+    node = TestNode.inDirectory(directory, HISTORY_PORT);
+  });
+
+  afterEach(async () => {
+    await node.destroy();
+    await rm(directory, { recursive: true, force: true });
+  });
+
+  const startAndExpectContent = async (): Promise<void> => {
+    const scrape = await withApiPort(node);
+    await node.start();
+    expect(await shownHistory(async (...args) => (await node.run(...args)).stdout)).toMatchObject(stored.shown);
+    expect((await node.verify()).problems).toEqual([]);
+    expect([await scrape(stored.token), await scrape(stored.token, "/v1/entries")]).toEqual([200, 403]);
+  };
+
+  it("opens with its entries, its history, its cluster token and the changes of all its writers", async () => {
+    await startAndExpectContent();
+    expect((await node.entry(tea)).attributes).toMatchObject({ price: 480, stock: 10 });
+    expect((await node.status()).ruv.length).toBeGreaterThanOrEqual(3);
+  });
+
+  it("is rebuilt from the backup with its identity", async () => {
+    const certificate = await node.certificate();
+    await rm(join(directory, "data"), { recursive: true });
+    await node.json("restore", join(directory, "identity.concordat"), "--with-identity");
+    await startAndExpectContent();
+    expect(await node.certificate()).toBe(certificate);
+  });
+
+  it("enforces the compound key, and deletes a child with its parent", async () => {
+    await node.start();
+    await expect(node.put({ kind: "order", shop: "bern", number: 1001 })).rejects.toThrow(/number/);
+    await node.put({ kind: "order", shop: "chur", number: 1001 });
+    await node.remove(order);
+    expect(await node.has(line)).toBe(false);
+  });
+
+  it("reverts the stored revert, and then restores the same entries again", async () => {
+    await node.start();
+    const { attributes } = await node.entry(order);
+    const undone = await node.json<{ revert: { id: string } }>("revert", stored.restoringRevert, "--yes");
+    expect([await node.has(order), await node.has(line)]).toEqual([false, false]);
+    await node.json("revert", undone.revert.id, "--yes");
+    expect([(await node.entry(order)).attributes, await node.has(line)]).toEqual([attributes, true]);
+  });
+});
