@@ -23,6 +23,7 @@ export default {
   sortEntryPoints: false,
   searchInComments: true,
   searchInDocuments: true,
+  excludeInternal: true,
   disableSources: true,
   includeHierarchySummary: false,
   highlightLanguages: [

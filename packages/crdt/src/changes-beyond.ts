@@ -36,7 +36,11 @@ export const withoutWithdrawn = (
   return left && left.kind !== entry.kind ? entry : left;
 };
 
-/** Returns `entry` with only the changes that `keep` accepts, or `undefined` if it accepts none. */
+/**
+ * Returns `entry` with only the changes that `keep` accepts, or `undefined` if it accepts none.
+ *
+ * @internal
+ */
 export const keptChanges = (entry: EntryState, keep: (change: ChangeId) => boolean): EntryState | undefined => {
   const kept = (register: RegisterState) => filteredRegister(register, ({ changeId }) => keep(changeId));
   const filter: AttributeFilter = {

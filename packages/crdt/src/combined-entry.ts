@@ -37,7 +37,11 @@ export const combinedEntry = (creations: readonly EntryState[], visibleOf: Shown
   return withoutMarks({ kind: "live", uuid, createdAt, conflictOf: undefined, attributes });
 };
 
-/** Returns the name of the area attribute if the creation is marked `APART`, and otherwise `undefined`. */
+/**
+ * Returns the name of the area attribute if the creation is marked `APART`, and otherwise `undefined`.
+ *
+ * @internal
+ */
 export const apartBy = ({ attributes }: EntryState): string | undefined =>
   [...attributes].find(([, { named }]) => named?.has(APART))?.[0];
 
@@ -55,7 +59,11 @@ export const liveCreations = (creations: readonly EntryState[]): LiveEntry[] => 
   });
 };
 
-/** Returns the live creations that are not part of the entry, because they are kept apart in another area. */
+/**
+ * Returns the live creations that are not part of the entry, because they are kept apart in another area.
+ *
+ * @internal
+ */
 export const creationsApart = (creations: readonly EntryState[]): EntryState[] => {
   const live: readonly EntryState[] = liveCreations(creations);
   return creations.filter((one) => one.kind === "live" && !live.includes(one));

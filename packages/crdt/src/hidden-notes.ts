@@ -70,6 +70,8 @@ export const FOLLOWS: NamedKind = "x.concordat/follows";
 /**
  * A hidden note next to the area of a creation. A creation with this note forms one entry only with the creations of
  * its UUID that are in the same area. See section 10 of the data model.
+ *
+ * @internal
  */
 export const APART: NamedKind = "x.concordat/apart";
 

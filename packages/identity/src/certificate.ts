@@ -88,6 +88,8 @@ export const readCertificate = (input: Uint8Array | string): Certificate => {
 /**
  * Returns whether a certificate can authenticate a node without any verification by the TLS library. It must pass
  * `readCertificate`, and have no unknown critical extension. The validity period is not checked.
+ *
+ * @internal
  */
 export const isNodeCertificate = (der: Uint8Array): boolean => {
   try {

@@ -27,7 +27,11 @@ export interface Invitation extends InvitationTerms {
   readonly usedBy: string | undefined;
 }
 
-/** An invitation as its inviter stores it. It includes the token's secret. */
+/**
+ * An invitation as its inviter stores it. It includes the token's secret.
+ *
+ * @internal
+ */
 export interface StoredInvitation {
   readonly token: JoinToken;
   readonly terms: InvitationTerms;

@@ -6,8 +6,16 @@ import type { Areas, AskedAreas } from "./areas.js";
  */
 const EMPTY_AREA = "x.concordat/retired";
 
-/** The rights of a site that has been told to retire: it writes nothing and receives nothing. */
+/**
+ * The rights of a site that has been told to retire: it writes nothing and receives nothing.
+ *
+ * @internal
+ */
 export const RETIRED_RIGHTS: AskedAreas = { reads: [EMPTY_AREA], writes: [] };
 
-/** Returns whether a site with these rights has been told to retire. */
+/**
+ * Returns whether a site with these rights has been told to retire.
+ *
+ * @internal
+ */
 export const isRetiring = ({ reads }: Pick<Areas, "reads">): boolean => reads.length === 1 && reads[0] === EMPTY_AREA;

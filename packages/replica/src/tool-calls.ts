@@ -97,7 +97,11 @@ async function* visitEach(replica: Replica, visitor: EntryVisitor): AsyncGenerat
   }
 }
 
-/** Returns the attribute that holds the area of an entry, or `undefined` if the cluster has no sites. */
+/**
+ * Returns the attribute that holds the area of an entry, or `undefined` if the cluster has no sites.
+ *
+ * @internal
+ */
 export const areaAttributeOf = (replica: Replica): string | undefined => (replica as ReplicaHandle).areaAttribute();
 
 /**

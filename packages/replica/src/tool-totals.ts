@@ -12,7 +12,11 @@ import type { ReplicaHandle } from "./replica-handle.js";
 import { attributesByKind } from "./tool-calls.js";
 import { isOfKind } from "./view/kind-view.js";
 
-/** The options of `totalsOfEntries`. */
+/**
+ * The options of `totalsOfEntries`.
+ *
+ * @internal
+ */
 export interface EntryTotalsOptions {
   /** Restricts the totals to the entries of this declared kind. */
   readonly kind?: string | undefined;
@@ -40,6 +44,7 @@ export interface EntryTotalsOptions {
  *
  * @throws ReplicaError `invalid_argument` for too many groups, an unknown time zone, or a period of a value that is not
  * a date.
+ * @internal
  */
 export const totalsOfEntries = async (replica: Replica, options: EntryTotalsOptions): Promise<readonly Group[]> => {
   const { kinds = {}, queries } = replica as Partial<ReplicaHandle>;

@@ -5,7 +5,11 @@ import { constants, tmpdir, uptime } from "node:os";
 import { join } from "node:path";
 import { quoteFor, type Shell } from "./shell-quoting.js";
 
-/** The abilities in which Linux, macOS and Windows differ. */
+/**
+ * The abilities in which Linux, macOS and Windows differ.
+ *
+ * @internal
+ */
 export interface SystemAbilities {
   /** Whether a directory can be synced. On Windows it cannot, and NTFS journals the directory entries instead. */
   readonly syncsDirectories: boolean;
@@ -52,13 +56,21 @@ const WINDOWS: SystemAbilities = {
 const isWindows = (): boolean => process.platform === "win32";
 const isMacos = (): boolean => process.platform === "darwin";
 
-/** Returns the abilities of this operating system. Other Unix systems are treated like Linux. */
+/**
+ * Returns the abilities of this operating system. Other Unix systems are treated like Linux.
+ *
+ * @internal
+ */
 export const systemAbilities = (): SystemAbilities => {
   if (isWindows()) return WINDOWS;
   return isMacos() ? MACOS : LINUX;
 };
 
-/** Returns the size of a pointer in this process, in bytes. */
+/**
+ * Returns the size of a pointer in this process, in bytes.
+ *
+ * @internal
+ */
 export const pointerBytes = (): 4 | 8 => (["arm", "ia32", "mips", "mipsel", "ppc"].includes(process.arch) ? 4 : 8);
 
 /**
@@ -66,6 +78,8 @@ export const pointerBytes = (): 4 | 8 => (["arm", "ia32", "mips", "mipsel", "ppc
  *
  * Windows uses access control lists instead, and Node.js reports every file there as accessible to all users. The bits
  * for the group and for other users are therefore cleared. `restrictToOwner` protects files on Windows.
+ *
+ * @internal
  */
 export const effectiveMode = (mode: number): number => (isWindows() ? mode & ~0o077 : mode);
 
@@ -77,6 +91,8 @@ const TRUSTED_ACCOUNTS = ["S-1-3-4", "S-1-5-18", "S-1-5-32-544"];
  * inherit the restriction. On other systems, this function does nothing.
  *
  * If the access control list cannot be set, for example on a FAT volume, the process emits a warning and continues.
+ *
+ * @internal
  */
 export const restrictToOwner = async (directory: string): Promise<void> => {
   if (!isWindows()) return;
@@ -92,10 +108,18 @@ export const restrictToOwner = async (directory: string): Promise<void> => {
   );
 };
 
-/** Returns the shell of this operating system: PowerShell on Windows, and a POSIX shell elsewhere. */
+/**
+ * Returns the shell of this operating system: PowerShell on Windows, and a POSIX shell elsewhere.
+ *
+ * @internal
+ */
 export const systemShell = (): Shell => (isWindows() ? "powershell" : "posix");
 
-/** Quotes `word` as one argument for the shell of this operating system, if necessary. */
+/**
+ * Quotes `word` as one argument for the shell of this operating system, if necessary.
+ *
+ * @internal
+ */
 export const shellWord = (word: string): string => quoteFor(systemShell(), word);
 
 const DISK_FULL_NAMES: readonly unknown[] = ["ENOSPC", "EDQUOT", "EFBIG"];
@@ -105,6 +129,8 @@ const WINDOWS_DISK_FULL: readonly unknown[] = [39, 112, 223, 1295];
 /**
  * Returns whether an error means that the disk is full, or that a quota or a file size limit has been reached. Node.js
  * reports the error's name as `code`, and native libraries such as LMDB report the operating system's number.
+ *
+ * @internal
  */
 export const isDiskFull = (error: unknown): boolean => {
   const { code, errno } = Object(error) as { readonly code?: unknown; readonly errno?: unknown };
@@ -115,7 +141,11 @@ export const isDiskFull = (error: unknown): boolean => {
   return [ENOSPC, EDQUOT, EFBIG].some((number) => code === number || errno === -number);
 };
 
-/** A directory for the current user's files that must not outlive a reboot. */
+/**
+ * A directory for the current user's files that must not outlive a reboot.
+ *
+ * @internal
+ */
 export interface MarkerPlace {
   /** A directory that does not have to exist yet. */
   readonly directory: string;
@@ -137,6 +167,8 @@ const TMPFS_MAGIC = 0x01021994;
  * macOS and Windows have no file system in memory, so they use the user's temporary directory. A snapshot of the system
  * disk contains that directory, but restoring the snapshot requires a reboot, which invalidates the markers. Linux does
  * not fall back to the temporary directory, because a container's files can be restored without a reboot.
+ *
+ * @internal
  */
 export const systemMarkerPlace = (): MarkerPlace | undefined => {
   const userId = process.geteuid?.();

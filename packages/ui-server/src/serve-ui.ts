@@ -15,7 +15,11 @@ export interface ServeUiOptions extends Pick<UiAppOptions, "source" | "onEntry">
   readonly directory: string;
 }
 
-/** A running web UI. */
+/**
+ * A running web UI.
+ *
+ * @internal
+ */
 export interface ServedUi {
   /** The single-use link to the web UI. */
   readonly url: string;

@@ -2,7 +2,11 @@ import type { StatusJson } from "@concordat/http-api/json";
 import { systemShell } from "@concordat/storage/operating-system";
 import type { Shell } from "@concordat/storage/shell-quoting";
 
-/** What the web UI may do on a node. The web UI offers no other actions. */
+/**
+ * What the web UI may do on a node. The web UI offers no other actions.
+ *
+ * @internal
+ */
 export interface UiCapabilities {
   /** The shell for which the web UI quotes the commands that it prints. */
   readonly shell: Shell;
@@ -30,7 +34,11 @@ export interface UiCapabilities {
   readonly manageTokens: boolean;
 }
 
-/** The facts about a daemon that determine its capabilities. */
+/**
+ * The facts about a daemon that determine its capabilities.
+ *
+ * @internal
+ */
 export interface DaemonFacts {
   /** The node's role. It is `unjoined` before the node invites or joins another, and `none` if it can do neither. */
   readonly role: "administrator" | "writer" | "reader" | "unjoined" | "none";

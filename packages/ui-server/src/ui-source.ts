@@ -2,7 +2,11 @@ import type { NodeStatusJson } from "@concordat/http-api/json";
 import type { ImportTarget } from "@concordat/import";
 import type { UiCapabilities } from "./ui-capabilities.js";
 
-/** The answer to the web UI's `GET api/overview`. A source for a daemon adds its members, invitations and schema. */
+/**
+ * The answer to the web UI's `GET api/overview`. A source for a daemon adds its members, invitations and schema.
+ *
+ * @internal
+ */
 export interface UiOverview {
   /** The current time on the node's machine, in ISO 8601. */
   readonly at: string;

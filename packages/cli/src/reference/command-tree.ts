@@ -40,7 +40,11 @@ export const commandTree = (command: Command, path: readonly string[] = []): Com
   isHidden: command.parent?.createHelp().visibleCommands(command.parent).includes(command) === false,
 });
 
-/** Returns a copy of the tree without its hidden commands. */
+/**
+ * Returns a copy of the tree without its hidden commands.
+ *
+ * @internal
+ */
 export const withoutHidden = (node: CommandNode): CommandNode => ({
   ...node,
   subcommands: node.subcommands.filter(({ isHidden }) => !isHidden).map(withoutHidden),

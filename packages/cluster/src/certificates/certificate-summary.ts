@@ -1,6 +1,10 @@
 import { type ParsedCertificate, parseCertificate } from "@concordat/identity/x509";
 
-/** The fingerprint and the validity period of a certificate. */
+/**
+ * The fingerprint and the validity period of a certificate.
+ *
+ * @internal
+ */
 export type CertificateSummary = Pick<ParsedCertificate, "fingerprintSha256" | "notBeforeMs" | "notAfterMs">;
 
 /** Summaries are cached, because every status lists all accepted certificates and they rarely change. */

@@ -8,6 +8,8 @@ export const sitesPath = (directory: string): string => join(directory, "sites.j
 
 /**
  * Returns the path of the file with the cluster's API tokens and the expectations of sites. Only full nodes have it.
+ *
+ * @internal
  */
 export const clusterSettingsPath = (directory: string): string => join(directory, "cluster-settings.json");
 

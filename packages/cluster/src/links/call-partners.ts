@@ -21,6 +21,7 @@ const PAUSE_MS_MAX = 10_000;
  * connections. Nothing is dialled after `close`.
  *
  * @param serve supplies changes over a connection, and resolves when the connection closes
+ * @internal
  */
 export const callPartners = (
   certificates: NodeCertificates,

@@ -10,6 +10,8 @@ import type { SpreadDialling } from "./spread-dialling.js";
 /**
  * Returns a dialler that uses the current certificates for each connection. For an outbound-only partner, it waits for
  * an incoming connection from `calls` instead.
+ *
+ * @internal
  */
 export const dialWith =
   (certificates: NodeCertificates, calls: Calls, dialling: SpreadDialling): Dial =>
@@ -24,14 +26,22 @@ export const dialWith =
     });
   };
 
-/** Creates the holder of the connections from outbound-only partners. `replica` returns the replica once it is open. */
+/**
+ * Creates the holder of the connections from outbound-only partners. `replica` returns the replica once it is open.
+ *
+ * @internal
+ */
 export const callsOf = (replica: () => Replica | undefined): Calls =>
   new Calls((partner) => {
     const open = replica();
     return (open && memberLinksOf(open).linkTo(partner)?.keepsSpare) ?? true;
   });
 
-/** Accepts reverse connections only from outbound-only nodes. Any other node can be dialled directly. */
+/**
+ * Accepts reverse connections only from outbound-only nodes. Any other node can be dialled directly.
+ *
+ * @internal
+ */
 export const takeCallsTo =
   (calls: Calls) =>
   (channel: Channel): void => {

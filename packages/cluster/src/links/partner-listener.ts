@@ -2,6 +2,8 @@ import type { TlsListener } from "@concordat/protocol/tls";
 
 /**
  * Listens for partners on the configured port, and on additional ports while the node is being renamed to another port.
+ *
+ * @internal
  */
 export class PartnerListener implements TlsListener {
   readonly #open: (port: number | undefined) => Promise<TlsListener>;

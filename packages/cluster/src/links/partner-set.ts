@@ -4,12 +4,18 @@ import { Bandwidth } from "@concordat/protocol/tls";
 import type { PartnerOptions } from "@concordat/replica";
 import { knownFingerprint } from "../certificates/known-fingerprint.js";
 
-/** Opens a connection on which this node can pull from a partner. */
+/**
+ * Opens a connection on which this node can pull from a partner.
+ *
+ * @internal
+ */
 export type Dial = (partner: PartnerConfig, signal: AbortSignal) => Promise<Channel>;
 
 /**
  * Converts partner configurations to replica options. An unchanged partner keeps the same options object, and therefore
  * its link.
+ *
+ * @internal
  */
 export class PartnerSet {
   readonly #dial: Dial;

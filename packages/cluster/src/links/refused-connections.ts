@@ -1,6 +1,10 @@
 import type { TlsRefusal } from "@concordat/protocol/tls";
 
-/** A group of refused connections that share a reason and a remote address. */
+/**
+ * A group of refused connections that share a reason and a remote address.
+ *
+ * @internal
+ */
 export interface RefusedConnection {
   /** The code of the `ProtocolError`. */
   readonly code: string;
@@ -23,7 +27,11 @@ interface Remembered extends RefusedConnection {
 const KINDS_MAX = 16;
 const REMIND_AFTER_MS = 60_000;
 
-/** Remembers a bounded number of recently refused connections, grouped by reason and address. */
+/**
+ * Remembers a bounded number of recently refused connections, grouped by reason and address.
+ *
+ * @internal
+ */
 export class RefusedConnections {
   readonly #byKind = new Map<string, Remembered>();
 

@@ -21,7 +21,11 @@ export interface ReplicationListenerOptions {
   readonly onMeeting: (meeting: Meeting) => Promise<void>;
 }
 
-/** Starts the replication listener. Refused connections are logged and remembered for `status`. */
+/**
+ * Starts the replication listener. Refused connections are logged and remembered for `status`.
+ *
+ * @internal
+ */
 export const listenForPartners = ({
   replication: { bindAddress },
   port,

@@ -8,6 +8,8 @@ import type { PartnerSet } from "./partner-set.js";
  * The replica supplies all data to any partner that it does not know to be a site, and it learns about members at a
  * different moment than the listener does. An outbound-only node is therefore admitted only while the replica and the
  * membership agree on whether it is a site. A rejected node reconnects automatically.
+ *
+ * @internal
  */
 export const supplyWith =
   (replica: Replica, partners: PartnerSet, membership: Pick<MembershipService, "sites">): Replica["accept"] =>

@@ -1,7 +1,11 @@
 import { type Areas, isRetiring, type MembershipService } from "@concordat/membership";
 import { countAreas, type Replica } from "@concordat/replica";
 
-/** The areas of a cluster, as one node sees them. */
+/**
+ * The areas of a cluster, as one node sees them.
+ *
+ * @internal
+ */
 export interface AreaList {
   /** The attribute that holds the area of an entry. */
   readonly attribute: string;
@@ -11,7 +15,11 @@ export interface AreaList {
   readonly entriesWithoutArea: number;
 }
 
-/** The size of one area, and the sites that use it. */
+/**
+ * The size of one area, and the sites that use it.
+ *
+ * @internal
+ */
 export interface AreaUse {
   readonly area: string;
   readonly entries: number;
@@ -26,7 +34,11 @@ interface NamedSite {
   readonly site?: Areas | undefined;
 }
 
-/** Lists the areas with their entries and sites. It reads every entry. */
+/**
+ * Lists the areas with their entries and sites. It reads every entry.
+ *
+ * @internal
+ */
 export const listAreas = async (service: MembershipService, replica: Replica): Promise<AreaList> => {
   const attribute = service.areaAttribute ?? "area";
   const counts = await countAreas(replica, attribute);

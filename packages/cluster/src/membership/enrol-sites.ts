@@ -11,7 +11,11 @@ import {
 } from "@concordat/membership";
 import { readMembership, writeMembership } from "./membership-file.js";
 
-/** A site that reads the area `all` and the area with its name, and writes the latter. */
+/**
+ * A site that reads the area `all` and the area with its name, and writes the latter.
+ *
+ * @internal
+ */
 export interface EnrolledSite {
   readonly name: string;
   /** The directory for the site's key and membership. */
@@ -23,6 +27,7 @@ export interface EnrolledSite {
  * when it starts. This is for the project's own tests and benchmarks.
  *
  * @param directory The directory of an administrator that is not running.
+ * @internal
  */
 export const enrolSites = async (directory: string, sites: readonly EnrolledSite[]): Promise<void> => {
   const state = await readMembership(directory);

@@ -5,6 +5,7 @@ import { countAreas, domainRules, type Replica, type StatedRule } from "@concord
  * Creates an invitation and its token.
  *
  * @throws MembershipError, with the code `areas_invalid` if the schema makes the area attribute unusable
+ * @internal
  */
 export const inviteNode = async (
   service: MembershipService,
@@ -18,11 +19,19 @@ export const inviteNode = async (
   throw new MembershipError("areas_invalid", `${whyUnfit(rule.attribute)} ${remedy}`);
 };
 
-/** Returns whether an attribute's settings prevent it from holding the area of an entry. */
+/**
+ * Returns whether an attribute's settings prevent it from holding the area of an entry.
+ *
+ * @internal
+ */
 export const isUnfitForAreas = ({ rules }: { readonly rules?: Partial<StatedRule["rules"]> | undefined }): boolean =>
   rules?.default !== undefined || (rules?.merge ?? "register") !== "register";
 
-/** Returns the message for an attribute that cannot hold the area of an entry. */
+/**
+ * Returns the message for an attribute that cannot hold the area of an entry.
+ *
+ * @internal
+ */
 export const whyUnfit = (attribute: string): string =>
   `Sites select entries by the string stored in ${attribute}, so that attribute cannot have a default or a different merge type.`;
 
@@ -32,6 +41,8 @@ const COUNTED_MAX = 1_000_000;
 /**
  * Counts the entries that have no area and so stay on full nodes. Returns `undefined` if there are too many entries to
  * count quickly.
+ *
+ * @internal
  */
 export const entriesWithoutArea = async (replica: Replica, attribute: string): Promise<number | undefined> =>
   replica.status().totals.liveEntries > COUNTED_MAX

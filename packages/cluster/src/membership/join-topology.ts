@@ -60,6 +60,7 @@ const LOOK_INTERVAL_MS = 50;
  *
  * @throws MembershipError if the join is rejected, or ProtocolError if the inviter cannot be reached. If the error
  * occurs before this node is admitted, nothing has changed.
+ * @internal
  */
 export const joinTopology = async (
   service: MembershipService,

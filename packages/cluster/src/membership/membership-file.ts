@@ -35,6 +35,8 @@ const SITES_FILE = v.object({ statements: v.array(base64Bytes) });
 /**
  * Reads the membership files. Returns `undefined` if the node has never invited or joined another, and throws a
  * `CommandError` if a file cannot be read.
+ *
+ * @internal
  */
 export const readMembership = async (directory: string): Promise<MembershipState | undefined> => {
   const ofSites = await readKeptFile(

@@ -42,7 +42,11 @@ export interface MembershipEffects {
   readonly partners: PartnerSet;
 }
 
-/** Updates the listener and the configuration file when the node's origin changes. */
+/**
+ * Updates the listener and the configuration file when the node's origin changes.
+ *
+ * @internal
+ */
 export interface OriginKeeper {
   /** Listens on the port of another origin until the returned function is called. */
   readonly listenFor: (origin: Origin) => Promise<() => Promise<void>>;
@@ -56,7 +60,11 @@ const MEETING_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 5_000, frameTime
 /** Joins get longer timeouts, because the inviter connects back before it responds and both connections may be slow. */
 const JOIN_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 20_000, frameTimeoutMs: 60_000 };
 
-/** Manages the membership of a running node, and adds the members to the partners from `server.toml`. */
+/**
+ * Manages the membership of a running node, and adds the members to the partners from `server.toml`.
+ *
+ * @internal
+ */
 export class NodeMembership {
   readonly service: MembershipService;
   /** All connections that this node opens to other members go through this. */

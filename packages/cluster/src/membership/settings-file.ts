@@ -40,7 +40,11 @@ export const readSettings = async (
 export const writeSettings = (directory: string, settings: readonly Setting[]): Promise<void> =>
   writeKeptFile(clusterSettingsPath(directory), ABOUT, { statements: settings.map(({ bytes }) => toBase64(bytes)) });
 
-/** Returns the cluster tokens that the node in `directory` accepts according to its files. */
+/**
+ * Returns the cluster tokens that the node in `directory` accepts according to its files.
+ *
+ * @internal
+ */
 export const readClusterTokens = async (directory: string): Promise<readonly ClusterToken[]> => {
   // Skip everything about sites, because verifying the signatures of thousands of them takes seconds.
   const stored = await readSettings(directory, (encoded) => !isExpectation(encoded));

@@ -11,7 +11,11 @@ import type { Logger } from "../log/logger.js";
 import { type MemberOrigins, PartnerCertificates } from "./partner-certificates.js";
 import { Renewal, type RenewalEffects } from "./renewal.js";
 
-/** Manages the certificates of a running node and its partners, and exchanges them in `Hello` messages. */
+/**
+ * Manages the certificates of a running node and its partners, and exchanges them in `Hello` messages.
+ *
+ * @internal
+ */
 export class NodeCertificates {
   readonly partners: PartnerCertificates;
   readonly renewal: Renewal;

@@ -53,7 +53,11 @@ export interface PauseAnswer {
   readonly partners: readonly { readonly origin: string; readonly paused: boolean }[];
 }
 
-/** The response of `GET /v1/admin/features`. Versions up to 0.4.0 have neither this route nor any of the features. */
+/**
+ * The response of `GET /v1/admin/features`. Versions up to 0.4.0 have neither this route nor any of the features.
+ *
+ * @internal
+ */
 export interface FeaturesAnswer {
   readonly features: readonly string[];
 }

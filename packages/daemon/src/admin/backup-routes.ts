@@ -8,7 +8,11 @@ import { Hono } from "hono";
 import type { BackupRecord } from "../database/backup-record.js";
 import type { ScheduledBackups } from "../database/scheduled-backups.js";
 
-/** The response of `GET /v1/admin/backups`. */
+/**
+ * The response of `GET /v1/admin/backups`.
+ *
+ * @internal
+ */
 export interface BackupsAnswer {
   /** The directory into which this node writes backups. */
   readonly directory: string;
@@ -20,7 +24,11 @@ export interface BackupsAnswer {
   readonly files: readonly BackupFileJson[];
 }
 
-/** The time and the place of the newest backup. */
+/**
+ * The time and the place of the newest backup.
+ *
+ * @internal
+ */
 export interface LastBackupJson {
   readonly at: string;
   readonly entries: number;
@@ -28,7 +36,11 @@ export interface LastBackupJson {
   readonly origin?: string;
 }
 
-/** A backup in the node's backup directory. */
+/**
+ * A backup in the node's backup directory.
+ *
+ * @internal
+ */
 export interface BackupFileJson {
   readonly name: string;
   readonly createdAt: string;

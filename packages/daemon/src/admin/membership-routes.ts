@@ -95,12 +95,20 @@ export interface MemberJson {
   };
 }
 
-/** The response to a change of a site's rights, and the output of `members areas` and `members retire`. */
+/**
+ * The response to a change of a site's rights, and the output of `members areas` and `members retire`.
+ *
+ * @internal
+ */
 export interface SiteAnswer {
   readonly member: MemberJson;
 }
 
-/** The body of `POST /v1/admin/members/set`, which responds with the members. It has either `names` or `allSites`. */
+/**
+ * The body of `POST /v1/admin/members/set`, which responds with the members. It has either `names` or `allSites`.
+ *
+ * @internal
+ */
 export interface MemberSettingsRequest {
   /** The names or IDs of the sites to change. */
   readonly names?: readonly string[] | undefined;
@@ -109,7 +117,11 @@ export interface MemberSettingsRequest {
   readonly expectEveryMs: number;
 }
 
-/** The response of `GET /v1/admin/areas`, and the output of `concordat areas --json`. */
+/**
+ * The response of `GET /v1/admin/areas`, and the output of `concordat areas --json`.
+ *
+ * @internal
+ */
 export type AreasAnswer = AreaList;
 
 /** An invitation as the admin API returns it, without its token. */

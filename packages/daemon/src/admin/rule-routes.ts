@@ -32,7 +32,11 @@ export interface RuleAnswer {
   readonly breaks: number;
 }
 
-/** The response to a change of the history settings. */
+/**
+ * The response to a change of the history settings.
+ *
+ * @internal
+ */
 export interface HistoryAnswer {
   /** It is absent if history has never been turned on. */
   readonly history?: HistoryStatus | undefined;

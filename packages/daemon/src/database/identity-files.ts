@@ -34,7 +34,11 @@ const FILES = [
 /** Names come from a backup file, so the pattern must not allow a path that leaves the directory. */
 const TOKEN_FILE = /^tokens\/\w[\w.-]*\.json$/;
 
-/** Returns the options for a backup that includes the identity of the node whose files are in `dbPath`. */
+/**
+ * Returns the options for a backup that includes the identity of the node whose files are in `dbPath`.
+ *
+ * @internal
+ */
 export const identityBackupOptions = async (dbPath: string, origin: string | undefined): Promise<BackupOptions> => {
   const tokens = (await readdir(join(dbPath, "tokens")).catch(ignoreMissing)) ?? [];
   const identity: Record<string, string> = {};
@@ -49,6 +53,7 @@ export const identityBackupOptions = async (dbPath: string, origin: string | und
  * Checks that the node of `config` can take the identity in a backup, and returns the files. It changes nothing.
  *
  * @throws CommandError if the backup has no identity, the node has another origin, or the node is already a member.
+ * @internal
  */
 export const identityToRestore = async (config: Config, { identity, origin }: BackupHeader): Promise<IdentityFiles> => {
   if (identity === undefined) {
@@ -77,7 +82,11 @@ export const identityToRestore = async (config: Config, { identity, origin }: Ba
   return identity;
 };
 
-/** Makes `identity` the identity of the stopped node in `dbPath`. A different private key is kept as `.replaced`. */
+/**
+ * Makes `identity` the identity of the stopped node in `dbPath`. A different private key is kept as `.replaced`.
+ *
+ * @internal
+ */
 export const writeIdentityFiles = async (dbPath: string, identity: IdentityFiles): Promise<void> => {
   const former = await readIfPresent(identityFilePath(dbPath));
   if (former !== undefined && former !== identity[identityFilePath("")])

@@ -8,7 +8,11 @@ const pathIn = (dbPath: string): string => join(dbPath, "new-cluster");
 
 const EXPLANATION = "When the node creates its database, it turns history on and removes this file.\n";
 
-/** Makes the node turn history on when it creates its database. */
+/**
+ * Makes the node turn history on when it creates its database.
+ *
+ * @internal
+ */
 export const writeNewClusterMark = (dbPath: string): Promise<void> =>
   writeFile(pathIn(dbPath), EXPLANATION, { mode: 0o600 });
 

@@ -1,6 +1,10 @@
 import type { TokenScope } from "@concordat/http-api/tokens";
 
-/** An API token without its secret, as `GET /v1/admin/tokens` and `concordat token list --json` return it. */
+/**
+ * An API token without its secret, as `GET /v1/admin/tokens` and `concordat token list --json` return it.
+ *
+ * @internal
+ */
 export interface TokenJson {
   readonly name: string;
   readonly scope: TokenScope;
@@ -13,12 +17,20 @@ export interface TokenJson {
   readonly everywhere?: true;
 }
 
-/** The response of `GET /v1/admin/tokens`. */
+/**
+ * The response of `GET /v1/admin/tokens`.
+ *
+ * @internal
+ */
 export interface TokensAnswer {
   readonly tokens: readonly TokenJson[];
 }
 
-/** The body of `POST /v1/admin/tokens`. */
+/**
+ * The body of `POST /v1/admin/tokens`.
+ *
+ * @internal
+ */
 export interface TokenRequest {
   readonly name: string;
   readonly scope: TokenScope;
@@ -28,7 +40,11 @@ export interface TokenRequest {
   readonly everywhere?: boolean | undefined;
 }
 
-/** The full nodes that do not know yet that a cluster token was created or revoked, by origin. */
+/**
+ * The full nodes that do not know yet that a cluster token was created or revoked, by origin.
+ *
+ * @internal
+ */
 export interface UninformedJson {
   /** The nodes that could not be reached. They learn of the change when they next meet a member. */
   readonly unreached: readonly string[];
@@ -38,7 +54,11 @@ export interface UninformedJson {
   readonly outdated: readonly string[];
 }
 
-/** The response of `POST /v1/admin/tokens`, and the output of `concordat token create --json`. */
+/**
+ * The response of `POST /v1/admin/tokens`, and the output of `concordat token create --json`.
+ *
+ * @internal
+ */
 export interface CreatedTokenAnswer extends TokenJson {
   /** The secret token. It is not stored, so it cannot be shown again. */
   readonly token: string;
@@ -46,7 +66,11 @@ export interface CreatedTokenAnswer extends TokenJson {
   readonly uninformed?: UninformedJson;
 }
 
-/** The response of `DELETE /v1/admin/tokens/NAME`, and the output of `concordat token revoke --json`. */
+/**
+ * The response of `DELETE /v1/admin/tokens/NAME`, and the output of `concordat token revoke --json`.
+ *
+ * @internal
+ */
 export interface RevokedTokenAnswer {
   /** The name of the token. */
   readonly revoked: string;

@@ -3,7 +3,11 @@ import type { ClusterToken } from "@concordat/membership";
 import type { TokenDirectory } from "./token-directory.js";
 import type { TokenJson, TokenRequest } from "./token-json.js";
 
-/** Creates a secret token, and the record by which a node recognizes it. It stores nothing. */
+/**
+ * Creates a secret token, and the record by which a node recognizes it. It stores nothing.
+ *
+ * @internal
+ */
 export const newToken = (
   { name, scope, lifetimeMs }: TokenRequest,
   nowMs: number,
@@ -36,7 +40,11 @@ export const clusterTokenOf = ({ name, scope, sha256, createdAt, expiresAt }: To
   expiresAtMs: expiresAt === undefined ? undefined : Date.parse(expiresAt),
 });
 
-/** Lists a node's own tokens and the cluster's tokens by name, with their last use on this node. */
+/**
+ * Lists a node's own tokens and the cluster's tokens by name, with their last use on this node.
+ *
+ * @internal
+ */
 export const listTokens = async (
   directory: TokenDirectory,
   ofCluster: readonly ClusterToken[],

@@ -50,6 +50,7 @@ export const actorOf = (request: Request): Actor => {
  * Reads the words of an actor from a header. Returns `undefined` if the header is missing or empty.
  *
  * @throws Problem `invalid_parameter`
+ * @internal
  */
 export const actorInHeader = (request: Request, header: string): string | undefined => {
   const bytes = request.headers.get(header);

@@ -57,7 +57,11 @@ export interface NodeFacts {
   readonly file?: string;
 }
 
-/** What the full nodes know about their contact with a site. */
+/**
+ * What the full nodes know about their contact with a site.
+ *
+ * @internal
+ */
 export interface SiteFacts {
   readonly name: string;
   readonly isOnline: boolean;

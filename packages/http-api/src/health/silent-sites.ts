@@ -9,7 +9,11 @@ const UNITS = [
   ["min", 60_000],
 ] as const;
 
-/** Formats an interval that an operator has set, without rounding it: `36 h`, `2 d`. */
+/**
+ * Formats an interval that an operator has set, without rounding it: `36 h`, `2 d`.
+ *
+ * @internal
+ */
 export const intervalText = (ms: number): string => {
   const [unit, unitMs] = UNITS.find(([, one]) => ms % one === 0) ?? ["s", 1_000];
   return `${ms / unitMs} ${unit}`;

@@ -20,21 +20,53 @@ import type {
   transactionNameShape,
 } from "./history-shape.js";
 
-/** The ID and the short ID of a recorded transaction. */
+/**
+ * The ID and the short ID of a recorded transaction.
+ *
+ * @internal
+ */
 export type TransactionNameJson = v.InferOutput<typeof transactionNameShape>;
-/** One transaction in the history, as the data API returns it. */
+/**
+ * One transaction in the history, as the data API returns it.
+ *
+ * @internal
+ */
 export type RecordedTransactionJson = v.InferOutput<typeof recordedTransactionShape>;
-/** What one transaction did to one entry. */
+/**
+ * What one transaction did to one entry.
+ *
+ * @internal
+ */
 export type RecordedChangeJson = v.InferOutput<typeof recordedChangeShape>;
-/** The response of `GET /v1/history`. */
+/**
+ * The response of `GET /v1/history`.
+ *
+ * @internal
+ */
 export type HistoryPageJson = v.InferOutput<typeof historyPageShape>;
-/** A deleted entry, with its last values and the transaction that deleted it. */
+/**
+ * A deleted entry, with its last values and the transaction that deleted it.
+ *
+ * @internal
+ */
 export type DeletedEntryJson = v.InferOutput<typeof deletedEntryShape>;
-/** The response of `GET /v1/history/deleted`. */
+/**
+ * The response of `GET /v1/history/deleted`.
+ *
+ * @internal
+ */
 export type DeletedPageJson = v.InferOutput<typeof deletedPageShape>;
-/** The response of `GET /v1/history/entries/{uuid}?at=TIME`. */
+/**
+ * The response of `GET /v1/history/entries/{uuid}?at=TIME`.
+ *
+ * @internal
+ */
 export type PastEntryJson = v.InferOutput<typeof pastEntryShape>;
-/** The response of `POST /v1/reverts`. */
+/**
+ * The response of `POST /v1/reverts`.
+ *
+ * @internal
+ */
 export type RevertOutcomeJson = v.InferOutput<typeof revertOutcomeShape>;
 
 export const transactionToJson = (transaction: RecordedTransaction): RecordedTransactionJson => {

@@ -12,13 +12,21 @@ export type ListenAddress =
   | { readonly path: string; readonly tls?: TlsOptions | undefined }
   | { readonly host: string; readonly port: number; readonly tls?: ServerTls | undefined };
 
-/** A certificate and its key, both in PEM format. */
+/**
+ * A certificate and its key, both in PEM format.
+ *
+ * @internal
+ */
 export interface ServerTls {
   readonly cert: string;
   readonly key: string;
 }
 
-/** A listening HTTP server that supports graceful shutdown. */
+/**
+ * A listening HTTP server that supports graceful shutdown.
+ *
+ * @internal
+ */
 export interface HttpServer {
   /** The listen address, as `host:port` or the path of a Unix socket. */
   readonly address: string;

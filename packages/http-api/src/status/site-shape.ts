@@ -42,11 +42,23 @@ export const sitesShape = shape({
   ),
 });
 
-/** A site with its areas, and what the full nodes know about their contact with it. */
+/**
+ * A site with its areas, and what the full nodes know about their contact with it.
+ *
+ * @internal
+ */
 export type SiteJson = v.InferOutput<typeof siteShape>;
 
-/** The response of `GET /v1/sites`. */
+/**
+ * The response of `GET /v1/sites`.
+ *
+ * @internal
+ */
 export type SitesJson = v.InferOutput<typeof sitesShape>;
 
-/** What the full nodes of a cluster know about their contact with one site. */
+/**
+ * What the full nodes of a cluster know about their contact with one site.
+ *
+ * @internal
+ */
 export type SiteContactJson = v.InferOutput<typeof siteContactShape>;

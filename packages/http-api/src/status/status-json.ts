@@ -62,7 +62,11 @@ export type RefusedConnectionJson = v.InferOutput<typeof refusedConnectionShape>
 /** The progress of this node's certificate renewal. */
 export type RenewalJson = v.InferOutput<typeof renewalShape>;
 
-/** How much of a status is needed. A `brief` status omits the version vectors that the partners have acknowledged. */
+/**
+ * How much of a status is needed. A `brief` status omits the version vectors that the partners have acknowledged.
+ *
+ * @internal
+ */
 export type StatusDetail = "full" | "brief";
 
 /**

@@ -17,5 +17,9 @@ export const unsentShape = shape({
   ),
 });
 
-/** The response of `GET /v1/unsent`, and the output of `concordat unsent --json`. */
+/**
+ * The response of `GET /v1/unsent`, and the output of `concordat unsent --json`.
+ *
+ * @internal
+ */
 export type UnsentJson = v.InferOutput<typeof unsentShape>;

@@ -18,7 +18,11 @@ export interface TokenRecord {
   readonly everywhere?: true;
 }
 
-/** Returns the key under which the use of a token is recorded. A cluster token can have the name of another token. */
+/**
+ * Returns the key under which the use of a token is recorded. A cluster token can have the name of another token.
+ *
+ * @internal
+ */
 export const tokenUseKey = ({ everywhere, name, sha256 }: TokenRecord): string =>
   everywhere ? `${name}.${sha256.slice(0, 8)}` : name;
 

@@ -7,7 +7,11 @@ import { pipeline } from "node:stream/promises";
 import { expectBackup } from "./foreign-format.js";
 import { headOf, isGzip, openBytes, sizeOf, unpacked } from "./open-bytes.js";
 
-/** A backup file that both this process and the daemon can read more than once. */
+/**
+ * A backup file that both this process and the daemon can read more than once.
+ *
+ * @internal
+ */
 export interface BackupSource {
   readonly path: string;
   /** Removes the temporary copy, if one was made. */
@@ -22,6 +26,7 @@ const HEAD_BYTES = 4096;
  * must be readable by the daemon and large enough for a database.
  *
  * @throws CommandError if the file is unreadable or is not a backup
+ * @internal
  */
 export const backupSource = async (
   file: string,

@@ -30,7 +30,11 @@ export interface CellRules {
   readonly nulls?: readonly string[] | undefined;
 }
 
-/** The cells with which databases write a missing value. In a column of strings, `NULL` is a string. */
+/**
+ * The cells with which databases write a missing value. In a column of strings, `NULL` is a string.
+ *
+ * @internal
+ */
 export const DEFAULT_NULLS: readonly string[] = ["NULL", "\\N"];
 
 /** Writes a string in the notation that spreadsheets use for literal text, which is never read as a null. */
@@ -123,7 +127,11 @@ export const canonicalCell = (cell: string, { type, json }: Cell): string => {
   return /[^ -~]/.test(json) ? json.normalize() : json;
 };
 
-/** Shortens a string to at most 40 characters, for use in a message. */
+/**
+ * Shortens a string to at most 40 characters, for use in a message.
+ *
+ * @internal
+ */
 export const shortened = (text: string): string => (text.length > 40 ? `${text.slice(0, 39)}…` : text);
 
 /** Shortens a cell and puts it in quotes, for use in a message. */
@@ -133,6 +141,7 @@ export const quoted = (cell: string): string => JSON.stringify(shortened(literal
  * Formats a value as a CSV cell.
  *
  * @param types the types of all values in the column. Only one of these types is written without JSON notation.
+ * @internal
  */
 export const writeCell = (json: Json, types: ReadonlySet<string>, decimal: DecimalSign): string => {
   const plain = ["boolean", "number"].find((type) => types.has(type)) ?? "text";

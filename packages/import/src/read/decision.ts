@@ -1,7 +1,11 @@
 import type { ImportSummary } from "../write/import-notes.js";
 import type { Doubt, SentRows } from "./sent-rows.js";
 
-/** The action that an import takes after it has compared the file with the database. */
+/**
+ * The action that an import takes after it has compared the file with the database.
+ *
+ * @internal
+ */
 export type Decision =
   /** The node already has all the data in the file. */
   | { readonly kind: "nothing" }
@@ -19,6 +23,7 @@ export type Decision =
  * Decides what an import should do, based on a comparison of the file with the existing entries. This function is pure.
  *
  * @param imports the node's earlier imports, newest first
+ * @internal
  */
 export const decisionOf = (plan: SentRows, imports: readonly ImportSummary[], file: string): Decision => {
   const { counts, rows } = plan;

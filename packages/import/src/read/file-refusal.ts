@@ -13,7 +13,11 @@ export const fileRefusal = (file: string, cause: unknown): unknown => {
   return new CommandError(`${file}: line ${cause.line} ${cause.message}.`, { code: "import_stopped", ...options });
 };
 
-/** Returns the remedy for a `TextError`. If several encodings are plausible, it lists the option for each. */
+/**
+ * Returns the remedy for a `TextError`. If several encodings are plausible, it lists the option for each.
+ *
+ * @internal
+ */
 export const remedyOf = ({ remedy, readings }: TextError): string => {
   const ways = readings.map(
     ([encoding, word]) => `--encoding ${encoding.toLowerCase()}${word && ` for ${JSON.stringify(word)}`}`,

@@ -4,6 +4,8 @@ import { UnclearFile } from "./import-options.js";
 /**
  * Removes null properties, which other systems use for missing values. A null in an array is kept, because removing it
  * would shift the later elements.
+ *
+ * @internal
  */
 export const presentMembers = (object: JsonObject): JsonObject =>
   mapMembers(Object.fromEntries(Object.entries(object).filter(([, member]) => member !== null)), present);

@@ -5,12 +5,20 @@ import { openImport } from "./open-import.js";
 import type { MatchOptions } from "./refusals.js";
 import { runImport } from "./run-import.js";
 
-/** The options of `importFile`. Each has the meaning of the `concordat import` flag with the same name. */
+/**
+ * The options of `importFile`. Each has the meaning of the `concordat import` flag with the same name.
+ *
+ * @internal
+ */
 export interface FileImportOptions extends Omit<MatchOptions, "textsAmong"> {
   readonly dryRun?: boolean | undefined;
 }
 
-/** What an import wrote, or what a dry run would write. */
+/**
+ * What an import wrote, or what a dry run would write.
+ *
+ * @internal
+ */
 export interface FileImportResult {
   /** The ID to pass to `undoImport`. It is `undefined` if nothing was written. */
   readonly id: Uuid | undefined;

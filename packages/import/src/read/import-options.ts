@@ -27,11 +27,19 @@ export interface NodeSchema {
   readonly kinds?: Readonly<Record<string, Schema>>;
 }
 
-/** Merges the attribute settings of all kinds into one schema. */
+/**
+ * Merges the attribute settings of all kinds into one schema.
+ *
+ * @internal
+ */
 export const rulesOfAll = ({ attributes, kinds = {} }: NodeSchema): Schema =>
   Object.assign({}, ...Object.values(kinds), attributes);
 
-/** The default remedy, for errors whose message already explains what is wrong. */
+/**
+ * The default remedy, for errors whose message already explains what is wrong.
+ *
+ * @internal
+ */
 export const CORRECT = "Correct the file.";
 
 /**

@@ -11,7 +11,11 @@ import { type UndoAnswer, undoImport } from "../write/undo-import.js";
 import type { Schema } from "./import-options.js";
 import type { SendOptions } from "./send.js";
 
-/** The database that receives an import: a replica in this process, or a daemon. */
+/**
+ * The database that receives an import: a replica in this process, or a daemon.
+ *
+ * @internal
+ */
 export interface ImportTarget {
   /** Returns the attribute settings of all kinds as one schema. */
   schema(): Promise<Schema>;
@@ -26,7 +30,11 @@ export interface ImportTarget {
   undo(id: Uuid): Promise<UndoAnswer>;
 }
 
-/** Returns the import target for a replica in this process. */
+/**
+ * Returns the import target for a replica in this process.
+ *
+ * @internal
+ */
 export const replicaTarget = (replica: Replica): ImportTarget => ({
   schema: async () => schemaOf(replica),
   imports: () => listImports(replica),

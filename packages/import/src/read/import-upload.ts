@@ -5,10 +5,18 @@ import { type OpenedImport, openUpload } from "./open-import.js";
 import { type ImportRun, type RunOptions, runImport } from "./run-import.js";
 import type { RowExample } from "./sent-rows.js";
 
-/** The options of `importUpload`. Apart from `name`, each has the meaning of the `concordat import` flag. */
+/**
+ * The options of `importUpload`. Apart from `name`, each has the meaning of the `concordat import` flag.
+ *
+ * @internal
+ */
 export type UploadOptions = Omit<RunOptions, "file" | "putsBack" | "textsAmong">;
 
-/** The result of importing an upload, or of a dry run. It has either an `outcome` or a `rejection`. */
+/**
+ * The result of importing an upload, or of a dry run. It has either an `outcome` or a `rejection`.
+ *
+ * @internal
+ */
 export interface UploadReport {
   /** How the file is read. It is absent if the format is unclear. */
   readonly format?: UploadFormat;
@@ -17,6 +25,7 @@ export interface UploadReport {
   readonly rejection?: { readonly message: string; readonly remedy: string | undefined };
 }
 
+/** @internal */
 export interface UploadFormat {
   readonly type: "CSV" | "JSON" | "LDIF";
   readonly encoding: string;
@@ -25,6 +34,7 @@ export interface UploadFormat {
   readonly notes: readonly string[];
 }
 
+/** @internal */
 export interface UploadOutcome {
   /** The ID for undoing the import. It is absent if nothing was written. */
   readonly id: string | undefined;
@@ -47,6 +57,7 @@ export interface UploadOutcome {
   readonly kept: readonly UploadedValue[];
 }
 
+/** @internal */
 export interface UploadedValue {
   readonly line: number;
   readonly uuid: string;

@@ -40,6 +40,7 @@ export async function* jsonRows(pieces: AsyncIterable<string>, plan: JsonPlan): 
  *
  * @param columnsBefore the offset of `text` within its line
  * @throws TextError if the row cannot be read
+ * @internal
  */
 export const jsonRow = (text: string, plan: JsonPlan, line: number, columnsBefore = 0): Row => {
   try {

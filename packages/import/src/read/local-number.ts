@@ -1,4 +1,8 @@
-/** The decimal separator. The other character may be used as a thousands separator. */
+/**
+ * The decimal separator. The other character may be used as a thousands separator.
+ *
+ * @internal
+ */
 export type DecimalSign = "comma" | "point";
 
 /** Matches JSON-style numbers. Codes such as 0123, +47 or 12E3 do not match, and remain strings. */

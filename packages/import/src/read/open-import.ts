@@ -10,7 +10,11 @@ import { type ImportPlan, planImport, rowsOf } from "./plan.js";
 import type { Row } from "./row.js";
 import { columnCalled } from "./table-plan.js";
 
-/** The plan for reading a file, together with the file's decoded text. */
+/**
+ * The plan for reading a file, together with the file's decoded text.
+ *
+ * @internal
+ */
 export interface PlannedBytes {
   readonly plan: ImportPlan;
   readonly encoding: string;
@@ -19,7 +23,11 @@ export interface PlannedBytes {
   readonly text: AsyncGenerator<string>;
 }
 
-/** An opened file and the plan for reading it. Nothing has been imported yet. */
+/**
+ * An opened file and the plan for reading it. Nothing has been imported yet.
+ *
+ * @internal
+ */
 export interface OpenedImport extends PlannedBytes {
   /** Returns how many bytes have been read. The total is unknown for a pipe. */
   progress(): { readonly bytes: number | undefined; readonly bytesTotal: number | undefined };
@@ -32,7 +40,11 @@ export interface OpenedImport extends PlannedBytes {
   close(): void;
 }
 
-/** The options for opening a file to import. */
+/**
+ * The options for opening a file to import.
+ *
+ * @internal
+ */
 export interface OpenOptions extends ImportOptions {
   readonly encoding?: string | undefined;
   readonly key?: string | false | undefined;
@@ -50,6 +62,8 @@ const CHUNK_BYTES = 64 * 1024;
 /**
  * Opens a file and reads enough of it to plan the import. Throws a `CommandError` if the user has to correct the file
  * or pass more options.
+ *
+ * @internal
  */
 export const openImport = async (file: string, options: OpenOptions, schema: Schema): Promise<OpenedImport> => {
   const bytesTotal = await sizeOf(file);

@@ -7,7 +7,11 @@ import type { OpenOptions } from "./open-import.js";
 import type { ImportPlan } from "./plan.js";
 import type { Doubt, SentRows } from "./sent-rows.js";
 
-/** The options that decide how rows are matched to entries. */
+/**
+ * The options that decide how rows are matched to entries.
+ *
+ * @internal
+ */
 export interface MatchOptions extends OpenOptions {
   /** The kind of every row. `false` confirms that new entries are meant to have none. */
   readonly kind?: string | false | undefined;
@@ -21,6 +25,7 @@ export interface MatchOptions extends OpenOptions {
  * Throws a `CommandError` that names the deciding option if the comparison with the database leaves something open.
  *
  * @param sent the result of that comparison
+ * @internal
  */
 export const expectDecided = (file: string, plan: ImportPlan, sent: SentRows, options: MatchOptions): void => {
   if (sent.isNodeOld && (options.kind || options.area))
@@ -110,11 +115,19 @@ const expectOneList = (file: string, isTable: boolean, sent: SentRows, replaces 
 const OTHER_KEY =
   "Correct the file, choose another key with --key COLUMN, or limit the lookup with --kind NAME or --area NAME.";
 
-/** Describes a row that could be either an update to an existing entry or a new entry. */
+/**
+ * Describes a row that could be either an update to an existing entry or a new entry.
+ *
+ * @internal
+ */
 export const doubtWords = (file: string, { operation, key, differs }: Doubt): string =>
   `${file}: line ${formatCount(operation)} has the same ${key} as an existing entry, but a different ${differs}.`;
 
-/** Returns the error for an import whose rows may be updates or inserts, when there is no terminal to ask the user. */
+/**
+ * Returns the error for an import whose rows may be updates or inserts, when there is no terminal to ask the user.
+ *
+ * @internal
+ */
 export const doubtRefusal = (file: string, doubt: Doubt): CommandError => {
   const remedy = [
     `To update the existing entries:  ${keyOption(doubt.key)}`,
@@ -144,7 +157,11 @@ const refusedLine = ({ batch, error }: NonNullable<SentRows["failure"]>): string
   return row && `line ${formatCount(row.line)} was rejected: ${reason}`;
 };
 
-/** Returns the error that explains at which line an import would stop, or `undefined` if it would complete. */
+/**
+ * Returns the error that explains at which line an import would stop, or `undefined` if it would complete.
+ *
+ * @internal
+ */
 export const dryRunFailure = (file: string, { failure, badRow }: Pick<SentRows, "failure" | "badRow">): unknown => {
   const wouldStop = (reason: string, remedy: string, cause: unknown): CommandError =>
     new CommandError(`${file}: the import would stop because ${withFullStop(reason)}`, {
@@ -160,7 +177,11 @@ export const dryRunFailure = (file: string, { failure, badRow }: Pick<SentRows, 
   return wouldStop(`line ${formatCount(badRow.line)} ${badRow.message}`, remedyOf(badRow), badRow);
 };
 
-/** Returns the error that explains why an import stopped and at which line, or `undefined` if the import completed. */
+/**
+ * Returns the error that explains why an import stopped and at which line, or `undefined` if the import completed.
+ *
+ * @internal
+ */
 export const importFailure = (file: string, sent: SentRows, isCancelled: boolean): CommandError | undefined => {
   const { written, lastLineSent, failure } = sent;
   // Rows are parsed ahead of sending, so a cancelled import may have seen a bad row that it never reached.

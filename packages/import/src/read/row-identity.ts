@@ -8,6 +8,8 @@ import type { Row } from "./row.js";
  * Derives a UUID from the values of a row that has none. The same row therefore maps to the same entry in every import:
  * after an interruption, in another encoding or format, or when two people import it at once. Identical rows within one
  * file are numbered so that each gets its own UUID.
+ *
+ * @internal
  */
 export class RowIdentity {
   readonly #seen = new SeenUuids();

@@ -31,7 +31,11 @@ export const inLine = (line: number, read: () => Row): Row => {
 
 const UUID = /^(?:urn:uuid:)?(\{?)([0-9a-f]{8})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{12})(\}?)$/i;
 
-/** Parses a UUID in any common notation, including upper case, braces, no dashes, and URNs. */
+/**
+ * Parses a UUID in any common notation, including upper case, braces, no dashes, and URNs.
+ *
+ * @internal
+ */
 export const typedUuid = (text: string): Uuid | undefined => parseUuid(text) ?? otherSpelling(text);
 
 const otherSpelling = (text: string): Uuid | undefined => {

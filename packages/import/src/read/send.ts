@@ -5,7 +5,11 @@ import type { Row } from "./row.js";
 import { RowIdentity } from "./row-identity.js";
 import { type ImportBatch, type RowText, SentRows } from "./sent-rows.js";
 
-/** The options for `sendRows`. */
+/**
+ * The options for `sendRows`.
+ *
+ * @internal
+ */
 export interface SendOptions {
   readonly request: Omit<ImportRequest, "line" | "rows">;
   /** Sends a POST request to a route under `/imports`. */
@@ -36,6 +40,8 @@ const HELD_CHARACTERS_MAX = 64 * 1024 * 1024;
 /**
  * Sends rows in order, reading the next batch while the previous one is being written. Stops at the first bad row or
  * failed request.
+ *
+ * @internal
  */
 export const sendRows = async (rows: AsyncIterable<Row>, options: SendOptions): Promise<SentRows> => {
   const { request, post, onAnswer, signal } = options;

@@ -24,18 +24,30 @@ export interface RowText {
 /** A group of rows that are written atomically. */
 export type ImportBatch = readonly RowText[];
 
-/** The first new row that could instead be an update to an existing entry. `operation` holds its line number. */
+/**
+ * The first new row that could instead be an update to an existing entry. `operation` holds its line number.
+ *
+ * @internal
+ */
 export type Doubt = Pick<SimilarRow, "operation" | "key" | "differs">;
 
 /** A value that differs between the file and an entry. `operation` holds the line number. */
 export type RowExample = DifferentValue & { readonly uuid: Uuid };
 
-/** The maximum number of examples of each kind in an import report. */
+/**
+ * The maximum number of examples of each kind in an import report.
+ *
+ * @internal
+ */
 export const EXAMPLES_MAX = 10;
 /** The number of similar rows to keep, which is enough to distinguish a key column from coincidental matches. */
 const SIMILAR_MAX = 10_000;
 
-/** Accumulates the results of importing a file's rows, or of a dry run. */
+/**
+ * Accumulates the results of importing a file's rows, or of a dry run.
+ *
+ * @internal
+ */
 export class SentRows {
   readonly counts: Record<RowOutcome, number> = { created: 0, changed: 0, same: 0, kept: 0, deleted: 0 };
   /** The first few examples of each kind. `operation` holds the line number. */

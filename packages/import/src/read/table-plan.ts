@@ -5,7 +5,11 @@ import type { DecimalSign } from "./local-number.js";
 import { isSameRow, layoutsOf, strangeName, type TableLayout } from "./table-layout.js";
 import { hadValue, isMarkCell, MARK_COLUMN } from "./write-table.js";
 
-/** Describes how a CSV file is read. */
+/**
+ * Describes how a CSV file is read.
+ *
+ * @internal
+ */
 export interface TablePlan extends Pick<TableLayout, "separator" | "linesAbove" | "titles"> {
   readonly kind: "table";
   readonly columns: readonly ColumnPlan[];
@@ -20,7 +24,11 @@ export interface TablePlan extends Pick<TableLayout, "separator" | "linesAbove" 
   readonly notes: readonly string[];
 }
 
-/** Describes how one CSV column is read. */
+/**
+ * Describes how one CSV column is read.
+ *
+ * @internal
+ */
 export interface ColumnPlan extends Omit<Column, "decimal" | "nulls"> {
   readonly use: "uuid" | "attribute" | "nothing" | "mark";
   /** The attribute name, followed by the path within its value. */

@@ -48,7 +48,11 @@ export const entryToJson = (entry: Entry): EntryJson => ({
   ...(entry.written && { written: mapMembers(entry.written, ({ ts, server }) => ({ at: isoMicros(ts), server })) }),
 });
 
-/** Returns the `unread` property of an entry, or an empty object if this node can read all attributes. */
+/**
+ * Returns the `unread` property of an entry, or an empty object if this node can read all attributes.
+ *
+ * @internal
+ */
 export const unreadMember = (unread: EntryContent["unread"] = {}): { readonly unread?: UnreadJson } =>
   Object.keys(unread).length === 0
     ? {}
@@ -72,7 +76,11 @@ export const attributesFromJson = (json: JsonObject, pointer: string): Attribute
         typeof value === "object" ? valueFromJson(value, pointerTo(pointer, name)) : value,
       );
 
-/** Returns whether all values are primitives that need no conversion, as in most entries. */
+/**
+ * Returns whether all values are primitives that need no conversion, as in most entries.
+ *
+ * @internal
+ */
 export const hasOnlyPlainValues = (json: JsonObject): json is Readonly<Record<string, string | number | boolean>> => {
   for (const name in json) if (typeof json[name] === "object") return false;
   return true;
@@ -82,6 +90,7 @@ export const hasOnlyPlainValues = (json: JsonObject): json is Readonly<Record<st
  * Converts JSON to changes for `modify`. Null removes an attribute, and the merge type determines what an object means.
  *
  * @throws InvalidValue with a JSON pointer below `pointer`
+ * @internal
  */
 export const changesFromJson = (json: JsonObject, pointer: string): AttributeChanges =>
   mapMembers<Json, AttributeChange>(json, (change, name) =>

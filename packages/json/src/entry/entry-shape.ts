@@ -1,7 +1,11 @@
 import * as v from "valibot";
 import { attributesShape, listOf, shape, timeShape, uuidShape, valueShape } from "../value/shape.js";
 
-/** The schema of the attributes whose merge types a node does not know. */
+/**
+ * The schema of the attributes whose merge types a node does not know.
+ *
+ * @internal
+ */
 export const unreadShape = v.pipe(
   v.record(
     v.string(),
@@ -27,7 +31,11 @@ const writtenShape = v.pipe(
   ),
 );
 
-/** The schema of an entry's JSON representation. */
+/**
+ * The schema of an entry's JSON representation.
+ *
+ * @internal
+ */
 export const entryShape = shape({
   uuid: uuidShape,
   attributes: attributesShape,
@@ -54,7 +62,11 @@ export const entryShape = shape({
   written: v.exactOptional(writtenShape),
 });
 
-/** The schema of one page of entries. */
+/**
+ * The schema of one page of entries.
+ *
+ * @internal
+ */
 export const entryPageShape = shape({
   entries: listOf(entryShape),
   next: v.exactOptional(v.string()),

@@ -89,7 +89,11 @@ export class Problem extends Error {
   }
 }
 
-/** Returns the URN that goes into a problem's `type` field. */
+/**
+ * Returns the URN that goes into a problem's `type` field.
+ *
+ * @internal
+ */
 export const problemType = (code: ProblemCode): string => `urn:concordat:error:${code}`;
 
 /** Builds an `application/problem+json` response (RFC 9457). */

@@ -8,10 +8,18 @@ import { isJsonObject, type Json, type JsonObject } from "./json.js";
 export const shape = <const Entries extends v.ObjectEntries>(entries: Entries) =>
   v.pipe(v.strictObject(entries), v.readonly());
 
-/** Declares a read-only array. */
+/**
+ * Declares a read-only array.
+ *
+ * @internal
+ */
 export const listOf = <const Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.readonly());
 
-/** Returns an OpenAPI reference to a named schema. */
+/**
+ * Returns an OpenAPI reference to a named schema.
+ *
+ * @internal
+ */
 export const schemaReference = (name: string) => ({ $ref: `#/components/schemas/${name}` });
 
 /** Declares a string whose known values have a TypeScript type. Later versions may add other values. */
@@ -21,9 +29,17 @@ export const textOf = <Text extends string>() =>
     v.metadata({ type: "string" }),
   );
 
-/** The schema of a UUID. */
+/**
+ * The schema of a UUID.
+ *
+ * @internal
+ */
 export const uuidShape = v.pipe(v.string(), v.metadata({ format: "uuid" }));
-/** The schema of an ISO 8601 timestamp. */
+/**
+ * The schema of an ISO 8601 timestamp.
+ *
+ * @internal
+ */
 export const timeShape = v.pipe(
   v.string(),
   v.metadata({ format: "date-time", description: "A UTC timestamp with microseconds." }),
@@ -31,12 +47,18 @@ export const timeShape = v.pipe(
 
 const isJson = (json: unknown): json is Json => json !== undefined;
 
-/** The schema of an attribute value. */
+/**
+ * The schema of an attribute value.
+ *
+ * @internal
+ */
 export const valueShape = v.pipe(v.custom<Json>(isJson), v.metadata(schemaReference("Value")));
 
 /**
  * Declares an object of attributes whose values follow the named OpenAPI schema. Valibot's `record` is avoided because
  * it skips names such as `constructor`.
+ *
+ * @internal
  */
 export const attributesOf = (schema: "Value" | "Patch" | "Change") =>
   v.pipe(
@@ -49,5 +71,9 @@ export const attributesOf = (schema: "Value" | "Patch" | "Change") =>
     }),
   );
 
-/** The schema of an entry's attributes. */
+/**
+ * The schema of an entry's attributes.
+ *
+ * @internal
+ */
 export const attributesShape = attributesOf("Value");

@@ -2,7 +2,11 @@ import type { MemberKey } from "../member-key.js";
 import type { Member } from "../members.js";
 import { type Heartbeat, type Sighting, type Sightings, VERSION_LENGTH_MAX } from "./sightings.js";
 
-/** The state of a full node's link to a site. Times are in milliseconds since the Unix epoch. */
+/**
+ * The state of a full node's link to a site. Times are in milliseconds since the Unix epoch.
+ *
+ * @internal
+ */
 export interface SiteLink {
   readonly isOnline: boolean;
   /** When the node last heard from the site, if it knows. */

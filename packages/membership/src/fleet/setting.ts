@@ -7,7 +7,11 @@ import { type Signed, signedCodec } from "../signed-codec.js";
 /** The scopes of an API token, weakest first. */
 export const API_SCOPES = ["monitor", "read", "write"] as const;
 
-/** An API token that every full node accepts. */
+/**
+ * An API token that every full node accepts.
+ *
+ * @internal
+ */
 export interface ClusterToken {
   /** The SHA-256 of the secret token, in hex. */
   readonly sha256: string;
@@ -70,7 +74,11 @@ export const settingCodec = signedCodec(
   }),
 );
 
-/** Returns whether an encoded setting is an expectation, without the cost of verifying its signature. */
+/**
+ * Returns whether an encoded setting is an expectation, without the cost of verifying its signature.
+ *
+ * @internal
+ */
 export const isExpectation = (encoded: Uint8Array): boolean => {
   const signed = decodeValue(encoded);
   return Array.isArray(signed) && Array.isArray(signed[0]) && signed[0][0] === "expectation";

@@ -4,6 +4,8 @@ import type { MemberKey } from "../member-key.js";
 /**
  * What one full node (the hub) knows about its contact with one site. A sighting does not change while the site stays
  * online and in sync, or stays offline. Times are in milliseconds since the Unix epoch on the hub's clock.
+ *
+ * @internal
  */
 export interface Sighting {
   readonly hub: MemberKey;
@@ -23,7 +25,11 @@ export interface Sighting {
   readonly hasWaitingWrites: boolean;
 }
 
-/** The time at which all sightings of a hub were last known to be correct. */
+/**
+ * The time at which all sightings of a hub were last known to be correct.
+ *
+ * @internal
+ */
 export interface Heartbeat {
   readonly hub: MemberKey;
   /** The time on the hub's clock. */
@@ -32,7 +38,11 @@ export interface Heartbeat {
   readonly localAtMs: number;
 }
 
-/** The content of a `Sightings` object, as it is stored. */
+/**
+ * The content of a `Sightings` object, as it is stored.
+ *
+ * @internal
+ */
 export interface SightingList {
   readonly sightings: readonly Sighting[];
   readonly heartbeats: readonly Heartbeat[];

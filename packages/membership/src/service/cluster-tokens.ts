@@ -16,7 +16,11 @@ interface ClusterTokensParts {
   readonly publish: (decide: Decision) => Promise<void>;
 }
 
-/** Manages the API tokens that every full node accepts. Only their hashes are stored and sent. */
+/**
+ * Manages the API tokens that every full node accepts. Only their hashes are stored and sent.
+ *
+ * @internal
+ */
 export class ClusterTokens {
   readonly #parts: ClusterTokensParts;
 

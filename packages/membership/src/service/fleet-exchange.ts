@@ -16,7 +16,11 @@ import type { MembershipHost } from "./membership-host.js";
  */
 export type MeetingSide = "initiator" | "responder" | "none";
 
-/** The full nodes that are not known to have a setting, by origin or ID. */
+/**
+ * The full nodes that are not known to have a setting, by origin or ID.
+ *
+ * @internal
+ */
 export interface Uninformed {
   /** The nodes that have not been reached since the change. They learn of it when they next meet a member. */
   readonly unreached: readonly string[];

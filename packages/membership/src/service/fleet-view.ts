@@ -8,7 +8,11 @@ import type { KeptSettings } from "./kept-settings.js";
 import type { MembershipHost } from "./membership-host.js";
 import type { LinkReport, NodeReport } from "./node-report.js";
 
-/** The sightings that a full node stores, so that it still knows after a restart when each site was last seen. */
+/**
+ * The sightings that a full node stores, so that it still knows after a restart when each site was last seen.
+ *
+ * @internal
+ */
 export interface StoredSightings {
   /** The sightings that full nodes have made themselves. */
   readonly shared: SightingList;

@@ -20,7 +20,11 @@ export interface SeenMember extends Member {
   readonly contact?: SiteContact | undefined;
 }
 
-/** A site as a full node sees it. */
+/**
+ * A site as a full node sees it.
+ *
+ * @internal
+ */
 export interface FleetSite {
   readonly name: string;
   readonly areas: Areas;

@@ -22,7 +22,11 @@ export interface Meeting extends Channel {
   exportKey(label: string): Uint8Array;
 }
 
-/** Returns whether this runtime supports `Meeting.exportKey`, which is needed to join a cluster. Deno does not. */
+/**
+ * Returns whether this runtime supports `Meeting.exportKey`, which is needed to join a cluster. Deno does not.
+ *
+ * @internal
+ */
 export const canExportKeys = (): boolean => typeof TLSSocket.prototype.exportKeyingMaterial === "function";
 
 export class TlsMeeting extends TlsChannel implements Meeting {

@@ -1,4 +1,8 @@
-/** Returns the name in `known` that `name` is probably a misspelling of, if there is one. */
+/**
+ * Returns the name in `known` that `name` is probably a misspelling of, if there is one.
+ *
+ * @internal
+ */
 export const misspelt = (name: string, known: readonly string[]): string | undefined => {
   const lower = name.toLowerCase();
   const editsMax = name.length < 4 ? 1 : 2;

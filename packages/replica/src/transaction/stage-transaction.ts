@@ -47,6 +47,7 @@ export const stageTransaction = async (transaction: EntryTransaction): Promise<b
  * by throwing.
  *
  * @throws ReplicaError with the code that the commit would have.
+ * @internal
  */
 export const checkTransaction = async (transaction: Transaction): Promise<void> => {
   const own = ownTransaction(transaction);

@@ -10,6 +10,8 @@ export const systemReason = (error: unknown): string => {
 /**
  * Describes a failed system call, such as "Cannot open /a/b: no such file or directory (ENOENT)." Returns `undefined`
  * for other errors.
+ *
+ * @internal
  */
 export const systemFailure = (error: unknown): string | undefined => {
   if (!isSystemError(error)) return undefined;

@@ -15,6 +15,8 @@ export interface Unreadable {
 /**
  * Reads one of the JSON files that the node keeps next to its database. `read` validates the content and throws if it
  * is invalid. Returns `undefined` if the file does not exist, and throws a `CommandError` if it cannot be read.
+ *
+ * @internal
  */
 export const readKeptFile = async <T>(
   path: string,
@@ -40,18 +42,27 @@ export const readKeptFile = async <T>(
  * Writes a JSON file, and resolves once it is durable.
  *
  * @param about a description that is stored in the file for anyone who opens it
+ * @internal
  */
 export const writeKeptFile = (path: string, about: string, content: object): Promise<void> =>
   writeWholeFile(path, { force: true }, (append) =>
     append(new TextEncoder().encode(`${JSON.stringify({ about, ...content }, undefined, 2)}\n`)),
   );
 
-/** A Valibot schema that decodes a base64 string to bytes. */
+/**
+ * A Valibot schema that decodes a base64 string to bytes.
+ *
+ * @internal
+ */
 export const base64Bytes = v.pipe(
   v.string(),
   v.base64(),
   v.transform((text) => new Uint8Array(Buffer.from(text, "base64"))),
 );
 
-/** Encodes bytes as base64. */
+/**
+ * Encodes bytes as base64.
+ *
+ * @internal
+ */
 export const toBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");

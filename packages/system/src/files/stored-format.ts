@@ -1,7 +1,11 @@
 import { CommandError } from "../errors/command-error.js";
 import { EXIT_CODE } from "../errors/exit-code.js";
 
-/** Converts the content of a file from one format to the next. */
+/**
+ * Converts the content of a file from one format to the next.
+ *
+ * @internal
+ */
 export type Migration = (older: unknown) => unknown;
 
 /**
@@ -28,7 +32,11 @@ export type StoredContent =
   /** The file was written by a newer version. */
   | { readonly kind: "newer"; readonly format: number; readonly formatMax: number };
 
-/** Migrates `stored` to the current format. */
+/**
+ * Migrates `stored` to the current format.
+ *
+ * @internal
+ */
 export const migrated = (stored: unknown, migrations: readonly Migration[]): StoredContent => {
   const formatMax = migrations.length + 1;
   const { format = 1 } = Object(stored);

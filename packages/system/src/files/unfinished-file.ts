@@ -44,6 +44,7 @@ export const endUnfinished = (unfinished: string): void => void begun.delete(unf
  * Lists the temporary files that killed processes have left in `directory`.
  *
  * @param name limits the result to temporary files for this target name
+ * @internal
  */
 export const leftoversIn = async (directory: string, name?: string): Promise<string[]> => {
   const found = (await readdir(directory).catch(() => [])).flatMap((file) => {

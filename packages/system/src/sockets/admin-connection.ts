@@ -6,6 +6,8 @@ import { connectToPipe, readPipeFile } from "./admin-pipe.js";
 /**
  * Connects to the admin socket at `path`. On Windows, `path` is a file that names a pipe. This function throws if that
  * file cannot be read, with the error code that a Unix socket would have caused.
+ *
+ * @internal
  */
 export const connectToAdminSocket = (path: string): Socket => {
   if (systemAbilities().hasUnixSockets) return connect(path);
@@ -14,7 +16,11 @@ export const connectToAdminSocket = (path: string): Socket => {
   throw Object.assign(new Error(`${path} does not name a pipe.`), { code: "ECONNREFUSED" });
 };
 
-/** Returns whether a daemon is listening at `path`. Rejects if that is unknown, for example without permission. */
+/**
+ * Returns whether a daemon is listening at `path`. Rejects if that is unknown, for example without permission.
+ *
+ * @internal
+ */
 export const isDaemonListening = (path: string): Promise<boolean> =>
   new Promise<boolean>((resolve, reject) => {
     const socket = connectToAdminSocket(path);

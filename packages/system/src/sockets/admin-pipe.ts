@@ -10,7 +10,11 @@ import { connect, type TLSSocket, type TlsOptions } from "node:tls";
 import { renameFile, writeSynced } from "@concordat/storage/durable-files";
 import { restrictToOwner } from "@concordat/storage/operating-system";
 
-/** A named pipe, and the key that is needed to use it. */
+/**
+ * A named pipe, and the key that is needed to use it.
+ *
+ * @internal
+ */
 export interface AdminPipe {
   readonly name: string;
   /** The pre-shared key, in hexadecimal. */
@@ -20,13 +24,21 @@ export interface AdminPipe {
 /** This cipher suite uses no certificates, so a peer without the key cannot complete a handshake. */
 const PRE_SHARED_KEY_ONLY = { ciphers: "PSK-AES256-GCM-SHA384", maxVersion: "TLSv1.2" } as const;
 
-/** Chooses a random pipe name and key. */
+/**
+ * Chooses a random pipe name and key.
+ *
+ * @internal
+ */
 export const newAdminPipe = (): AdminPipe => ({
   name: `\\\\.\\pipe\\concordat-${randomBytes(16).toString("hex")}`,
   key: randomBytes(32).toString("hex"),
 });
 
-/** Returns the options for a TLS server that accepts only clients that know the pipe's key. */
+/**
+ * Returns the options for a TLS server that accepts only clients that know the pipe's key.
+ *
+ * @internal
+ */
 export const pipeServerOptions = ({ key }: AdminPipe): TlsOptions => ({
   ...PRE_SHARED_KEY_ONLY,
   pskCallback: () => Buffer.from(key, "hex"),
@@ -42,7 +54,11 @@ export const connectToPipe = ({ name, key }: AdminPipe): TLSSocket =>
     checkServerIdentity: () => undefined,
   });
 
-/** Writes the pipe's name and key to `file`, which other users cannot open at any time. */
+/**
+ * Writes the pipe's name and key to `file`, which other users cannot open at any time.
+ *
+ * @internal
+ */
 export const writePipeFile = async (file: string, { name, key }: AdminPipe): Promise<void> => {
   const directory = await mkdtemp(join(dirname(file), ".pipe-"));
   try {
@@ -57,6 +73,8 @@ export const writePipeFile = async (file: string, { name, key }: AdminPipe): Pro
 /**
  * Reads a file that `writePipeFile` wrote. Returns `undefined` if the file has any other content, and throws the file
  * system's error if it cannot be read.
+ *
+ * @internal
  */
 export const readPipeFile = (file: string): AdminPipe | undefined => {
   const [, name, key] = /^(\\\\\.\\pipe\\concordat-\w{32})\n(\w{64})\n$/.exec(readFileSync(file, "latin1")) ?? [];

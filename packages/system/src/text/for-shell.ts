@@ -5,5 +5,7 @@ import { systemShell } from "@concordat/storage/operating-system";
  *
  * A remedy for PowerShell must not pipe data or redirect it to a file. The version that comes with Windows decodes such
  * data as text, which corrupts binary files and replaces characters outside ASCII.
+ *
+ * @internal
  */
 export const forShell = <T>(forms: { readonly posix: T; readonly powershell: T }): T => forms[systemShell()];

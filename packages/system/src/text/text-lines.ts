@@ -5,6 +5,7 @@ import { TextError } from "@concordat/config";
  * together, because awaiting each line separately is slower than splitting.
  *
  * @throws TextError if a line is longer than `charactersMax`, before the whole line is in memory
+ * @internal
  */
 export async function* textLines(
   pieces: AsyncIterable<string>,

@@ -3,6 +3,8 @@ import { userInfo } from "node:os";
 /**
  * Returns the name of the person who runs this process. Under `sudo`, that is the user who ran `sudo`, because commands
  * often have to run as the daemon's user.
+ *
+ * @internal
  */
 export const userName = (): string => {
   try {
