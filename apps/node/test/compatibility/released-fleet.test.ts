@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import type { CreatedTokenAnswer, InviteAnswer } from "@concordat/daemon";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CLUSTER_RELEASES, EARLY_RELEASES } from "../released/releases.js";
+import { CLUSTER_RELEASES, EARLY_RELEASES, HISTORY_RELEASES } from "../released/releases.js";
 import { withApiPort } from "../testing/api-port.js";
 import { CLI } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
@@ -33,8 +33,10 @@ describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
   it("stays in a cluster that has cluster tokens, and accepts them once it is upgraded", async () => {
     const { hq, released, atReleased } = await startMixedCluster();
     const created = await hq.json<CreatedTokenAnswer>("token", "create", "job", "--scope", "monitor", "--everywhere");
-    expect(created.uninformed).toEqual({ unreached: [], outdated: [released.origin] });
-    expect(await atReleased(created.token)).toBe(401);
+    // Cluster tokens were introduced in the same release as the history.
+    const hasTokens = HISTORY_RELEASES.includes(release);
+    expect(created.uninformed).toEqual({ unreached: [], outdated: hasTokens ? [] : [released.origin] });
+    expect(await atReleased(created.token)).toBe(hasTokens ? 200 : 401);
 
     // The released node can still admit members, and they get the token from a newer node.
     const third = await createNode();

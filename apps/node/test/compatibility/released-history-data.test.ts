@@ -43,7 +43,7 @@ describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (rel
   it("opens with its entries, its history, its cluster token and the changes of all its writers", async () => {
     await startAndExpectContent();
     expect((await node.entry(tea)).attributes).toMatchObject({ price: 480, stock: 10 });
-    expect((await node.status()).ruv.length).toBeGreaterThanOrEqual(3);
+    expect(Object.keys((await node.status()).ruv).length).toBeGreaterThanOrEqual(3);
   });
 
   it("is rebuilt from the backup with its identity", async () => {

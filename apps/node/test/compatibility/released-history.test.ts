@@ -2,14 +2,16 @@
 import { rm } from "node:fs/promises";
 import type { HistoryPageJson } from "@concordat/http-api/json";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { RELEASES } from "../released/releases.js";
+import { HISTORY_RELEASES, RELEASES } from "../released/releases.js";
 import { eventually } from "../testing/eventually.js";
 import { converge } from "../testing/node.js";
 import { createLine } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
 describe.each(RELEASES)("a node of release %s in a cluster that records history", (release) => {
-  it("passes records and reverts on, shows no record, and is reported as too old", async () => {
+  const records = HISTORY_RELEASES.includes(release);
+
+  it("passes records and reverts on, shows no record as an entry, and is reported if it cannot record", async () => {
     const directory = await unpackProgram(release);
     onTestFinished(() => rm(directory, { recursive: true }));
     const nodes = await createLine();
@@ -37,7 +39,7 @@ describe.each(RELEASES)("a node of release %s in a cluster that records history"
     await converge(...nodes);
     await released.patch(cup, { price: 10 });
     await converge(...nodes);
-    expect((await b.ask<HistoryPageJson>("GET", "/v1/history")).transactions).toHaveLength(4);
+    expect((await b.ask<HistoryPageJson>("GET", "/v1/history")).transactions).toHaveLength(records ? 5 : 4);
     expect(await b.json("revert", "--by", "cli", "--yes")).toMatchObject({
       changed: 1,
       skippedEntries: [{ uuid: cup }],
@@ -63,7 +65,8 @@ describe.each(RELEASES)("a node of release %s in a cluster that records history"
     await eventually(
       () => a.status(),
       ({ conditions = [] }) =>
-        conditions.some(({ code, partner }) => code === "history-unsupported" && partner === released.origin),
+        conditions.some(({ code, partner }) => code === "history-unsupported" && partner === released.origin) !==
+        records,
     );
   });
 });

@@ -31,6 +31,8 @@ const join = async (node: TestNode, inviter: TestNode, ...options: string[]): Pr
   run(node, `join ${(await inviter.json<{ token: string }>("invite", ...options)).token}`);
 
 describe.each(CLUSTER_RELEASES)("release %s", (release) => {
+  /** Version 0.4.0 ignores `--gives` and composite keys. Later releases reject the writes that violate them. */
+  const enforcesRules = release !== "700e82c";
   let directory: string;
 
   beforeAll(async () => {
@@ -69,11 +71,15 @@ describe.each(CLUSTER_RELEASES)("release %s", (release) => {
     await reachesArea(visit, hub, "south");
 
     const offer = await shop.put({ title: "for everybody" });
-    await shop.patch(offer, { area: "all" });
-    await listsConflict(hub, "waiting");
-    await arrives(await shop.put({ title: "is not held up" }), hub);
-    await run(hub, "conflicts resolve --kind waiting --keep loser");
-    await reachesArea(offer, hub, "all");
+    const forbiddenMove = shop.patch(offer, { area: "all" });
+    if (enforcesRules) await expect(forbiddenMove).rejects.toThrow(/area_not_writable/);
+    else {
+      await forbiddenMove;
+      await listsConflict(hub, "waiting");
+      await arrives(await shop.put({ title: "is not held up" }), hub);
+      await run(hub, "conflicts resolve --kind waiting --keep loser");
+    }
+    await reachesArea(offer, hub, enforcesRules ? "north" : "all");
     await holdsItsPart(shop, hub);
 
     await hub.pause(shop);
@@ -102,8 +108,10 @@ describe.each(CLUSTER_RELEASES)("release %s", (release) => {
     await arrives(visit, hub);
     await released.patch(patient, { area: "north" });
     await arrives(visit, shop);
-    for (const area of ["north", "south", "south"]) await released.put({ kind: "order", number: 1001, area });
-    await listsConflict(hub, "unique");
+    for (const area of ["north", "south"]) await released.put({ kind: "order", number: 1001, area });
+    const duplicate = released.put({ kind: "order", number: 1001, area: "south" });
+    if (enforcesRules) await expect(duplicate).rejects.toThrow(/unique_violation/);
+    else await duplicate.then(() => listsConflict(hub, "unique"));
 
     await run(hub, "members areas north --reads all,north,offers");
     await arrives(await hub.put({ area: "offers" }), shop);

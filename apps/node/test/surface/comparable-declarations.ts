@@ -43,6 +43,12 @@ export type KnownMembers = ReadonlyMap<string, ReadonlySet<string>>;
  */
 export const MADE_BY_LIBRARIES = ["Replica", "Transaction", "Identity", "Certificate", "DeclaredKind", "RowSearch"];
 
+/**
+ * The types that are compared by name. The compiler cannot compare two copies of `TotalsRow`, because its keys are
+ * computed from type parameters. `totals-program.ts` uses that type instead.
+ */
+const COMPARED_BY_NAME = [...MADE_BY_LIBRARIES, "TotalsRow"];
+
 /** The exported limits that have been raised since a release. */
 const RAISED_LIMITS = [".MEMBERS_MAX", ".STATEMENTS_MAX"];
 
@@ -81,7 +87,7 @@ export class ComparableDeclarations {
    * - A limit in `RAISED_LIMITS` becomes a `number`.
    * - The title of a problem becomes a `string`, because it is a message for people.
    * - Methods become properties, so that their parameters are checked contravariantly.
-   * - The types in `MADE_BY_LIBRARIES` are compared by name.
+   * - The types in `COMPARED_BY_NAME` are compared by name.
    * - Private members are removed, because they would make any two classes incompatible.
    */
   text(released: KnownMembers): string {
@@ -104,7 +110,7 @@ export class ComparableDeclarations {
       if (node.type === "TsLiteralType" && /^\.PROBLEMS\.\w+\.title$/.test(place))
         edits.push({ ...node.span, text: "string" });
       const { body = [], members = [], typeName } = node;
-      if (node.type === "TsTypeReference" && MADE_BY_LIBRARIES.includes(typeName?.value ?? ""))
+      if (node.type === "TsTypeReference" && COMPARED_BY_NAME.includes(typeName?.value ?? ""))
         edits.push({ ...node.span, text: `{ readonly madeBy: "${typeName?.value}" }` });
       if (node.type === "TsTypeLiteral") methodsAsProperties(members, edits);
       if (node.type === "TsInterfaceBody") methodsAsProperties(body, edits);

@@ -33,9 +33,12 @@ it.each(RELEASES)("a program written for release %s compiles against the current
   expect(compileClaims(withoutOwn(releasedPackages(release)), current)).toEqual([]);
 });
 
-it("a program that uses kinds compiles against both its original release and this version", () => {
-  const program = readFileSync(new URL("../released/kinds-program.ts", import.meta.url), "utf8");
-  expect(compileProgram(program, releasedPackages("bba23fc"))).toEqual([]);
+it.each([
+  ["kinds-program.ts", "bba23fc"],
+  ["totals-program.ts", "8500a0a"],
+])("%s compiles against both release %s and this version", (file, release) => {
+  const program = readFileSync(new URL(`../released/${file}`, import.meta.url), "utf8");
+  expect(compileProgram(program, releasedPackages(release))).toEqual([]);
   expect(compileProgram(program, current)).toEqual([]);
 });
 
