@@ -14,9 +14,9 @@ groups:
           description: "Run concordat doctor on the node. If the node is healthy, create a new token for Prometheus with concordat token create NAME --scope monitor --everywhere."
 
       # Covers every condition that needs an operator. These are raised early enough to handle during working hours.
-      # Silent sites have an alert of their own, because every full node reports them.
+      # Sites have alerts of their own, because every full node reports them.
       - alert: ConcordatNeedsAttention
-        expr: concordat_condition{severity!="note", code!="site-silent"} == 1
+        expr: concordat_condition{severity!="note", code!~"site-silent|site-trouble"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -31,6 +31,24 @@ groups:
         annotations:
           summary: "The site {{ $labels.site }} has been offline for longer than expected"
           description: "Check that the site is switched on and can reach a full node. concordat members shows when it was last seen, and up to when its writes have arrived."
+
+      # Fires once per site, however many full nodes have its report.
+      - alert: ConcordatSiteNeedsAttention
+        expr: max by (domain, site, code) (concordat_site_problems) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The site {{ $labels.site }} reports {{ $labels.code }}"
+          description: "Run concordat members show {{ $labels.site }} on a full node to see the cause and the fix."
+
+      # Leaves time to act before the site rejects writes. Adjust the threshold to the size of your sites' databases.
+      - alert: ConcordatSiteDiskLow
+        expr: max by (domain, site) (concordat_site_disk_free_bytes) < 256 * 1024 * 1024
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The site {{ $labels.site }} has only {{ $value | humanize1024 }}B of free disk space"
+          description: "Free up disk space at the site. It rejects all writes once its disk is full."
 
       - alert: ConcordatNotReady
         expr: concordat_ready == 0

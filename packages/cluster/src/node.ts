@@ -6,6 +6,7 @@ export { type RefusedConnection, RefusedConnections } from "./links/refused-conn
 export { listenForPartners } from "./links/replication-listener.js";
 export { supplyWith } from "./links/supply-partner.js";
 export type { Logger } from "./log/logger.js";
+export { RecentWarnings } from "./log/recent-warnings.js";
 export { type AreaList, listAreas } from "./membership/area-list.js";
 export { entriesWithoutArea, inviteNode, isUnfitForAreas, whyUnfit } from "./membership/invite-node.js";
 export { type JoinOutcome, type JoinProgress, joinTopology } from "./membership/join-topology.js";

@@ -8,24 +8,29 @@ export const readApi = (table: TableReader | undefined, base: PathBase): ApiConf
   if (table === undefined) return { tls: undefined };
   table.rejectUnknownKeys("api");
   const proxyHost = table.string("proxy_host")?.toLowerCase();
-  const proxy = proxyHost === undefined ? {} : { proxyHost };
-  if (proxyHost !== undefined && !namesCertificate(table)) return { tls: undefined, ...proxy };
+  const others = {
+    ...(proxyHost !== undefined && { proxyHost }),
+    ...(table.boolean("site_partner_metrics") === false && { sitePartnerMetrics: false as const }),
+  };
+  if (isWithoutTls(table)) return { tls: undefined, ...others };
   const certificateFile = readPath(table, "tls_cert", base);
   const keyFile = readPath(table, "tls_key", base);
   table.require("tls_cert", 'add tls_cert = "fullchain.pem", the certificate that belongs to tls_key');
   table.require("tls_key", 'add tls_key = "privkey.pem", the private key that belongs to tls_cert');
   const isWhole = certificateFile !== undefined && keyFile !== undefined;
-  return { tls: isWhole ? { certificateFile, keyFile } : undefined, ...proxy };
+  return { tls: isWhole ? { certificateFile, keyFile } : undefined, ...others };
 };
 
-const namesCertificate = (table: TableReader): boolean => table.has("tls_cert") || table.has("tls_key");
+/** Returns whether the table has another purpose than TLS. An empty table counts as an incomplete one for TLS. */
+const isWithoutTls = (table: TableReader): boolean =>
+  !table.has("tls_cert") && !table.has("tls_key") && (table.has("proxy_host") || table.has("site_partner_metrics"));
 
 /** Reports a data API that listens beyond loopback without TLS, because clients would send their tokens unencrypted. */
 export const checkApiTls = (root: TableReader, bindAddress: BindAddress | undefined, api: ApiConfig): void => {
   if (bindAddress === undefined || isLoopbackHost(bindAddress.host)) return;
   const table = root.table("api");
   // An incomplete `[api]` table has already been reported by `readApi`.
-  if (api.tls !== undefined || (table && (namesCertificate(table) || api.proxyHost === undefined))) return;
+  if (api.tls !== undefined || (table && !isWithoutTls(table))) return;
   const { host, port } = bindAddress;
   root.wrong(
     "bindaddress",

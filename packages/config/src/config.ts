@@ -53,6 +53,8 @@ export interface ApiConfig {
   readonly tls: { readonly certificateFile: string; readonly keyFile: string } | undefined;
   /** The host name of a reverse proxy that forwards requests to the API (`proxy_host`), in lower case. */
   readonly proxyHost?: string;
+  /** Set if `/metrics` omits the `concordat_partner_*` series of sites (`site_partner_metrics = false`). */
+  readonly sitePartnerMetrics?: false;
 }
 
 /** The storage backend. Do not log `url`, because it may contain a password. */

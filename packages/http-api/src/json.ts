@@ -69,6 +69,7 @@ export {
 } from "./health/remedy.js";
 export { intervalText } from "./health/silent-sites.js";
 export { areasText } from "./health/site-conditions.js";
+export { meaningOfCode } from "./health/site-trouble.js";
 export type {
   DeletedEntryJson,
   DeletedPageJson,
@@ -79,7 +80,7 @@ export type {
   RevertOutcomeJson,
   TransactionNameJson,
 } from "./history/history-json.js";
-export type { SiteContactJson, SiteJson, SitesJson } from "./status/site-shape.js";
+export type { SiteContactJson, SiteHealthJson, SiteJson, SitesJson } from "./status/site-shape.js";
 export {
   type CatchingUpJson,
   type CertificateJson,

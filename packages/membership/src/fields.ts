@@ -41,6 +41,8 @@ export const integer = scalar(
   (value): value is number => typeof value === "number" && Number.isSafeInteger(value) && value >= 0,
 );
 
+export const signedInteger = scalar("an integer", (value): value is number => Number.isSafeInteger(value));
+
 export const boolean = scalar("true or false", (value): value is boolean => typeof value === "boolean");
 
 export const text = (lengthMax: number): Field<string> =>

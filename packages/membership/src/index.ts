@@ -4,11 +4,13 @@ export { statementsBySites } from "./audience.js";
 export { isCaller } from "./caller.js";
 export { describeMember, type Whereabouts } from "./describe-member.js";
 export { announcedStatements, lackingStatements, takeStatements } from "./exchange.js";
+export type { CurrentHealth } from "./fleet/current-health.js";
 export type { SiteLink } from "./fleet/observe-sites.js";
 export { type ClusterToken, isExpectation, type Setting, settingCodec } from "./fleet/setting.js";
 export { Settings } from "./fleet/settings.js";
 export type { Heartbeat, Sighting, SightingList } from "./fleet/sightings.js";
 export type { SiteContact } from "./fleet/site-contact.js";
+export { isTransient, type ReportedCondition, type ReportedWarning, type SiteHealth } from "./fleet/site-health.js";
 export { answerIntroduction, type Introduction, type IntroductionAnswer, introduce } from "./introduction.js";
 export {
   type Invitation,

@@ -176,6 +176,12 @@ const MEMBERS = {
       "Run `concordat members` to see when and where the site was last seen, and check its machine and its network. " +
       "If it may stay offline, [change what is expected](../guides/partial-replication.md#get-an-alert-for-a-silent-site).",
   },
+  "site-trouble": {
+    cause: "The site has a condition of its own, and has reported it to a full node.",
+    remedy:
+      "Run `concordat members show` with the site's name on any full node. It prints the site's conditions and " +
+      "[their remedies](../guides/monitoring.md#diagnose-a-site-from-headquarters).",
+  },
   "writes-waiting": {
     cause:
       "The entries were moved to the site on another full node, this node was restored from a backup, or the site " +

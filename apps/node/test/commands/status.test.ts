@@ -34,10 +34,13 @@ describe("concordat status", () => {
 
     const { stdout } = await eventually(
       () => b.run("status"),
-      ({ exitCode, stdout }) =>
-        exitCode === 0 && /^repl:\S+ +in-sync +both +0 s +0 s +\d+ s ago +\d+ d left$/m.test(stdout),
+      ({ exitCode, stdout }) => exitCode === 0 && /^repl:\S+ +in-sync +0 s +0 s +\d+ s ago$/m.test(stdout),
     );
-    expect(stdout).toMatch(/^PARTNER +STATE +DIRECTION +LAG +BEHIND BY +LAST PULL +CERTIFICATE$/m);
+    expect(stdout).toMatch(/^PARTNER +STATE +LAG +BEHIND BY +LAST PULL$/m);
+    expect(stdout.split("\n").filter(({ length }) => length > 80)).toEqual([]);
+    const shown = await b.run("members", "show", a.origin);
+    expect(shown.stdout).toMatch(/^ {2}Direction +both$.*^ {2}Certificate +\d+ d left$/ms);
+    expect(await b.run("members", "show", "nobody")).toMatchObject({ exitCode: 2 });
   });
 
   it("prints the same JSON as GET /v1/status", async () => {

@@ -88,7 +88,7 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
   // The status
   const { stdout: status } = await follow("concordat status");
   expect(status).toMatch(/^In sync with all 3 partners/);
-  expect(status).toMatch(/^PARTNER +STATE +DIRECTION +LAG +BEHIND BY +LAST PULL +CERTIFICATE$/m);
+  expect(status).toMatch(/^PARTNER +STATE +LAG +BEHIND BY +LAST PULL$/m);
   expect(left.delete("concordat status --watch")).toBe(true);
   const watch = startCommand(["status", "--watch"], a.directory);
   await eventually(

@@ -99,7 +99,7 @@ it("four nodes join with tokens: one is removed, one moves, and the founder leav
     [a, b],
     [a, b, moved].map(({ origin }) => origin),
   );
-  expect((await b.run("members")).stdout).toContain(`${moved.origin} (was ${c.origin})`);
+  expect((await b.run("members", "show", moved.origin)).stdout).toContain(`Former origins  ${c.origin}`);
   await c.stop();
   await moved.start();
   await haveEachOther([a, b, moved]);

@@ -106,6 +106,20 @@ describe.runIf(promtool !== undefined)("Prometheus alerts", () => {
     await firesOf([...node, overdue("node-b.example:8443", 0)]);
   });
 
+  it("fires one alert for a site that reports a problem, and one for a site that is short of disk space", async () => {
+    const site = { domain: "chain", site: "shop-7" };
+    const problems = (code: string, count: number) => sample("concordat_site_problems", count, { ...site, code });
+    const free = (bytes: number) => sample("concordat_site_disk_free_bytes", bytes, site);
+    const condition = sample("concordat_condition", 1, {
+      code: "site-trouble",
+      severity: "degraded",
+      partner: "shop-7",
+    });
+    await fires([up, ...healthy, problems("", 0), free(1e10)]);
+    await fires([up, ...healthy, condition, problems("clock-skew", 2)], "ConcordatSiteNeedsAttention");
+    await fires([up, ...healthy, free(1e8)], "ConcordatSiteDiskLow");
+  });
+
   it("fires ConcordatBackupMissing only if no node in the domain makes backups", async () => {
     const former = { values: "0 0 _x58", every: "600 600 _x58" };
     const backups = (instance: string, at: string, every: string, domain = "shop"): Series[] => [

@@ -30,11 +30,16 @@ it("every full node shows where a site is, and still does after a restart", asyn
     writesWaitingAt: [],
   });
   expect(await siteIs(other, "kiosk", ({ isOnline }) => isOnline)).not.toHaveProperty("writesArrivedUntil");
-  expect((await other.run("members")).stdout).toMatch(/^shop-1 +\w+ +online +all +localhost:\d+ .* writes shop-1$/m);
+  expect((await other.run("members")).stdout).toMatch(/^shop-1 +online +all +localhost:\d+ /m);
+  expect((await other.run("status")).stdout).toMatch(/^shop-1 +online elsewhere /m);
+  expect((await other.status()).partners).toContainEqual(
+    expect.objectContaining({ origin: "shop-1", onlineAt: hub.origin, message: expect.stringContaining("is online") }),
+  );
   expect((await other.status()).verdict).toMatch(/sites? follows? (an)?other node/);
 
   await Promise.all([shop.stop(), kiosk.stop()]);
-  const last = await siteIs(hub, "shop-1", ({ isOnline }) => !isOnline);
+  // Reports are not stored, so a restart loses the health of a site.
+  const { health: _, ...last } = await siteIs(hub, "shop-1", ({ isOnline }) => !isOnline);
   expect(Date.parse(last.writesArrivedUntil ?? "")).toBeGreaterThanOrEqual(beforeWriteMs);
   expect(Date.parse(last.lastSeenAt ?? "")).toBeGreaterThanOrEqual(beforeWriteMs);
   await siteIs(hub, "kiosk", ({ isOnline }) => !isOnline);
@@ -95,7 +100,7 @@ it("an invitation survives a crash of its inviter, and works only once", async (
     areas: { gives: [] },
     expectEverySeconds: 36 * 3_600,
   });
-  expect((await hq.run("members")).stdout).toContain("every 36 h");
+  expect((await hq.run("members", "show", "shop-1")).stdout).toContain("every 36 h");
 });
 
 it("rejects an expected interval that is invalid or is not for a site", async () => {

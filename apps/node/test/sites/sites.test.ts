@@ -48,9 +48,8 @@ it("a site joins with a token, holds only its areas, and commands report that it
   expect(await shop.linkIs(hq, "in-sync")).toMatchObject({ health: "ok", site: { ...areas, follows: hq.origin } });
   expect(await hq.linkIs(shop, "in-sync")).toMatchObject({ health: "ok", partners: [{ site: areas }] });
   expect((await shop.run("status")).stdout).toContain(`site replicating from ${hq.origin} · reads all, shop-7; writes`);
-  await expect
-    .poll(async () => (await hq.run("members")).stdout)
-    .toMatch(/^shop-7 +\w+ +online +all .* reads all, shop-7; writes shop-7$/m);
+  await expect.poll(async () => (await hq.run("members")).stdout).toMatch(/^shop-7 +online +all /m);
+  expect((await hq.run("members", "show", "shop-7")).stdout).toContain("reads all, shop-7; writes shop-7");
   expect((await shop.json<{ verdict: string }>("doctor")).verdict).toContain("2 entries in the areas all, shop-7");
   for (const [node, other] of [
     [shop, hq],

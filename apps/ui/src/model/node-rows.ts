@@ -149,6 +149,7 @@ const stateOf = (
   if (contact?.isOverdue) return { state: "Overdue", tone: "trouble" };
   if (answers === false && !isOnline) return { state: "Not responding", tone: "trouble" };
   if (contact?.writesWaitingAt.length) return { state: "Writes waiting", tone: "warning" };
+  if (contact && report?.worst !== undefined) return { state: "Reports a problem", tone: "warning" };
   if (isRetiring) return { state: "Retiring", tone: "under-way" };
   if (isOnline === false) return { state: "Offline", tone: "neutral" };
   if (link?.tone === "under-way") return link;

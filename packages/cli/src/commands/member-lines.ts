@@ -1,9 +1,11 @@
 import type { MemberJson, MembersAnswer } from "@concordat/daemon";
 import { localTimeText } from "@concordat/replica/text";
-import { formatDuration } from "@concordat/system";
 import { REPORT_FRESH_MS } from "../client/offline-writers.js";
-import { formatTable } from "../terminal/table.js";
-import { areasCell, type ContactedSite, siteLines } from "./site-lines.js";
+import { agoText } from "../terminal/ago-text.js";
+import { fittedTable } from "../terminal/table.js";
+import { type ContactedSite, siteLines } from "./site-lines.js";
+
+const HEADER = ["ORIGIN", "ID", "ROLE", "STATE", "VERSION", "ATTENTION"];
 
 /**
  * Formats a table of the full nodes and one of the sites, followed by one line for each action that an operator has to
@@ -17,22 +19,16 @@ export const memberLines = (
   // Sites and older daemons have no contact details, and list sites in the first table.
   const sites = members.filter((member): member is ContactedSite => member.contact !== undefined);
   const others = members.filter(({ contact }) => contact === undefined);
-  const hasSites = others.some(({ site }) => site !== undefined);
-  const siteNames = new Set(sites.map(({ origin }) => origin));
   const rows = others.map((member) => [
-    nameOf(member),
+    member.origin ?? member.id,
     member.id,
-    member.site ? "site" : member.role,
-    stateOf(member, nowMs),
-    member.report?.worst ?? "",
+    memberRole(member),
+    memberState(member, nowMs),
     member.report?.version ?? "",
-    member.report?.certificateEnds.slice(0, 10) ?? "",
-    pullsFrom(member, siteNames),
-    ...(hasSites ? [areasCell(member)] : []),
+    member.report?.worst ?? "",
   ]);
-  const header = ["ORIGIN", "ID", "ROLE", "STATE", "ATTENTION", "VERSION", "CERTIFICATE UNTIL", "PULLS FROM"];
   return [
-    ...(rows.length === 0 ? [] : formatTable([hasSites ? [...header, "AREAS"] : header, ...rows], width)),
+    ...(rows.length === 0 ? [] : fittedTable([HEADER, ...rows], ["ID", "VERSION", "ROLE"], width)),
     ...(sites.length === 0 ? [] : ["", ...siteLines(sites, nowMs, width)]),
     ...(removal ? [removalLine(removal)] : []),
     ...waiting.map((name) => `${name} is waiting for approval. To admit it, run: concordat members approve ${name}`),
@@ -59,29 +55,14 @@ const removalLine = ({ at, by = "An administrator" }: MembersAnswer["removal"] &
   return `${who} at ${time}. To rejoin, run \`concordat join\` with a new token.`;
 };
 
-const nameOf = ({ origin = "(nowhere)", formerOrigins = [] }: MemberJson): string =>
-  formerOrigins.length === 0 ? origin : `${origin} (was ${formerOrigins.at(-1)})`;
+export const memberRole = ({ role, site }: MemberJson): string => (site ? "site" : role);
 
-const stateOf = ({ isSelf, answers, report }: MemberJson, nowMs: number): string => {
+export const memberState = ({ isSelf, answers, report }: MemberJson, nowMs: number): string => {
   if (isSelf) return "this node";
-  if (answers === false)
-    return report === undefined ? "unreachable" : `unreachable, seen ${ageOf(report.at, nowMs)} ago`;
+  if (answers === false) return report === undefined ? "unreachable" : `unreachable, seen ${agoText(report.at, nowMs)}`;
   if (report === undefined) return "no report yet";
-  return nowMs - Date.parse(report.at) < REPORT_FRESH_MS ? "up" : `seen ${ageOf(report.at, nowMs)} ago`;
+  return nowMs - Date.parse(report.at) < REPORT_FRESH_MS ? "up" : `seen ${agoText(report.at, nowMs)}`;
 };
-
-/** Lists the nodes that a member pulls from, except the sites that have rows of their own. */
-const pullsFrom = ({ report }: MemberJson, siteNames: ReadonlySet<string | undefined>): string =>
-  (report?.pullsFrom ?? [])
-    .filter(({ origin }) => !siteNames.has(origin))
-    .map(({ origin, state, lagSeconds }) => {
-      const name = origin.replace("repl://", "");
-      if (state !== "in-sync") return `${name} (${state})`;
-      return lagSeconds ? `${name} (${lagSeconds} s behind)` : name;
-    })
-    .join(", ");
-
-const ageOf = (at: string, nowMs: number): string => formatDuration(nowMs - Date.parse(at));
 
 const CERTIFICATE_KEYS = {
   "mutual-pull": "partner_cert",

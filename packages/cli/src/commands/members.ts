@@ -10,13 +10,14 @@ import { isTerminal, writeOutput } from "../terminal/standard-output.js";
 import { typedOrigin } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
 import { memberLines, partnerTables } from "./member-lines.js";
+import { addMemberShow } from "./member-show.js";
 import { addSiteMembers } from "./site-members.js";
 import { withMembers } from "./with-members.js";
 
 export const addMembers = (program: Command): void => {
   const members = program
     .command("members")
-    .description("List the nodes in the cluster, their state, and when and where each site was last seen.")
+    .description("List the nodes in the cluster and their state. `concordat members show` has the details of one.")
     .option("--watch", "Keep updating until interrupted.");
   defineCommand(members, "concordat members --watch", async (context, { watch }) => {
     const read = async (): Promise<Answer> => membersAnswer(context, await withMembers(context, readMembers));
@@ -27,6 +28,7 @@ export const addMembers = (program: Command): void => {
       await tell(context.terminal, answer);
     });
   });
+  addMemberShow(members);
   addAct(
     members,
     "remove",

@@ -1,69 +1,63 @@
 import type { MemberJson } from "@concordat/daemon";
-import { areasText, intervalText, type SiteContactJson } from "@concordat/http-api/json";
-import { formatCount, formatDuration } from "@concordat/system";
-import { printable } from "../terminal/printable.js";
-import { formatTable } from "../terminal/table.js";
+import type { SiteContactJson } from "@concordat/http-api/json";
+import { formatCount } from "@concordat/system";
+import { agoText } from "../terminal/ago-text.js";
+import { fittedTable } from "../terminal/table.js";
 
 /** A site as a full node of this version lists it. */
 export type ContactedSite = MemberJson & { readonly contact: SiteContactJson };
 
-const HEADER = ["SITE", "ID", "STATE", "WRITES ARRIVED", "FOLLOWS", "VERSION", "EXPECTED", "ATTENTION", "AREAS"];
+const HEADER = ["SITE", "STATE", "WRITES ARRIVED", "FOLLOWS", "VERSION", "ATTENTION"];
 
 /** Formats a table of the sites, followed by a line that counts them. */
 export const siteLines = (sites: readonly ContactedSite[], nowMs: number, width?: number): string[] => {
-  const ago = (at: string): string => `${formatDuration(Math.max(0, nowMs - Date.parse(at)))} ago`;
-  const rows = sites.map((member) => {
-    const { expectEverySeconds, follows = "", isOnline, lastSeenAt, version = "", writesArrivedUntil } = member.contact;
-    const unknown = member.role === "reader" ? "-" : "unknown";
-    return [
-      member.origin ?? "(nowhere)",
-      member.id,
-      isOnline ? "online" : lastSeenAt === undefined ? "not seen yet" : `offline, seen ${ago(lastSeenAt)}`,
-      writesArrivedUntil === undefined
-        ? unknown
-        : isCurrent(member.contact)
-          ? "all"
-          : `until ${ago(writesArrivedUntil)}`,
-      follows.replace("repl://", ""),
-      printable(version),
-      expectEverySeconds === undefined ? "" : `every ${intervalText(expectEverySeconds * 1_000)}`,
-      attentionOf(member, ago),
-      areasCell(member),
-    ];
-  });
-  return [...formatTable([HEADER, ...rows], width), summaryOf(sites.map(({ contact }) => contact))];
+  const rows = sites.map((site) => [
+    site.origin ?? site.id,
+    siteState(site.contact, nowMs),
+    writesArrivedText(site, nowMs),
+    site.contact.follows?.replace("repl://", "") ?? "",
+    site.contact.version ?? "",
+    attentionOf(site),
+  ]);
+  return [...fittedTable([HEADER, ...rows], ["VERSION", "FOLLOWS", "WRITES ARRIVED"], width), summaryOf(sites)];
 };
 
-/** Formats the areas of a member. */
-export const areasCell = ({ isRetiring, site }: MemberJson): string =>
-  isRetiring ? "none (retiring)" : site ? printable(areasText(site)) : "all areas";
+/** A site that changes its hub or takes a new copy is without a connection for a moment. */
+const MOMENT_MS = 5_000;
 
-const isCurrent = ({ isOnline, lastSeenAt, writesArrivedUntil }: SiteContactJson): boolean =>
-  isOnline && writesArrivedUntil === lastSeenAt;
+export const siteState = ({ isOnline, lastSeenAt }: SiteContactJson, nowMs: number): string => {
+  if (isOnline) return "online";
+  if (lastSeenAt === undefined) return "not seen yet";
+  return nowMs - Date.parse(lastSeenAt) < MOMENT_MS
+    ? "just disconnected"
+    : `offline, seen ${agoText(lastSeenAt, nowMs)}`;
+};
 
-const attentionOf = (
-  { contact: { isOnline, isOverdue, writesWaitingAt }, report }: ContactedSite,
-  ago: (at: string) => string,
-): string =>
+export const writesArrivedText = ({ contact, role }: ContactedSite, nowMs: number): string => {
+  const { isOnline, lastSeenAt, writesArrivedUntil } = contact;
+  if (writesArrivedUntil === undefined) return role === "reader" ? "-" : "unknown";
+  return isOnline && writesArrivedUntil === lastSeenAt ? "all" : `until ${agoText(writesArrivedUntil, nowMs)}`;
+};
+
+const attentionOf = ({ contact: { isOverdue, writesWaitingAt }, isRetiring, report }: ContactedSite): string =>
   [
+    ...(report?.worst ? [report.worst] : []),
     ...(isOverdue ? ["overdue"] : []),
-    ...(writesWaitingAt.length > 0
-      ? [`writes waiting on ${writesWaitingAt.join(", ").replaceAll("repl://", "")}`]
-      : []),
-    // An idle site reports its own conditions only rarely, so the age matters.
-    ...(isOnline && report?.worst ? [`${printable(report.worst)} (${ago(report.at)})`] : []),
-  ].join("; ");
+    ...(writesWaitingAt.length > 0 ? ["writes waiting"] : []),
+    ...(isRetiring ? ["retiring"] : []),
+  ].join(", ");
 
-const summaryOf = (contacts: readonly SiteContactJson[]): string => {
-  const count = (is: (contact: SiteContactJson) => boolean, label: string): string[] => {
-    const { length } = contacts.filter(is);
+const summaryOf = (sites: readonly ContactedSite[]): string => {
+  const count = (is: (site: ContactedSite) => boolean, label: string): string[] => {
+    const { length } = sites.filter(is);
     return length === 0 ? [] : [`${formatCount(length)} ${label}`];
   };
   const counts = [
-    ...count(({ isOnline }) => isOnline, "online"),
-    ...count(({ isOnline }) => !isOnline, "offline"),
-    ...count(({ isOverdue }) => isOverdue, "overdue"),
-    ...count(({ writesWaitingAt }) => writesWaitingAt.length > 0, "with waiting writes"),
+    ...count(({ contact }) => contact.isOnline, "online"),
+    ...count(({ contact }) => !contact.isOnline, "offline"),
+    ...count(({ contact }) => contact.isOverdue, "overdue"),
+    ...count(({ contact }) => contact.writesWaitingAt.length > 0, "with waiting writes"),
+    ...count(({ report }) => report?.worst !== undefined, "with problems"),
   ];
-  return `${formatCount(contacts.length)} ${contacts.length === 1 ? "site" : "sites"}: ${counts.join(", ")}.`;
+  return `${formatCount(sites.length)} ${sites.length === 1 ? "site" : "sites"}: ${counts.join(", ")}.`;
 };

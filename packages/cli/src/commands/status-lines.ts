@@ -9,13 +9,13 @@ import {
 import { formatBytes, formatCount, formatDuration, formatEntries } from "@concordat/system";
 import { printable } from "../terminal/printable.js";
 import { remedyLines } from "../terminal/remedy-lines.js";
-import { tableRows, wrapped } from "../terminal/table.js";
+import { fittedTable, LIST_WIDTH, wrapped } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";
 import { historyText } from "./history-lines.js";
 
 /**
- * Formats the output of `concordat status`: the summary line, then the node and each partner with their problems and
- * remedies.
+ * Formats the output of `concordat status`: the summary line, the node, one line for each partner, and the problems
+ * with their remedies.
  *
  * @param file the configuration file, if the printed commands need `-c`
  */
@@ -34,7 +34,7 @@ export const statusLines = (status: NodeStatus, style: Style, nowMs: number, fil
 ];
 
 /** Breaks a line of facts that is wider than the terminal, between two facts. */
-const factLines = (line: string, width = Number.POSITIVE_INFINITY): string[] => {
+const factLines = (line: string, width = LIST_WIDTH): string[] => {
   const end = line.length <= width ? -1 : line.lastIndexOf(" · ", width);
   return end < 0 ? [line] : [line.slice(0, end), ...factLines(line.slice(end + " · ".length), width)];
 };
@@ -86,7 +86,7 @@ const renewalLines = ({ renewal, learnedCertificatesFile }: NodeStatus, nowMs: n
   ...(learnedCertificatesFile === undefined ? [] : [`certificates announced by partners: ${learnedCertificatesFile}`]),
 ];
 
-const HEAD = ["PARTNER", "STATE", "DIRECTION", "LAG", "BEHIND BY", "LAST PULL", "CERTIFICATE"];
+const HEAD = ["PARTNER", "STATE", "LAG", "BEHIND BY", "LAST PULL"];
 
 /**
  * Returns the conditions of the given partner, or of the node itself if `origin` is undefined. Refused connections are
@@ -104,32 +104,43 @@ const withoutRepetition = (condition: ConditionJson, partners: readonly NodePart
 const partnerLines = (status: NodeStatus, style: Style, nowMs: number, file: string | undefined): string[] => {
   const { partners } = status;
   if (partners.length === 0) return [];
-  const [head = [], ...rows] = tableRows([HEAD, ...partners.map((partner) => cellsOf(partner, nowMs))], style.width);
+  const rows = [HEAD, ...partners.map((partner) => cellsOf(partner, status, nowMs))];
+  const [head = "", ...lines] = fittedTable(rows, ["LAST PULL", "BEHIND BY", "LAG"], style.width);
   return [
     "",
-    ...head.map(style.bold),
-    ...partners.flatMap((partner, index) => [
-      ...(rows[index] ?? []),
-      ...explanation(partner, file, style),
-      ...conditionsOf(status, partner.origin)
-        .filter(({ message }) => message !== partner.message)
-        .flatMap((condition) => adviceLines(withoutRepetition(condition, [partner]), file, style)),
-    ]),
+    style.bold(head),
+    ...lines,
+    ...partners.flatMap((partner) => {
+      const advice = [
+        ...explanation(partner, file, style),
+        ...conditionsOf(status, partner.origin)
+          .filter(({ message }) => message !== partner.message)
+          .flatMap((condition) => adviceLines(withoutRepetition(condition, [partner]), file, style)),
+      ];
+      return advice.length === 0 ? [] : ["", style.bold(`${printable(partner.origin)}:`), ...advice];
+    }),
   ];
 };
 
-const cellsOf = (partner: NodePartnerJson, nowMs: number): string[] => {
-  const { origin, state, direction, lag, behindBy, lastPullAt, certificates } = partner;
+const cellsOf = (partner: NodePartnerJson, status: NodeStatus, nowMs: number): string[] => {
+  const { origin, direction, lag, behindBy, lastPullAt, onlineAt } = partner;
+  const state = stateText(partner, status);
+  // The figures of a link that is not in use say nothing about the partner.
+  if (onlineAt !== undefined || state === "standby") return [origin, state, ...HEAD.slice(2).fill(NOT_APPLICABLE)];
   const pulls = direction !== "supply";
   return [
     origin,
     state,
-    direction,
-    pulls ? lagText(lag) : NOT_APPLICABLE,
-    direction === "pull" ? NOT_APPLICABLE : behindText(behindBy),
+    pulls ? ageOfLag(lag) : NOT_APPLICABLE,
+    direction === "pull" ? NOT_APPLICABLE : ageOfLag(behindBy),
     pulls ? (lastPullAt === undefined ? "never" : `${ago(lastPullAt, nowMs)} ago`) : NOT_APPLICABLE,
-    expiryText(certificates, nowMs),
   ];
+};
+
+/** Says why a link is `away`, where that is known. */
+const stateText = ({ onlineAt, origin, state }: NodePartnerJson, { site }: NodeStatus): string => {
+  if (onlineAt !== undefined) return "online elsewhere";
+  return state === "away" && site && origin !== site.follows ? "standby" : state;
 };
 
 const NOT_APPLICABLE = "-";
@@ -139,42 +150,45 @@ const UNKNOWN = "unknown";
  * Formats replication lag as `0 s` or `3 s, ≤ 12 changes`. The form `≤ 2 h` means that the partner has been silent for
  * that long and no change is known to be missing.
  */
-export const lagText = (lag: LagJson | undefined): string => {
+export const lagText = (lag: LagJson | undefined): string => ageOfLag(lag) + changesText(lag?.changes);
+
+const ageOfLag = (lag: LagJson | undefined): string => {
   if (lag === undefined) return UNKNOWN;
   const { seconds, secondsMax, changes } = lag;
-  if (changes === undefined && seconds === 0 && secondsMax !== undefined)
-    return `≤ ${formatDuration(secondsMax * 1_000)}`;
-  return formatDuration(seconds * 1_000) + changesText(changes);
+  const isOnlyBound = changes === undefined && seconds === 0 && secondsMax !== undefined;
+  return isOnlyBound ? `≤ ${formatDuration(secondsMax * 1_000)}` : formatDuration(seconds * 1_000);
 };
-
-const behindText = (behindBy: NodePartnerJson["behindBy"]): string =>
-  behindBy === undefined ? UNKNOWN : formatDuration(behindBy.seconds * 1_000) + changesText(behindBy.changes);
 
 const changesText = (changes: number | undefined): string =>
   changes ? `, ≤ ${formatCount(changes)} ${changes === 1 ? "change" : "changes"}` : "";
 
 /** Formats the remaining lifetime of the certificate that expires last. */
-const expiryText = (certificates: readonly CertificateJson[], nowMs: number): string => {
+export const expiryText = (certificates: readonly CertificateJson[], nowMs: number): string => {
   if (certificates.length === 0) return UNKNOWN;
   const lastMs = Math.max(...certificates.map(({ notAfter }) => Date.parse(notAfter)));
   const pins = certificates.length > 1 ? ` (${certificates.length} pins)` : "";
   return (lastMs > nowMs ? `${formatDuration(lastMs - nowMs)} left` : "expired") + pins;
 };
 
-/** Returns the explanation of a partner's state, or nothing if the partner is in sync. */
+/** Returns the explanation of a partner's state, unless the state says everything. */
 const explanation = (partner: NodePartnerJson, file: string | undefined, style: Style): string[] => {
   const { state, message, catchingUp } = partner;
-  if (state === "in-sync") return [];
+  if (state === "in-sync" || state === "away" || state === "supply-only") return [];
   const progress = catchingUp === undefined ? "" : ` (${progressText(catchingUp)})`;
   return adviceLines({ ...partner, message: `${message}${progress}` }, file, style);
 };
 
 type Advice = Pick<ConditionJson, "message" | "remedy" | "remedies">;
 
-const adviceLines = ({ message, remedy, remedies }: Advice, file: string | undefined, { width }: Style): string[] => {
+/** Formats a message and its remedy. */
+export const adviceLines = (
+  { message, remedy, remedies }: Advice,
+  file: string | undefined,
+  { width }: Style,
+): string[] => {
   const messageLines = wrapped(printable(message), width, "  ");
-  if (remedies !== undefined) return [...messageLines, ...remedyLines(remedies, file, width)];
-  return remedy === undefined ? messageLines : [...messageLines, `  → ${printable(remedy)}`];
+  if (remedies?.length) return [...messageLines, ...remedyLines(remedies, file, width)];
+  return !remedy ? messageLines : [...messageLines, `  → ${printable(remedy)}`];
 };
 
 const progressText = ({ entries, entriesEstimate, bytes, secondsLeft }: CatchingUpJson): string => {

@@ -1,3 +1,5 @@
+import { printable } from "./printable.js";
+
 /** The cells of a table. The first row is the header, if the table has one. */
 export type Rows = readonly (readonly string[])[];
 
@@ -28,6 +30,26 @@ export const tableRows = (rows: Rows, width = Number.POSITIVE_INFINITY): string[
     const below = moved.flatMap((cell, column) => (cell === "" ? [] : indented(`${labels[column]}: ${cell}`, width)));
     return [cells.join(GAP).trimEnd(), ...below];
   });
+};
+
+/** The width that a list fits if the output is not a terminal. */
+export const LIST_WIDTH = 80;
+
+/**
+ * Aligns rows in columns with exactly one line per row, for a list whose details another command prints. Cells may be
+ * untrusted text.
+ *
+ * @param expendable the headers of the columns to omit, in this order, while the table is wider than `width`. If that
+ * is not enough, the lines are truncated. The first cell stays whole, so that it can be copied.
+ */
+export const fittedTable = (rows: Rows, expendable: readonly string[], width = LIST_WIDTH): string[] => {
+  let kept = rows.map((row) => row.map(printable));
+  for (const header of expendable) {
+    if (totalWidth(columnWidths(kept)) <= width) break;
+    const omitted = kept[0]?.indexOf(header);
+    kept = kept.map((row) => row.filter((_, column) => column !== omitted));
+  }
+  return formatTable(kept).map((line, index) => truncated(line, Math.max(width, (kept[index]?.[0]?.length ?? 0) + 2)));
 };
 
 /** Returns the length of the longest cell in each column. */

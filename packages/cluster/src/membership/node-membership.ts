@@ -25,6 +25,7 @@ import { leaveIfRetired } from "./leave-if-retired.js";
 import { memberConfigs } from "./member-configs.js";
 import { readMembership, writeMembership } from "./membership-file.js";
 import { MembershipLog } from "./membership-log.js";
+import { OwnHealth } from "./own-health.js";
 import { type ClusterBackups, type NodeFindings, ownReport } from "./own-report.js";
 import { writeSettings } from "./settings-file.js";
 import { SightingsFile } from "./sightings-file.js";
@@ -72,6 +73,7 @@ export class NodeMembership {
   readonly #logger: Logger;
   readonly #log: MembershipLog;
   readonly #sightings: SightingsFile;
+  readonly #health: OwnHealth;
   readonly #keeper: OriginKeeper | undefined;
   #origin: Origin;
   #fileConfig: MembershipConfig;
@@ -98,6 +100,7 @@ export class NodeMembership {
     this.#logger = logger;
     this.service = new MembershipService(this.#host(directory), state, extras);
     this.#sightings = new SightingsFile(directory, this.service);
+    this.#health = new OwnHealth(directory);
     this.dialling = new SpreadDialling(this.service);
     this.#log = new MembershipLog(this.service, logger);
   }
@@ -242,6 +245,10 @@ export class NodeMembership {
 
   async #exchangeOnce(): Promise<void> {
     try {
+      if (this.service.site) {
+        const isInTouch = this.service.members.some(({ answers }) => answers);
+        await this.#health.update(this.#node.replica, this.#findings, isInTouch);
+      }
       await this.service.exchange();
       await this.#findings.backups?.noteNewest(this.service.backups.last);
     } catch (err) {
@@ -279,6 +286,7 @@ export class NodeMembership {
       siteLinks: () => this.#effects && siteLinksOf(this.#effects.replica.status()),
       onChange: () => this.#apply(),
       report: () => ownReport({ ...this.#node, origin: this.origin, service: this.service, findings: this.#findings }),
+      health: () => this.#health.current,
       domainUuid: () => replica()?.domainUuid,
       isLinked: (origin) => {
         const link = memberLinksOf(this.#node.replica).linkTo(origin);

@@ -1,5 +1,6 @@
-import type { MembershipService, NodeBackup, NodeReport } from "@concordat/membership";
+import type { MembershipService, NodeBackup, NodeReport, ReportedCondition } from "@concordat/membership";
 import type { Replica } from "@concordat/replica";
+import type { RecentWarnings } from "../log/recent-warnings.js";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
 import { VERSION } from "../version.js";
 
@@ -23,6 +24,9 @@ export interface ClusterBackups {
 export interface NodeFindings {
   /** Returns the code of the node's most severe condition. */
   readonly worst?: () => string | undefined;
+  /** Returns all conditions of the node. Only a site reports them. */
+  readonly conditions?: () => readonly ReportedCondition[];
+  readonly warnings?: RecentWarnings | undefined;
   readonly backups?: BackupReports;
 }
 

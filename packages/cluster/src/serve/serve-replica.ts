@@ -7,6 +7,7 @@ import { ensureDirectory } from "@concordat/storage/durable-files";
 import { CommandError } from "@concordat/system";
 import { hostName } from "../files/host-name.js";
 import { loggerOfPort } from "../log/log-of-port.js";
+import { RecentWarnings } from "../log/recent-warnings.js";
 import { readMembership } from "../membership/membership-file.js";
 import { NodeNetwork } from "../network/node-network.js";
 import { expectOptions, type OptionChecks, PARSED_STRING } from "./option-checks.js";
@@ -92,7 +93,8 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
   const origin = await ownOrigin(options);
   const partners = partnerConfigs(options.partners ?? [], origin);
   const bindAddress = bindAddressOf(options, origin);
-  const logger = loggerOfPort(options.log ?? SILENT_LOG);
+  const warnings = new RecentWarnings();
+  const logger = warnings.watching(loggerOfPort(options.log ?? SILENT_LOG));
   await ensureDirectory(resolve(options.directory));
   const replication = { origin, bindAddress, partners, certificateRenewBeforeMs: RENEW_BEFORE_MS };
   // This is the application's own setting. A member with the reader role is read-only regardless of it.
@@ -113,7 +115,7 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
     replica.attach({ certificates: certificates.exchange, close });
     network.startDialling();
     replica.setPartners(links.replace(membership.partnersBeside(partners)));
-    await network.start();
+    await network.start({ warnings });
   } catch (error) {
     await close();
     throw error;

@@ -306,7 +306,7 @@ const memberJson = ({
   ...(site && { site }),
   ...(site && origin !== undefined && { siteTag: siteTagOf(origin, sha256) }),
   ...(site && isRetiring(site) && { isRetiring: true }),
-  ...(contact && { contact: contactJson(contact) }),
+  ...(contact && { contact: contactJson(origin ?? key.slice(0, 8), contact) }),
   isSelf,
   ...(answers !== undefined && !isSelf && { answers }),
   ...(joinedAtMs > 0 && { joinedAt: new Date(joinedAtMs).toISOString() }),

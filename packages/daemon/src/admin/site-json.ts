@@ -1,13 +1,25 @@
-import type { SiteContactJson, SiteJson } from "@concordat/http-api/json";
-import type { FleetSite, SiteContact } from "@concordat/membership";
+import {
+  type Act,
+  type ConditionJson,
+  isTrouble,
+  meaningOfCode,
+  oneWay,
+  type Remedy,
+  remedyText,
+  runOn,
+  type SiteContactJson,
+  type SiteHealthJson,
+  type SiteJson,
+} from "@concordat/http-api/json";
+import type { CurrentHealth, FleetSite, ReportedCondition, SiteContact } from "@concordat/membership";
 
 export const siteJson = ({ name, areas: { gives, ...areas }, contact }: FleetSite): SiteJson => ({
   name,
   areas: { ...areas, ...(gives && { gives }) },
-  ...contactJson(contact),
+  ...contactJson(name, contact),
 });
 
-export const contactJson = (contact: SiteContact): SiteContactJson => {
+export const contactJson = (name: string, contact: SiteContact): SiteContactJson => {
   const { isOnline, lastSeenAtMs, writesArrivedUntilMs, follows, version, writesWaitingAt, expectEveryMs } = contact;
   return {
     isOnline,
@@ -18,5 +30,57 @@ export const contactJson = (contact: SiteContact): SiteContactJson => {
     writesWaitingAt,
     ...(expectEveryMs !== undefined && { expectEverySeconds: expectEveryMs / 1_000 }),
     isOverdue: contact.isOverdue,
+    ...(contact.health && { health: healthJson(name, contact.health) }),
   };
 };
+
+const healthJson = (name: string, health: CurrentHealth): SiteHealthJson => {
+  const { atMs, clockAheadMs, conditions, diskFreeBytes, isDetailed, omittedConditions, unsentEntries } = health;
+  return {
+    reportedAt: new Date(atMs).toISOString(),
+    isDetailed,
+    conditions: conditions.map(({ code, severity, message, remedies }) => {
+      const remedy = isDetailed ? remedyAt(name, remedies) : oneWay(runOn(name, "doctor"));
+      const text = isDetailed ? message : meaningOfCode(code);
+      return { code, severity, message: text, remedy: remedyText(remedy), remedies: remedy };
+    }),
+    omittedConditions,
+    ...(diskFreeBytes !== undefined && { diskFreeBytes }),
+    ...(clockAheadMs !== undefined && { clockAheadSeconds: clockAheadMs / 1_000 }),
+    ...(unsentEntries !== undefined && { unsentEntries }),
+    warnings: health.warnings.map(({ ageMs, ...warning }) => ({
+      ...warning,
+      at: new Date(Math.max(0, atMs - ageMs)).toISOString(),
+    })),
+  };
+};
+
+/** Converts a site's remedies for a reader on another node, for whom every step has to say where it belongs. */
+const remedyAt = (site: string, remedies: ReportedCondition["remedies"]): Remedy =>
+  remedies.map(({ when, steps }) => ({
+    ...(when !== undefined && { when }),
+    steps: steps.map(({ act, on = site, args, words = "" }) =>
+      args ? runOn(on, ...args) : { act: (act === "run" ? "decide" : act) as Act, on, words },
+    ),
+  }));
+
+/**
+ * Converts a condition of this node for its report.
+ *
+ * @param file the configuration file, if this node's commands need `-c`
+ */
+export const reportedCondition = (condition: ConditionJson, file: string | undefined): ReportedCondition => ({
+  code: condition.code,
+  severity: isTrouble(condition) ? condition.severity : "note",
+  message: condition.message,
+  remedies: (condition.remedies ?? []).map(({ when, steps }) => ({
+    when,
+    steps: steps.map(({ argv, ...step }) => {
+      if (argv?.[0] !== "concordat") return { ...step, words: step.words ?? argv?.join(" ") };
+      return {
+        ...step,
+        args: [...argv.slice(1), ...(step.on === undefined && file !== undefined ? ["-c", file] : [])],
+      };
+    }),
+  })),
+});

@@ -1,6 +1,7 @@
 import { writeSync } from "node:fs";
+import { RecentWarnings } from "@concordat/cluster/node";
 import { allowsColour } from "@concordat/system";
-import { type DestinationStream, type Logger, pino } from "pino";
+import { type DestinationStream, type Logger, type LoggerOptions, levels, pino } from "pino";
 import { humanLogStream } from "./human-log.js";
 import { patientOutput } from "./patient-output.js";
 
@@ -14,7 +15,33 @@ export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal";
  * a terminal. If `destination` is given, it writes JSON lines there instead.
  */
 export const createLogger = (level: LogLevel, destination?: DestinationStream): Logger => {
+  const warnings = new RecentWarnings();
+  const logger = loggerWith(level, destination, {
+    logMethod(args, write, severity) {
+      const [fields, message]: readonly unknown[] = args;
+      const { event }: { readonly event?: unknown } = Object(fields);
+      if (severity >= WARN && typeof event === "string") warnings.note({ ...Object(fields), event }, String(message));
+      write.apply(this, args);
+    },
+  });
+  warningsByLogger.set(logger, warnings);
+  return logger;
+};
+
+const WARN = levels.values.warn ?? 0;
+
+const warningsByLogger = new WeakMap<Logger, RecentWarnings>();
+
+/** Returns the latest warnings of a logger from `createLogger`. */
+export const warningsOf = (logger: Logger): RecentWarnings | undefined => warningsByLogger.get(logger);
+
+const loggerWith = (
+  level: LogLevel,
+  destination: DestinationStream | undefined,
+  hooks: NonNullable<LoggerOptions["hooks"]>,
+): Logger => {
   const options = {
+    hooks,
     level,
     base: null,
     timestamp: pino.stdTimeFunctions.isoTime,

@@ -20,6 +20,8 @@ export interface NodeMetrics {
 export interface MetricSources {
   readonly status: () => NodeStatus;
   readonly sites?: () => readonly SiteJson[];
+  /** Returns whether sites have `concordat_partner_*` series. By default, they do. */
+  readonly listsSitesAsPartners?: () => boolean;
   /** Returns the number of unresolved conflicts. */
   readonly countConflicts: () => Promise<number>;
 }
@@ -66,9 +68,9 @@ export const createNodeMetrics = (): NodeMetrics => {
     },
     observeRequest: ({ seconds, ...labels }) => requests.observe(labels, seconds),
     observeRefusal: (code) => refusals.inc({ code }),
-    serve: ({ status, sites, ...sources }) => {
+    serve: ({ status, sites, listsSitesAsPartners, ...sources }) => {
       const ofScrape = (): NodeStatus => {
-        scraped ??= status();
+        scraped ??= listsSitesAsPartners?.() === false ? withoutSitePartners(status()) : status();
         return scraped;
       };
       registerSources(registry, { ...sources, status: ofScrape });
@@ -85,6 +87,11 @@ export const createNodeMetrics = (): NodeMetrics => {
     },
   };
 };
+
+const withoutSitePartners = (status: NodeStatus): NodeStatus => ({
+  ...status,
+  partners: status.partners.filter(({ site }) => site === undefined),
+});
 
 /**
  * Marks gauges whose names end in `_total` as untyped, because `promtool check metrics` rejects them. They come from

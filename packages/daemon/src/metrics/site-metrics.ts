@@ -1,4 +1,4 @@
-import type { SiteJson } from "@concordat/http-api/json";
+import { CONDITION_KINDS, type SiteJson } from "@concordat/http-api/json";
 import { type StatusMetric, sample, seconds } from "./status-metrics.js";
 
 /** The sites of a cluster, as one scrape sees them. */
@@ -35,6 +35,21 @@ const INFO: StatusMetric<ScrapedSites> = {
     })),
 };
 
+/** A site chooses its codes itself, so only the known ones become labels. */
+const codeLabel = (code: string): string => (code === "" || Object.hasOwn(CONDITION_KINDS, code) ? code : "unknown");
+
+const PROBLEMS: StatusMetric<ScrapedSites> = {
+  name: "concordat_site_problems",
+  help: "Number of conditions that need attention in the site's last report, labelled with the code of the worst one.",
+  kind: "gauge",
+  labels: ["domain", "site", "code"],
+  read: ({ domainUuid: domain, sites }) =>
+    sites.flatMap(({ name: site, health }) => {
+      const problems = health?.conditions.filter(({ severity }) => severity !== "note");
+      return sample(problems?.length, { domain, site, code: codeLabel(problems?.[0]?.code ?? "") });
+    }),
+};
+
 /** The metrics about the sites of the whole cluster, including those that follow other full nodes. */
 export const SITE_METRICS: readonly StatusMetric<ScrapedSites>[] = [
   INFO,
@@ -65,5 +80,16 @@ export const SITE_METRICS: readonly StatusMetric<ScrapedSites>[] = [
     "concordat_site_overdue",
     "1 if the site has been offline for longer than expected, otherwise 0.",
     ({ isOverdue }) => Number(isOverdue),
+  ),
+  PROBLEMS,
+  ofSites(
+    "concordat_site_disk_free_bytes",
+    "Free disk space at the site, according to its last report.",
+    ({ health }) => health?.diskFreeBytes,
+  ),
+  ofSites(
+    "concordat_site_unsent_entries",
+    "Number of entries with writes that only the site has, according to its last report.",
+    ({ health }) => health?.unsentEntries,
   ),
 ];

@@ -69,6 +69,7 @@ const SETTINGS: Readings<Config> = {
   "api.tls_cert": ({ api }) => api.tls?.certificateFile,
   "api.tls_key": ({ api }) => api.tls?.keyFile,
   "api.proxy_host": ({ api }) => api.proxyHost,
+  "api.site_partner_metrics": ({ api }) => api.sitePartnerMetrics ?? true,
   read_only: ({ readOnly }) => readOnly,
   "replication.task_poll_interval": ({ replication }) => replication && replication.taskPollIntervalMs / 1_000,
   "replication.changelog_max_age": ({ replication }) => replication && formatDuration(replication.changelogMaxAgeMs),

@@ -13,6 +13,7 @@ import { doing, oneWay, run } from "./remedy.js";
 import { serviceConditions } from "./service-conditions.js";
 import { silentSiteConditions } from "./silent-sites.js";
 import { siteConditions, withAreas } from "./site-conditions.js";
+import { siteTroubleConditions } from "./site-trouble.js";
 
 /** All conditions of a node, most severe first. */
 export interface Health {
@@ -45,7 +46,8 @@ export const healthOf = (facts: HealthFacts): Health => {
   // The link's state already reports the expired pin.
   const isSaid = ({ code, partner }: Condition): boolean =>
     code === "pin-expired" && own.some((link) => link.partner === partner && link.code === "certificate-expired");
-  const conditions = [...causes.filter((cause) => !isSaid(cause)), ...own, ...others];
+  const found = [...causes.filter((cause) => !isSaid(cause)), ...own, ...others];
+  const conditions = [...found, ...(node ? siteTroubleConditions(node, found) : [])];
   return { conditions: conditions.sort((one, other) => rankOf(one) - rankOf(other)), ofLinks };
 };
 

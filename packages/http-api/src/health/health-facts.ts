@@ -71,6 +71,10 @@ export interface SiteFacts {
   readonly expectEveryMs: number | undefined;
   /** Whether the site has been offline for longer than `expectEveryMs`. */
   readonly isOverdue: boolean;
+  /** The conditions in the site's last report that may still hold. */
+  readonly health?:
+    | { readonly atMs: number; readonly conditions: readonly { readonly code: string; readonly severity: string }[] }
+    | undefined;
 }
 
 export interface RemovalFacts {

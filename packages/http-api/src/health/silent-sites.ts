@@ -19,6 +19,14 @@ export const intervalText = (ms: number): string => {
   return `${ms / unitMs} ${unit}`;
 };
 
+/** Returns the sites that are connected to other full nodes, each with the origin of its full node. */
+export const sitesOnlineElsewhere = (node: NodeFacts | undefined): ReadonlyMap<string, string> =>
+  new Map(
+    node?.sites?.flatMap(({ follows, isOnline, name }) =>
+      isOnline && follows !== undefined && follows !== node.origin ? [[name, follows] as const] : [],
+    ),
+  );
+
 /** More silent sites than this are reported as one condition, because they probably have one cause. */
 const SEPARATE_MAX = 3;
 

@@ -1,8 +1,43 @@
 import { listOf, shape, timeShape } from "@concordat/json";
 import * as v from "valibot";
+import { remediesShape } from "../health/condition-shape.js";
 import { areas } from "./status-shape.js";
 
 const optional = v.exactOptional;
+
+const count = v.pipe(v.number(), v.integer(), v.minValue(0));
+
+const siteHealthShape = shape({
+  reportedAt: v.pipe(timeShape, v.description("When a full node received the report.")),
+  isDetailed: v.pipe(
+    v.boolean(),
+    v.description("False for a site of version 0.5 or older, which reports only the code of its worst condition."),
+  ),
+  conditions: v.pipe(
+    listOf(
+      shape({
+        code: v.string(),
+        severity: v.picklist(["unready", "degraded", "note"]),
+        message: v.string(),
+        remedy: v.string(),
+        remedies: remediesShape,
+      }),
+    ),
+    v.description("The site's conditions, most severe first."),
+  ),
+  omittedConditions: v.pipe(count, v.description("The number of conditions that did not fit in the report.")),
+  diskFreeBytes: optional(v.pipe(count, v.description("The free space on the disk of the site's data directory."))),
+  clockAheadSeconds: optional(
+    v.pipe(v.number(), v.description("How far the site's clock was ahead of the full node's. Negative if behind.")),
+  ),
+  unsentEntries: optional(v.pipe(count, v.description("The number of entries with writes that only the site had."))),
+  warnings: v.pipe(
+    listOf(shape({ event: v.string(), at: timeShape, count, message: v.string() })),
+    v.description(
+      "The latest warnings and errors in the site's log, newest first. A message that could quote an entry is replaced with its error code.",
+    ),
+  ),
+});
 
 const contactEntries = {
   isOnline: v.pipe(v.boolean(), v.description("Whether the site is connected to a full node.")),
@@ -29,6 +64,9 @@ const contactEntries = {
     v.pipe(v.number(), v.description("How often the site is expected to connect, as set with `--expect-every`.")),
   ),
   isOverdue: v.pipe(v.boolean(), v.description("Whether the site has been offline for longer than expected.")),
+  health: optional(
+    v.pipe(siteHealthShape, v.description("What the site last reported about itself. Treat its strings as untrusted.")),
+  ),
 };
 
 const siteContactShape = shape(contactEntries);
@@ -62,3 +100,6 @@ export type SitesJson = v.InferOutput<typeof sitesShape>;
  * @internal
  */
 export type SiteContactJson = v.InferOutput<typeof siteContactShape>;
+
+/** What a site last reported about itself. */
+export type SiteHealthJson = v.InferOutput<typeof siteHealthShape>;

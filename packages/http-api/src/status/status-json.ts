@@ -18,6 +18,7 @@ import type { conditionShape } from "../health/condition-shape.js";
 import { healthOf } from "../health/conditions.js";
 import type { NodeFacts } from "../health/health-facts.js";
 import { remedyText } from "../health/remedy.js";
+import { sitesOnlineElsewhere } from "../health/silent-sites.js";
 import type {
   catchingUpShape,
   certificateShape,
@@ -88,6 +89,7 @@ export const statusJson = (
   const { conditions, ofLinks } = healthOf({ status, ...(node && { node }) });
   const listsAcknowledged = ({ site }: PartnerStatus): boolean =>
     detail === "full" && (site === undefined || status.partners.length <= ACKNOWLEDGED_PARTNERS_MAX);
+  const elsewhere = sitesOnlineElsewhere(node);
   return {
     verdict: verdictOf(status, conditions, node),
     health: conditions.some(isTrouble) ? "degraded" : "ok",
@@ -103,7 +105,11 @@ export const statusJson = (
     partners: status.partners.map((partner) => {
       const condition = ofLinks.get(partner.origin);
       const json = partnerJson(partner, listsAcknowledged(partner) ? partner.acknowledgedRuv : undefined);
-      if (condition === undefined) return json;
+      const onlineAt = partner.connected && partner.state !== "away" ? undefined : elsewhere.get(partner.origin);
+      if (condition === undefined)
+        return onlineAt === undefined || partner.isPulling
+          ? json
+          : { ...json, onlineAt, message: `This site is online, and follows ${onlineAt}.` };
       const { message, remedy, remedies } = node
         ? conditionJson(condition, node.file)
         : conditionOfProgram(condition, status);

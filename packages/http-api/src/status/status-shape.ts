@@ -91,6 +91,9 @@ const partnerEntries = {
   remedy: optional(v.string()),
   remedies: optional(remediesShape),
   connected: v.boolean(),
+  onlineAt: optional(
+    v.pipe(v.string(), v.description("For a site that is connected to another full node, the origin of that node.")),
+  ),
   lastAttemptAt: optional(timeShape),
   lastPullAt: optional(timeShape),
   lastSuppliedAt: optional(timeShape),

@@ -3,6 +3,7 @@ import type { Condition } from "../health/condition.js";
 import { CONDITION_KINDS, type ConditionKind } from "../health/condition-kinds.js";
 import type { NodeFacts } from "../health/health-facts.js";
 import { remedyText } from "../health/remedy.js";
+import { sitesOnlineElsewhere } from "../health/silent-sites.js";
 
 /** Returns whether a condition requires the operator to act. */
 export const isTrouble = ({ code, severity }: Pick<Condition, "code" | "severity">): boolean =>
@@ -29,9 +30,7 @@ export const verdictOf = (
 
 /** Summarizes links that need no attention. It says "all" only if every partner is connected. */
 const linksText = (partners: readonly PartnerStatus[], node: NodeFacts | undefined): string => {
-  const elsewhere = new Set(
-    node?.sites?.filter(({ isOnline, follows }) => isOnline && follows !== node.origin).map(({ name }) => name),
-  );
+  const elsewhere = sitesOnlineElsewhere(node);
   const present = partners.filter((partner) => !isAbsent(partner));
   const missing = partners.filter((partner) => isAbsent(partner) && !elsewhere.has(partner.origin));
   const elsewhereCount = partners.length - present.length - missing.length;

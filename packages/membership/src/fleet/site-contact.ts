@@ -1,5 +1,6 @@
 import type { MemberKey } from "../member-key.js";
 import type { Member } from "../members.js";
+import type { CurrentHealth } from "./current-health.js";
 import type { Expectation } from "./setting.js";
 import type { Heartbeat, Sighting, Sightings } from "./sightings.js";
 
@@ -23,6 +24,8 @@ export interface SiteContact {
   readonly expectEveryMs: number | undefined;
   /** Whether the site has been offline for longer than `expectEveryMs`. */
   readonly isOverdue: boolean;
+  /** What the site last reported about itself. It is absent until a report has reached this node since it started. */
+  readonly health?: CurrentHealth | undefined;
 }
 
 /** Full nodes meet every ten seconds. A hub without a heartbeat for this long no longer vouches for its sites. */

@@ -26,7 +26,8 @@ export interface Notes {
   readonly take: (statements: readonly Uint8Array[]) => Promise<void>;
   /** Returns the reports to send to a peer, which may be unknown. */
   readonly reportsFor: (peer: MemberKey | undefined, audience: Audience) => readonly NodeReport[];
-  readonly takeReports: (reports: readonly NodeReport[]) => Promise<void>;
+  /** Stores reports. `isFromSite` means that a site has just made them about itself. */
+  readonly takeReports: (reports: readonly NodeReport[], isFromSite?: boolean) => Promise<void>;
   /** Continues the meeting after the reports, if both nodes are full nodes. */
   readonly continueWith: (meeting: Meeting, peer: MemberKey, side: MeetingSide) => Promise<void>;
 }
@@ -215,5 +216,8 @@ const receiveReports = async (meeting: Meeting, notes: Notes, { site }: Audience
   if (message?.kind !== "reports") throw unexpected(message);
   if (site === undefined) return notes.takeReports(message.reports);
   const own = message.reports.filter(({ key }) => key === site);
-  return notes.takeReports(own.map((report) => ({ ...report, recognized: undefined })));
+  return notes.takeReports(
+    own.slice(0, 1).map((report) => ({ ...report, recognized: undefined })),
+    true,
+  );
 };

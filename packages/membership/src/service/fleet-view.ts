@@ -1,3 +1,4 @@
+import { currentHealth } from "../fleet/current-health.js";
 import { observeSites, type SiteLink } from "../fleet/observe-sites.js";
 import { type Heartbeat, type Sighting, type SightingList, Sightings } from "../fleet/sightings.js";
 import { HEARTBEAT_FRESH_MS, isFresh, type SiteContact, siteContact } from "../fleet/site-contact.js";
@@ -60,7 +61,7 @@ export class FleetView {
    * Returns a function that describes the contact with a site. It returns `undefined` unless this node is a full node.
    */
   contacts(): (member: Member) => SiteContact | undefined {
-    const { host, kept, settings } = this.#parts;
+    const { host, kept, reportOf, settings } = this.#parts;
     const { hubs } = this.#currentRoster();
     if (kept.key === undefined || !hubs.has(kept.key)) return () => undefined;
     this.observe();
@@ -70,7 +71,12 @@ export class FleetView {
     });
     const sources = { sightings: [this.shared, this.#inferred], hubOf, nowMs: host.nowMs() };
     const { current } = settings;
-    return (member) => member.site && siteContact(member, current.expectationOf(member.key), sources);
+    return (member) => {
+      if (member.site === undefined) return undefined;
+      const contact = siteContact(member, current.expectationOf(member.key), sources);
+      const report = reportOf(member.key);
+      return report ? { ...contact, health: currentHealth(report, contact.isOnline, sources.nowMs) } : contact;
+    };
   }
 
   /** Brings the sightings up to date with this node's links, and with the reports of older versions. */

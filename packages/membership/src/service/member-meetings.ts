@@ -200,7 +200,8 @@ export class MemberMeetings {
       membership: () => this.#kept.state?.membership,
       take: (statements) => this.#kept.take(statements),
       reportsFor: (peer, audience) => this.#reportsFor(peer, audience),
-      takeReports: (reports) => this.#takeReports(reports),
+      takeReports: (reports, isFromSite) =>
+        this.#takeReports(isFromSite ? reports.map((one) => this.#reports.dated(one, this.#host.nowMs())) : reports),
       continueWith: this.#continueWith,
     };
   }
@@ -212,7 +213,9 @@ export class MemberMeetings {
     // Only released versions need the links to sites. In a cluster that is too large for them, the list would be too.
     const listsSites = members.members.length <= RELEASED_MEMBERS_MAX;
     const links = report.links.filter(({ origin }) => listsSites || !memberAt(members, origin)?.site);
-    return { ...report, links, key, atMs: this.#host.nowMs(), recognized: state?.membership.recognized };
+    const health = this.#kept.self?.site && this.#host.health?.();
+    const recognized = state?.membership.recognized;
+    return { ...report, links, key, atMs: this.#host.nowMs(), recognized, ...(health && { health }) };
   }
 
   #reportsFor(peer: MemberKey | undefined, audience: Audience): readonly NodeReport[] {

@@ -1,3 +1,4 @@
+import { assertAdministrator } from "../administrator.js";
 import type { MemberKey } from "../member-key.js";
 import type { Member } from "../members.js";
 import { MembershipError } from "../membership-error.js";
@@ -31,12 +32,15 @@ export class MemberNames {
   /**
    * Returns the member with the given name.
    *
-   * @throws MembershipError `not_a_member`, with a list of the valid names.
+   * @throws MembershipError `not_a_member`, with a list of the valid names. A site throws `not_administrator`
+   * instead, because the name may be that of another site, which it does not know.
    */
   find(name: string): Member {
     const found =
       this.#members.find(({ origin }) => origin === name) ?? this.#members.find(({ key }) => this.isNamed(key, name));
     if (found !== undefined) return found;
+    const { self } = this.#kept;
+    if (self?.site) assertAdministrator(this.#members, self.key);
     throw notAMember(
       name,
       this.#members.map(({ key }) => this.nameOf(key)),

@@ -1,5 +1,6 @@
 import type { Areas } from "../areas.js";
 import type { SiteContact } from "../fleet/site-contact.js";
+import { isOfConnection } from "../fleet/site-health.js";
 import type { Member } from "../members.js";
 import { profileOf } from "../membership.js";
 import type { FleetView } from "./fleet-view.js";
@@ -97,13 +98,21 @@ export class MemberViews {
   }
 
   #seen(member: Member, contact: SiteContact | undefined): SeenMember {
+    const report = this.#meetings.reportOf(member.key);
     return {
       ...member,
       isSelf: member.key === this.#kept.key,
       formerOrigins: this.#names.formerOriginsOf(member.key),
-      report: this.#meetings.reportOf(member.key),
+      report: report && contact ? asItHolds(report, contact) : report,
       answers: this.#meetings.hasAnswered(member.key),
       ...(contact && { contact }),
     };
   }
 }
+
+/** Removes from a site's report what the full nodes know to be outdated. An idle site reports only rarely. */
+const asItHolds = (report: NodeReport, { health, isOnline }: SiteContact): NodeReport => ({
+  ...report,
+  worst: health?.conditions.find(({ severity }) => severity !== "note")?.code,
+  links: report.links.filter(({ state }) => !(isOnline && isOfConnection(state))),
+});

@@ -2,6 +2,7 @@ import type { ChangeId, DomainUuid } from "@concordat/crdt";
 import type { Whereabouts } from "../describe-member.js";
 import type { SiteLink } from "../fleet/observe-sites.js";
 import type { Setting } from "../fleet/setting.js";
+import type { SiteHealth } from "../fleet/site-health.js";
 import type { StoredInvitation } from "../invitations.js";
 import type { MemberKey, MemberSecret } from "../member-key.js";
 import type { Membership } from "../membership.js";
@@ -52,6 +53,8 @@ export interface MembershipHost {
   readonly onChange: () => Promise<void>;
   /** Returns this node's status report, including the state of its links. */
   readonly report: () => Omit<NodeReport, "key" | "atMs">;
+  /** For a site, returns the description of its own state that it adds to its report. */
+  readonly health?: () => SiteHealth | undefined;
   /**
    * For a site, returns the origin of the full node from which it has its copy. It is absent until the replica is open.
    */

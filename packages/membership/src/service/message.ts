@@ -19,6 +19,7 @@ import {
   oneKindOf,
   optional,
   record,
+  signedInteger,
   text,
 } from "../fields.js";
 import {
@@ -32,6 +33,7 @@ import {
 import { type MemberKey, memberKeyToBytes } from "../member-key.js";
 import { MembershipError } from "../membership-error.js";
 import { FLEET_MESSAGE_FIELDS, type FleetMessage } from "./fleet-message.js";
+import { code, healthField } from "./health-field.js";
 import { BACKUPS_MAX, type BackupReport, type LinkReport, type NodeBackup, type NodeReport } from "./node-report.js";
 
 /** The first message from the connecting node. A node that sends none is only checking that the peer responds. */
@@ -161,8 +163,8 @@ const link = record<LinkReport>(
 
 /** The worst condition's code. It is encoded as an empty string if there is no condition and other fields follow. */
 const worst: Field<string | undefined> = {
-  write: (code = "") => code,
-  read: (value) => text(64).read(value) || undefined,
+  write: (given = "") => given,
+  read: (value) => code.read(value) || undefined,
 };
 
 const backup = record<NodeBackup>({
@@ -174,6 +176,8 @@ const backup = record<NodeBackup>({
   directory: text(TEXT_LENGTH_MAX),
 });
 
+const backups = record<BackupReport>({ last: list(BACKUPS_MAX, backup) });
+
 const report = record<NodeReport>(
   {
     key: memberKey,
@@ -184,7 +188,10 @@ const report = record<NodeReport>(
     domainUuid: uuid<DomainUuid>(),
     recognized,
     worst,
-    backups: later(record<BackupReport>({ last: list(BACKUPS_MAX, backup) })),
+    // Only the report of a site has further fields, and nobody reads the backups in it.
+    backups: { write: (known = { last: [] }) => backups.write(known), read: backups.read },
+    health: healthField,
+    clockAheadMs: later(signedInteger),
   },
   5,
 );

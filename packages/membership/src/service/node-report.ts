@@ -1,10 +1,14 @@
 import type { DomainUuid } from "@concordat/crdt";
+import type { SiteHealth } from "../fleet/site-health.js";
 import type { MemberKey } from "../member-key.js";
 
 /** A node's status report about itself and its links. Members relay reports, so a report may be old. */
 export interface NodeReport {
   readonly key: MemberKey;
-  /** When the report was made, in milliseconds since the Unix epoch on the reporting node's clock. */
+  /**
+   * When the report was made, in milliseconds since the Unix epoch on the reporting node's clock. For a site, it is the
+   * clock of the full node that received the report.
+   */
   readonly atMs: number;
   readonly version: string;
   /** When the node's certificate expires, in milliseconds since the Unix epoch. */
@@ -24,6 +28,10 @@ export interface NodeReport {
    * backups.
    */
   readonly backups?: BackupReport | undefined;
+  /** A site's description of its own state. Versions up to 0.5.0 neither report nor relay it. */
+  readonly health?: SiteHealth | undefined;
+  /** How far a site's clock was ahead of the clock of the full node that received the report. */
+  readonly clockAheadMs?: number | undefined;
 }
 
 /** The maximum number of backups in a report. In most clusters, only one or two nodes make backups. */
@@ -65,6 +73,10 @@ export interface LinkReport {
 /** How far in the future a report may be dated. A report from further ahead would hide all later reports. */
 const CLOCK_AHEAD_MAX_MS = 300_000;
 
+/** Returns the time of a stored report. It does not count if this node's clock has been set back since. */
+const timeOf = (report: NodeReport | undefined, nowMs: number): number =>
+  report && report.atMs <= nowMs + CLOCK_AHEAD_MAX_MS ? report.atMs : 0;
+
 /** Stores the newest report of each node. */
 export class NodeReports {
   readonly #byKey = new Map<MemberKey, NodeReport>();
@@ -79,10 +91,21 @@ export class NodeReports {
     return this.#byKey.get(key);
   }
 
+  /**
+   * Dates a report that has just arrived from a site with this node's clock. A site whose clock is wrong could
+   * otherwise not report that, because its reports would seem too old or too new.
+   */
+  dated(report: NodeReport, nowMs: number): NodeReport {
+    const atMs = Math.max(nowMs, timeOf(this.of(report.key), nowMs) + 1);
+    return { ...report, atMs, clockAheadMs: report.atMs - nowMs };
+  }
+
   take(reports: readonly NodeReport[], members: ReadonlySet<MemberKey>, nowMs: number): void {
     for (const report of reports) {
       const before = this.#byKey.get(report.key);
-      const isNewer = report.atMs > (before?.atMs ?? 0);
+      // An older version may have relayed the same report first, without the site's health.
+      const isFuller = report.atMs === before?.atMs && report.health !== undefined && before.health === undefined;
+      const isNewer = report.atMs > timeOf(before, nowMs) || isFuller;
       // Keep the known backups, because the report may have been relayed by an older version that omits them.
       if (isNewer && members.has(report.key) && report.atMs <= nowMs + CLOCK_AHEAD_MAX_MS)
         this.#byKey.set(report.key, { ...report, backups: report.backups ?? before?.backups });

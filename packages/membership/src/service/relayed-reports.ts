@@ -1,10 +1,14 @@
 import type { Audience } from "../audience.js";
 import { REPORTED_LINKS_MAX, REPORTS_MAX } from "../limits.js";
 import type { MemberKey } from "../member-key.js";
+import { encodeHealth } from "./health-field.js";
 import type { NodeReport } from "./node-report.js";
 
 /** The number of site reports that a meeting repeats, so that a full node that has restarted gets them all in time. */
 const REPEATED_MAX = 32;
+
+/** The size of the sites' health in one meeting, which keeps the reports within a frame. The rest is sent later. */
+const HEALTH_BYTES_PER_MEETING = 128 * 1024;
 
 /** What one full node has been sent. */
 interface Relay {
@@ -31,7 +35,11 @@ export class RelayedReports {
     const ofSites = visible.filter(({ key }) => isSite(key));
     const ofFullNodes = visible.filter(({ key }) => !isSite(key));
     const room = Math.max(0, REPORTS_MAX - ofFullNodes.length);
-    const due = peer === undefined || audience.site ? ofSites.slice(0, room) : this.#due(peer, ofSites, room);
+    // Only full nodes that are members learn the health of a site.
+    const due =
+      peer === undefined || audience.site
+        ? ofSites.slice(0, room).map(({ health: _, clockAheadMs: __, ...report }) => report)
+        : this.#due(peer, ofSites, room);
     return [...ofFullNodes, ...due].map((report) => ({
       ...report,
       links: report.links.filter(({ origin }) => audience.hearsOfName(origin)).slice(0, REPORTED_LINKS_MAX),
@@ -45,7 +53,13 @@ export class RelayedReports {
     const from = relay.repeatFrom < known.length ? relay.repeatFrom : 0;
     relay.repeatFrom = from + REPEATED_MAX;
     const repeated = known.slice(from, from + REPEATED_MAX);
-    const due = [...reports.filter((report) => !relay.sent.has(report)), ...repeated].slice(0, room);
+    let bytes = 0;
+    const due = [...reports.filter((report) => !relay.sent.has(report)), ...repeated]
+      .slice(0, room)
+      .filter(({ health }) => {
+        bytes += health ? encodeHealth(health).length : 0;
+        return bytes <= HEALTH_BYTES_PER_MEETING;
+      });
     for (const report of due) relay.sent.add(report);
     return due;
   }

@@ -2,6 +2,7 @@ import { sameBytes } from "@concordat/crdt";
 import { hubsOf } from "../hub-order.js";
 import type { MemberKey } from "../member-key.js";
 import type { Member } from "../members.js";
+import { HealthNews } from "./health-news.js";
 import type { KeptMembership } from "./kept-membership.js";
 import type { MemberMeetings } from "./member-meetings.js";
 import type { MembershipHost } from "./membership-host.js";
@@ -23,7 +24,8 @@ export const ROUNDS_PER_VISIT = 60;
 
 /**
  * Decides whom a site meets. While its link works, a site meets its hub only if the digest from that hub shows a
- * reason. Now and then it visits another full node, and moves there if that is the better hub.
+ * reason, or if its conditions have changed. Now and then it visits another full node, and moves there if that is the
+ * better hub.
  */
 export class SiteRounds {
   readonly #parts: SiteRoundParts;
@@ -31,6 +33,7 @@ export class SiteRounds {
   #heard: { readonly origin: string; readonly digest: Uint8Array } | undefined;
   /** The value of `#heard` at the last meeting. One digest causes one meeting at most, even if it never matches. */
   #metAfter: object | undefined;
+  readonly #news = new HealthNews();
   #roundsToVisit: number | undefined;
   #visits = 0;
   #isMoving = false;
@@ -46,12 +49,16 @@ export class SiteRounds {
 
   /** Runs the meetings of one round. Never rejects. */
   async run(site: MemberKey): Promise<void> {
-    const { meetings, suppliers } = this.#parts;
+    const { host, meetings, suppliers } = this.#parts;
     const hub = suppliers.followed();
     const isResting = hub !== undefined && this.#isResting(site, hub);
     if (!isResting) this.#metAfter = this.#heard;
     const visited = hub && this.#nextVisit(site, hub);
-    await meetings.meetAll([...new Set([...(isResting ? [] : suppliers.met()), ...(visited ? [visited] : [])])]);
+    const health = host.health?.();
+    const regular = isResting ? (this.#news.isDue(health) ? [hub] : []) : suppliers.met();
+    await meetings.meetAll([...new Set([...regular, ...(visited ? [visited] : [])])]);
+    // A visited node may be cut off from the others, so only a regular meeting counts.
+    if (regular.some(({ key }) => meetings.hasAnswered(key))) this.#news.noteTold(health);
     if (hub && visited && this.#isBetter(site, visited, hub)) this.#moveTo(visited);
   }
 

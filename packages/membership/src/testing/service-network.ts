@@ -3,6 +3,7 @@ import { channelPair } from "@concordat/protocol";
 import { expect } from "vitest";
 import type { SiteLink } from "../fleet/observe-sites.js";
 import type { Setting } from "../fleet/setting.js";
+import type { SiteHealth } from "../fleet/site-health.js";
 import type { StoredInvitation } from "../invitations.js";
 import type { MembershipError } from "../membership-error.js";
 import type { Meeting } from "../service/conversation.js";
@@ -89,6 +90,8 @@ export class ServiceNode {
   readonly invitations = new Map<string, StoredInvitation>();
   /** For a full node, the state that its replica would report for each site. */
   readonly siteLinks = new Map<string, SiteLink>();
+  /** For a site, what it would report about itself. */
+  health: SiteHealth | undefined;
   clockOffMs = 0;
   domainUuid: DomainUuid | undefined;
   links: readonly LinkReport[] = [];
@@ -158,6 +161,7 @@ export class ServiceNode {
         },
         report: () => ({ version: "1", certificateEndsMs: 1, links: this.links, domainUuid: this.domainUuid }),
         ...(this.hasOwnOrigin && { rename: (origin: string) => this.answerAt(origin) }),
+        health: () => this.health,
         follows: () => this.follows,
         isLinked: (origin) => this.isLinked && origin === this.follows && this.network.nodes.has(origin),
         switchTo: async (origin) => {

@@ -18,6 +18,7 @@ import { NodeFacts } from "./node-facts.js";
 import { RefusedConnections } from "./refused-connections.js";
 import { ReloadButton } from "./reload-button.js";
 import { SitePanel } from "./site-panel.js";
+import { SiteReport } from "./site-report.js";
 import { VersionVectorPanel } from "./version-vector-panel.js";
 
 export interface NodePageProps {
@@ -48,9 +49,12 @@ export const NodePage = ({ name, rows, lags, refresh }: NodePageProps) => {
   }
   const { isSelf, areas, partner } = row;
   const actions = nodeActions(row, can);
-  const findings = overview.findings.filter(({ origin, about }) =>
-    isSelf ? origin === undefined : (origin ?? about) === (partner?.origin ?? row.name),
-  );
+  const findings = overview.findings
+    .filter(({ origin, about }) =>
+      isSelf ? origin === undefined : (origin ?? about) === (partner?.origin ?? row.name),
+    )
+    // The site's own report follows, and says more than the finding that points to it.
+    .filter(({ code }) => isSelf || code !== "site-trouble");
   return (
     <>
       <PageHeader
@@ -71,6 +75,7 @@ export const NodePage = ({ name, rows, lags, refresh }: NodePageProps) => {
           <FindingList findings={findings} hasLinks={false} />
         </Panel>
       )}
+      <SiteReport member={row.member} />
       {areas && !row.member?.isRetiring && <SitePanel row={row} areas={areas} canChange={actions.changeSite} />}
       {partner && <LinkPanel partner={partner} lag={lags.get(partner.origin)} actions={actions} refresh={refresh} />}
       <LinkTable row={row} rows={rows} />

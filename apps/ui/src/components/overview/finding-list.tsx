@@ -1,16 +1,16 @@
-import type { ShownFinding } from "@concordat/cli";
 import { ChevronRight } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { hrefOf } from "../../model/app-route.js";
 import { labelOf } from "../../model/node-rows.js";
 import { formatCount } from "../../model/quantity.js";
 import { headingOf, sentence } from "../../model/sentence.js";
+import type { ListedFinding } from "../../model/site-report.js";
 import { Button } from "../button.js";
 import { ToneMark } from "../tone-mark.js";
 import { RemedySteps } from "./remedy-steps.js";
 
 export interface FindingListProps {
-  readonly findings: readonly ShownFinding[];
+  readonly findings: readonly ListedFinding[];
   /** Whether a finding about another node links to that node's page. */
   readonly hasLinks?: boolean;
 }
@@ -38,7 +38,7 @@ export const FindingList = ({ findings, hasLinks = true }: FindingListProps) => 
 };
 
 interface FindingProps {
-  readonly finding: ShownFinding;
+  readonly finding: ListedFinding;
   readonly isOpen: boolean;
   readonly hasLink: boolean;
 }
@@ -56,7 +56,7 @@ const Finding = ({ finding, isOpen, hasLink }: FindingProps) => {
       </summary>
       <div class="finding-text">
         <p>{sentence(message)}</p>
-        <p class="soft">{sentence(meaning)}</p>
+        {meaning !== undefined && <p class="soft">{sentence(meaning)}</p>}
         {ways.length > 0 && <RemedySteps ways={ways} />}
         {hasLink && origin !== undefined && (
           <a href={hrefOf({ view: "node", name: origin })}>Go to {labelOf(origin)}</a>

@@ -1,0 +1,37 @@
+import type { ShownFinding, ShownStep } from "@concordat/cli";
+import type { MemberJson } from "@concordat/daemon";
+import { command } from "./command-twin.js";
+import { formatDuration } from "./quantity.js";
+
+/** What a site last reported about itself. */
+export type SiteHealth = NonNullable<NonNullable<MemberJson["contact"]>["health"]>;
+
+/** A finding of this node, or a condition that a site has reported, whose code this version may not know. */
+export interface ListedFinding extends Pick<ShownFinding, "about" | "origin" | "message" | "degrades" | "ways"> {
+  readonly code: string;
+  readonly meaning?: string;
+}
+
+/** Converts the conditions of the site `name` for a list of findings. */
+export const reportedFindings = (name: string, { conditions }: SiteHealth): readonly ListedFinding[] =>
+  conditions.map(({ code, severity, message, remedies }) => ({
+    code,
+    about: name,
+    message,
+    degrades: severity !== "note",
+    ways: remedies.map(({ when, steps }) => ({
+      ...(when !== undefined && { when }),
+      steps: steps.map(
+        ({ argv, on = name, words = "" }): ShownStep =>
+          argv ? { on, command: command(...argv.slice(1))("") } : { words },
+      ),
+    })),
+  }));
+
+/** The report needs some time to arrive, so a smaller offset cannot be measured. */
+const CLOCK_PRECISION_SECONDS = 2;
+
+export const clockOffsetText = (aheadSeconds: number): string =>
+  Math.abs(aheadSeconds) < CLOCK_PRECISION_SECONDS
+    ? "Agrees with the full node"
+    : `${formatDuration(Math.abs(aheadSeconds) * 1_000)} ${aheadSeconds > 0 ? "ahead" : "behind"}`;

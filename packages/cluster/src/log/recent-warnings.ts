@@ -1,0 +1,72 @@
+import type { ReportedWarning } from "@concordat/membership";
+import type { LogFields, Logger } from "./logger.js";
+
+const EVENTS_MAX = 6;
+
+/**
+ * The events whose messages are known to quote no value of an entry. Any other message could, for example in the path
+ * of a request or in the text of an error, so a new event stays private until it is listed here.
+ */
+const QUOTABLE: ReadonlySet<string> = new Set([
+  "changes_ahead",
+  "changes_restamped",
+  "clock_skew",
+  "config_caution",
+  "discarded_exported",
+  "domain_mismatch",
+  "fork_healed",
+  "forked",
+  "key_file_open",
+  "partner_certificate_refused",
+  "partner_failed",
+  "refresh_refused",
+  "refresh_required",
+  "rollback_detected",
+  "server_limit_near",
+  "server_uuid_renewed",
+  "unwilling",
+]);
+
+/**
+ * Remembers the last few warnings and errors of a log, in the form in which a site reports them.
+ *
+ * @internal
+ */
+export class RecentWarnings {
+  readonly #byEvent = new Map<string, { readonly atMs: number; readonly count: number; readonly message: string }>();
+
+  note({ event, code, err }: LogFields, text: string): void {
+    const message = QUOTABLE.has(event) ? text : errorCodeOf(code ?? Object(err).code);
+    const count = (this.#byEvent.get(event)?.count ?? 0) + 1;
+    this.#byEvent.delete(event);
+    this.#byEvent.set(event, { atMs: performance.now(), count, message });
+    const [oldest = ""] = this.#byEvent.keys();
+    if (this.#byEvent.size > EVENTS_MAX) this.#byEvent.delete(oldest);
+  }
+
+  /** Returns the warnings, newest first. */
+  list(): readonly ReportedWarning[] {
+    const nowMs = performance.now();
+    return [...this.#byEvent]
+      .reverse()
+      .map(([event, { atMs, ...rest }]) => ({ event, ageMs: Math.round(nowMs - atMs), ...rest }));
+  }
+
+  /** Returns a logger that writes to `logger`, and notes its warnings and errors here. */
+  watching(logger: Logger): Logger {
+    const noting =
+      (level: "warn" | "error"): Logger["warn"] =>
+      ({ event, ...fields }, message) => {
+        this.note({ event, ...fields }, message);
+        logger[level]({ event, ...fields }, message);
+      };
+    return {
+      debug: logger.debug.bind(logger),
+      info: logger.info.bind(logger),
+      warn: noting("warn"),
+      error: noting("error"),
+    };
+  }
+}
+
+const errorCodeOf = (code: unknown): string => (typeof code === "string" && /^\w{1,64}$/.test(code) ? code : "");

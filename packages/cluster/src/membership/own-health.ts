@@ -1,0 +1,86 @@
+import { statfs } from "node:fs/promises";
+import { isTransient, type ReportedCondition, type SiteHealth } from "@concordat/membership";
+import type { LinkState, Replica, ReplicaStatus } from "@concordat/replica";
+import type { NodeFindings } from "./own-report.js";
+
+/** How long a transient condition must last while a full node responds, before the site reports it. */
+const LASTING_MS = 15_000;
+
+/** Counting reads every unsent entry, so a larger backlog than this is counted less often than every round. */
+const CHEAP_COUNT_MAX = 1_000;
+const RECOUNT_MS = 300_000;
+
+/** Collects what a site reports about its own state. */
+export class OwnHealth {
+  readonly #directory: string;
+  #transientSinceMs = new Map<string, number>();
+  #unsent: { readonly entries: number; readonly atMs: number } | undefined;
+  #current: SiteHealth | undefined;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** The result of the last `update`. */
+  get current(): SiteHealth | undefined {
+    return this.#current;
+  }
+
+  /**
+   * Examines the site. A fact that cannot be read is omitted, because a failing disk must not stop the report.
+   *
+   * @param isInTouch whether a full node responded in the last round
+   */
+  async update(replica: Replica, findings: NodeFindings, isInTouch: boolean): Promise<void> {
+    const [disk, unsentEntries] = await Promise.all([
+      statfs(this.#directory).catch(() => undefined),
+      this.#countUnsent(replica).catch(() => undefined),
+    ]);
+    this.#current = {
+      conditions: this.#lasting(findings.conditions?.() ?? linkConditions(replica.status()), isInTouch),
+      omittedConditions: 0,
+      warnings: findings.warnings?.list() ?? [],
+      diskFreeBytes: disk?.blocks ? Math.min(disk.bavail * disk.bsize, Number.MAX_SAFE_INTEGER) : undefined,
+      unsentEntries,
+    };
+  }
+
+  /** Omits the conditions that every reconnection causes. In a large fleet, some site is always reconnecting. */
+  #lasting(conditions: readonly ReportedCondition[], isInTouch: boolean): readonly ReportedCondition[] {
+    const [nowMs, before] = [Date.now(), this.#transientSinceMs];
+    const transient = isInTouch ? conditions.filter(({ code }) => isTransient(code)) : [];
+    this.#transientSinceMs = new Map(transient.map(({ code }) => [code, Math.min(nowMs, before.get(code) ?? nowMs)]));
+    return conditions.filter(
+      ({ code }) => !isTransient(code) || nowMs - (this.#transientSinceMs.get(code) ?? nowMs) >= LASTING_MS,
+    );
+  }
+
+  async #countUnsent(replica: Replica): Promise<number> {
+    const [before, atMs] = [this.#unsent, performance.now()];
+    const isKept = before !== undefined && before.entries > CHEAP_COUNT_MAX && atMs - before.atMs < RECOUNT_MS;
+    if (isKept && (await replica.waitUntilSent({ timeoutMs: 0 })).kind !== "sent") return before.entries;
+    const { entries } = await replica.unsent();
+    this.#unsent = { entries, atMs };
+    return entries;
+  }
+}
+
+const WORKING: readonly LinkState[] = [
+  "in-sync",
+  "catching-up",
+  "refreshing",
+  "supply-only",
+  "never-connected",
+  "away",
+];
+
+/** Returns the conditions of a site that an application runs, which are the problems of its links. */
+const linkConditions = ({ partners }: ReplicaStatus): readonly ReportedCondition[] =>
+  partners
+    .filter(({ state }) => !WORKING.includes(state))
+    .map(({ state, message, remedy }) => ({
+      code: state,
+      severity: "degraded",
+      message,
+      remedies: remedy === undefined ? [] : [{ steps: [{ act: "decide", words: remedy }] }],
+    }));

@@ -1,0 +1,66 @@
+import { type Condition, conditionOf } from "./condition.js";
+import { CONDITION_KINDS, type ConditionCode, type ConditionKind } from "./condition-kinds.js";
+import type { NodeFacts, SiteFacts } from "./health-facts.js";
+import { timeText } from "./lifetime.js";
+import { doing, oneWay, run } from "./remedy.js";
+
+/** More sites than this are reported as one condition, which keeps the status and the metrics small. */
+const SEPARATE_MAX = 3;
+
+interface TroubledSite {
+  readonly name: string;
+  readonly codes: readonly string[];
+  readonly atMs: number;
+}
+
+/**
+ * Returns the conditions for the sites that report a problem. They quote only the codes. A site's own sentences and
+ * commands are untrusted, so they must not appear as the advice of this node.
+ *
+ * @param known the conditions that this node has found itself
+ */
+export const siteTroubleConditions = ({ sites = [] }: NodeFacts, known: readonly Condition[]): readonly Condition[] => {
+  const said = new Set(known.map(({ code, partner }) => `${partner} ${code}`));
+  const troubled = sites.flatMap((site) => troubleOf(site, said) ?? []);
+  return troubled.length > SEPARATE_MAX ? [manyTroubled(troubled)] : troubled.map(oneTroubled);
+};
+
+const troubleOf = ({ name, health }: SiteFacts, said: ReadonlySet<string>): TroubledSite | undefined => {
+  // A site is `unwilling` when this node has paused it, which is already a condition here.
+  const isSaid = (code: string): boolean =>
+    said.has(`${name} ${code}`) || (code === "unwilling" && said.has(`${name} paused`));
+  const codes = (health?.conditions ?? []).flatMap(({ code, severity }) =>
+    severity === "note" || isSaid(code) ? [] : [code],
+  );
+  return health && codes.length > 0 ? { name, codes: [...new Set(codes)], atMs: health.atMs } : undefined;
+};
+
+const oneTroubled = ({ name, codes, atMs }: TroubledSite): Condition => {
+  const [worst = ""] = codes;
+  const message = `The site ${name} reported ${codes.join(", ")} at ${timeText(atMs)}.`;
+  const remedy = oneWay(run("members", "show", name), doing("decide", "follow the remedy that the site has reported"));
+  return { ...conditionOf({ origin: name }, "site-trouble", message, remedy), headline: `${name} reports ${worst}` };
+};
+
+const manyTroubled = (troubled: readonly TroubledSite[]): Condition => {
+  const subject = `${troubled.length.toLocaleString("en")} sites report problems`;
+  const examples = troubled.slice(0, SEPARATE_MAX).map(({ name, codes }) => `${name} (${codes[0]})`);
+  const remedy = oneWay(
+    run("members"),
+    doing("decide", "run `concordat members show` for each site that needs attention, and follow its remedy"),
+  );
+  const message = `${subject}, including ${examples.join(", ")}.`;
+  return { ...conditionOf("sites", "site-trouble", message, remedy), headline: subject };
+};
+
+/**
+ * Explains a condition of which an older site has reported only the code.
+ *
+ * @internal
+ */
+export const meaningOfCode = (code: string): string => {
+  const kind: ConditionKind | undefined = Object.hasOwn(CONDITION_KINDS, code)
+    ? CONDITION_KINDS[code as ConditionCode]
+    : undefined;
+  return kind?.meaning ?? "This version does not know the condition.";
+};

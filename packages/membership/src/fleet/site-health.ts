@@ -1,0 +1,79 @@
+/**
+ * What a site says about its own state, so that an operator can diagnose it without a visit. A site can be tampered
+ * with, so every string is untrusted text.
+ */
+export interface SiteHealth {
+  /** The site's conditions, most severe first. */
+  readonly conditions: readonly ReportedCondition[];
+  /** The number of conditions that did not fit in the report. */
+  readonly omittedConditions: number;
+  /** The latest warnings and errors in the site's log, newest first. */
+  readonly warnings: readonly ReportedWarning[];
+  /** The free space on the disk of the site's data directory, if the file system reports it. */
+  readonly diskFreeBytes?: number | undefined;
+  /** The number of entries with writes that no full node has acknowledged, if the site could count them. */
+  readonly unsentEntries?: number | undefined;
+}
+
+/** A condition of a site, as `concordat status` shows it there. */
+export interface ReportedCondition {
+  readonly code: string;
+  /** `note` if the condition needs no operator. */
+  readonly severity: "unready" | "degraded" | "note";
+  readonly message: string;
+  /** The ways to solve the problem. There are several if the operator has to choose. */
+  readonly remedies: readonly ReportedRemedy[];
+}
+
+/** One way to solve a site's problem. */
+export interface ReportedRemedy {
+  readonly when?: string | undefined;
+  readonly steps: readonly ReportedStep[];
+}
+
+/** One step of a remedy, which is either a command or an instruction. */
+export interface ReportedStep {
+  readonly act: string;
+  /** The node to act on. It is absent for the site itself. */
+  readonly on?: string | undefined;
+  /** The arguments of a `concordat` command. A site cannot name any other program. */
+  readonly args?: readonly string[] | undefined;
+  readonly words?: string | undefined;
+}
+
+/** A warning or an error in a site's log. Repetitions of one event are counted. */
+export interface ReportedWarning {
+  readonly event: string;
+  /** The time since the event last occurred. It is an age, because the site's clock may be wrong. */
+  readonly ageMs: number;
+  readonly count: number;
+  /** The log message. If the message could quote an entry, this is only the error code, or empty. */
+  readonly message: string;
+}
+
+/** The conditions in which a site cannot connect to a full node. */
+const OF_CONNECTIONS = [
+  "unreachable",
+  "name-not-resolved",
+  "certificate-refused",
+  "certificate-not-pinned",
+  "certificate-expired",
+  "certificate-missing",
+];
+
+/** The conditions that a healthy site has for a moment when it joins, reconnects or changes its hub. */
+const TRANSIENT: ReadonlySet<string> = new Set([
+  ...OF_CONNECTIONS,
+  "domain-mismatch",
+  "no-overlap",
+  "refresh-required",
+  "unwilling",
+  "changes-missing",
+  "partner-behind",
+  "partner-does-not-pull",
+]);
+
+export const isOfConnection = (code: string): boolean => OF_CONNECTIONS.includes(code);
+
+/** Returns whether a condition usually ends within seconds once the site reaches a full node. */
+export const isTransient = (code: string): boolean => TRANSIENT.has(code);

@@ -1,0 +1,128 @@
+import { encodeValue } from "@concordat/protocol";
+import { expect, test } from "vitest";
+import type { ReportedCondition, SiteHealth } from "../fleet/site-health.js";
+import { ServiceNetwork, type ServiceNode } from "../testing/service-network.js";
+import { encodeHealth, HEALTH_BYTES_MAX, healthField } from "./health-field.js";
+import { ROUNDS_PER_VISIT } from "./site-rounds.js";
+
+const DAY_MS = 86_400_000;
+
+const condition = (code: string, message = "Something is wrong."): ReportedCondition => ({
+  code,
+  severity: "degraded",
+  message,
+  remedies: [{ steps: [{ act: "run", args: ["reload"] }] }],
+});
+
+const healthWith = (...conditions: readonly ReportedCondition[]): SiteHealth => ({
+  conditions,
+  omittedConditions: 0,
+  warnings: [],
+  diskFreeBytes: 0,
+  unsentEntries: 3,
+});
+
+/** Creates two hubs, and a resting site that follows the first. */
+const chain = async () => {
+  const network = new ServiceNetwork();
+  const [a, b, site] = [network.node("a"), network.node("b"), network.caller("shop")];
+  await b.service.join((await a.service.invite()).token);
+  const { token } = await a.service.invite({ name: "shop", reads: ["shop"], writes: ["shop"] });
+  await site.service.join(token);
+  site.follows = a.origin;
+  await site.service.noteJoined(token);
+  await site.service.exchange();
+  site.service.hearDigest(a.origin, a.service.digestFor("shop"));
+  site.dialled.length = 0;
+  return { network, a, b, site };
+};
+
+const healthAt = (hub: ServiceNode) => hub.service.member("shop").contact?.health;
+const codesAt = (hub: ServiceNode) => healthAt(hub)?.conditions.map(({ code }) => code);
+
+test("a resting site reports the beginning and the end of a condition at once, and every hub learns of both", async () => {
+  const { a, b, site } = await chain();
+  for (const codes of [["disk-full"], []]) {
+    site.health = healthWith(...codes.map((code) => condition(code)));
+    await site.service.exchange();
+    await site.service.exchange();
+    await b.service.exchange();
+    for (const hub of [a, b]) expect(codesAt(hub)).toEqual(codes);
+  }
+  expect(site.dialled).toEqual([a.origin, a.origin]);
+  expect(healthAt(b)).toMatchObject({ diskFreeBytes: 0, unsentEntries: 3, isDetailed: true });
+});
+
+test("a site whose conditions keep changing meets its hub only a few times", async () => {
+  const { site } = await chain();
+  for (let round = 0; round < 10 * ROUNDS_PER_VISIT; round += 1) {
+    site.health = round % 2 === 0 ? healthWith(condition("disk-full")) : healthWith();
+    await site.service.exchange();
+  }
+  expect(site.dialled.length).toBeLessThan(45);
+});
+
+test.each([30 * DAY_MS, -30 * DAY_MS])("the report of a site whose clock is off by %i ms arrives", async (offMs) => {
+  const { network, a, b, site } = await chain();
+  for (const clockOffMs of [offMs, 0]) {
+    site.clockOffMs = clockOffMs;
+    site.health = clockOffMs === 0 ? healthWith() : healthWith(condition("clock-skew"));
+    await site.service.exchange();
+    await b.service.exchange();
+    for (const hub of [a, b]) {
+      expect(healthAt(hub)?.clockAheadMs).toBeCloseTo(clockOffMs, -2);
+      expect(healthAt(hub)?.atMs).toBeCloseTo(network.nowMs, -2);
+    }
+  }
+});
+
+test("a connection problem counts only while the site is offline and keeps reporting it", async () => {
+  const { network, a, site } = await chain();
+  site.health = healthWith(condition("certificate-refused"), condition("disk-full"));
+  site.links = [{ origin: a.origin, state: "certificate-refused", lagSeconds: undefined }];
+  await site.service.exchange();
+  expect(a.service.member("shop").report?.worst).toBe("certificate-refused");
+
+  a.siteLinks.set("shop", { isOnline: true, isInSync: true, hasWaitingWrites: false });
+  network.nowMs += 2_000;
+  expect(a.service.member("shop").report).toMatchObject({ worst: "disk-full", links: [] });
+
+  a.siteLinks.clear();
+  network.nowMs += DAY_MS;
+  expect(codesAt(a)).toEqual(["disk-full"]);
+});
+
+test("a site's health is never sent to a site", async () => {
+  const { network, site } = await chain();
+  const received: unknown[] = [];
+  network.onMessage = (message, to) => {
+    if (message.kind === "reports" && to === site) received.push(...message.reports.map(({ health }) => health));
+  };
+  site.health = healthWith(condition("disk-full"));
+  await site.service.exchange();
+  expect(new Set(received)).toEqual(new Set([undefined]));
+});
+
+test("a site that names an unknown member is told that it lacks the right", async () => {
+  const { site } = await chain();
+  await expect(site.service.setAreas("other-shop", { reads: ["all"] })).rejects.toMatchObject({
+    code: "not_administrator",
+  });
+});
+
+test("a large report keeps its most severe conditions, and counts the others", () => {
+  const conditions = Array.from({ length: 100 }, (_, index) => condition(`c${index}`, "😀".repeat(1_000)));
+  const warnings = [{ event: "partner_failed", ageMs: 1, count: 1, message: "x".repeat(10_000) }];
+  const bytes = encodeHealth({ ...healthWith(...conditions), warnings });
+  expect(bytes.length).toBeLessThanOrEqual(HEALTH_BYTES_MAX);
+  const read = healthField.read(bytes);
+  expect(read?.conditions[0]?.code).toBe("c0");
+  expect((read?.conditions.length ?? 0) + (read?.omittedConditions ?? 0)).toBe(100);
+});
+
+test("control characters in a report are replaced, and a report that cannot be read is ignored", () => {
+  const read = healthField.read(encodeHealth(healthWith(condition('a"}\n', "one\u001b[2J\ntwo\u202e"))));
+  expect(read?.conditions).toMatchObject([{ code: "a___", message: "one [2J two " }]);
+  for (const value of [new Uint8Array(HEALTH_BYTES_MAX + 1), Uint8Array.of(0xc1), encodeValue([1]), "text"])
+    expect(healthField.read(value)).toBeUndefined();
+});
