@@ -37,7 +37,7 @@ export interface ServerLag {
  * Computes the changes that `supplier` must send to bring `consumer` up to date. It corresponds to Kanidm's
  * `range_diff`. See section 4 of the data model.
  *
- * The running time is linear in the number of rows, excluding the parts that two `PartedRuv` objects share.
+ * The running time is linear in the number of rows, excluding the pages that two `PartedRuv` objects share.
  */
 export const diffRuv = (consumer: Ruv, supplier: Ruv): RuvDifference => {
   const consumerLags = lagsBehind(consumer, supplier);

@@ -1,74 +1,94 @@
+import { newPackedRow, type PackedRow, packValues, sameValues, unpackRow } from "./packed-row.js";
+import { type IsVisited, RowTree, RowTreeDraft } from "./row-tree.js";
 import type { Ruv, RuvRow } from "./ruv.js";
+import { expectServer, ServerTable } from "./server-table.js";
 import type { ServerUuid } from "./uuid.js";
 
 /** The number of parts in a version vector, one for each possible first byte of a server UUID. */
 export const RUV_PARTS = 256;
 
-/** The rows of one part. Parts are immutable, so two vectors that share the object have equal rows in that part. */
+/** The rows of one part. */
 export type RuvPart = ReadonlyMap<ServerUuid, RuvRow>;
 
-const NO_ROWS: RuvPart = new Map();
-const NO_PARTS: readonly RuvPart[] = new Array<RuvPart>(RUV_PARTS).fill(NO_ROWS);
+/** The rows of a vector. No server has a row in both trees. */
+export interface RuvTrees {
+  /** The rows of the servers in a database's table. A vector never adds to that table. */
+  readonly known: RowTree;
+  /** The rows of other servers, in a table that belongs to this vector and to those derived from it. */
+  readonly foreign: RowTree;
+}
+
+/** Nothing is ever added to this tree's table. */
+export const NO_ROWS = new RowTree(new ServerTable());
+
+/** These two functions give the other files of this package access to a vector's trees. */
+export let treesOf: (ruv: PartedRuv) => RuvTrees;
+export let ruvOfTrees: (known: RowTree, foreign?: RowTree) => PartedRuv;
 
 /**
- * An immutable version vector that shares unchanged parts with the vector that it was derived from. The cost of a
- * commit or comparison therefore depends on the changed rows, and not on how many servers the domain has ever had.
+ * An immutable version vector that shares unchanged pages of packed rows with the vector that it was derived from. The
+ * cost of a commit or comparison therefore depends on the changed rows, and not on how many servers the domain has ever
+ * had. Iterating over all rows is slow, because it creates a string and two objects for each.
  */
 export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
-  static readonly EMPTY = new PartedRuv(NO_PARTS, 0, []);
+  static readonly EMPTY = new PartedRuv({ known: NO_ROWS, foreign: NO_ROWS });
 
-  private constructor(
-    readonly parts: readonly RuvPart[],
-    readonly size: number,
-    /**
-     * The indexes of the non-empty parts, in ascending order. This speeds up iteration, because most domains have few
-     * servers.
-     */
-    readonly filled: readonly number[],
-  ) {}
+  static {
+    treesOf = (ruv) => ruv.#trees;
+    ruvOfTrees = (known, foreign = NO_ROWS) => new PartedRuv({ known, foreign: foreign.size > 0 ? foreign : NO_ROWS });
+  }
+
+  readonly size: number;
+  readonly #trees: RuvTrees;
+  #parts: readonly RuvPart[] | undefined;
+
+  private constructor(trees: RuvTrees) {
+    this.#trees = trees;
+    this.size = trees.known.size + trees.foreign.size;
+  }
 
   static of(rows: Ruv): PartedRuv {
     return rows instanceof PartedRuv ? rows : PartedRuv.EMPTY.with(rows);
   }
 
-  /** Creates a vector from its parts. The caller must have put each row into the correct part. */
+  /** @deprecated Use `PartedRuv.of`. */
   static ofParts(parts: readonly RuvPart[]): PartedRuv {
-    return new PartedRuv(
-      parts,
-      parts.reduce((size, part) => size + part.size, 0),
-      [...parts.keys()].filter((index) => parts[index]?.size),
-    );
+    return PartedRuv.EMPTY.with(parts.flatMap((part) => [...part]));
+  }
+
+  /** @deprecated This copies every row. Iterate over the vector, and group its rows with `partIndexOf`. */
+  get parts(): readonly RuvPart[] {
+    if (this.#parts) return this.#parts;
+    const parts = Array.from({ length: RUV_PARTS }, () => new Map<ServerUuid, RuvRow>());
+    for (const [server, row] of this) parts[partIndexOf(server)]?.set(server, row);
+    this.#parts = parts;
+    return parts;
+  }
+
+  /** @deprecated The indexes of the non-empty `parts`. */
+  get filled(): readonly number[] {
+    return this.parts.flatMap((part, index) => (part.size > 0 ? [index] : []));
   }
 
   get(server: ServerUuid): RuvRow | undefined {
-    return this.#partOf(server).get(server);
+    const { known, foreign } = this.#trees;
+    return known.get(known.table.find(server)) ?? foreign.get(foreign.table.find(server));
   }
 
   has(server: ServerUuid): boolean {
-    return this.#partOf(server).has(server);
+    const { known, foreign } = this.#trees;
+    return known.has(known.table.find(server)) || foreign.has(foreign.table.find(server));
   }
 
   /** Returns a vector in which `rows` are added or replaced. */
   with(rows: Iterable<readonly [ServerUuid, RuvRow]>): PartedRuv {
-    const changed = new Map<number, Map<ServerUuid, RuvRow>>();
-    let { size } = this;
+    const draft = new RuvDraft(this);
+    const packed = newPackedRow();
     for (const [server, row] of rows) {
-      const index = partIndexOf(server);
-      let part = changed.get(index);
-      if (part === undefined) {
-        part = new Map(this.parts[index]);
-        changed.set(index, part);
-      }
-      size -= part.size;
-      part.set(server, row);
-      size += part.size;
+      packValues(row, expectServer(server, packed));
+      draft.set(packed);
     }
-    if (changed.size === 0) return this;
-    const parts = this.parts.slice();
-    const added = [...changed.keys()].filter((index) => parts[index]?.size === 0);
-    for (const [index, part] of changed) parts[index] = part;
-    const filled = added.length === 0 ? this.filled : [...this.filled, ...added].sort((one, other) => one - other);
-    return new PartedRuv(parts, size, filled);
+    return draft.finish();
   }
 
   forEach(visit: (row: RuvRow, server: ServerUuid, ruv: ReadonlyMap<ServerUuid, RuvRow>) => void): void {
@@ -76,23 +96,67 @@ export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
   }
 
   *entries(): MapIterator<[ServerUuid, RuvRow]> {
-    for (const index of this.filled) yield* this.parts[index] as RuvPart;
+    for (const tree of [this.#trees.known, this.#trees.foreign])
+      for (const index of tree.indexes()) yield entryAt(tree, index);
   }
 
   *keys(): MapIterator<ServerUuid> {
-    for (const index of this.filled) yield* (this.parts[index] as RuvPart).keys();
+    for (const tree of [this.#trees.known, this.#trees.foreign])
+      for (const index of tree.indexes()) yield tree.table.at(index) as ServerUuid;
   }
 
   *values(): MapIterator<RuvRow> {
-    for (const index of this.filled) yield* (this.parts[index] as RuvPart).values();
+    for (const tree of [this.#trees.known, this.#trees.foreign])
+      for (const index of tree.indexes()) yield tree.get(index) as RuvRow;
   }
 
   [Symbol.iterator](): MapIterator<[ServerUuid, RuvRow]> {
     return this.entries();
   }
+}
 
-  #partOf(server: ServerUuid): RuvPart {
-    return this.parts[partIndexOf(server)] as RuvPart;
+/** Returns the row at `index`, which must exist. */
+export const entryAt = (tree: RowTree, index: number): [ServerUuid, RuvRow] => [
+  tree.table.at(index) as ServerUuid,
+  tree.get(index) as RuvRow,
+];
+
+/**
+ * Collects changes to a vector as packed rows. It must not be used after `finish`.
+ *
+ * @internal
+ */
+export class RuvDraft {
+  readonly #known: RowTreeDraft;
+  #foreign: RowTreeDraft;
+
+  constructor(private readonly base: PartedRuv) {
+    const { known, foreign } = treesOf(base);
+    this.#known = new RowTreeDraft(known);
+    this.#foreign = new RowTreeDraft(foreign);
+  }
+
+  set(row: PackedRow): void {
+    const index = this.#known.base.table.findPacked(row);
+    if (index >= 0) {
+      this.#known.set(index, row);
+      // The table may have gained the server since the base vector was made.
+      this.#foreign.delete(this.#foreign.base.table.findPacked(row));
+      return;
+    }
+    if (this.#foreign.base === NO_ROWS) this.#foreign = new RowTreeDraft(new RowTree(new ServerTable()));
+    this.#foreign.set(this.#foreign.base.table.addPacked(row), row);
+  }
+
+  /** Removes the row of the server at the start of `row`. */
+  delete(row: PackedRow): void {
+    for (const draft of [this.#known, this.#foreign]) draft.delete(draft.base.table.findPacked(row));
+  }
+
+  finish(): PartedRuv {
+    const [known, foreign] = [this.#known.finish(), this.#foreign.finish()];
+    const before = treesOf(this.base);
+    return known === before.known && foreign === before.foreign ? this.base : ruvOfTrees(known, foreign);
   }
 }
 
@@ -102,14 +166,46 @@ export const partIndexOf = (server: ServerUuid): number =>
 
 const digitOf = (character: number): number => (character < 58 ? character - 48 : character - 87);
 
-/** Yields the rows of `ruv` that may differ from `other`, skipping the parts that both share. */
+/**
+ * Yields the rows of `ruv` in the order of its server table. Every row is the same array, which the next one overwrites.
+ *
+ * @internal
+ */
+export function* packedRowsOf(ruv: PartedRuv, isVisited?: IsVisited): Generator<PackedRow> {
+  const { known, foreign } = treesOf(ruv);
+  const row = newPackedRow();
+  for (const tree of [known, foreign])
+    for (const index of tree.indexes(isVisited)) if (tree.read(index, row)) yield row;
+}
+
+/**
+ * Like `packedRowsOf`, for the rows that `other` lacks or has with other values. It reads every row if the two vectors
+ * belong to different databases.
+ *
+ * @internal
+ */
+export function* differingPackedRows(ruv: PartedRuv, other: PartedRuv): Generator<PackedRow> {
+  if (ruv === other) return;
+  const [ours, theirs] = [treesOf(ruv), treesOf(other)];
+  const [row, otherRow] = [newPackedRow(), newPackedRow()];
+  const hasRow = (tree: RowTree): boolean =>
+    tree.size > 0 && tree.read(tree.table.findPacked(row), otherRow) && sameValues(row, otherRow);
+  for (const tree of [ours.known, ours.foreign]) {
+    if (tree.size === 0) continue;
+    const twin = [theirs.known, theirs.foreign].find(({ table }) => table === tree.table);
+    for (const index of twin ? tree.indexesDifferingFrom(twin) : tree.indexes()) {
+      tree.read(index, row);
+      const isEqual = (twin !== theirs.known && hasRow(theirs.known)) || hasRow(theirs.foreign);
+      if (!isEqual) yield row;
+    }
+  }
+}
+
+/**
+ * Yields the rows of `ruv` that may differ from `other`. If both are `PartedRuv` objects, these are exactly the rows
+ * that `other` lacks or has with other values, and the pages that both share are not read.
+ */
 export function* differingRows(ruv: Ruv, other: Ruv): Generator<readonly [ServerUuid, RuvRow]> {
-  if (!(ruv instanceof PartedRuv && other instanceof PartedRuv)) {
-    yield* ruv;
-    return;
-  }
-  for (const index of ruv.filled) {
-    const part = ruv.parts[index] as RuvPart;
-    if (part !== other.parts[index]) yield* part;
-  }
+  if (!(ruv instanceof PartedRuv && other instanceof PartedRuv)) yield* ruv;
+  else for (const row of differingPackedRows(ruv, other)) yield unpackRow(row);
 }

@@ -2,7 +2,14 @@ import { createReadStream } from "node:fs";
 import { rm } from "node:fs/promises";
 import type { BackupConfig } from "@concordat/config";
 import type { BackupFacts } from "@concordat/http-api/json";
-import { type BackupHeader, type BackupOptions, checkBackup, type Replica, readBackupHeader } from "@concordat/replica";
+import {
+  type BackupHeader,
+  type BackupOptions,
+  checkBackup,
+  isBackupCovered,
+  type Replica,
+  readBackupHeader,
+} from "@concordat/replica";
 import { ensureDirectory } from "@concordat/storage/durable-files";
 import { CommandError, codeOf, systemFailure } from "@concordat/system";
 import { writeWholeFile } from "@concordat/system/files";
@@ -10,7 +17,7 @@ import { expectFreeSpace } from "../files/free-space.js";
 import type { Logger } from "../log/logger.js";
 import { type BackupFolder, backupPath, backupsIn, removeUnfinishedBackups } from "./backup-folder.js";
 import type { BackupRecord, OwnBackup } from "./backup-record.js";
-import { inOrder, redundantBackups } from "./redundant-backups.js";
+import { confirmedRedundantBackups, type FoundBackup, inOrder } from "./redundant-backups.js";
 
 /** How often to check whether a backup is due. A clock change or a suspend delays a backup by at most this long. */
 const LOOK_INTERVAL_MS = 60_000;
@@ -150,12 +157,17 @@ export class ScheduledBackups {
 
   async #backUp({ directory, everyMs, keepCount, withIdentity }: BackupConfig): Promise<void> {
     const { record, replica } = this.#node;
+    // The backup covers at least this version vector, unless the database is replaced before the backup starts.
+    const { ruv, serverUuid } = replica.status();
     const { atMs, path, header } = await this.#write(directory, withIdentity === true);
     const entries = header.totals.liveEntries;
     await record.noteScheduled({ atMs, entries, everyMs, keepCount, directory }, replica.serverUuid);
     const { own, others } = await backupsIn(directory, this.#isOwn);
     const former = own.filter((one) => one.path !== path);
-    for (const old of redundantBackups(former, { path, header }, { keepCount, everyMs }))
+    const readsAsCovered = async (old: FoundBackup): Promise<boolean> =>
+      header.serverUuid === serverUuid &&
+      isBackupCovered(createReadStream(old.path, { highWaterMark: READ_BYTES }), ruv).catch(() => false);
+    for (const old of await confirmedRedundantBackups(former, { path, header }, { keepCount, everyMs }, readsAsCovered))
       await rm(old.path, { force: true });
     this.#tellOf(others);
     this.#failure = undefined;

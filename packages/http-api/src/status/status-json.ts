@@ -1,4 +1,4 @@
-import type { Ruv, RuvRow, ServerUuid } from "@concordat/crdt";
+import { newestRows, type Ruv, type RuvRow, type ServerUuid } from "@concordat/crdt";
 import { isoMicros } from "@concordat/json";
 import type {
   CatchingUp,
@@ -170,7 +170,7 @@ const SERVERS_SHOWN_MAX = 1_000;
  */
 const lastToWrite = (ruv: Ruv): readonly (readonly [ServerUuid, RuvRow])[] => {
   if (ruv.size <= SERVERS_SHOWN_MAX) return [...ruv];
-  return [...ruv].sort(([, one], [, other]) => other.seen - one.seen).slice(0, SERVERS_SHOWN_MAX);
+  return newestRows(ruv, SERVERS_SHOWN_MAX);
 };
 
 const partnerJson = (partner: PartnerStatus, acknowledged: Ruv | undefined): PartnerJson => ({

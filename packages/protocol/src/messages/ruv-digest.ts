@@ -1,4 +1,14 @@
-import { PartedRuv, type Ruv, type RuvPart, type RuvRow, type ServerUuid } from "@concordat/crdt";
+import {
+  differingPackedRows,
+  type PackedRow,
+  PartedRuv,
+  packedRowsOf,
+  RUV_PARTS,
+  type Ruv,
+  type RuvRow,
+  type ServerUuid,
+  unpackRow,
+} from "@concordat/crdt";
 import { writtenBytes } from "../messagepack/byte-writer.js";
 import type { WireRuvRow } from "./message.js";
 import { VECTOR_PARTS_BYTES } from "./message-bounds.js";
@@ -22,22 +32,69 @@ export const ruvDigest = (rows: readonly WireRuvRow[], sha256: Sha256): Uint8Arr
 
 const PART_DIGEST_BYTES = 8;
 
-/** Caches the digest of each version vector part, which is safe because parts are immutable. */
-const digestsOfParts = new WeakMap<RuvPart, Uint8Array>();
+/** Caches the part digests of each vector, which is safe because vectors are immutable. */
+const digestsOfVectors = new WeakMap<PartedRuv, Uint8Array>();
 
-/** The digest of a part that is empty or has only all-zero rows. */
-const NO_ROWS = new Uint8Array(PART_DIGEST_BYTES);
+/** The vector that was hashed last. A new connection usually needs the digests of almost the same vector. */
+let lastHashed: WeakRef<PartedRuv> | undefined;
 
 /**
- * Returns the 8-byte digests of all parts of a version vector, for `VectorParts.digests`. Only parts that have changed
- * are hashed again.
+ * Returns the 8-byte digests of all parts of a version vector, for `VectorParts.digests`. A part without rows that cover
+ * anything has a digest of zeros.
  */
-export const ruvPartDigests = (ruv: Ruv, sha256: Sha256): Uint8Array => {
+export const ruvPartDigests = (ruv: Ruv, sha256: Sha256): Uint8Array =>
+  partDigestsNear(PartedRuv.of(ruv), [], sha256).slice();
+
+/** Like `ruvPartDigests`, but hashes no part that is equal in one of the `similar` vectors that were hashed before. */
+export const partDigestsNear = (
+  ruv: PartedRuv,
+  similar: readonly (PartedRuv | undefined)[],
+  sha256: Sha256,
+): Uint8Array => {
+  const cached = digestsOfVectors.get(ruv);
+  if (cached) return cached;
   const digests = new Uint8Array(VECTOR_PARTS_BYTES);
-  PartedRuv.of(ruv).parts.forEach((part, index) => {
-    if (part.size > 0) digests.set(partDigest(part, sha256), index * PART_DIGEST_BYTES);
-  });
+  const isMissing = new Array<boolean>(RUV_PARTS).fill(true);
+  const hashed = similar.filter((other) => other && digestsOfVectors.has(other));
+  for (const other of hashed.length > 0 ? hashed : [lastHashed?.deref()]) {
+    const known = other && digestsOfVectors.get(other);
+    if (known === undefined || other === undefined || !isMissing.includes(true)) continue;
+    const differs = differingParts(ruv, other);
+    for (let part = 0; part < RUV_PARTS; part += 1) {
+      if (!isMissing[part] || differs[part]) continue;
+      isMissing[part] = false;
+      for (let at = part * PART_DIGEST_BYTES; at < (part + 1) * PART_DIGEST_BYTES; at += 1)
+        digests[at] = known[at] as number;
+    }
+  }
+  for (const [part, rows] of rowsOfParts(ruv, isMissing))
+    if (rows.length > 0) digests.set(ruvDigest(rows, sha256).subarray(0, PART_DIGEST_BYTES), part * PART_DIGEST_BYTES);
+  digestsOfVectors.set(ruv, digests);
+  lastHashed = new WeakRef(ruv);
   return digests;
+};
+
+/** Returns the part of a row, which is the first byte of its UUID. */
+export const partOfRow = (row: PackedRow): number => (row[0] as number) >>> 24;
+
+/** Returns the wire rows of each selected part that has any. */
+export const rowsOfParts = (ruv: PartedRuv, isSelected: readonly boolean[]): Map<number, WireRuvRow[]> => {
+  const parts = new Map<number, WireRuvRow[]>();
+  for (const row of isSelected.includes(true) ? packedRowsOf(ruv) : []) {
+    const part = partOfRow(row);
+    if (!isSelected[part]) continue;
+    const rows = parts.get(part) ?? [];
+    rows.push(...wireRows([unpackRow(row)]));
+    parts.set(part, rows);
+  }
+  return parts;
+};
+
+const differingParts = (one: PartedRuv, other: PartedRuv): boolean[] => {
+  const differs = new Array<boolean>(RUV_PARTS).fill(false);
+  for (const row of differingPackedRows(one, other)) differs[partOfRow(row)] = true;
+  for (const row of differingPackedRows(other, one)) differs[partOfRow(row)] = true;
+  return differs;
 };
 
 /** Returns whether two results of `ruvPartDigests` have the same digest for the part at `index`. */
@@ -45,15 +102,6 @@ export const samePartDigest = (one: Uint8Array, other: Uint8Array, index: number
   for (let at = index * PART_DIGEST_BYTES; at < (index + 1) * PART_DIGEST_BYTES; at += 1)
     if (one[at] !== other[at]) return false;
   return true;
-};
-
-const partDigest = (part: RuvPart, sha256: Sha256): Uint8Array => {
-  const known = digestsOfParts.get(part);
-  if (known) return known;
-  const rows = wireRows(part);
-  const digest = rows.length === 0 ? NO_ROWS : ruvDigest(rows, sha256).slice(0, PART_DIGEST_BYTES);
-  digestsOfParts.set(part, digest);
-  return digest;
 };
 
 /** Returns the digest of a version vector that is exchanged in parts, which is the SHA-256 hash of its part digests. */

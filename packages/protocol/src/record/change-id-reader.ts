@@ -1,4 +1,4 @@
-import type { ServerUuid } from "@concordat/crdt";
+import type { ServerList, ServerUuid } from "@concordat/crdt";
 import { malformed } from "../messagepack/malformed.js";
 import type { WireReader } from "../messagepack/wire-reader.js";
 import { ProtocolError } from "../protocol-error.js";
@@ -22,7 +22,7 @@ export class ChangeIdReader {
 
   constructor(
     private readonly reader: WireReader,
-    private readonly servers: readonly ServerUuid[],
+    private readonly servers: ServerList,
     private readonly limits: EntryLimits,
     private readonly where: () => string,
   ) {}
@@ -51,7 +51,7 @@ export class ChangeIdReader {
     const start = this.reader.at;
     this.#length = 0;
     this.#index = this.reader.integer();
-    this.#server = this.servers[this.#index];
+    this.#server = this.servers.at(this.#index);
     return (
       this.#server ??
       malformed(`server index ${this.#index} is outside the server table of length ${this.servers.length}`, start)

@@ -12,6 +12,7 @@ import {
   type NamedKind,
   NO_CONTEXT,
   type RegisterState,
+  type ServerList,
   type ServerUuid,
   type SetElement,
   type SetState,
@@ -33,7 +34,7 @@ import { validateEntry } from "./validate-entry.js";
  * @param servers The record's server table, without duplicates.
  * @throws ProtocolError `shape` for an invalid record, or `clock_skew` for a change after `limits.changeMicrosMax`.
  */
-export const decodeEntry = (record: Uint8Array, servers: readonly ServerUuid[], limits: EntryLimits): EntryState => {
+export const decodeEntry = (record: Uint8Array, servers: ServerList, limits: EntryLimits): EntryState => {
   validateEntry(record, servers, limits);
   return readEntry(record, servers);
 };
@@ -42,7 +43,7 @@ export const decodeEntry = (record: Uint8Array, servers: readonly ServerUuid[], 
  * Decodes a record without validating it. Use this only for records that have passed `decodeEntry` or `validateEntry`.
  * The behavior for other records is undefined.
  */
-export const readEntry = (record: Uint8Array, servers: readonly ServerUuid[]): EntryState =>
+export const readEntry = (record: Uint8Array, servers: ServerList): EntryState =>
   new StateReader(record, servers).entry();
 
 /**
@@ -51,19 +52,19 @@ export const readEntry = (record: Uint8Array, servers: readonly ServerUuid[]): E
  */
 export const readPlainPart = (
   record: Uint8Array,
-  servers: readonly ServerUuid[],
+  servers: ServerList,
   isWanted: (name: string) => boolean,
 ): LiveEntry | undefined => new StateReader(record, servers).plainPart(isWanted);
 
 /** Decodes a record that has already been validated, without repeating the checks. */
 class StateReader {
   readonly #reader: WireReader;
-  readonly #servers: readonly ServerUuid[];
+  readonly #servers: ServerList;
   #lastIndex = -1;
   /** The last change ID is reused, because most states in an entry come from the same transaction. */
   #lastChangeId: ChangeId | undefined;
 
-  constructor(record: Uint8Array, servers: readonly ServerUuid[]) {
+  constructor(record: Uint8Array, servers: ServerList) {
     this.#reader = new WireReader(record);
     this.#servers = servers;
   }
@@ -88,7 +89,7 @@ class StateReader {
     const count = entry.attributes();
     if (count === undefined) return undefined;
     const uuid = uuidFromBytes<Uuid>(bytes, ENTRY_UUID_OFFSET);
-    const createdAt = { ts: entry.micros, server: this.#servers[entry.server] as ServerUuid };
+    const createdAt = { ts: entry.micros, server: this.#servers.at(entry.server) as ServerUuid };
     const attributes = new Map<string, AttributeState>();
     for (let left = count; left > 0; left -= 1) {
       this.#reader.at = entry.reader.at;
@@ -158,7 +159,7 @@ class StateReader {
     const count = this.#reader.array();
     for (let index = 0; index < count; index += 1) {
       this.#reader.array();
-      const server = this.#servers[this.#reader.integer()] as ServerUuid;
+      const server = this.#servers.at(this.#reader.integer()) as ServerUuid;
       context.set(server, this.#reader.integer());
     }
     return context.size === 0 ? NO_CONTEXT : context;
@@ -192,7 +193,7 @@ class StateReader {
     const count = reader.array();
     for (let index = 0; index < count; index += 1) {
       reader.array();
-      const server = this.#servers[reader.integer()] as ServerUuid;
+      const server = this.#servers.at(reader.integer()) as ServerUuid;
       totals.set(server, { ts: reader.integer(), increments: reader.integer(), decrements: reader.integer() });
     }
     return { totals };
@@ -205,7 +206,7 @@ class StateReader {
     const ts = reader.integer();
     const last = this.#lastChangeId;
     if (last !== undefined && this.#lastIndex === index && last.ts === ts) return last;
-    const changeId = { ts, server: this.#servers[index] as ServerUuid };
+    const changeId = { ts, server: this.#servers.at(index) as ServerUuid };
     this.#lastIndex = index;
     this.#lastChangeId = changeId;
     return changeId;

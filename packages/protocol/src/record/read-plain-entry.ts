@@ -1,4 +1,4 @@
-import { type ChangeId, type ServerUuid, type Uuid, uuidFromBytes, type Value } from "@concordat/crdt";
+import { type ChangeId, type ServerList, type ServerUuid, type Uuid, uuidFromBytes, type Value } from "@concordat/crdt";
 import { malformed } from "../messagepack/malformed.js";
 import { takeValue } from "../messagepack/read-value.js";
 import { isText } from "../messagepack/token.js";
@@ -35,7 +35,7 @@ export interface PlainEntrySink {
 }
 
 /** Decodes a validated record including its values. Returns `undefined` unless the entry is plain. */
-export const readPlainEntry = (record: Uint8Array, servers: readonly ServerUuid[]): PlainEntry | undefined => {
+export const readPlainEntry = (record: Uint8Array, servers: ServerList): PlainEntry | undefined => {
   const attributes: PlainAttribute[] = [];
   let createdAt: ChangeId | undefined;
   const sink: PlainEntrySink = {
@@ -54,21 +54,21 @@ export const readPlainEntry = (record: Uint8Array, servers: readonly ServerUuid[
  */
 export const readPlainEntryTo = (
   sink: PlainEntrySink,
-  servers: readonly ServerUuid[],
+  servers: ServerList,
   bytes: Uint8Array,
   start = 0,
   end = bytes.length,
 ): boolean => {
   const entry = new PlainRecord(bytes, start, end);
   const { reader } = entry;
-  let changeId: ChangeId = { ts: entry.micros, server: servers[entry.server] as ServerUuid };
+  let changeId: ChangeId = { ts: entry.micros, server: servers.at(entry.server) as ServerUuid };
   const count = entry.attributes();
   if (count === undefined) return false;
   sink.begin(changeId);
   for (let left = count; left > 0; left -= 1) {
     const name = entry.next();
     if (name === undefined || !entry.hasValue) return false;
-    const server = servers[entry.server] as ServerUuid;
+    const server = servers.at(entry.server) as ServerUuid;
     if (entry.micros !== changeId.ts || server !== changeId.server) changeId = { ts: entry.micros, server };
     sink.attribute(name, changeId, isText(bytes[reader.at] as number) ? takeText(reader) : takeValue(reader));
     entry.end();

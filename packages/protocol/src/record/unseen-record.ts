@@ -13,9 +13,12 @@ export type NoUnseenRecord = "nothing" | "not-plain";
  * @param seenMicros For each server in the record's table, the timestamp up to which its changes have been seen. All
  * changes of a missing server count as unseen.
  */
-export const unseenRecord = (record: Uint8Array, seenMicros: readonly number[]): Uint8Array | NoUnseenRecord => {
+export const unseenRecord = (
+  record: Uint8Array,
+  seenMicros: Pick<readonly number[], "at">,
+): Uint8Array | NoUnseenRecord => {
   const entry = new PlainRecord(record);
-  const isUnseen = (): boolean => entry.micros > (seenMicros[entry.server] ?? 0);
+  const isUnseen = (): boolean => entry.micros > (seenMicros.at(entry.server) ?? 0);
   if (isUnseen()) return record;
   const { reader } = entry;
   const header = reader.at + 1;

@@ -1,4 +1,4 @@
-import type { ServerUuid } from "@concordat/crdt";
+import type { ServerList } from "@concordat/crdt";
 import type { EntryLimits } from "./entry-record.js";
 import type { PackedRecords } from "./packed-records.js";
 import { EntryValidator, type ValidatedEntry, validateEntry } from "./validate-entry.js";
@@ -9,11 +9,7 @@ import { EntryValidator, type ValidatedEntry, validateEntry } from "./validate-e
  * @param servers The server table of the records, without duplicates.
  * @throws ProtocolError The error that `validateEntry` throws for the first invalid record.
  */
-export const validateEntries = (
-  records: PackedRecords,
-  servers: readonly ServerUuid[],
-  limits: EntryLimits,
-): ValidatedEntry[] => {
+export const validateEntries = (records: PackedRecords, servers: ServerList, limits: EntryLimits): ValidatedEntry[] => {
   const validator = new EntryValidator(records.bytes, servers, limits);
   const validated: ValidatedEntry[] = [];
   try {

@@ -1,4 +1,4 @@
-import { type EntryState, type ServerUuid, uuidFromBytes } from "@concordat/crdt";
+import { type EntryState, type ServerList, uuidFromBytes } from "@concordat/crdt";
 import { malformed, shapeError } from "../messagepack/malformed.js";
 import { decodeName } from "../messagepack/name-cache.js";
 import { compareSpans, decodeText } from "../messagepack/utf8.js";
@@ -29,11 +29,7 @@ export interface ValidatedEntry {
  * @param servers The record's server table, without duplicates.
  * @throws ProtocolError `shape` for an invalid record, or `clock_skew` for a change after `limits.changeMicrosMax`.
  */
-export const validateEntry = (
-  record: Uint8Array,
-  servers: readonly ServerUuid[],
-  limits: EntryLimits,
-): ValidatedEntry => {
+export const validateEntry = (record: Uint8Array, servers: ServerList, limits: EntryLimits): ValidatedEntry => {
   const validator = new EntryValidator(record, servers, limits);
   try {
     return validator.validate(0, record.length);
@@ -66,7 +62,7 @@ export class EntryValidator {
   #nameStart = 0;
   #nameEnd = 0;
 
-  constructor(bytes: Uint8Array, servers: readonly ServerUuid[], limits: EntryLimits) {
+  constructor(bytes: Uint8Array, servers: ServerList, limits: EntryLimits) {
     this.#reader = new WireReader(bytes);
     this.#changeIds = new ChangeIdReader(this.#reader, servers, limits, () => this.where);
     this.#states = new StateValidator(this.#reader, this.#changeIds, limits.depthMax);

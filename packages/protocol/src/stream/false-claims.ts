@@ -7,7 +7,7 @@ export interface ExpectedStream {
   readonly kind: Begin["kind"];
   readonly domainUuid: DomainUuid;
   /** The consumer's server table. */
-  readonly known: { readonly servers: readonly ServerUuid[]; has(server: ServerUuid): boolean };
+  readonly known: { readonly servers: { readonly length: number }; has(server: ServerUuid): boolean };
   /** The maximum size of a version vector on the wire. With more servers, this node could not pull from any partner. */
   readonly serversMax: number;
 }

@@ -1,19 +1,22 @@
 import {
+  alignedRuv,
   differingRows,
   NO_LINEAGE,
   PartedRuv,
+  packedRowsOf,
   RUV_PARTS,
   type Ruv,
-  type RuvPart,
+  RuvDraft,
   type RuvRow,
   sameBytes,
 } from "@concordat/crdt";
 import { type ProtocolLimits, serversMaxFor } from "../limits.js";
 import type { Hello, Incremental, VectorParts, VectorRows, WireRuvRow } from "../messages/message.js";
 import {
-  partedRuvDigest,
+  partDigestsNear,
+  partOfRow,
+  rowsOfParts,
   ruvDigest,
-  ruvPartDigests,
   type Sha256,
   samePartDigest,
   wireRows,
@@ -63,7 +66,7 @@ export class RememberedRuv {
 
   /** Builds the consumer's `VectorParts` request. */
   partsOf(ruv: PartedRuv): VectorParts {
-    return { type: "vector-parts", digests: ruvPartDigests(ruv, this.sha256) };
+    return { type: "vector-parts", digests: this.#partDigests(ruv) };
   }
 
   /**
@@ -73,10 +76,11 @@ export class RememberedRuv {
    * supports.
    */
   requestFor(ruv: PartedRuv): Pick<Incremental, "rows" | "frozenDigest"> {
-    const known = this.#consumer;
-    this.#consumer = ruv;
     if (this.#supplier === undefined) this.expectFitting(ruv);
-    return { rows: rowsOver(known ?? PartedRuv.EMPTY, ruv), frozenDigest: known && this.#digest(ruv) };
+    const known = this.#consumer;
+    const frozenDigest = known && this.#digest(ruv);
+    this.#consumer = ruv;
+    return { rows: rowsOver(known ?? PartedRuv.EMPTY, ruv), frozenDigest };
   }
 
   /** Throws a `shape` error if the vector has more rows than the partner supports. */
@@ -91,11 +95,11 @@ export class RememberedRuv {
 
   /** Builds the supplier's reply to `VectorParts`, with the rows of every part that differs from the consumer's. */
   rowsOfParts({ digests }: VectorParts, ours: PartedRuv): VectorRows {
-    const own = ruvPartDigests(ours, this.sha256);
-    const differing = ours.parts.map((_, index) => !samePartDigest(own, digests, index));
+    const own = this.#partDigests(ours);
+    const differing = Array.from({ length: RUV_PARTS }, (_, index) => !samePartDigest(own, digests, index));
     this.#consumer = ours;
     this.#supplier = ours;
-    const rows = wireRows(ours.parts.flatMap((part, index) => (differing[index] ? [...part] : [])));
+    const rows = [...rowsOfParts(ours, differing).values()].flat();
     return { type: "vector-rows", digest: this.#digest(ours), wholeParts: bitsOf(differing), rows };
   }
 
@@ -106,7 +110,7 @@ export class RememberedRuv {
   }
 
   /**
-   * Reconstructs the consumer's vector on the supplier, sharing the parts that equal those of `ours`.
+   * Reconstructs the consumer's vector on the supplier, sharing the pages that equal those of `ours`.
    *
    * @throws ProtocolError `shape` for a wrong digest or too many rows.
    */
@@ -114,8 +118,7 @@ export class RememberedRuv {
     const known = (request.frozenDigest && this.#consumer) || PartedRuv.EMPTY;
     const rows = [...this.#ahead, ...request.rows].map(({ server, ...row }) => [server, row] as const);
     this.#ahead = [];
-    const whole = this.#checked(known.with(rows), request.frozenDigest);
-    this.#consumer = this.#supplier ? this.#shared(whole, ours) : whole;
+    this.#consumer = this.#checked(alignedRuv(known.with(rows), ours), request.frozenDigest);
     return this.#consumer;
   }
 
@@ -126,8 +129,9 @@ export class RememberedRuv {
   rowsBeforeBegin(ruv: PartedRuv): VectorRows | undefined {
     const sent = this.#supplier;
     if (sent === undefined) return undefined;
+    const digest = this.#digest(ruv);
     this.#supplier = ruv;
-    return { type: "vector-rows", digest: this.#digest(ruv), wholeParts: NO_PARTS, rows: rowsOver(sent, ruv) };
+    return { type: "vector-rows", digest, wholeParts: NO_PARTS, rows: rowsOver(sent, ruv) };
   }
 
   /**
@@ -138,11 +142,10 @@ export class RememberedRuv {
    */
   takeRows({ digest, wholeParts, rows }: VectorRows, ours: PartedRuv, isAnswer: boolean): void {
     const base = isAnswer ? ours : (this.#supplier ?? PartedRuv.EMPTY);
-    const kept = base.parts.map((part, index) => (hasBit(wholeParts, index) ? NO_ROWS : part));
-    const whole = PartedRuv.ofParts(kept).with(rows.map(({ server, ...row }) => [server, row] as const));
+    const whole = withoutParts(base, wholeParts).with(rows.map(({ server, ...row }) => [server, row] as const));
     // Set this before the check, because it makes `#digest` use part digests from now on.
-    this.#supplier = whole;
-    this.#supplier = this.#shared(this.#checked(whole, digest), ours);
+    this.#supplier = base;
+    this.#supplier = this.#checked(alignedRuv(whole, ours), digest);
     if (isAnswer) this.#consumer = this.#supplier;
     this.#unchecked = this.#unchecked.concat(rows);
   }
@@ -152,15 +155,6 @@ export class RememberedRuv {
     const rows = this.#unchecked;
     this.#unchecked = [];
     return { ruv: this.#supplier ?? PartedRuv.EMPTY, rows };
-  }
-
-  /** Reuses equal parts of `ours`, so that comparisons skip them. */
-  #shared(ruv: PartedRuv, ours: PartedRuv): PartedRuv {
-    const theirs = ruvPartDigests(ruv, this.sha256);
-    const own = ruvPartDigests(ours, this.sha256);
-    return PartedRuv.ofParts(
-      ruv.parts.map((part, index) => (samePartDigest(theirs, own, index) ? (ours.parts[index] as RuvPart) : part)),
-    );
   }
 
   #checked(ruv: PartedRuv, digest: Uint8Array | undefined): PartedRuv {
@@ -177,12 +171,23 @@ export class RememberedRuv {
   }
 
   #digest(ruv: PartedRuv): Uint8Array {
-    return this.#supplier ? partedRuvDigest(ruv, this.sha256) : ruvDigest(wireRows(ruv), this.sha256);
+    return this.#supplier ? this.sha256(this.#partDigests(ruv)) : ruvDigest(wireRows(ruv), this.sha256);
+  }
+
+  #partDigests(ruv: PartedRuv): Uint8Array {
+    return partDigestsNear(ruv, [this.#supplier, this.#consumer], this.sha256);
   }
 }
 
-const NO_ROWS: RuvPart = new Map();
 const NO_PARTS = new Uint8Array(RUV_PARTS / 8);
+
+/** Returns `ruv` without the rows of the parts whose bits are set. */
+const withoutParts = (ruv: PartedRuv, bits: Uint8Array): PartedRuv => {
+  if (bits.every((byte) => byte === 0)) return ruv;
+  const draft = new RuvDraft(ruv);
+  for (const row of packedRowsOf(ruv)) if (hasBit(bits, partOfRow(row))) draft.delete(row);
+  return draft.finish();
+};
 
 /** Returns the rows that turn `known` into `ruv`. An all-zero row removes a server. */
 const rowsOver = (known: PartedRuv, ruv: PartedRuv): WireRuvRow[] => {

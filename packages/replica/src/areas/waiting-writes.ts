@@ -1,9 +1,15 @@
-import { type EntryState, mergeEntry, newestChangeOfEntry, type ServerUuid, type Uuid } from "@concordat/crdt";
+import {
+  type EntryState,
+  mergeEntry,
+  newestChangeOfEntry,
+  ServerTable,
+  type ServerUuid,
+  type Uuid,
+} from "@concordat/crdt";
 import { encodeEntry, readEntry } from "@concordat/protocol";
 import type { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
 import { readLocalNotes } from "../database/local-notes.js";
-import { ServerTable } from "../database/server-table.js";
 import { hexadecimal, hexadecimalBytes } from "../runtime/hexadecimal.js";
 
 /**
@@ -54,9 +60,9 @@ export const keepWaiting = async (batch: WriteBatch, name: string, write: Waitin
   // A later rejection overwrites these changes, so its change id must be later than theirs.
   batch.builder.raiseClock(newestChangeOfEntry(state).ts);
   if (state === before?.state) return false;
-  const table = new ServerTable([]);
+  const table = new ServerTable();
   const record = hexadecimal(encodeEntry(state, table.indexOf));
-  batch.localNotes.set(name, JSON.stringify([write.origin, table.servers, record]));
+  batch.localNotes.set(name, JSON.stringify([write.origin, table.slice(), record]));
   CHANGED.add(batch.database);
   return true;
 };

@@ -19,7 +19,7 @@ test("the number of agreement rows stays bounded if a partner keeps changing its
     refreshFrom: undefined,
   };
   const store = await storage.openStore("one");
-  const database = new Database("one", store, identity, [], DEFAULT_LIMITS, systemRandom);
+  const database = new Database("one", store, identity, DEFAULT_LIMITS, systemRandom);
   await new CommitBuilder(database).commit(identityOperations(identity));
   for (let micros = 1; micros <= REPLICA_LIMITS.agreementsMax + 10; micros += 1) {
     database.agreements.observe(randomUuid<ServerUuid>(random.bytes(16)), micros);

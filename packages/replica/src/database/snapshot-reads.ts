@@ -1,6 +1,5 @@
-import { PartedRuv, type ServerUuid, type Uuid } from "@concordat/crdt";
+import type { ServerUuid, Uuid } from "@concordat/crdt";
 import type { KeyRange, Operation, Page, Row, Snapshot, Store, UseRow } from "@concordat/storage";
-import { ReplicaError } from "../api/replica-error.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import {
   ALL_ENTRIES,
@@ -13,7 +12,7 @@ import {
   SPACES,
   uuidAtEnd,
 } from "./key-space.js";
-import { type Head, NO_HEAD, RUV_ROW_BYTES, ruvRowOf, type ServerRow } from "./rows.js";
+import { type Head, NO_HEAD } from "./rows.js";
 
 export type Pages = AsyncGenerator<readonly Row[]>;
 
@@ -166,27 +165,9 @@ export const newestFeedGap = async (snapshot: Snapshot, head: number): Promise<n
   return head - (gap === -1 ? rows.length : gap);
 };
 
-/**
- * Reads the version vector's rows, in the order of the server table.
- *
- * @throws ReplicaError `database_corrupt`.
- */
-export const readRuvRows = async (snapshot: Snapshot): Promise<ServerRow[]> =>
-  (await allRowsIn(snapshot, SPACES.ruv)).map(({ key, value }, index) => {
-    // Records refer to servers by index, so a missing row would shift all later ones.
-    if (numberOfKey(key) === index && value.length === RUV_ROW_BYTES) return ruvRowOf(value);
-    throw new ReplicaError(
-      "database_corrupt",
-      `Row ${index} of the version vector is missing or damaged. Restore a backup, or refresh from a partner.`,
-    );
-  });
-
 /** Reads a key space that maps servers to times, such as `agreed` or `withdrawn`. */
 export const readTimes = async (snapshot: Snapshot, range: KeyRange): Promise<Map<ServerUuid, number>> =>
   new Map((await allRowsIn(snapshot, range)).map(({ key, value }) => [uuidAtEnd(key), readNumber(value, 0)]));
-
-export const ruvOfRows = (rows: readonly ServerRow[], before = PartedRuv.EMPTY): PartedRuv =>
-  before.with(rows.map(({ server, row }) => [server, row] as const));
 
 /**
  * Returns the name of the commit that contains the feed number `sequence`, or `undefined` if no commit has reached it.

@@ -6,8 +6,9 @@ import { systemRandom } from "../runtime/system-ports.js";
 import { CommitBuilder } from "./commit-builder.js";
 import { Database } from "./database.js";
 import { identityOperations } from "./meta.js";
-import { readHead, readRuvRows } from "./snapshot-reads.js";
+import { readHead } from "./snapshot-reads.js";
 import { takeStatedSnapshot } from "./stated-snapshot.js";
+import { readStoredRuv } from "./stored-ruv.js";
 
 const SERVER = "00000000-0000-4000-8000-00000000000a" as ServerUuid;
 
@@ -42,7 +43,7 @@ const open = async () => {
     serverUuid: SERVER,
     refreshFrom: undefined,
   } as unknown as Database["identity"];
-  const database = new Database("one", store, identity, [], DEFAULT_LIMITS, systemRandom);
+  const database = new Database("one", store, identity, DEFAULT_LIMITS, systemRandom);
   await new CommitBuilder(database).commit(identityOperations(identity));
   const commitAt = (seen: number): Promise<void> => {
     const builder = new CommitBuilder(database);
@@ -56,8 +57,8 @@ const open = async () => {
 /** Expects the version vector and head that come with a snapshot to equal the stored ones. */
 const expectTrue = async (database: Database, seen: number): Promise<void> => {
   const { snapshot, ruv, head } = await takeStatedSnapshot(database);
-  const stored = await readRuvRows(snapshot);
-  expect([...ruv]).toEqual(stored.map(({ server, row }) => [server, row]));
+  const stored = await readStoredRuv(snapshot);
+  expect([...ruv]).toEqual([...stored.ruv]);
   expect(head).toEqual(await readHead(snapshot));
   expect(ruv.get(SERVER)?.seen).toBe(seen);
   await snapshot.close();

@@ -1,9 +1,10 @@
-import { differingRows, type PartedRuv } from "@concordat/crdt";
+import { alignedRuv, differingRows, type PartedRuv } from "@concordat/crdt";
 import type { Snapshot } from "@concordat/storage";
 import type { Database } from "./database.js";
 import { ruvKey } from "./key-space.js";
 import { type Head, ruvRowOf } from "./rows.js";
-import { readHead, readRuvRows, ruvOfRows } from "./snapshot-reads.js";
+import { readHead } from "./snapshot-reads.js";
+import { readStoredRuv } from "./stored-ruv.js";
 
 /** A snapshot with its version vector and newest commit. */
 export interface StatedSnapshot {
@@ -23,7 +24,9 @@ export const takeStatedSnapshot = async (database: Database): Promise<StatedSnap
   const isSettled = !runningCommit && !database.runningCommit && state === database.state;
   if (isKnown && isSettled) return { snapshot, ruv: state.ruv, head: state.head };
   try {
-    const ruv = isKnown ? await readMovedRows(database, snapshot, state.ruv) : ruvOfRows(await readRuvRows(snapshot));
+    const ruv = isKnown
+      ? await readMovedRows(database, snapshot, state.ruv)
+      : alignedRuv((await readStoredRuv(snapshot)).ruv, state.ruv);
     return { snapshot, ruv, head: await readHead(snapshot) };
   } catch (error) {
     await snapshot.close();
@@ -45,7 +48,8 @@ export const withStatedSnapshot = async <T>(
 
 /** Returns the snapshot's version vector, reading only the rows that differ between `before` and the running commit. */
 const readMovedRows = async (database: Database, snapshot: Snapshot, before: PartedRuv): Promise<PartedRuv> => {
-  const moved = [...differingRows(database.pendingRuv, before)].filter(([server, row]) => before.get(server) !== row);
+  const moved = [...differingRows(database.pendingRuv, before)];
   const stored = await snapshot.getMany(moved.map(([server]) => ruvKey(database.table.indexOf(server))));
-  return ruvOfRows(stored.filter((bytes) => bytes !== undefined).map(ruvRowOf), before);
+  const rows = stored.filter((bytes) => bytes !== undefined).map(ruvRowOf);
+  return before.with(rows.map(({ server, row }) => [server, row]));
 };

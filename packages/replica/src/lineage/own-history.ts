@@ -1,4 +1,4 @@
-import type { ChangeId, Ruv, RuvRow, ServerLag, ServerUuid } from "@concordat/crdt";
+import { type ChangeId, type Ruv, type RuvRow, rowsEndingWith, type ServerLag, type ServerUuid } from "@concordat/crdt";
 import type { KeyRange, Operation } from "@concordat/storage";
 import type { Database } from "../database/database.js";
 import {
@@ -12,7 +12,7 @@ import {
 } from "../database/key-space.js";
 import { lineageHashOf, type OwnCommit, ownCommitOf } from "../database/rows.js";
 import { firstPageOf, pagesIn, removalsOfRows } from "../database/snapshot-reads.js";
-import { isWriterOf } from "../database/writer-uuid.js";
+import { nodeKeyOf } from "../runtime/node-key.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 
 /**
@@ -216,8 +216,8 @@ export const ownCommitBefore = async (
 
 /** Returns this node's writers that have changes after `micros`, in the order in which they wrote. */
 export const writersAfter = ({ serverUuid, state }: Database, micros: number): ServerUuid[] =>
-  [...state.ruv]
-    .filter(([server, { seen }]) => seen > micros && isWriterOf(serverUuid, server))
+  [...rowsEndingWith(state.ruv, nodeKeyOf(serverUuid))]
+    .filter(([, { seen }]) => seen > micros)
     .sort(([, one], [, other]) => one.seen - other.seen)
     .map(([server]) => server);
 

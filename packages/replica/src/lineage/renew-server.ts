@@ -8,6 +8,7 @@ import {
   type Reannouncement,
   type RuvRow,
   reannouncedEntry,
+  rowsAfter,
   type ServerUuid,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
@@ -188,8 +189,8 @@ const splitCounters = ({ attributes }: EntryState, { from, after }: { from: Serv
  * applied them to a creation that has now moved, and they must reach the right entry.
  */
 const unclaimOthers = (builder: CommitBuilder, writers: readonly ServerUuid[], after: number): void => {
-  for (const [server, { seen, purged }] of builder.database.state.ruv) {
-    if (writers.includes(server) || seen <= after) continue;
+  for (const [server, { seen, purged }] of rowsAfter(builder.database.state.ruv, after)) {
+    if (writers.includes(server)) continue;
     builder.trackUncovered(server, seen);
     builder.setRow(server, { seen: Math.max(after, purged), purged, lineage: NO_LINEAGE });
   }

@@ -1,10 +1,17 @@
-import { causalChangesOf, differingRows, type EntryState, PartedRuv, type Ruv, type ServerUuid } from "@concordat/crdt";
+import {
+  causalChangesOf,
+  differingRows,
+  type EntryState,
+  newestSeen,
+  type Ruv,
+  type ServerUuid,
+} from "@concordat/crdt";
 import { messageOf } from "../api/replica-error.js";
 import type { Database } from "../database/database.js";
 import { ALL_ENTRIES } from "../database/key-space.js";
 import { pagesIn } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
-import { isWriterOf } from "../database/writer-uuid.js";
+import { isWriterOf, newestSeenOfNode } from "../database/writer-uuid.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { firstIndex } from "../runtime/first-index.js";
 import { localTimeText } from "../runtime/local-time.js";
@@ -80,7 +87,7 @@ export class Restamping {
     const { clockErrorMicrosMax, writesAheadMicrosMax } = REPLICA_LIMITS;
     const clockMicros = partnerClocks.of(origin) ?? Number.POSITIVE_INFINITY;
     const byItsClock = clockMicros + live().clockSkewMaxMs * 1_000 + clockErrorMicrosMax;
-    const isAccepted = ownMicros <= byItsClock || ownMicros <= newestIn(ruv) + writesAheadMicrosMax;
+    const isAccepted = ownMicros <= byItsClock || ownMicros <= newestSeen(ruv) + writesAheadMicrosMax;
     if (isAccepted) database.agreements.observeShared(ownMicros);
   }
 
@@ -90,8 +97,11 @@ export class Restamping {
     // The rows of one database only rise. Whatever lowers a row also replaces the `Database`.
     const known = this.#seen?.database === database ? this.#seen : undefined;
     if (known?.ruv === state.ruv) return known;
-    let { ownMicros, othersMicros } = known ?? { ownMicros: 0, othersMicros: 0 };
-    for (const [server, { seen }] of differingRows(state.ruv, known?.ruv ?? PartedRuv.EMPTY)) {
+    let { ownMicros, othersMicros } = known ?? {
+      ownMicros: newestSeenOfNode(state.ruv, serverUuid),
+      othersMicros: newestSeen(state.ruv, (server) => !isWriterOf(serverUuid, server)),
+    };
+    for (const [server, { seen }] of differingRows(state.ruv, known?.ruv ?? state.ruv)) {
       if (isWriterOf(serverUuid, server)) ownMicros = Math.max(ownMicros, seen);
       else othersMicros = Math.max(othersMicros, seen);
     }
@@ -155,7 +165,7 @@ export class Restamping {
     const from = writers[0] as ServerUuid;
     const last = await ownCommitBefore(current, from, limitMicros + 1);
     const lastMicros = await ownTimeUntil(current, from, limitMicros);
-    const othersMicros = newestIn(current.state.ruv, (server) => !writers.includes(server));
+    const othersMicros = newestSeen(current.state.ruv, (server) => !writers.includes(server));
     // A clock that is earlier than every stored change is probably wrong itself, as after a dead clock battery.
     const isDoubted = !ahead.isConfirmed && last === undefined && othersMicros === 0;
     const changes = isDoubted ? undefined : await changesAhead(current, writers, limitMicros);
@@ -235,10 +245,3 @@ const changesAhead = async (
 
 const hasCountedAfter = ({ attributes }: EntryState, writer: ServerUuid, micros: number): boolean =>
   [...attributes.values()].some(({ counter }) => (counter?.totals.get(writer)?.ts ?? 0) > micros);
-
-/** Returns the time of the newest change that `ruv` covers, in microseconds, or 0 if there is none. */
-const newestIn = (ruv: Ruv, isMeant: (server: ServerUuid) => boolean = () => true): number => {
-  let micros = 0;
-  for (const [server, { seen }] of ruv) if (seen > micros && isMeant(server)) micros = seen;
-  return micros;
-};

@@ -64,7 +64,7 @@ const forgetFormerHistory = async (
     const [row] = await firstRows(database, historiesFrom(from), 1);
     if (row === undefined) return [];
     const index = numberOfKey(row.key);
-    const server = database.table.servers[index] as ServerUuid;
+    const server = database.table.at(index) as ServerUuid;
     const after = database.withdrawn.get(server);
     // The newest commits go first. Commits that were missing before a recorded one would look like a fork.
     const range = { ...(after === undefined ? wholeHistoryOf(index) : historyBefore(index, after + 1)), reverse: true };

@@ -2,9 +2,11 @@ import {
   differingRows,
   type IsDue,
   isUnseen,
+  type PartedRuv,
   purgeEntry,
-  type Ruv,
+  ruvSummary,
   type Seen,
+  type ServerUuid,
   seenIn,
   type Uuid,
 } from "@concordat/crdt";
@@ -68,17 +70,28 @@ export const purge = async (
  * Purges what the supplier has purged, as far as this replica has seen it. This must run before the supplier's changes
  * are applied, or an old local tombstone would delete an entry that was created again. See section 5 of the data model.
  */
-export const purgeAsSupplier = async (context: PurgeContext, database: Database, supplier: Ruv): Promise<void> => {
+export const purgeAsSupplier = async (
+  context: PurgeContext,
+  database: Database,
+  supplier: PartedRuv,
+): Promise<void> => {
   const [ours, theirs] = [seenIn(database.state.ruv), seenIn(supplier)];
   // This includes what this replica has already purged, because a tombstone written by several servers needs all of
   // them to be due.
   const common: Seen = (server) => Math.min(supplier.get(server)?.purged ?? 0, ours(server));
   const before = database.purgedAsSupplier;
-  const rows = [...differingRows(supplier, before)];
-  const risen = rows.map(([server]) => server).filter((server) => common(server) > (before.get(server)?.purged ?? 0));
-  if (risen.length > 0) {
+  const isRisen = (server: ServerUuid): boolean => common(server) > (before.get(server)?.purged ?? 0);
+  // At the first stream, every purge time counts as risen. Rows that equal this node's own need no update, though.
+  const isFirst = before.size === 0;
+  const differing = [...differingRows(supplier, isFirst ? database.state.ruv : before)];
+  const risen = differing.map(([server]) => server).filter(isRisen);
+  const throughMicros = isFirst
+    ? ruvSummary(supplier.with(differing.map(([server, row]) => [server, { ...row, purged: common(server) }])))
+        .newestPurged
+    : risen.reduce((newest, server) => Math.max(newest, common(server)), 0);
+  if (throughMicros > 0) {
     await purge(context, database, {
-      throughMicros: risen.reduce((newest, server) => Math.max(newest, common(server)), 0),
+      throughMicros,
       isDue: ({ ts, server }) => ts <= common(server),
       seen: (server) => Math.max(ours(server), theirs(server)),
     });

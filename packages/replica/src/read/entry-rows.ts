@@ -1,11 +1,11 @@
-import type { ServerUuid, Uuid } from "@concordat/crdt";
+import { ServerTable, type ServerUuid, type Uuid, uuidFromBytes } from "@concordat/crdt";
 import { readEntry } from "@concordat/protocol";
 import type { Operation, Store } from "@concordat/storage";
 import type { Entry } from "../api/entry.js";
 import { combinedRowOf } from "../database/combined-rows.js";
 import { NO_MERGES } from "../database/constraint-index.js";
 import { numberOfKey, SPACES, uuidAtEnd } from "../database/key-space.js";
-import { ruvRowOf, storedEntryOf } from "../database/rows.js";
+import { storedEntryOf } from "../database/rows.js";
 import { pagesIn } from "../database/snapshot-reads.js";
 import { liveView } from "../view/entry-view.js";
 
@@ -24,16 +24,20 @@ export type EntryRowReader = (operations: readonly Operation[]) => EntryRow[];
  * left unread.
  */
 export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<EntryRowReader> => {
-  const servers: ServerUuid[] = [];
+  const servers = new ServerTable();
   /**
    * The UUIDs that were created more than once. For these, the row of a single creation does not describe the entry.
    */
   const combined = new Set<Uuid>();
   const observe = (rows: readonly Operation[]): void => {
+    const added: ServerUuid[] = [];
     for (const { key, value } of rows) {
-      if (key[0] === SPACES.ruv.byte && value) servers[numberOfKey(key)] = ruvRowOf(value).server;
+      const isAdded = key[0] === SPACES.ruv.byte && numberOfKey(key) >= servers.length;
+      if (isAdded && value) added[numberOfKey(key) - servers.length] = uuidFromBytes(value);
       if (key[0] === SPACES.together.byte) combined[value ? "add" : "delete"](uuidAtEnd(key));
     }
+    // The rows of one commit may come in any order.
+    for (const server of added) servers.indexOf(server);
   };
   for (const range of [SPACES.ruv, SPACES.together]) for await (const rows of pagesIn(store, range)) observe(rows);
   return (operations) => {
@@ -50,7 +54,7 @@ export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<En
   };
 };
 
-const entryRow = (key: Uint8Array, value: Uint8Array | undefined, servers: readonly ServerUuid[]): EntryRow => {
+const entryRow = (key: Uint8Array, value: Uint8Array | undefined, servers: ServerTable): EntryRow => {
   const state = value && readEntry(storedEntryOf(value).record, servers);
   return { uuid: uuidAtEnd(key), entry: state?.conflictOf ? undefined : liveView(state, NO_MERGES) };
 };

@@ -1,4 +1,4 @@
-import { type ServerUuid, UUID_BYTES, uuidToBytes } from "@concordat/crdt";
+import { type ServerList, type ServerUuid, UUID_BYTES, uuidToBytes } from "@concordat/crdt";
 import { ENTRY_UUID_OFFSET, type PackedRecords, PlainValues, readValue } from "@concordat/protocol";
 import { columnName } from "../api/column.js";
 import type { CreateHash } from "../api/ports.js";
@@ -64,7 +64,7 @@ export class PlainRows {
    *
    * @param servers the server table that the records refer to.
    */
-  add(run: RowRun, records: PackedRecords, index: number, servers: readonly ServerUuid[]): boolean {
+  add(run: RowRun, records: PackedRecords, index: number, servers: ServerList): boolean {
     const { bytes } = records;
     const start = records.startOf(index);
     if (!this.#values.find(bytes, start, records.startOf(index + 1)) || !this.#areSimple(bytes)) return false;
@@ -89,7 +89,7 @@ export class PlainRows {
     return true;
   }
 
-  #addValue(run: RowRun, bytes: Uint8Array, uuid: number, at: number, servers: readonly ServerUuid[]): void {
+  #addValue(run: RowRun, bytes: Uint8Array, uuid: number, at: number, servers: ServerList): void {
     const { indexed, ordered, unique } = this.#rules[at] as AttributeRules;
     if (!indexed && !ordered && !unique) return;
     const value = bytes.subarray(this.#values.values[at], this.#values.ends[at]);
@@ -110,7 +110,7 @@ export class PlainRows {
       run.writeLatin1(valueTextOf({ attribute: unique, bytes: value }, this.#createHash), CLAIM_KEY_BYTES);
       run.write(bytes, uuid, uuid + UUID_BYTES);
       this.#values.readChangeId(bytes, this.#values.changeIds[at] as number);
-      run.write(this.#bytesOf(servers[this.#values.server] as ServerUuid));
+      run.write(this.#bytesOf(servers.at(this.#values.server) as ServerUuid));
       writeNumber(this.#values.micros, this.#number, 0);
       run.write(this.#number);
       run.endRow();

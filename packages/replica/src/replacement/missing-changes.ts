@@ -7,6 +7,7 @@ import {
   mergeEntry,
   newestChangeOfEntry,
   type Ruv,
+  ruvSummary,
   seenIn,
   type Uuid,
   withoutElsewhere,
@@ -40,8 +41,7 @@ export const findMissingChanges = async (
   const missing = new Set<Uuid>();
   if (from.domainUuid !== into.domainUuid) return missing;
   // An older change may have been removed on purpose, by a deletion that has been purged since.
-  let purgedMicros = 0;
-  for (const { purged } of theirs.values()) purgedMicros = Math.max(purgedMicros, purged);
+  const purgedMicros = ruvSummary(theirs).newestPurged;
   const seen = seenIn(theirs);
   const isExpected = (change: ChangeId): boolean => change.ts > purgedMicros && !isUnseen(change, seen);
   // A site's copy also lacks the entries that have left its areas. An absent entry therefore counts as missing only if

@@ -86,7 +86,7 @@ export class RefreshCopy {
     if (unfinished === undefined) return new RefreshCopy(context, begin, await context.staging.begin(begin, supplier));
     const { state, store, table } = unfinished;
     const isSamePurged = begin.rows.every(({ server, purged }) => purged === (state.ruv.get(server)?.purged ?? 0));
-    if (!isSamePurged || table.servers.some((server, index) => begin.servers[index] !== server)) {
+    if (!isSamePurged || table.slice().some((server, index) => begin.servers[index] !== server)) {
       await context.staging.discard();
       const message =
         "The partner's database has changed since the interrupted copy began. The next attempt starts a new copy.";

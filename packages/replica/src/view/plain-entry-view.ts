@@ -1,4 +1,4 @@
-import { type ChangeId, laterChangeId, type ServerUuid, type Uuid, uuidFromBytes, type Value } from "@concordat/crdt";
+import { type ChangeId, laterChangeId, type ServerList, type Uuid, uuidFromBytes, type Value } from "@concordat/crdt";
 import { type AttributeName, ENTRY_UUID_OFFSET, type PlainEntrySink, readPlainEntryTo } from "@concordat/protocol";
 import type { Entry } from "../api/entry.js";
 import { type EntryKind, KIND } from "../api/entry-kinds.js";
@@ -19,7 +19,7 @@ import { VersionHash } from "./version-hash.js";
  */
 export const plainEntryView = (
   merges: DeclaredMerges,
-  servers: readonly ServerUuid[],
+  servers: ServerList,
   bytes: Uint8Array,
   start = 0,
   end = bytes.length,

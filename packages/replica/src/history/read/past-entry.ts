@@ -4,6 +4,7 @@ import {
   elementBytes,
   newestChangeOfEntry,
   type Ruv,
+  ruvSummary,
   type Uuid,
   type Value,
   type ValueBytes,
@@ -99,5 +100,5 @@ const isRecordedAfter = ({ changes, creations, oldestMicros, rules }: EntryLog, 
   if (changes[0]?.action === "created") return true;
   // The entry is older than its records. An increment leaves no trace in it, and neither does a purged removal.
   if (micros < oldestMicros - 1 && changes.some(({ counts }) => counts.length > 0)) return false;
-  return [...ruv.values()].every(({ purged }) => purged <= micros);
+  return ruvSummary(ruv).newestPurged <= micros;
 };

@@ -1,10 +1,11 @@
+import { PARTED_SERVERS_MAX } from "@concordat/protocol";
 import type { BackupOptions } from "../../api/maintenance.js";
 import { LentSnapshot } from "../../database/lent-snapshot.js";
 import type { ReplicaContext } from "../../database/replica-context.js";
 import { pagesOf } from "../../database/snapshot-reads.js";
 import { takeStatedSnapshot } from "../../database/stated-snapshot.js";
 import { writeBackup } from "./backup-blocks.js";
-import { encodeHeader } from "./backup-header.js";
+import { describeVector, encodeHeader } from "./backup-header.js";
 
 /**
  * Yields a backup of one snapshot, a page of rows at a time, in the format of
@@ -12,14 +13,14 @@ import { encodeHeader } from "./backup-header.js";
  * for bytes, and writes continue meanwhile.
  */
 export async function* backupDatabase(
-  { clock, closing, createHash, database, writeLock }: ReplicaContext,
+  { clock, closing, createHash, database, limits, writeLock }: ReplicaContext,
   software: string,
   { identity, origin, signal }: BackupOptions,
 ): AsyncGenerator<Uint8Array> {
   const { header, snapshot } = await writeLock.run(async () => {
     const { snapshot, ruv } = await takeStatedSnapshot(database());
     const { domainUuid, serverUuid, state } = database();
-    const seen = new Map([...ruv].map(([server, row]) => [server, row.seen]));
+    const vector = describeVector(ruv, limits.partedServersMax ?? PARTED_SERVERS_MAX);
     const whose = {
       software,
       domainUuid,
@@ -27,7 +28,7 @@ export async function* backupDatabase(
       ...(origin !== undefined && { origin }),
       ...(identity && { identity }),
     };
-    const header = encodeHeader({ createdAtMicros: clock.wallMicros(), ...whose, totals: state.totals, seen });
+    const header = encodeHeader({ createdAtMicros: clock.wallMicros(), ...whose, totals: state.totals, ...vector });
     return { header, snapshot };
   });
   const lent = new LentSnapshot(snapshot, clock);

@@ -1,7 +1,8 @@
-import { type DomainUuid, parseUuid, type ServerUuid } from "@concordat/crdt";
+import { type DomainUuid, parseUuid, type Ruv, ruvSummary, type ServerUuid } from "@concordat/crdt";
 import { ReplicaError } from "../../api/replica-error.js";
 import type { Totals } from "../../api/replica-status.js";
 import { FORMAT_VERSION } from "../../database/meta.js";
+import { hexadecimal } from "../../runtime/hexadecimal.js";
 import { backupDamaged } from "./backup-blocks.js";
 
 /** The metadata at the start of a backup. */
@@ -18,8 +19,17 @@ export interface BackupHeader {
   /** The files of `BackupOptions.identity`. They contain private keys. */
   readonly identity?: Readonly<Record<string, string>>;
   readonly totals: Totals;
-  /** For each server, up to when the backup has its changes, in microseconds. */
+  /** For each server, up to when the backup has its changes, in microseconds. It is empty if `vector` is set. */
   readonly seen: ReadonlyMap<ServerUuid, number>;
+  /** Replaces `seen` in a backup whose version vector has more than 100,000 rows. */
+  readonly vector?: {
+    /** The number of rows. */
+    readonly servers: number;
+    /** The time of the newest change that the backup covers, in microseconds. */
+    readonly newestMicros: number;
+    /** The digest of the rows, in hexadecimal. */
+    readonly digest: string;
+  };
 }
 
 interface HeaderJson extends Omit<BackupHeader, "seen"> {
@@ -28,11 +38,26 @@ interface HeaderJson extends Omit<BackupHeader, "seen"> {
   readonly seen: Readonly<Record<string, number>>;
 }
 
-const BACKUP_VERSION = 1;
+/** Version 2 has `vector` instead of `seen`. A smaller backup keeps version 1, so that earlier releases can restore it. */
+const LISTING_VERSION = 1;
+const SUMMARY_VERSION = 2;
+
+/** Describes a version vector for a header, by listing its rows if it has at most `listedMax` of them. */
+export const describeVector = (ruv: Ruv, listedMax: number): Pick<BackupHeader, "seen" | "vector"> => {
+  if (ruv.size <= listedMax) return { seen: new Map([...ruv].map(([server, row]) => [server, row.seen])) };
+  const { digest, newestSeen } = ruvSummary(ruv);
+  return { seen: new Map(), vector: { servers: ruv.size, newestMicros: newestSeen, digest: hexadecimal(digest) } };
+};
+
+/** Returns whether `ruv` is the version vector that a header describes. */
+export const describesVector = ({ seen, vector }: BackupHeader, ruv: Ruv): boolean =>
+  vector
+    ? vector.servers === ruv.size && vector.digest === hexadecimal(ruvSummary(ruv).digest)
+    : seen.size === ruv.size && [...ruv].every(([server, row]) => row.seen === (seen.get(server) ?? 0));
 
 export const encodeHeader = ({ seen, ...header }: BackupHeader): Uint8Array => {
   const json: HeaderJson = {
-    version: BACKUP_VERSION,
+    version: header.vector ? SUMMARY_VERSION : LISTING_VERSION,
     databaseFormat: FORMAT_VERSION,
     ...header,
     seen: Object.fromEntries(seen),
@@ -47,11 +72,12 @@ export const encodeHeader = ({ seen, ...header }: BackupHeader): Uint8Array => {
  */
 export const decodeHeader = (bytes: Uint8Array): BackupHeader => {
   const json = parsed(bytes);
-  if (json.version !== BACKUP_VERSION) throw backupUnsupported("It has backup version", json.version, BACKUP_VERSION);
+  if (json.version !== LISTING_VERSION && json.version !== SUMMARY_VERSION)
+    throw backupUnsupported("It has backup version", json.version, SUMMARY_VERSION);
   if (json.databaseFormat !== FORMAT_VERSION)
     throw backupUnsupported("It has database format", json.databaseFormat, FORMAT_VERSION);
   if (!isWhole(json)) throw backupDamaged("its header is incomplete");
-  const { createdAtMicros, software, domainUuid, serverUuid, origin, identity, totals, seen } = json;
+  const { createdAtMicros, software, domainUuid, serverUuid, origin, identity, totals, seen, vector } = json;
   const servers = Object.entries(seen) as [ServerUuid, number][];
   return {
     createdAtMicros,
@@ -62,6 +88,7 @@ export const decodeHeader = (bytes: Uint8Array): BackupHeader => {
     ...(identity && { identity }),
     totals,
     seen: new Map(servers),
+    ...(json.version === SUMMARY_VERSION && vector && { vector }),
   };
 };
 
@@ -74,11 +101,14 @@ const parsed = (bytes: Uint8Array): Partial<HeaderJson> => {
 };
 
 const isWhole = (json: Partial<HeaderJson>): json is HeaderJson => {
-  const { createdAtMicros, software, domainUuid, serverUuid, totals, seen } = json;
+  const { createdAtMicros, software, domainUuid, serverUuid, totals, seen, vector } = json;
+  const hasVector =
+    typeof vector?.digest === "string" && [vector.servers, vector.newestMicros].every(Number.isSafeInteger);
   const uuids = [domainUuid, serverUuid, ...Object.keys(Object(seen))];
   const numbers = [createdAtMicros, totals?.liveEntries, totals?.tombstones, totals?.recordBytes];
   return (
     typeof software === "string" &&
+    (json.version === LISTING_VERSION || hasVector) &&
     Object.values(Object(json.identity)).every((file) => typeof file === "string") &&
     typeof seen === "object" &&
     seen !== null &&

@@ -113,7 +113,7 @@ test("rejects a backup of another format version as unsupported", async () => {
     encodeHeader({ ...header, totals: a.replica.status().totals, seen: new Map() }),
   );
   const decoded = (changed: string) => () => decodeHeader(new TextEncoder().encode(changed));
-  for (const newer of [text.replace('"version":1', '"version":2'), text.replace(/Format":\d+/, 'Format":99')])
+  for (const newer of [text.replace('"version":1', '"version":3'), text.replace(/Format":\d+/, 'Format":99')])
     expect(decoded(newer)).toThrow(/made by a newer version/);
   expect(decoded(text.replace(/Format":\d+/, 'Format":2'))).toThrow(/older than the first release/);
 });

@@ -1,8 +1,10 @@
+import { type Ruv, seenIn } from "@concordat/crdt";
 import type { Row } from "@concordat/storage";
 import { expectTaskOptions } from "../../api/arguments.js";
 import type { BackupProgress, CompactOptions } from "../../api/maintenance.js";
 import type { CreateHash } from "../../api/ports.js";
 import { SPACES } from "../../database/key-space.js";
+import { ruvRowOf } from "../../database/rows.js";
 import { hexadecimal } from "../../runtime/hexadecimal.js";
 import { systemHash } from "../../runtime/system-ports.js";
 import { bytesOfRows } from "./backup-blocks.js";
@@ -16,7 +18,7 @@ export interface CheckBackupOptions {
 }
 
 /** The metadata, size and checksum of a backup that `checkBackup` has verified. */
-export interface BackupSummary extends Omit<BackupHeader, "seen" | "identity"> {
+export interface BackupSummary extends Omit<BackupHeader, "seen" | "vector" | "identity"> {
   /** Set if the backup includes the node's identity. The summary never contains the secret files themselves. */
   readonly hasIdentity?: true;
   readonly bytes: number;
@@ -44,7 +46,8 @@ export const checkBackup = async (
 ): Promise<BackupSummary> => {
   expectTaskOptions(options, { onProgress: true, createHash: true });
   const { onProgress, createHash = systemHash } = options;
-  return readBackup(backup, createHash, async ({ header: { seen: _, identity, ...description }, pages, checksums }) => {
+  return readBackup(backup, createHash, async ({ header, pages, checksums }) => {
+    const { seen: _seen, vector: _vector, identity, ...description } = header;
     const bytes = await takePages(pages, description.totals, { onProgress });
     return {
       ...description,
@@ -64,6 +67,25 @@ export const readBackupHeader = (
   backup: AsyncIterable<Uint8Array>,
   createHash: CreateHash = systemHash,
 ): Promise<BackupHeader> => readBackup(backup, createHash, async ({ header }) => header);
+
+/**
+ * Returns whether `ruv` covers every change in a backup. It reads the backup up to the end of its version vector.
+ *
+ * @throws ReplicaError `backup_damaged`, `backup_unsupported`.
+ * @internal
+ */
+export const isBackupCovered = (backup: AsyncIterable<Uint8Array>, ruv: Ruv): Promise<boolean> =>
+  readBackup(backup, systemHash, async ({ pages }) => {
+    const covered = seenIn(ruv);
+    for await (const rows of pages) {
+      for (const { key, value } of rows) {
+        if ((key[0] as number) > SPACES.ruv.byte) return true;
+        const stored = key[0] === SPACES.ruv.byte ? ruvRowOf(value) : undefined;
+        if (stored && stored.row.seen > covered(stored.server)) return false;
+      }
+    }
+    return true;
+  });
 
 /** Passes each page to `take` while reporting progress, and returns the total size of the keys and values. */
 export const takePages = async (

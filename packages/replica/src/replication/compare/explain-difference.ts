@@ -1,4 +1,13 @@
-import { type EntryState, purgeableSince, type Ruv, sameBytes, seenIn, type Uuid } from "@concordat/crdt";
+import {
+  differingRows,
+  type EntryState,
+  purgeableSince,
+  type Ruv,
+  ruvSummary,
+  sameBytes,
+  seenIn,
+  type Uuid,
+} from "@concordat/crdt";
 import type { DigestEntry } from "@concordat/protocol";
 import type { Difference, Explanation } from "../../api/comparison.js";
 
@@ -39,7 +48,7 @@ const isBeyond = (entry: DigestEntry | undefined, ruv: Ruv): boolean => {
 const isPurged = (here: EntryHere, there: SeenEntry): boolean => {
   if (there.entry === undefined) return isPurgedTombstone(here.entry, there.ruv);
   if (here.entry === undefined) return isPurgedTombstone(there.entry, here.ruv);
-  const horizon = Math.max(0, ...[...there.ruv.values()].map(({ purged }) => purged));
+  const horizon = ruvSummary(there.ruv).newestPurged;
   if (here.state && (purgeableSince(here.state) ?? Number.POSITIVE_INFINITY) <= horizon) return true;
   // This side may have purged a removed attribute that the partner still stores.
   return purgedHere(here, there);
@@ -48,7 +57,9 @@ const isPurged = (here: EntryHere, there: SeenEntry): boolean => {
 const purgedHere = (here: EntryHere, there: SeenEntry): boolean => {
   const ours = new Set(here.entry?.attributes?.map(({ name }) => name));
   const differing = differingAttributes(here.entry, there.entry) ?? [];
-  const isBehind = [...here.ruv].some(([server, { purged }]) => purged > (there.ruv.get(server)?.purged ?? 0));
+  const isBehind = [...differingRows(here.ruv, there.ruv)].some(
+    ([server, { purged }]) => purged > (there.ruv.get(server)?.purged ?? 0),
+  );
   return isBehind && differing.length > 0 && differing.every((name) => !ours.has(name));
 };
 

@@ -1,4 +1,4 @@
-import { type EntryState, mergeEntry, type ServerUuid, sameCreation } from "@concordat/crdt";
+import { type EntryState, mergeEntry, type ServerList, type ServerUuid, sameCreation } from "@concordat/crdt";
 import type { WriteBatch } from "../../batch/write-batch.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import type { ReceivedEntry } from "./step-group.js";
@@ -12,11 +12,11 @@ import type { ReceivedEntry } from "./step-group.js";
 export const applyEntries = async (
   batch: WriteBatch,
   entries: readonly ReceivedEntry[],
-  servers: readonly ServerUuid[],
+  servers: ServerList,
 ): Promise<void> => {
   const { entriesAppliedTogether } = REPLICA_LIMITS;
   const { table } = batch.database;
-  const indexOf = (index: number): number => table.indexOf(servers[index] as ServerUuid);
+  const indexOf = (index: number): number => table.indexOf(servers.at(index) as ServerUuid);
   for (let start = 0; start < entries.length; start += entriesAppliedTogether) {
     const some = entries.slice(start, start + entriesAppliedTogether);
     await batch.load(some.map(({ uuid }) => uuid));

@@ -177,8 +177,8 @@ const sameEntries = (
   entries: readonly ReceivedEntry[],
   servers: readonly ServerUuid[],
 ): ReadonlySet<Uuid> => {
-  const own = batch.database.table.servers;
-  if (!servers.every((server, index) => own[index] === server)) return new Set();
+  const own = batch.database.table;
+  if (!servers.every((server, index) => own.at(index) === server)) return new Set();
   // An entry that arrives in several parts is never skipped, because the stored record could equal just one part.
   const isWhole = ({ uuid }: ReceivedEntry, index: number): boolean =>
     entries[index - 1]?.uuid !== uuid && entries[index + 1]?.uuid !== uuid;

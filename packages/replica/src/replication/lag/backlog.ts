@@ -10,7 +10,7 @@ export const NO_BACKLOG: Backlog = new Map();
  *
  * A version vector has only the newest time of each server, so the result is an estimate. A new backlog starts at the
  * offered time. After partial progress, it starts no earlier than the last change received. The cost is linear in the
- * rows of `offered`, without the parts that both vectors share.
+ * rows of `offered`, without the pages that both vectors share.
  */
 export const nextBacklog = (before: Backlog, has: Ruv, offered: Ruv): Backlog => {
   const next = new Map<ServerUuid, number>();
@@ -27,4 +27,4 @@ export const secondsSince = (micros: number, nowMicros: number): number =>
 
 /** Returns the time of the oldest change in a backlog, in microseconds since the Unix epoch. */
 export const oldestOf = (backlog: Backlog): number | undefined =>
-  backlog.size === 0 ? undefined : Math.min(...backlog.values());
+  backlog.size === 0 ? undefined : [...backlog.values()].reduce((oldest, micros) => Math.min(oldest, micros));

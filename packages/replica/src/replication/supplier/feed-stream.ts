@@ -1,4 +1,13 @@
-import { type Ruv, type Seen, seenIn, type Uuid, unseenPart, uuidFromBytes } from "@concordat/crdt";
+import {
+  type PartedRuv,
+  type Seen,
+  type ServerUuid,
+  seenByIndex,
+  seenIn,
+  type Uuid,
+  unseenPart,
+  uuidFromBytes,
+} from "@concordat/crdt";
 import {
   encodeEntry,
   entryParts,
@@ -30,7 +39,7 @@ export interface FeedPart {
   /** What the consumer has seen. If it is `undefined`, all entries are sent without being decoded. */
   readonly seen?: Seen | undefined;
   /** The consumer's version vector, as an alternative to `seen`. */
-  readonly ruv?: Ruv | undefined;
+  readonly ruv?: PartedRuv | undefined;
   /** Filters the records of a stream between a site and a full node. */
   readonly select?: Selection | undefined;
   /** The rows to scan instead of all entries. */
@@ -58,7 +67,8 @@ export async function* feedChunks(
 ): AsyncGenerator<FeedChunk> {
   const { scanned } = after;
   const { table } = database;
-  const lacking = seen && { seen, seenMicros: ruv ? table.seenMicros(ruv) : table.servers.map(seen) };
+  const seenAt = ruv ? seenByIndex(ruv, table) : (index: number) => seen?.(table.at(index) as ServerUuid);
+  const lacking = seen && { seen, seenMicros: { at: seenAt } };
   const filling = new FillingChunk(limits, rowsSilentMax);
   const positions = new PlacesOfStream(after);
   let isLeftOut = false;
@@ -129,7 +139,7 @@ export async function* feedChunks(
 
 interface Lacking {
   readonly seen: Seen;
-  readonly seenMicros: readonly number[];
+  readonly seenMicros: Pick<readonly number[], "at">;
 }
 
 const recordToSend = (

@@ -1,0 +1,134 @@
+import { type PackedRow, seenOf, unpackRow } from "./packed-row.js";
+import { entryAt, PartedRuv, packedRowsOf, treesOf } from "./parted-ruv.js";
+import { RowSummary } from "./row-summary.js";
+import type { Ruv, RuvRow } from "./ruv.js";
+import type { ServerUuid } from "./uuid.js";
+
+/*
+ * These functions answer questions about a version vector without reading all of its rows. They rely on the summaries
+ * of its pages, and on the fact that neighbouring rows usually have similar times. A vector that is not a `PartedRuv`
+ * is converted first.
+ */
+
+/**
+ * The `seen` times from `from` up to, but not including, `to`, in microseconds.
+ *
+ * @internal
+ */
+export interface SeenRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * Returns the summary of all rows, which includes the highest `seen` and `purged` times.
+ *
+ * @internal
+ */
+export const ruvSummary = (ruv: Ruv): RowSummary => {
+  const { known, foreign } = treesOf(PartedRuv.of(ruv));
+  return new RowSummary().add(known.summary).add(foreign.summary);
+};
+
+/**
+ * Returns the summary of the rows in each of `ranges`, which must be in ascending order and must not overlap.
+ *
+ * @internal
+ */
+export const rangeSummaries = (ruv: PartedRuv, ranges: readonly SeenRange[]): RowSummary[] => {
+  const summaries = ranges.map(() => new RowSummary());
+  const hasToVisit = (summary: RowSummary): boolean => {
+    const at = firstEndingAfter(ranges, summary.oldestSeen);
+    const range = ranges[at];
+    if (range === undefined || range.from > summary.newestSeen) return false;
+    if (range.from > summary.oldestSeen || range.to <= summary.newestSeen) return true;
+    summaries[at]?.add(summary);
+    return false;
+  };
+  for (const row of packedRowsOf(ruv, hasToVisit)) summaries[rangeAround(ranges, seenOf(row))]?.addRow(row);
+  return summaries;
+};
+
+/**
+ * Like `packedRowsOf`, for the rows in `ranges`, which must be in ascending order and must not overlap. The ranges must
+ * start after 0.
+ *
+ * @internal
+ */
+export function* packedRowsIn(ruv: PartedRuv, ranges: readonly SeenRange[]): Generator<PackedRow> {
+  const overlaps = ({ oldestSeen, newestSeen }: RowSummary): boolean =>
+    (ranges[firstEndingAfter(ranges, oldestSeen)]?.from ?? Number.POSITIVE_INFINITY) <= newestSeen;
+  for (const row of packedRowsOf(ruv, overlaps)) if (rangeAround(ranges, seenOf(row)) >= 0) yield row;
+}
+
+const firstEndingAfter = (ranges: readonly SeenRange[], micros: number): number => {
+  let [low, high] = [0, ranges.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((ranges[middle] as SeenRange).to > micros) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+};
+
+/** Returns the index of the range that contains `micros`, or -1. */
+const rangeAround = (ranges: readonly SeenRange[], micros: number): number => {
+  const at = firstEndingAfter(ranges, micros);
+  return at < ranges.length && (ranges[at] as SeenRange).from <= micros ? at : -1;
+};
+
+/**
+ * Yields the rows whose `seen` time is later than `micros`.
+ *
+ * @internal
+ */
+export function* rowsAfter(ruv: Ruv, micros: number): Generator<[ServerUuid, RuvRow]> {
+  const range = { from: Math.max(0, micros) + 1, to: Number.POSITIVE_INFINITY };
+  for (const row of packedRowsIn(PartedRuv.of(ruv), [range])) yield unpackRow(row);
+}
+
+/**
+ * Returns the `count` rows with the latest `seen` times, latest first. Rows that cover nothing are left out.
+ *
+ * @internal
+ */
+export const newestRows = (ruv: Ruv, count: number): [ServerUuid, RuvRow][] => {
+  const parted = PartedRuv.of(ruv);
+  // Each page has a row with its newest time, so the `count` newest pages have enough rows between them.
+  const pageTimes = Object.values(treesOf(parted)).flatMap((tree) => tree.newestSeenOfPages());
+  const from = pageTimes.sort((one, other) => other - one)[count - 1] ?? 0;
+  const rows = [...rowsAfter(parted, from)].sort(([, one], [, other]) => other.seen - one.seen).slice(0, count);
+  for (const row of packedRowsIn(parted, from > 0 ? [{ from, to: from + 1 }] : [])) {
+    if (rows.length >= count) break;
+    rows.push(unpackRow(row));
+  }
+  return rows;
+};
+
+/**
+ * Returns the latest `seen` time among the servers that `isMeant` accepts, or 0 if there is none.
+ *
+ * @internal
+ */
+export const newestSeen = (ruv: Ruv, isMeant?: (server: ServerUuid) => boolean): number => {
+  if (isMeant === undefined) return ruvSummary(ruv).newestSeen;
+  for (let count = NEWEST_ROWS_FIRST; ; count *= NEWEST_ROWS_FIRST) {
+    const rows = newestRows(ruv, count);
+    const found = rows.find(([server]) => isMeant(server));
+    if (found || rows.length < count) return found?.[1].seen ?? 0;
+  }
+};
+
+const NEWEST_ROWS_FIRST = 8;
+
+/**
+ * Yields the rows of the servers whose UUIDs end with `suffix`, which must have at least eight digits. The writers of
+ * one node share such a suffix. The servers that were added last come first.
+ *
+ * @internal
+ */
+export function* rowsEndingWith(ruv: Ruv, suffix: string): Generator<[ServerUuid, RuvRow]> {
+  const { known, foreign } = treesOf(PartedRuv.of(ruv));
+  for (const tree of [foreign, known])
+    for (const index of tree.table.indexesEndingWith(suffix)) if (tree.has(index)) yield entryAt(tree, index);
+}
