@@ -1,6 +1,6 @@
 import type { Uuid, Value } from "@concordat/crdt";
 import type { Attributes, Entry } from "./api/entry.js";
-import { type EntryKind, nameInKind } from "./api/entry-kinds.js";
+import { type EntryAttribute, type EntryKind, nameInKind } from "./api/entry-kinds.js";
 import type { QueryOptions } from "./api/query.js";
 import type { Replica } from "./api/replica.js";
 import type { Schema } from "./api/schema.js";
@@ -15,6 +15,10 @@ import { isOfKind, kindView, ownOf, withoutPlaceholders } from "./view/kind-view
 /** Gives tools access to one kind of any application. Attributes use their stored names. */
 export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
   readonly schema: Schema;
+  /** The default of each attribute that has one. */
+  readonly defaults: ReadonlyMap<string, Value>;
+  /** The kind that each reference points to. */
+  readonly targets: ReadonlyMap<string, string>;
   count(): Promise<number>;
   /** Returns a page of the kind's entries. It pages and throws like `Replica.query`. */
   page(options: Omit<QueryOptions, "filter">): Promise<DeclaredKindPage>;
@@ -53,10 +57,24 @@ export const attributesByKind = (replica: Replica): ((entry: Entry) => Attribute
   };
 };
 
+const byStoredName = <T>(kind: EntryKind, read: (attribute: EntryAttribute) => T | undefined): Map<string, T> =>
+  new Map(
+    [...kind.byStored].flatMap(([stored, attribute]) => {
+      const value = read(attribute);
+      return value === undefined ? [] : [[stored, value] as const];
+    }),
+  );
+
 const declaredKind = (calls: KindCalls): DeclaredKind => ({
   name: calls.kind.name,
   isUnnamed: calls.kind.isUnnamed,
   schema: calls.kind.stored,
+  get defaults() {
+    return byStoredName(calls.kind, (attribute) => attribute.default);
+  },
+  get targets() {
+    return byStoredName(calls.kind, ({ name }) => calls.kind.targets.get(name));
+  },
   count: () => calls.count(),
   sortValue: (entry, orderBy) => ownOf(kindView(entry, calls.kind)?.attributes ?? {}, nameInKind(calls.kind, orderBy)),
   page: async ({ where = {}, orderBy, ...options }) => {

@@ -1,5 +1,5 @@
-import { mapMembers } from "@concordat/json";
-import { type AttributeSchema, declaredKinds, type Replica } from "@concordat/replica";
+import { mapMembers, valueToJson } from "@concordat/json";
+import { type AttributeSchema, type DeclaredKind, declaredKinds, type Replica } from "@concordat/replica";
 import type * as v from "valibot";
 import type { schemaShape } from "./schema-shape.js";
 
@@ -11,12 +11,22 @@ export type AttributeRulesJson = SchemaJson["attributes"][string];
 
 /** Converts the schema to JSON. Validators are omitted, because they are functions and have no name. */
 export const schemaToJson = (replica: Replica): SchemaJson => {
-  const kinds = declaredKinds(replica).map(({ name, schema }) => [name, mapMembers(schema, rulesToJson)]);
+  const kinds = declaredKinds(replica).map((kind) => [kind.name, kindToJson(kind)]);
   return {
     attributes: mapMembers(replica.schema, rulesToJson),
     ...(kinds.length > 0 && { kinds: Object.fromEntries(kinds) }),
   };
 };
+
+const kindToJson = ({ schema, defaults, targets }: DeclaredKind): SchemaJson["attributes"] =>
+  mapMembers<AttributeSchema, AttributeRulesJson>(schema, (rules, name) => {
+    const [value, target] = [defaults.get(name), targets.get(name)];
+    return {
+      ...rulesToJson(rules),
+      ...(value !== undefined && { default: valueToJson(value) }),
+      ...(target !== undefined && { target }),
+    };
+  });
 
 const rulesToJson = ({ merge = "register", type, ...rules }: AttributeSchema): AttributeRulesJson => ({
   merge: typeof merge === "string" ? merge : merge.name,

@@ -1,7 +1,10 @@
-import { listOf, shape } from "@concordat/json";
+import { type Json, listOf, shape, valueShape } from "@concordat/json";
 import * as v from "valibot";
 
 const rule = v.exactOptional(v.boolean());
+
+/** The input type is erased, because TypeScript reports the declaration as too deeply nested otherwise. */
+const defaultShape: v.GenericSchema<unknown, Json> = valueShape;
 
 const attributeRulesShape = shape({
   merge: v.pipe(
@@ -19,6 +22,10 @@ const attributeRulesShape = shape({
   ),
   history: v.exactOptional(v.pipe(v.boolean(), v.description("False if the history does not record the attribute."))),
   initial: v.exactOptional(v.pipe(v.string(), v.description("The value that a new entry gets unless it has one."))),
+  default: v.exactOptional(
+    v.pipe(defaultShape, v.description("The value that counts for an entry of the kind that has none.")),
+  ),
+  target: v.exactOptional(v.pipe(v.string(), v.description("The kind that a reference of a kind points to."))),
 });
 
 export const schemaShape = shape({

@@ -25,6 +25,7 @@ import {
 } from "@concordat/replica";
 import { writerOf } from "../actor/request-actor.js";
 import { demandPrecondition, entityTag, type Precondition, versionsIn } from "./entity-tag.js";
+import { type ExpectedValues, expectValues } from "./expected-values.js";
 
 export type EntryOperation =
   | (WholeContent & { readonly op: "create"; readonly uuid: Uuid | undefined })
@@ -57,6 +58,7 @@ export interface WholeContent {
 interface Addressed {
   readonly uuid: Uuid;
   readonly precondition: Precondition | undefined;
+  readonly ifValues?: ExpectedValues | undefined;
 }
 
 export interface OperationResult {
@@ -133,8 +135,9 @@ export const applyOperation = async (transaction: Transaction, operation: EntryO
   }
   if (operation.op === "recover")
     return { uuid: operation.uuid, outcome: await recoverDiscarded(transaction, operation.state) };
-  const { uuid, precondition } = operation;
+  const { uuid, precondition, ifValues } = operation;
   if (precondition) await checkPrecondition(transaction, operation, precondition);
+  if (ifValues) await expectValues(transaction, uuid, ifValues);
   switch (operation.op) {
     case "put": {
       const { attributes, hiddenValues = {}, exported = false, again = false, seen } = operation;

@@ -46,6 +46,16 @@ describe("GET /v1/schema", () => {
     });
     expect(Object.keys(schema.attributes)).toEqual(["title", "tags", "owner", "at"]);
   });
+
+  it("returns the defaults of a kind and the targets of its references, under their stored names", async () => {
+    const kinds = defineKinds({
+      customer: {},
+      order: { buyer: { reference: "customer", stored: "customer" }, state: { type: "string", default: "open" } },
+    });
+    expect(await json(await openApi({ kinds }), "/v1/schema")).toMatchObject({
+      kinds: { order: { customer: { reference: true, target: "customer" }, state: { default: "open" } } },
+    });
+  });
 });
 
 it("upserts orders by their number, and sums them by customer", async () => {

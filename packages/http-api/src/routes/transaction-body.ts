@@ -13,6 +13,7 @@ import {
 } from "@concordat/json";
 import * as v from "valibot";
 import { preconditionOf } from "../entry/entity-tag.js";
+import type { ExpectedValues } from "../entry/expected-values.js";
 import type { EntryOperation, WholeContent } from "../entry/write-entry.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { parseShape, UuidText } from "../request/request-body.js";
@@ -29,6 +30,18 @@ const Conditions = {
     v.pipe(
       v.string("must be a string in the format of the If-None-Match header"),
       v.description("A condition in the format of the If-None-Match header."),
+    ),
+  ),
+};
+
+const ValueConditions = {
+  ...Conditions,
+  ifValues: v.optional(
+    v.pipe(
+      attributesOf("Patch"),
+      v.description(
+        "The complete values that some attributes must have on this node, as a read returns them. Null means that the attribute must be absent. The request fails with 412 if a value differs.",
+      ),
     ),
   ),
 };
@@ -68,15 +81,15 @@ export const OperationBody = v.variant("op", [
       "An upsert: updates the entry of this kind that has the same unique value, or creates one. If several unique attributes are given, `by` selects the one to match on.",
     ),
   ),
-  v.strictObject({ op: v.literal("patch"), uuid: UuidText, attributes: attributesOf("Patch"), ...Conditions }),
+  v.strictObject({ op: v.literal("patch"), uuid: UuidText, attributes: attributesOf("Patch"), ...ValueConditions }),
   v.strictObject({
     op: v.literal("modify"),
     uuid: UuidText,
     attributes: attributesOf("Change"),
     seen: SeenShape,
-    ...Conditions,
+    ...ValueConditions,
   }),
-  v.strictObject({ op: v.literal("delete"), uuid: UuidText, ...Conditions }),
+  v.strictObject({ op: v.literal("delete"), uuid: UuidText, ...ValueConditions }),
   v.pipe(
     v.strictObject({ op: v.literal("recover"), uuid: UuidText, state: v.string("must be a string") }),
     v.description(
@@ -132,7 +145,9 @@ const operationOf = (json: Json, pointer: string): EntryOperation => {
     };
   if (operation.op === "create") return { op: "create", uuid: operation.uuid, ...wholeOf(operation, pointer) };
   const { uuid, ifMatch, ifNoneMatch } = operation;
-  const addressed = { uuid, precondition: preconditionOf(ifMatch, ifNoneMatch) };
+  const expected = "ifValues" in operation ? operation.ifValues : undefined;
+  const ifValues = expected && (changesFromJson(expected, pointerTo(pointer, "ifValues")) as ExpectedValues);
+  const addressed = { uuid, precondition: preconditionOf(ifMatch, ifNoneMatch), ifValues };
   const place = pointerTo(pointer, "attributes");
   const seen = "seen" in operation ? seenFromJson(operation.seen, pointerTo(pointer, "seen")) : undefined;
   switch (operation.op) {

@@ -42,6 +42,35 @@ describe("a transaction over HTTP", () => {
     expect((await send("GET", `/v1/entries/${gone.uuid}`)).status).toBe(410);
   });
 
+  it("with ifValues, writes only while the named attributes have those values", async () => {
+    const attributes = {
+      at: { type: "date" },
+      sizes: { merge: "map" },
+      stock: { merge: "counter" },
+      state: {},
+      note: {},
+    } as const;
+    const { send, create, replica } = await openApi({ attributes });
+    const shown = { state: "open", at: "2026-03-05T09:00:00.000Z", sizes: { s: 1, m: 2 } };
+    const uuid = (await create({ ...shown, stock: 1 })).uuid as Uuid;
+    const statusOf = async (operation: object, ifValues: object) =>
+      (await send("POST", "/v1/transactions", { operations: [{ ...operation, uuid, ifValues }] })).status;
+    const operations = [
+      { op: "modify", attributes: { stock: { increment: 1 } } },
+      { op: "patch", attributes: { stock: 9 } },
+      { op: "delete" },
+    ];
+    const { version } = (await replica.get(uuid)) ?? {};
+    for (const operation of operations)
+      for (const stale of [{ state: "paid" }, { state: null }, { note: "" }, { sizes: { s: 1 } }])
+        expect(await statusOf(operation, { ...shown, ...stale })).toBe(412);
+    expect((await replica.get(uuid))?.version).toBe(version);
+
+    await replica.modify(uuid, { stock: { increment: 1 } });
+    for (const operation of operations) expect(await statusOf(operation, { ...shown, note: null })).toBe(200);
+    expect(await statusOf({ op: "delete" }, shown)).toBe(410);
+  });
+
   it("with seen, writes only the client's own changes, even if the request is late or repeated", async () => {
     const { send, create } = await openApi({ attributes: { tags: { merge: "set" }, stock: { merge: "counter" } } });
     const { uuid } = await create({ title: "a", owner: "Ann", tags: ["x"], stock: 3 });

@@ -1,0 +1,33 @@
+import type { Json, JsonObject } from "@concordat/json";
+
+/**
+ * The attributes that usually name an entry, with the best one first.
+ *
+ * @internal
+ */
+export const NAME_ATTRIBUTES: readonly string[] = ["name", "title", "label", "subject", "number", "key", "email", "id"];
+
+/** Many entries share these attributes, so their values do not name an entry. */
+const SHARED = ["kind", "area"];
+
+const UUID_OR_TIME = /^(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d))$/i;
+
+/** The settings by which an attribute is preferred as a name. */
+type NamingRules = Readonly<Record<string, { readonly unique?: boolean }>>;
+
+/**
+ * Returns the attribute by which people recognise an entry, or `undefined` if it has none. Prefers a usual name such as
+ * `title`, then a unique attribute, and then the first string in the order of `declared`.
+ *
+ * @internal
+ */
+export const nameAttributeOf = (attributes: JsonObject, declared: NamingRules = {}): string | undefined => {
+  const unique = Object.keys(declared).filter((name) => declared[name]?.unique);
+  const isName = (name: string, value: Json | undefined): boolean => {
+    if (typeof value === "number") return NAME_ATTRIBUTES.includes(name) || unique.includes(name);
+    return typeof value === "string" && value.trim() !== "" && !UUID_OR_TIME.test(value);
+  };
+  return [...NAME_ATTRIBUTES, ...unique, ...Object.keys(declared), ...Object.keys(attributes)].find(
+    (name) => !SHARED.includes(name) && Object.hasOwn(attributes, name) && isName(name, attributes[name]),
+  );
+};

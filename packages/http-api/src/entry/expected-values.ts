@@ -1,0 +1,30 @@
+import { sameBytes, type Uuid, type Value } from "@concordat/crdt";
+import { Problem, valueFromJson, valueToJson } from "@concordat/json";
+import { encodeValue } from "@concordat/protocol";
+import type { Transaction } from "@concordat/replica";
+
+/** The values that an entry must have for a write to apply. `undefined` means that the attribute must be absent. */
+export type ExpectedValues = Readonly<Record<string, Value | undefined>>;
+
+/**
+ * Checks the condition `ifValues` of an operation. A missing entry passes, because the operation reports that itself.
+ *
+ * @throws Problem `precondition_failed`, with the first attribute that has another value
+ */
+export const expectValues = async (transaction: Transaction, uuid: Uuid, expected: ExpectedValues): Promise<void> => {
+  const attributes = (await transaction.get(uuid))?.attributes;
+  if (attributes === undefined) return;
+  for (const [attribute, value] of Object.entries(expected)) {
+    if (isSame(Object.hasOwn(attributes, attribute) ? attributes[attribute] : undefined, value)) continue;
+    throw new Problem(
+      "precondition_failed",
+      `Attribute ${JSON.stringify(attribute)} of entry ${uuid} does not have the value in ifValues. Read the entry again before you retry.`,
+    );
+  }
+};
+
+/** The current value is converted to JSON and back, because a typed schema returns dates that clients see as strings. */
+const isSame = (current: Value | undefined, expected: Value | undefined): boolean =>
+  current === undefined || expected === undefined
+    ? current === expected
+    : sameBytes(encodeValue(valueFromJson(valueToJson(current), "")), encodeValue(expected));
