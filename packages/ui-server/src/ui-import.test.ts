@@ -49,6 +49,22 @@ it("plans, imports and undoes an uploaded file", async () => {
   expect(await prices()).toEqual([1, 2]);
 });
 
+it("gives a plan another hash if any value that it replaces has changed, even one that it does not list", async () => {
+  const { replica, upload } = await open();
+  const skus = Array.from({ length: 12 }, (_, at) => `T${at}`);
+  const uuids = [];
+  for (const sku of skus) uuids.push(await replica.create({ kind: "product", sku, name: sku, price: 1 }));
+  const file = `sku,price\n${skus.map((sku) => `${sku},2\n`).join("")}`;
+  const plan = async () => (await upload(`${PRODUCTS}&dry-run=true`, file)).outcome;
+  const first = await plan();
+  for (const uuid of uuids) await replica.modify(uuid, { note: "not in the file" });
+  expect(await plan()).toEqual(first);
+  for (const uuid of uuids.slice(-1)) await replica.modify(uuid, { price: 3 });
+  const second = await plan();
+  expect(second?.edits).toEqual(first?.edits);
+  expect(second?.replacedHash).not.toBe(first?.replacedHash);
+});
+
 it("reports a row that the schema rejects, together with the columns", async () => {
   const { upload } = await open();
   const { format, rejection } = await upload(`${PRODUCTS}&dry-run=true`, "sku,name,price\nA,tea,1\nB,,2\n");

@@ -53,6 +53,11 @@ export interface UploadOutcome {
   readonly needsReplace: boolean;
   /** The first few values that the file changes. */
   readonly edits: readonly UploadedValue[];
+  /**
+   * In a dry run, a hash of all values that the file replaces, except counters. Two dry runs of one file have different
+   * hashes if someone has changed such a value between them.
+   */
+  readonly replacedHash: number;
   /** The first few values that are kept although the file has other ones. */
   readonly kept: readonly UploadedValue[];
 }
@@ -106,7 +111,12 @@ const formatOf = ({ plan, encoding }: OpenedImport): UploadFormat => {
 
 const USES = { uuid: "entry UUID", mark: "edit tracking", nothing: "ignored" } as const;
 
-const outcomeOf = ({ id, decision, sent: { counts, examples, key }, missing }: ImportRun): UploadOutcome => ({
+const outcomeOf = ({
+  id,
+  decision,
+  sent: { counts, examples, key, replacedHash },
+  missing,
+}: ImportRun): UploadOutcome => ({
   id,
   created: counts.created,
   updated: counts.changed,
@@ -116,6 +126,7 @@ const outcomeOf = ({ id, decision, sent: { counts, examples, key }, missing }: I
   key,
   needsReplace: decision.kind === "put-back",
   edits: examples.edits.map(uploadedValue),
+  replacedHash,
   kept: examples.contested.map(uploadedValue),
 });
 

@@ -82,6 +82,8 @@ export interface ImportedRows {
   readonly contested: DifferentValue[];
   /** The first few values that the file changes. */
   readonly edits: DifferentValue[];
+  /** In a dry run, a hash of the values that the file replaces, except counters. Nodes up to 0.5.0 omit it. */
+  replacedHash?: number;
   /** New rows that resemble existing entries. Reported only by a dry run without a key. */
   readonly similar: SimilarRow[];
   /** The key column, as given in the request or chosen by the node. */

@@ -19,7 +19,7 @@ import { type ImportNotes, withNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
 import { changesType } from "./known-columns.js";
 import { changesOf, isCounter, placesOf, WITHIN } from "./places.js";
-import { shortHashOf } from "./print.js";
+import { hashOf, shortHashOf, textOf } from "./print.js";
 import type { RowKey } from "./row-key.js";
 import type { RowSearch } from "./row-search.js";
 import { RowUuid } from "./row-uuid.js";
@@ -247,6 +247,9 @@ class ImportStep {
     answer.isEdited ||= compared.isEdited;
     if (isPlan && row.isPart && !replaces) this.#noteChangedTypes(compared.taken);
     this.#show(answer.edits, compared.taken);
+    for (const cell of isPlan || request.isTrial ? compared.taken : [])
+      if (!isCounter(life.schema, cell.place))
+        answer.replacedHash = (answer.replacedHash ?? 0) + hashOf(uuid, cell.place, textOf(cell.here));
     this.#show(answer.contested, compared.contested);
     const by = { run: id, change: compared.writes.size > 0 ? nameOfChange(notes.transaction.changeId) : undefined };
     if (compared.prints && !isPlan) notes.notePrints(note, by, compared.prints);
