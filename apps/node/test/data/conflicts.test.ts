@@ -110,7 +110,8 @@ describe("concordat conflicts", () => {
       expect(shown).toContain(text);
     }
     expect(await succeeds(a, "conflicts", "list")).toContain(conflict.id);
-    await succeeds(b, "conflicts", "resolve", conflict.id, "--keep", "loser");
+    expect(shown).toContain(`${uuid} (by b)`);
+    await succeeds(b, "conflicts", "resolve", `overwrite.${uuid.slice(0, 8)}.title`, "--keep", "loser");
     await goneOnBoth();
     await converge(a, b);
     expect((await a.entry(uuid)).attributes).toEqual({ title: "by a" });

@@ -31,10 +31,14 @@ it("a site joins with a token, holds only its areas, and commands report that it
   await hq.put({ title: "salaries" });
   const invited = await hq.run("invite", "--name", "shop-7", "--reads", "all,shop-7", "--writes", "shop-7");
   expect(invited.stderr).toContain("The site reads all, shop-7; writes shop-7.\n1 entry has no string value in area");
+  expect(invited.stderr.match(/^Warning: .*/gm)).toEqual([expect.stringContaining("--gives none")]);
   const shop = await createCaller("shop-7");
   const { stderr } = await shop.run("join", invited.stdout.trim());
   expect(stderr).toContain("✔ Copied 1 entry");
   expect(stderr).toContain("✔ This node is a site that reads all, shop-7; writes shop-7");
+  const again = await hq.run("invite", "--name", "Shop-7", "--reads", "all", "--writes", "all", "--gives", "none");
+  expect(again.exitCode).toBe(0);
+  expect(again.stderr.match(/^Warning: .*/gm)).toEqual([expect.stringContaining("shop-7 is taken")]);
   await shop.start();
 
   const order = await shop.put({ title: "order" });

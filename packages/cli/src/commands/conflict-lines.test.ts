@@ -26,21 +26,27 @@ const CAUSES = new Map([
   ["second-cause", [overwrite("name", "x".repeat(500)), overwrite("note")]],
 ]);
 
-it("lists conflicts on a terminal with their age and the values that won and lost", () => {
-  expect(conflictListLines(CAUSES, TERMINAL, NOW_MS)).toEqual([
-    "KIND       AGE    ID",
-    `overwrite  3 min  overwrite.${UUID}.title`,
-    '  title: kept "Tea", lost "Coffee"',
-    "overwrite  3 min  second-cause",
-    `  2 conflicts, starting with: name: kept "Tea", lost "${"x".repeat(28)}…`,
+const NAMES = new Map([[UUID, "Menu"]]);
+
+it("lists conflicts on a terminal with one line each, with the name of the entry and the values", () => {
+  expect(conflictListLines(CAUSES, { ...PIPE, width: 80 }, NOW_MS, NAMES)).toEqual([
+    "AGE    ID                        WHAT",
+    '3 min  overwrite.3f2b8c1e.title  Menu: kept "Tea", lost "Coffee"',
+    `3 min  second-cause              2 conflicts, first Menu: kept "Tea", lost "xxx…`,
   ]);
 });
 
+it("prints complete IDs if their short forms are the same", () => {
+  const other = { ...overwrite("title"), id: `overwrite.${UUID.replace(/b$/, "c")}.title` };
+  const lines = conflictListLines(new Map([...CAUSES, ["third-cause", [other]]]), TERMINAL, NOW_MS);
+  expect(lines.at(-1)).toContain(other.id);
+});
+
 it("lists conflicts to a pipe with one line per cause and exact times", () => {
-  expect(conflictListLines(CAUSES, PIPE, NOW_MS).map((line) => line.split(/ {2,}/))).toEqual([
-    ["KIND", "LOST AT", "ID"],
-    ["overwrite", WRITTEN_AT, `overwrite.${UUID}.title`],
-    ["overwrite", WRITTEN_AT, "second-cause", "2 conflicts"],
+  expect(conflictListLines(CAUSES, PIPE, NOW_MS, NAMES).map((line) => line.split(/ {2,}/))).toEqual([
+    ["KIND", "LOST AT", "ID", "WHAT"],
+    ["overwrite", WRITTEN_AT, `overwrite.${UUID}.title`, 'Menu: kept "Tea", lost "Coffee"'],
+    ["overwrite", WRITTEN_AT, "second-cause", expect.stringMatching(/^2 conflicts/)],
   ]);
 });
 

@@ -1,52 +1,76 @@
 import { type ConflictJson, type ConflictSideJson, commandText, run } from "@concordat/http-api/json";
 import { formatDuration } from "@concordat/system";
+import type { EntryNames, EntryToName } from "../client/entry-names.js";
 import { printable } from "../terminal/printable.js";
-import { formatTable, indented, tableRows, truncated } from "../terminal/table.js";
+import { columnWidths, formatTable, truncated } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";
+import { nameText, uuidsIn, withNames, withShortUuids } from "./named-uuids.js";
 import type { ServerNames } from "./server-names.js";
 import { unreadText } from "./unread-text.js";
 
 /**
- * Formats the output of `concordat conflicts list`, with one row per cause. On a terminal, each row shows how long ago
- * the losing side was written, and is followed by a summary. A pipe gets exactly one line per cause.
+ * Formats the output of `concordat conflicts list`, with one line per cause. A terminal gets short IDs, the age of the
+ * losing side and a summary that is truncated to fit. A pipe gets complete IDs and exact times.
  */
 export const conflictListLines = (
   causes: ReadonlyMap<string, readonly ConflictJson[]>,
   style: Style,
   nowMs: number,
+  entryNames: EntryNames = new Map(),
 ): string[] => {
   const { width } = style;
   const groups = [...causes].flatMap(([cause, conflicts]) => {
     const [first] = conflicts;
     if (first === undefined) return [];
     const isSingle = conflicts.length === 1;
-    const count = isSingle ? "" : `${conflicts.length} conflicts`;
-    return { first, id: isSingle ? first.id : cause, count, lostAt: first.losers[0]?.writtenAt };
+    const summary = `${isSingle ? "" : `${conflicts.length} conflicts, first `}${summaryOf(first, entryNames)}`;
+    return { kind: first.kind, id: isSingle ? first.id : cause, summary, lostAt: first.losers[0]?.writtenAt };
   });
   if (width === undefined) {
-    const rows = groups.map(({ first, id, count, lostAt = "" }) => [first.kind, lostAt, id, count]);
-    return formatTable([["KIND", "LOST AT", "ID"], ...rows]);
+    const rows = groups.map(({ kind, id, summary, lostAt = "" }) => [kind, lostAt, id, summary]);
+    return formatTable([["KIND", "LOST AT", "ID", "WHAT"], ...rows]);
   }
-  const ageOf = (time: string | undefined): string => (time ? formatDuration(nowMs - Date.parse(time)) : "");
-  const cells = groups.map(({ first, id, lostAt }) => [first.kind, ageOf(lostAt), printable(id)]);
-  const [header = [], ...rows] = tableRows([["KIND", "AGE", "ID"], ...cells], width);
-  return [
-    ...header.map(style.bold),
-    ...groups.flatMap(({ first, count }, index) => [
-      ...(rows[index] ?? []),
-      ...indented(`${count && `${count}, starting with: `}${summaryOf(first)}`, width).map(style.dim),
-    ]),
-  ];
+  const shortIds = groups.map(({ id }) => withShortUuids(id));
+  const rows = groups.map(({ id, summary, lostAt }, at) => {
+    const short = shortIds[at] ?? id;
+    const isClear = shortIds.indexOf(short) === shortIds.lastIndexOf(short);
+    const age = lostAt ? formatDuration(nowMs - Date.parse(lostAt)) : "";
+    return [age, printable(isClear ? short : id), withShortUuids(summary)] as const;
+  });
+  // One long ID must not take the space of every summary, so it only pushes its own summary to the right.
+  const [ageWidth = 0, idWidth = 0] = columnWidths([["AGE", "ID"], ...rows]);
+  const lineOf = ([age, id, summary]: readonly [string, string, string]): string => {
+    const start = `${age.padEnd(ageWidth)}  ${id.padEnd(Math.min(idWidth, ID_WIDTH_MAX))}  `;
+    return `${start}${start.length < width ? truncated(summary, width - start.length) : ""}`.trimEnd();
+  };
+  return [style.bold(lineOf(["AGE", "ID", "WHAT"])), ...rows.map(lineOf)];
 };
 
+const ID_WIDTH_MAX = 30;
 const SUMMARY_VALUE_WIDTH_MAX = 30;
 
-/** Summarises an overwrite by its values, and any other conflict by its message. */
-const summaryOf = ({ kind, attribute, key, message, winner, losers }: ConflictJson): string => {
-  if (kind !== "overwrite" || attribute === undefined || winner === undefined) return printable(message);
-  const valueOfSide = (side: ConflictSideJson): string => truncated(whatOf(side), SUMMARY_VALUE_WIDTH_MAX);
-  const name = printable(key === undefined ? attribute : `${attribute}.${key}`);
-  return `${name}: kept ${valueOfSide(winner)}, lost ${losers.map(valueOfSide).join(" and ")}`;
+/** Summarises a conflict by the names of its entries, and by its values or its message. */
+const summaryOf = (conflict: ConflictJson, entryNames: EntryNames): string => {
+  const { kind, uuid, attribute, message, winner, losers, target } = conflict;
+  const nameOf = (one: string): string => nameText(one, entryNames) ?? one;
+  const valueOfSide = (side: ConflictSideJson): string =>
+    truncated(nameText(String(side.value), entryNames) ?? whatOf(side), SUMMARY_VALUE_WIDTH_MAX);
+  const [loser] = losers;
+  if (kind === "overwrite" && attribute !== undefined && winner)
+    return `${nameOf(uuid)}: kept ${valueOfSide(winner)}, lost ${losers.map(valueOfSide).join(" and ")}`;
+  if (kind === "unique" && winner && loser)
+    return `${[winner, ...losers].map((side) => nameOf(side.uuid)).join(" and ")} have ${valueOfSide(loser)}`;
+  if (kind === "deletion") return `${nameOf(uuid)}: edited and deleted`;
+  if (kind === "reference" && target) return `${nameOf(uuid)}: refers to the deleted ${nameOf(target.uuid)}`;
+  const reasons = conflict.violations?.map((one) => `${one.attribute} ${one.message}`).join(", ");
+  return `${nameOf(uuid)}: ${printable(reasons ?? message)}`;
+};
+
+/** Returns the entries that a conflict mentions, with the values that it has of them. */
+export const entriesOfConflict = ({ uuid, winner, losers, target }: ConflictJson): readonly EntryToName[] => {
+  const sides = [winner, ...losers, target].filter((side) => side !== undefined);
+  const referred = sides.flatMap(({ value }) => (typeof value === "string" ? uuidsIn(value) : []));
+  return [...[uuid, ...referred].map((one) => ({ uuid: one })), ...sides];
 };
 
 /**
@@ -60,20 +84,21 @@ export const conflictLines = (
   style: Style,
   file?: string,
   names: ServerNames = new Map(),
+  entryNames: EntryNames = new Map(),
 ): string[] => {
   const { id, kind, message, winner, losers, target } = conflict;
   const several = losers.length > 1;
   const sides = [
-    ...(winner ? [[kind === "waiting" ? "current" : "won", ...sideCells(winner, names)]] : []),
+    ...(winner ? [[kind === "waiting" ? "current" : "won", ...sideCells(winner, names, entryNames)]] : []),
     ...losers.map((loser, index) => [
       several ? `lost ${index}` : kind === "waiting" ? "waiting" : "lost",
-      ...sideCells(loser, names),
+      ...sideCells(loser, names, entryNames),
     ]),
-    ...(target ? [["deleted", ...sideCells(target, names)]] : []),
+    ...(target ? [["deleted", ...sideCells(target, names, entryNames)]] : []),
   ];
   return [
     style.bold(`${kind}  ${id}`),
-    printable(message),
+    printable(withNames(message, entryNames)),
     "",
     ...formatTable([["", "WRITTEN AT", "ON", "ENTRY", "VALUE"], ...sides], style.width),
     ...resolutionLines("To resolve it:", { id, kind }, actionsOf(conflict), several, file, style),
@@ -86,17 +111,20 @@ export const causeLines = (
   conflicts: readonly [ConflictJson, ...ConflictJson[]],
   style: Style,
   file?: string,
+  entryNames: EntryNames = new Map(),
 ): string[] => {
   const [{ kind, message, target }] = conflicts;
   const resolutions = [...new Set(conflicts.flatMap(actionsOf))];
-  const shown = conflicts.slice(0, SHOWN_MAX).map(({ id, losers: [loser] }) => [id, loser ? whatOf(loser) : ""]);
+  const shown = conflicts
+    .slice(0, SHOWN_MAX)
+    .map(({ id, uuid, losers: [loser] }) => [id, nameText(uuid, entryNames) ?? "", loser ? whatOf(loser) : ""]);
   const left = conflicts.length - shown.length;
   return [
     style.bold(`${kind}  ${cause}`),
-    `${conflicts.length} conflicts have the same cause. The first: ${printable(message)}`,
+    `${conflicts.length} conflicts have the same cause. The first: ${printable(withNames(message, entryNames))}`,
     ...(target ? [`The deleted entry contained ${whatOf(target)}`] : []),
     "",
-    ...formatTable([["ID", kind === "waiting" ? "WAITING" : "LOST"], ...shown], style.width),
+    ...formatTable([["ID", "ENTRY", kind === "waiting" ? "WAITING" : "LOST"], ...shown], style.width),
     ...(left === 0 ? [] : [`and ${left} more`]),
     ...resolutionLines("To resolve them all:", { id: cause, kind }, resolutions, false, file, style),
   ];
@@ -144,11 +172,11 @@ const WAITING_MEANINGS: Readonly<Record<string, string>> = {
   "keep-loser": "Accept the site's changes.",
 };
 
-const sideCells = (side: ConflictSideJson, names: ServerNames): string[] => [
+const sideCells = (side: ConflictSideJson, names: ServerNames, entryNames: EntryNames): string[] => [
   side.writtenAt,
   names.get(side.server) ?? side.server,
-  side.uuid,
-  whatOf(side),
+  withNames(side.uuid, entryNames),
+  withNames(whatOf(side), entryNames),
 ];
 
 const whatOf = ({ value, attributes, unread, removed, deleted }: ConflictSideJson): string => {

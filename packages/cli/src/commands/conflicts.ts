@@ -2,10 +2,12 @@ import type { Command } from "@commander-js/extra-typings";
 import { namedFile } from "@concordat/daemon/files";
 import type { ConflictJson, ConflictPageJson } from "@concordat/http-api/json";
 import type { DaemonClient } from "../client/daemon-client.js";
+import { readEntryNames } from "../client/entry-names.js";
 import { DaemonProblem } from "../client/problem-of.js";
 import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
-import { causeLines, conflictLines, conflictListLines } from "./conflict-lines.js";
+import { causeLines, conflictLines, conflictListLines, entriesOfConflict } from "./conflict-lines.js";
+import { withShortUuids } from "./named-uuids.js";
 import { omittedValueLines, type Resolution } from "./omitted-values.js";
 import { readServerNames } from "./server-names.js";
 
@@ -34,17 +36,19 @@ const addList = (conflicts: Command): void => {
   defineCommand(command, "concordat conflicts list", async ({ terminal, withDaemon }, { limit, after, json }) => {
     const causes: Causes = new Map();
     let next = after;
-    await withDaemon(async (daemon) => {
+    const names = await withDaemon(async (daemon) => {
       do {
         const page = await pageOf(daemon, { limit, ...(next && { after: next }) });
         for (const one of page.conflicts) causes.set(causeOf(one), [...(causes.get(causeOf(one)) ?? []), one]);
         next = page.next;
       } while (next !== undefined && !json && causes.size < Number(limit));
+      const firsts = json ? [] : [...causes.values()].flatMap((group) => group.slice(0, 1));
+      return readEntryNames(daemon, firsts.flatMap(entriesOfConflict));
     });
     if (causes.size === 0) return { json: [], notes: ["There are no conflicts."] };
     return {
       json: [...causes.values()].flat(),
-      lines: conflictListLines(causes, terminal.style, Date.now()),
+      lines: conflictListLines(causes, terminal.style, Date.now(), names),
       says: ["To see both sides, run: concordat conflicts show ID"],
       notes: next === undefined ? [] : [`There are more conflicts. For the next page, add --after ${next}`],
     };
@@ -62,18 +66,44 @@ const addShow = (conflicts: Command): void => {
     )
     .argument("<id>");
   const example = `concordat conflicts show ${EXAMPLE_ID}`;
-  defineCommand(command, example, async ({ file, terminal, withDaemon }, _, id) => {
-    const [[first, ...others], names] = await withDaemon(async (daemon) => [
-      await foundBy(daemon, id),
-      await readServerNames(daemon),
-    ]);
-    const lines =
-      others.length === 0
-        ? conflictLines(first, terminal.style, namedFile(file), names)
-        : causeLines(id, [first, ...others], terminal.style, namedFile(file));
-    return { json: [first, ...others], lines };
-  });
+  defineCommand(command, example, async ({ file, terminal, withDaemon }, _, typed) =>
+    withDaemon(async (daemon) => {
+      const id = await completeId(daemon, typed);
+      const found = await foundBy(daemon, id);
+      const entryNames = await readEntryNames(daemon, terminal.json ? [] : found.flatMap(entriesOfConflict));
+      const lines =
+        found.length === 1
+          ? conflictLines(found[0], terminal.style, namedFile(file), await readServerNames(daemon), entryNames)
+          : causeLines(id, found, terminal.style, namedFile(file), entryNames);
+      return { json: found, lines };
+    }),
+  );
 };
+
+/**
+ * Expands an ID whose UUIDs `conflicts list` has shortened. Any other ID is returned as it is.
+ *
+ * @throws CommandError if the short ID fits several conflicts or causes
+ */
+const completeId = async (daemon: DaemonClient, typed: string): Promise<string> => {
+  if (withShortUuids(typed) !== typed || !/\.[\da-f]{8}(\.|$)/.test(typed)) return typed;
+  const matches = new Set<string>();
+  for await (const conflict of allConflicts(daemon, "1000"))
+    for (const id of [conflict.id, causeOf(conflict)]) if (withShortUuids(id) === typed) matches.add(id);
+  if (matches.size > 1)
+    throw usageError(`The short ID ${typed} is ambiguous.`, `Use one of these IDs: ${[...matches].join(", ")}`);
+  return [...matches][0] ?? typed;
+};
+
+/** Yields all conflicts, and reads them one page at a time. */
+async function* allConflicts(daemon: DaemonClient, limit: string): AsyncGenerator<ConflictJson> {
+  let after = "";
+  do {
+    const { conflicts, next = "" } = await pageOf(daemon, { limit, ...(after && { after }) });
+    yield* conflicts;
+    after = next;
+  } while (after !== "");
+}
 
 /** Fetches the conflict with this ID, or else the first 1,000 conflicts with this cause. */
 const foundBy = async (daemon: DaemonClient, id: string): Promise<readonly [ConflictJson, ...ConflictJson[]]> => {
@@ -141,7 +171,10 @@ interface Chosen {
 }
 
 async function* namedConflicts(daemon: DaemonClient, ids: readonly string[]): AsyncGenerator<Chosen> {
-  for (const id of ids) {
+  // All IDs are expanded first, so that an ambiguous one stops the command before it has resolved anything.
+  const complete: string[] = [];
+  for (const id of ids) complete.push(await completeId(daemon, id));
+  for (const id of complete) {
     const found = await foundBy(daemon, id).catch((error: unknown) => {
       // The request that resolves the conflict reports what is wrong with its ID.
       if (!(error instanceof DaemonProblem)) throw error;
@@ -150,16 +183,11 @@ async function* namedConflicts(daemon: DaemonClient, ids: readonly string[]): As
   }
 }
 
-/** Yields the conflicts that `action` can resolve, one page at a time. */
+/** Yields the conflicts that `action` can resolve. */
 async function* conflictsFor(daemon: DaemonClient, kind: string | undefined, action: string): AsyncGenerator<Chosen> {
-  let after = "";
-  do {
-    const { conflicts, next = "" } = await pageOf(daemon, { limit: "100", ...(after && { after }) });
-    for (const conflict of conflicts)
-      if ((kind === undefined || conflict.kind === kind) && conflict.resolutions.includes(action))
-        yield { id: conflict.id, conflict };
-    after = next;
-  } while (after !== "");
+  for await (const conflict of allConflicts(daemon, "100"))
+    if ((kind === undefined || conflict.kind === kind) && conflict.resolutions.includes(action))
+      yield { id: conflict.id, conflict };
 }
 
 const resolvedSentence = (resolved: readonly Resolved[], isNamed: boolean): string => {

@@ -7,9 +7,11 @@ import type {
   TransactionNameJson,
 } from "@concordat/http-api/json";
 import { formatBytes, formatCount, formatEntries } from "@concordat/system";
+import type { EntryNames, EntryToName } from "../client/entry-names.js";
 import { printable } from "../terminal/printable.js";
-import { truncated } from "../terminal/table.js";
+import { columnWidths, formatTable, type Rows, totalWidth, truncated } from "../terminal/table.js";
 import { shortTimeText } from "../terminal/typed-time.js";
+import { uuidsIn, withNames, withShortUuids } from "./named-uuids.js";
 import type { ServerNames } from "./server-names.js";
 
 /** What is needed to format the time and the node of a transaction. */
@@ -18,25 +20,80 @@ export interface HistoryView {
   readonly now: Date;
 }
 
-export const HISTORY_HEADER = ["ID", "WHEN", "BY", "ON", "WHAT"] as const;
+const HISTORY_HEADER = ["ID", "WHEN", "BY", "ON", "WHAT"] as const;
+
+/** One line of the history. `note` follows `what`, and is never truncated. */
+export interface HistoryRow {
+  readonly author: readonly [id: string, when: string, by: string, on: string];
+  readonly what: string;
+  readonly note: string;
+}
 
 /** Returns the table row of a transaction, in which `what` describes its changes. */
-export const transactionRow = (transaction: RecordedTransactionJson, what: string, view: HistoryView): string[] => {
+export const transactionRow = (transaction: RecordedTransactionJson, what: string, view: HistoryView): HistoryRow => {
   const notes = [
     ...(transaction.areas ? [`from a site in ${transaction.areas.join(", ")}`] : []),
     ...(transaction.isReverted ? ["reverted"] : []),
   ];
-  const text = `${purposeOf(transaction)}${what}${notes.length === 0 ? "" : ` (${notes.join("; ")})`}`;
-  return [...authorCells(transaction, view), printable(text)];
+  return {
+    author: authorCells(transaction, view),
+    what: printable(`${purposeOf(transaction)}${what}`),
+    note: printable(notes.length === 0 ? "" : ` (${notes.join("; ")})`),
+  };
 };
 
 /** Returns the table row of a deleted entry, with the transaction that deleted it. */
-export const deletedRow = ({ uuid, attributes, deletion }: DeletedEntryJson, view: HistoryView): string[] => [
-  ...authorCells(deletion, view),
-  printable(`deleted ${uuid} ${valueText(attributes)}`),
+export const deletedRow = (entry: DeletedEntryJson, entryNames: EntryNames, view: HistoryView): HistoryRow => ({
+  author: authorCells(entry.deletion, view),
+  what: printable(`deleted ${withNames(entry.uuid, entryNames)} ${valueText(entry.attributes)}`),
+  note: "",
+});
+
+export const cellsOf = ({ author, what, note }: HistoryRow): string[] => [...author, `${what}${note}`];
+
+/** Formats rows with all their details. On a terminal, a row may take several lines. */
+export const detailedTable = (rows: readonly HistoryRow[], width?: number): string[] =>
+  formatTable([HISTORY_HEADER, ...rows.map(cellsOf)], width);
+
+/** The other columns are narrowed until the column WHAT has this width. */
+const WHAT_WIDTH_MIN = 44;
+const ACTOR_WIDTH = 15;
+const NOTE_WIDTH_MAX = 24;
+
+/** The ways to narrow the cells before WHAT, with the least loss first. */
+const NARROWINGS: readonly ((cells: readonly string[]) => readonly string[])[] = [
+  (cells) => cells.slice(0, 3),
+  ([id = "", when = "", by = ""]) => [
+    id,
+    when,
+    truncated(by.replace(/^import \S+ (.*[/\\])?/, "import "), ACTOR_WIDTH),
+  ],
+  ([id = "", when = "", by = ""]) => [id, when.replace(/ .*/, ""), by],
 ];
 
-const authorCells = ({ shortId, at, by, server }: DeletedEntryJson["deletion"], { names, now }: HistoryView) => [
+/** Formats rows with one line each. On a terminal, the lines are shortened to fit. A pipe gets everything. */
+export const historyTable = (rows: readonly HistoryRow[], width: number | undefined): string[] => {
+  if (width === undefined) return detailedTable(rows);
+  const texts = [
+    { what: "WHAT", note: "" },
+    ...rows.map(({ what, note }) => ({
+      what: withShortUuids(what.replace(/^changed (?=\S{36}\b)/, "")),
+      note: note.length > NOTE_WIDTH_MAX ? note.replace(/ in .*?(?=; reverted\)$|\)$)/, "") : note,
+    })),
+  ];
+  const [longest = 0] = columnWidths(texts.map(({ what, note }) => [`${what}${note}`]));
+  let authors: Rows = [HISTORY_HEADER.slice(0, -1), ...rows.map(({ author }) => author)];
+  const spare = (): number => width - totalWidth([...columnWidths(authors), 0]);
+  for (const narrow of NARROWINGS) if (spare() < Math.min(longest, WHAT_WIDTH_MIN)) authors = authors.map(narrow);
+  const whatWidth = spare();
+  const cells = texts.map(({ what, note }) => `${truncated(what, Math.max(8, whatWidth - note.length))}${note}`);
+  return formatTable(authors.map((author, at) => [...author, cells[at] ?? ""]));
+};
+
+const authorCells = (
+  { shortId, at, by, server }: DeletedEntryJson["deletion"],
+  { names, now }: HistoryView,
+): HistoryRow["author"] => [
   shortId,
   shortTimeText(at, now),
   printable(by),
@@ -53,19 +110,30 @@ const purposeOf = ({ revert, resolvesConflict }: RecordedTransactionJson): strin
   return `${parts.join(" and ") || `continued the revert ${revert.shortId}`}: `;
 };
 
-/** Summarizes a transaction, as in `changed price of 500 entries`. */
-export const summaryText = ({ summary, entries }: RecordedTransactionJson): string => {
+/** Summarizes a transaction, as in `changed price of 500 entries`. A single entry is named, with its changed values. */
+export const summaryText = ({ summary, entries }: RecordedTransactionJson, entryNames: EntryNames): string => {
   const { created, changed, deleted, attributes } = summary;
   const [only] = created + changed + deleted === 1 ? entries : [];
-  const entriesText = (count: number): string => only?.uuid ?? formatEntries(count);
+  if (only) {
+    const values = only.action === "changed" ? `: ${changeText(only)}` : "";
+    return withNames(`${only.action} ${only.uuid}${values}`, entryNames);
+  }
   const names = attributes.length === 0 ? "" : `${firstFew(attributes)} of `;
   const parts = [
-    ...(created > 0 ? [`created ${entriesText(created)}`] : []),
-    ...(changed > 0 ? [`changed ${names}${entriesText(changed)}`] : []),
-    ...(deleted > 0 ? [`deleted ${entriesText(deleted)}`] : []),
+    ...(created > 0 ? [`created ${formatEntries(created)}`] : []),
+    ...(changed > 0 ? [`changed ${names}${formatEntries(changed)}`] : []),
+    ...(deleted > 0 ? [`deleted ${formatEntries(deleted)}`] : []),
   ];
   return parts.join(", ") || "changed no entry";
 };
+
+/** Returns the entries that changes write or refer to. A creation and a deletion have all values of their entry. */
+export const entriesIn = (changes: readonly RecordedChangeJson[]): readonly EntryToName[] =>
+  changes.flatMap(({ uuid, action, before, after }) =>
+    action === "changed"
+      ? [uuid, ...uuidsIn(JSON.stringify([before, after]))].map((one) => ({ uuid: one }))
+      : { uuid, attributes: { ...before, ...after } },
+  );
 
 /** Describes the change to one entry with its old and new values, as in `price 600 → 0, tags +"sale"`. */
 export const changeText = ({ action, before, after, merges }: RecordedChangeJson): string => {

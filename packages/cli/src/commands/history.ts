@@ -3,24 +3,29 @@ import { strictTexts } from "@concordat/config";
 import type { DeletedPageJson, HistoryPageJson, RecordedTransactionJson } from "@concordat/http-api/json";
 import { CommandError, EXIT_CODE, type ExitCode, formatCount, formatEntries, textLines } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
+import { type EntryNames, readEntryNames } from "../client/entry-names.js";
 import type { Answer } from "../terminal/answer.js";
 import { interruptible } from "../terminal/interruptible.js";
 import { printable } from "../terminal/printable.js";
-import { formatTable } from "../terminal/table.js";
 import type { Terminal } from "../terminal/terminal.js";
 import { TIME_HELP } from "../terminal/typed-time.js";
 import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
 import { historyFilterOf, statusWithHistory } from "./history-filter.js";
 import {
+  cellsOf,
   changeText,
   deletedRow,
-  HISTORY_HEADER,
+  detailedTable,
+  entriesIn,
+  type HistoryRow,
   type HistoryView,
+  historyTable,
   summaryText,
   transactionRow,
 } from "./history-lines.js";
 import { addHistorySwitch } from "./history-switch.js";
+import { withNames } from "./named-uuids.js";
 import { readServerNames } from "./server-names.js";
 
 const EXAMPLE = `concordat history --since 1h
@@ -86,9 +91,26 @@ const pathOf = (route: string, query: Readonly<Record<string, string>>): string 
 const nextPageNotes = (next: string | undefined): string[] =>
   next === undefined ? [] : [`There are more. For the next page, add --cursor ${next}`];
 
-const rowOf = (transaction: RecordedTransactionJson, { query, view }: Listing): string[] => {
+const rowOf = (transaction: RecordedTransactionJson, { query, view }: Listing, names: EntryNames): HistoryRow => {
   const [change] = query.entry === undefined ? [] : transaction.entries;
-  return transactionRow(transaction, change ? changeText(change) : summaryText(transaction), view);
+  return transactionRow(
+    transaction,
+    change ? withNames(changeText(change), names) : summaryText(transaction, names),
+    view,
+  );
+};
+
+const namesIn = (
+  transactions: readonly RecordedTransactionJson[],
+  { daemon, terminal }: Listing,
+): Promise<EntryNames> =>
+  readEntryNames(daemon, terminal.json ? [] : entriesIn(transactions.flatMap(({ entries }) => entries)));
+
+/** Formats a list, and says where to find the rest if its lines had to be shortened. */
+const listOf = (rows: readonly HistoryRow[], { style }: Terminal): Pick<Answer, "lines" | "says"> => {
+  const lines = historyTable(rows, style.width);
+  const isShortened = lines.join() !== historyTable(rows, undefined).join();
+  return { lines, says: isShortened ? ["To see a transaction in full, run: concordat history ID"] : [] };
 };
 
 const listTransactions = async (listing: Listing): Promise<Answer> => {
@@ -97,12 +119,9 @@ const listTransactions = async (listing: Listing): Promise<Answer> => {
   const path = pathOf("", terminal.json ? query : { ...query, entries: "1" });
   const { transactions, next } = await daemon.json<HistoryPageJson>({ method: "GET", path });
   if (transactions.length === 0) return { json: [], says: ["No transactions found."], notes: nextPageNotes(next) };
-  const rows = transactions.map((transaction) => rowOf(transaction, listing));
-  return {
-    json: transactions,
-    lines: formatTable([HISTORY_HEADER, ...rows], terminal.style.width),
-    notes: nextPageNotes(next),
-  };
+  const names = await namesIn(transactions, listing);
+  const rows = transactions.map((transaction) => rowOf(transaction, listing, names));
+  return { json: transactions, ...listOf(rows, terminal), notes: nextPageNotes(next) };
 };
 
 const showTransaction = async (listing: Listing): Promise<Answer> => {
@@ -112,14 +131,15 @@ const showTransaction = async (listing: Listing): Promise<Answer> => {
   if (transactions.length === 0) return { json: [], says: ["No transactions found."] };
   const changes = transactions.flatMap(({ entries }) => entries);
   const total = transactions.reduce((sum, { summary }) => sum + summary.created + summary.changed + summary.deleted, 0);
-  const rows = transactions.map((transaction) => rowOf(transaction, listing));
+  const names = await namesIn(transactions, listing);
+  const rows = transactions.map((transaction) => rowOf(transaction, listing, names));
   const omitted = `Only ${formatCount(changes.length)} of ${formatEntries(total)} are shown. To see more, raise --limit.`;
   return {
     json: transactions,
     lines: [
-      ...formatTable([HISTORY_HEADER, ...rows], listing.terminal.style.width),
+      ...detailedTable(rows, listing.terminal.style.width),
       "",
-      ...changes.map((change) => printable(`${change.uuid}  ${changeText(change)}`)),
+      ...changes.map((change) => printable(withNames(`${change.uuid}  ${changeText(change)}`, names))),
     ],
     notes: changes.length < total ? [omitted] : [],
   };
@@ -128,12 +148,9 @@ const showTransaction = async (listing: Listing): Promise<Answer> => {
 const listDeleted = async ({ daemon, terminal, query, view }: Listing): Promise<Answer> => {
   const { entries, next } = await daemon.json<DeletedPageJson>({ method: "GET", path: pathOf("/deleted", query) });
   if (entries.length === 0) return { json: [], says: ["No deleted entries found."], notes: nextPageNotes(next) };
-  const rows = entries.map((entry) => deletedRow(entry, view));
-  return {
-    json: entries,
-    lines: formatTable([HISTORY_HEADER, ...rows], terminal.style.width),
-    notes: nextPageNotes(next),
-  };
+  const names = await readEntryNames(daemon, terminal.json ? [] : entries);
+  const rows = entries.map((entry) => deletedRow(entry, names, view));
+  return { json: entries, ...listOf(rows, terminal), notes: nextPageNotes(next) };
 };
 
 const EVENT_DATA = "data: ";
@@ -145,9 +162,12 @@ const followTransactions = (listing: Listing): Promise<ExitCode> =>
     const { daemon, terminal, query, view } = listing;
     // The JSON output may be kept as an audit log, so it lists as many changes as possible.
     const path = pathOf("/feed", { ...query, entries: terminal.json ? ENTRIES_MAX : "1" });
-    const print = (json: string): Promise<void> => {
+    const print = async (json: string): Promise<void> => {
       if (terminal.json) return terminal.print(json);
-      return terminal.print(rowOf(JSON.parse(json), { ...listing, view: { ...view, now: new Date() } }).join("  "));
+      const transaction: RecordedTransactionJson = JSON.parse(json);
+      const names = await namesIn([transaction], listing);
+      const row = rowOf(transaction, { ...listing, view: { ...view, now: new Date() } }, names);
+      return terminal.print(cellsOf(row).join("  "));
     };
     try {
       for await (const lines of textLines(strictTexts(daemon.bytes({ method: "GET", path, signal }), "utf-8")))

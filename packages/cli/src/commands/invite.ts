@@ -68,7 +68,7 @@ export const addInvite = (program: Command): void => {
       attribute,
       expectEveryMs: parseExpectEvery(expectEvery ?? "never") || undefined,
     };
-    const [{ removal }, answer] = await withMembers(context, async (daemon) => [
+    const [{ removal, members }, answer] = await withMembers(context, async (daemon) => [
       await daemon.json<MembersAnswer>({ method: "GET", path: "/v1/admin/members" }),
       await daemon.json<InviteAnswer>({ method: "POST", path: "/v1/admin/invitations", body }),
     ]);
@@ -90,13 +90,26 @@ export const addInvite = (program: Command): void => {
             ]
           : [`  concordat join ${answer.token}   # on the new machine`]),
       ],
+      notes: warningsOf(answer, removal ? [] : members),
     };
   });
   addList(invite);
   addRevoke(invite);
 };
 
-const GIVES_HINT = "This site can move its entries to any area. To limit that, pass --gives.";
+/** Warns of an invitation that allows more than the operator may expect, or that no new node can use. */
+const warningsOf = ({ id, name, site }: InviteAnswer, members: MembersAnswer["members"]): readonly string[] => [
+  ...(site !== undefined && site.writes.length > 0 && site.gives === undefined
+    ? [
+        `Warning: without --gives, this site can move its entries to any area, including those that every site reads. To prevent that, run \`concordat invite revoke ${id}\`, and invite it again with --gives none.`,
+      ]
+    : []),
+  ...(name !== undefined && members.some(({ origin }) => origin === name)
+    ? [
+        `Warning: the name ${name} is taken, so no other node can join with this token. Choose another --name, or run \`concordat members remove ${name}\` if the new node replaces that member.`,
+      ]
+    : []),
+];
 
 const siteLines = ({ site, expectEverySeconds, entriesWithoutArea: count = 0 }: InviteAnswer): readonly string[] => {
   if (site === undefined) return [];
@@ -105,7 +118,6 @@ const siteLines = ({ site, expectEverySeconds, entriesWithoutArea: count = 0 }: 
     `The site ${areasText(site)}.`,
     ...(expectEverySeconds ? [`It is expected to connect every ${intervalText(expectEverySeconds * 1_000)}.`] : []),
     ...(count > 0 ? [unplaced] : []),
-    ...(site.writes.length > 0 && site.gives === undefined ? [GIVES_HINT] : []),
   ];
 };
 

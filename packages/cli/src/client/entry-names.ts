@@ -1,0 +1,49 @@
+import type { EntryJson, HistoryPageJson, JsonObject, SchemaJson } from "@concordat/http-api/json";
+import { nameAttributeOf } from "@concordat/http-api/names";
+import type { DaemonClient } from "./daemon-client.js";
+import { DaemonProblem } from "./problem-of.js";
+
+/** The names by which people know entries, by UUID. An entry without a name is absent. */
+export type EntryNames = ReadonlyMap<string, string>;
+
+/** An entry to name, with its values if the caller has them, as it has for a deletion. */
+export interface EntryToName {
+  readonly uuid: string;
+  readonly attributes?: JsonObject | undefined;
+}
+
+/** The maximum number of UUIDs in one request. */
+const UUIDS_MAX = 200;
+
+/** The name of a deleted entry takes one request, so only this many are looked up in the history. */
+const DELETED_MAX = 20;
+
+/** Reads the names of entries. Names are a convenience, so a request that an older daemon rejects is ignored. */
+export const readEntryNames = async (daemon: DaemonClient, wanted: readonly EntryToName[]): Promise<EntryNames> => {
+  if (wanted.length === 0) return new Map();
+  const read = <T>(path: string): Promise<T | undefined> =>
+    daemon.json<T>({ method: "GET", path }).catch((error: unknown) => {
+      if (!(error instanceof DaemonProblem)) throw error;
+      return undefined;
+    });
+  const values = new Map(wanted.flatMap(({ uuid, attributes }) => (attributes ? [[uuid, attributes] as const] : [])));
+  const uuids = [...new Set(wanted.map(({ uuid }) => uuid))];
+  for (let at = 0; at < uuids.length; at += UUIDS_MAX) {
+    const page = await read<{ entries: EntryJson[] }>(`/v1/entries?uuids=${uuids.slice(at, at + UUIDS_MAX).join()}`);
+    // A duplicate of a unique value is hidden, but still names its entry.
+    for (const { uuid, attributes, hiddenValues } of page?.entries ?? [])
+      values.set(uuid, { ...hiddenValues, ...attributes });
+  }
+  for (const uuid of uuids.filter((one) => !values.has(one)).slice(0, DELETED_MAX)) {
+    const page = await read<HistoryPageJson>(`/v1/history?entry=${uuid}&limit=1`);
+    const change = page?.transactions[0]?.entries[0];
+    if (change?.action === "deleted") values.set(uuid, change.before);
+  }
+  const schema = await read<SchemaJson>("/v1/schema");
+  return new Map(
+    [...values].flatMap(([uuid, attributes]) => {
+      const name = nameAttributeOf(attributes, { ...schema?.kinds?.[String(attributes.kind)], ...schema?.attributes });
+      return name === undefined ? [] : [[uuid, String(attributes[name])] as const];
+    }),
+  );
+};

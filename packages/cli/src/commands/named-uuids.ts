@@ -1,0 +1,23 @@
+import type { EntryNames } from "../client/entry-names.js";
+import { printable } from "../terminal/printable.js";
+import { truncated } from "../terminal/table.js";
+
+const UUIDS = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
+const NAME_CHARACTERS_MAX = 30;
+
+export const uuidsIn = (text: string): readonly string[] => text.match(UUIDS) ?? [];
+
+/** Returns the name of an entry as a list prints it, or `undefined` if the entry has none. */
+export const nameText = (uuid: string, names: EntryNames): string | undefined => {
+  const name = names.get(uuid);
+  return name && truncated(printable(name), NAME_CHARACTERS_MAX);
+};
+
+/** Puts the name of each entry after its UUID, as in `3f2b8c1e-… (Coffee)`. A UUID in quotes keeps them. */
+export const withNames = (text: string, names: EntryNames): string =>
+  text.replace(new RegExp(`(${UUIDS.source})"?`, "g"), (match, uuid: string) =>
+    names.has(uuid) ? `${match} (${nameText(uuid, names)})` : match,
+  );
+
+/** Shortens each UUID to its first eight digits. */
+export const withShortUuids = (text: string): string => text.replace(UUIDS, (uuid) => uuid.slice(0, 8));
