@@ -20,12 +20,12 @@ import {
   uuidFromBytes,
   type Version,
 } from "@concordat/crdt";
-import { itemEnd } from "../messagepack/item-end.js";
 import { decodeName } from "../messagepack/name-cache.js";
 import { WireReader } from "../messagepack/wire-reader.js";
 import { ENTRY_UUID_OFFSET, type EntryLimits, isMapOpening } from "./entry-record.js";
 import { PlainRecord } from "./plain-record.js";
 import { validateEntry } from "./validate-entry.js";
+import { valueEnd } from "./value-end.js";
 
 /**
  * Validates `record` and decodes its change state. Values stay encoded as views of `record`, so do not modify the
@@ -215,7 +215,7 @@ class StateReader {
   #value(): Uint8Array {
     const reader = this.#reader;
     const start = reader.at;
-    reader.at = itemEnd(reader.bytes, start, reader.end);
+    reader.at = valueEnd(reader.bytes, start, reader.end);
     return reader.bytes.subarray(start, reader.at);
   }
 

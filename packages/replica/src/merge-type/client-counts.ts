@@ -1,6 +1,7 @@
 import { type AttributeState, type ChangeId, COUNTED, counterValue, type ValueBytes, valuesIn } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import type { ClientCount } from "../api/entry.js";
+import { rememberedByContent } from "./remembered-by-content.js";
 
 /**
  * The rows of a `COUNTED` note. `+client` holds that client's total, and `-server` holds the negated sum that the server has
@@ -27,7 +28,9 @@ export const encodeRows = (rows: Rows) => encodeValue([...rows].map(([key, row])
 
 /** Returns a counter's value, corrected so that a total that a client sent twice counts once. */
 export const countedIn = (state: AttributeState): number =>
-  (state.counter ? counterValue(state.counter) : 0) + sumOfRows(countedRowsOf(state));
+  (state.counter ? counterValue(state.counter) : 0) + sumOfNote(valuesIn(state.named?.get(COUNTED)));
+
+const sumOfNote = rememberedByContent((values) => sumOfRows(mergedRows(values)));
 
 /**
  * Returns the amount that the totals of clients add, and the updated note. Returns `undefined` if each of these steps,

@@ -2,6 +2,7 @@ import {
   ASSIGNED,
   type AttributeState,
   type ChangeId,
+  COUNTED,
   causalChangesOfAttribute,
   compareChangeIds,
   type EntryState,
@@ -170,8 +171,10 @@ const countChanges = (
   const before = counterIn(had) ?? 0;
   let rest = (counterIn(has) ?? 0) - before;
   const counts: CountChange[] = [];
-  const known = countedRowsOf(had ?? {});
-  for (const [key, [step, total]] of countedRowsOf(has ?? {})) {
+  // A plain increment leaves the rows alone, and there may be thousands of them.
+  const hasNewRows = had?.named?.get(COUNTED) !== has?.named?.get(COUNTED);
+  const known = countedRowsOf((hasNewRows && had) || {});
+  for (const [key, [step, total]] of countedRowsOf((hasNewRows && has) || {})) {
     const [previousStep, previousTotal] = known.get(key) ?? [-1, 0];
     if (!key.startsWith("+") || step <= previousStep) continue;
     const amount = total - previousTotal;
