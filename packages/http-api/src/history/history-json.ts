@@ -70,18 +70,17 @@ export type PastEntryJson = v.InferOutput<typeof pastEntryShape>;
 export type RevertOutcomeJson = v.InferOutput<typeof revertOutcomeShape>;
 
 export const transactionToJson = (transaction: RecordedTransaction): RecordedTransactionJson => {
-  const { areas, isReverted, revert, resolvesConflict, summary, entries } = transaction;
+  const { areas, isReverted, revert, resolvesConflict, summary, entries, entriesNext } = transaction;
   const { created, changed, deleted, attributes } = summary;
   return {
     ...authorshipOf(transaction),
     ...(areas && { areas }),
     isReverted,
-    ...(revert && {
-      revert: { ...nameOf(revert), undone: revert.undone.map(nameOf), redone: revert.redone.map(nameOf) },
-    }),
+    ...(revert && { revert }),
     ...(resolvesConflict && { resolvesConflict }),
     summary: { created, changed, deleted, attributes },
     entries: entries.map(changeToJson),
+    ...(entriesNext !== undefined && { entriesNext }),
   };
 };
 

@@ -64,8 +64,12 @@ export const recordedTransactionShape = shape({
           listOf(transactionNameShape),
           v.description("The transactions that are in force again, because their revert was reverted."),
         ),
+        undoneCount: optional(count),
+        redoneCount: optional(count),
       }),
-      v.description("Present if the transaction is a revert. All steps of a large revert have the same IDs here."),
+      v.description(
+        "Present if the transaction is a revert. All steps of a large revert have the same IDs here. The two lists name at most 100 transactions, unless the revert is selected with `transactions`. The counts are present if the lists are incomplete.",
+      ),
     ),
   ),
   resolvesConflict: optional(v.literal(true)),
@@ -74,9 +78,25 @@ export const recordedTransactionShape = shape({
     v.description("The numbers of entries, and the attributes that were written in the changed entries."),
   ),
   entries: v.pipe(listOf(recordedChangeShape), v.description("The changes to the first few entries.")),
+  entriesNext: optional(
+    v.pipe(
+      count,
+      v.description(
+        "Present if `entries` ends early because its values are large. To get the rest, select the transaction and pass this number as `entriesFrom`.",
+      ),
+    ),
+  ),
 });
 
-export const historyPageShape = shape({ transactions: listOf(recordedTransactionShape), next: optional(v.string()) });
+const similarActors = optional(
+  v.pipe(listOf(v.string()), v.description("If `by` matches no transaction, up to five similar actors that do.")),
+);
+
+export const historyPageShape = shape({
+  transactions: listOf(recordedTransactionShape),
+  next: optional(v.string()),
+  similarActors,
+});
 
 export const deletedEntryShape = shape({
   uuid: uuidShape,

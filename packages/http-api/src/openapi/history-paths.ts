@@ -44,10 +44,16 @@ export const historyPaths = {
       parameters: [
         ...FILTER,
         ...ENTRIES,
+        inQuery("entriesFrom", "Skip this many entries of each transaction.", { type: "integer", minimum: 0 }),
         inQuery("order", "Which transaction is listed first.", { type: "string", enum: ["newest", "oldest"] }),
         ...PAGE,
       ],
-      answers: { "200": answer("A page of transactions, by default the newest first.", "HistoryPage") },
+      answers: {
+        "200": answer(
+          "A page of transactions, by default the newest first. A page of large values ends early.",
+          "HistoryPage",
+        ),
+      },
       problems: ["invalid_parameter", "invalid_uuid", "transaction_not_found"],
     }),
   },

@@ -26,6 +26,8 @@ export const HTTP_LIMITS = {
   transactionEntriesDefault: 20,
   /** A page ends early after this many UTF-16 code units of JSON, so that pages of large entries fit into memory. */
   pageCharactersMax: 8 * 1024 * 1024,
+  /** A page of the history or of conflicts ends early once its values have about this size. */
+  pageValueBytesMax: 4 * 1024 * 1024,
   /** Proxies close an idle connection after 30 s at the earliest. */
   heartbeatIntervalMs: 15_000,
 } as const;

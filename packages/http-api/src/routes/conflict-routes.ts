@@ -38,6 +38,7 @@ const pageOf = (context: Context): ConflictsOptions => {
   const { limit, after, cause, uuid } = queryOf(context, "limit", "after", "cause", "uuid");
   return {
     limit: limitOf(limit, HTTP_LIMITS.pageConflictsMax),
+    bytesMax: HTTP_LIMITS.pageValueBytesMax,
     ...(after && { after }),
     ...(cause !== undefined && { cause }),
     ...(uuid !== undefined && { uuid: uuidParameter(uuid) }),

@@ -10,26 +10,29 @@ import { uuidParameter } from "../request/uuid-parameter.js";
 import type { ApiContext } from "./api-context.js";
 
 const PATH = "/v1/history";
+const ENTRIES_FROM_MAX = 1_000_000_000;
 const FILTER = ["transactions", "by", "since", "until"] as const;
 
 /** Registers the routes that read the history: its transactions, a feed of them, and past and deleted entries. */
 export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
   app.get(PATH, async (context) => {
-    const query = queryOf(context, ...FILTER, "entry", "order", "entries", "limit", "cursor");
+    const query = queryOf(context, ...FILTER, "entry", "order", "entries", "entriesFrom", "limit", "cursor");
     const { entry, entriesMax } = entryOptionsOf(query);
     // A page ends early if its transactions could list more changes than fit into memory.
     const fitting = Math.floor(HTTP_LIMITS.pageChangesMax / (entry === undefined ? Math.max(1, entriesMax) : 1));
-    const { transactions, next } = await replica
+    const { transactions, next, similarActors } = await replica
       .history({
         ...historyFilterOf(query),
         entry,
         entriesMax,
+        entriesFrom: query.entriesFrom === undefined ? 0 : countOf("entriesFrom", query.entriesFrom, ENTRIES_FROM_MAX),
+        bytesMax: HTTP_LIMITS.pageValueBytesMax,
         oldestFirst: isOldestFirst(query.order),
         limit: Math.min(fitting, limitOf(query.limit, HTTP_LIMITS.pageTransactionsMax)),
         after: query.cursor,
       })
       .catch(rejectAs("invalid_parameter"));
-    return Response.json({ transactions: transactions.map(transactionToJson), ...(next !== undefined && { next }) });
+    return Response.json({ transactions: transactions.map(transactionToJson), next, similarActors });
   });
 
   app.get(`${PATH}/deleted`, async (context) => {
@@ -38,6 +41,7 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs 
       .deletedEntries({
         ...historyFilterOf(query),
         kind: query.kind,
+        bytesMax: HTTP_LIMITS.pageValueBytesMax,
         limit: limitOf(query.limit, HTTP_LIMITS.pageTransactionsMax),
         after: query.cursor,
       })
@@ -60,7 +64,7 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs 
   app.get(`${PATH}/feed`, (context) => {
     const query = queryOf(context, "by", "since", "entry", "entries");
     const { by, since } = historyFilterOf(query);
-    const options = { by, since, ...entryOptionsOf(query) };
+    const options = { by, since, ...entryOptionsOf(query), bytesMax: HTTP_LIMITS.pageValueBytesMax };
     // Nothing would ever read or cancel the body of a HEAD request.
     if (context.req.method === "HEAD") return new Response(null, { headers: EVENT_STREAM_HEADERS });
     const ended = new AbortController();
@@ -98,13 +102,15 @@ const historyFilterOf = ({ transactions, by, since, until }: Query<(typeof FILTE
 
 const entryOptionsOf = ({ entry, entries }: Query<"entry" | "entries">) => ({
   entry: entry === undefined ? undefined : uuidParameter(entry),
-  entriesMax: entries === undefined ? HTTP_LIMITS.transactionEntriesDefault : entriesMaxOf(entries),
+  entriesMax:
+    entries === undefined
+      ? HTTP_LIMITS.transactionEntriesDefault
+      : countOf("entries", entries, HTTP_LIMITS.pageEntriesMax),
 });
 
-const entriesMaxOf = (text: string): number => {
-  const max = HTTP_LIMITS.pageEntriesMax;
-  if (/^\d{1,6}$/.test(text) && Number(text) <= max) return Number(text);
-  throw invalidParameter(`entries must be an integer from 0 to ${max}, but got ${JSON.stringify(text.slice(0, 60))}.`);
+const countOf = (name: string, text: string, max: number): number => {
+  if (/^\d+$/.test(text) && Number(text) <= max) return Number(text);
+  throw invalidParameter(`${name} must be an integer from 0 to ${max}, but got ${JSON.stringify(text.slice(0, 60))}.`);
 };
 
 const isOldestFirst = (order = "newest"): boolean => {

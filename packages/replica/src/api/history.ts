@@ -56,10 +56,17 @@ export interface HistoryOptions extends HistoryFilter {
   readonly after?: string | undefined;
   /** The maximum length of `RecordedTransaction.entries`. The default is 20. Pass 0 if you need only the summary. */
   readonly entriesMax?: number | undefined;
+  /** Skips this many entries of each transaction. Pass `RecordedTransaction.entriesNext` to continue a long list. */
+  readonly entriesFrom?: number | undefined;
+  /**
+   * Ends the page early once its values have about this size. If the first transaction alone is larger, its `entries`
+   * end early too, and it has `entriesNext`. By default, there is no limit.
+   */
+  readonly bytesMax?: number | undefined;
 }
 
-/** The options of `Replica.followHistory`. */
-export interface FollowHistoryOptions extends Pick<HistoryOptions, "by" | "entry" | "entriesMax"> {
+/** The options of `Replica.followHistory`. `bytesMax` applies to each transaction. */
+export interface FollowHistoryOptions extends Pick<HistoryOptions, "by" | "entry" | "entriesMax" | "bytesMax"> {
   /** Also yields the transactions since this time that the node already has, oldest first. */
   readonly since?: HistoryTime | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -70,6 +77,8 @@ export interface HistoryPage<A = Attributes> {
   readonly transactions: readonly RecordedTransaction<A>[];
   /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
   readonly next: string | undefined;
+  /** If `by` matches no transaction, up to five similar actors that do. */
+  readonly similarActors?: readonly string[];
 }
 
 /** Identifies a recorded transaction. Both IDs are the same on every node. */
@@ -96,14 +105,25 @@ export interface RecordedTransaction<A = Attributes> extends TransactionName {
   readonly summary: TransactionSummary;
   /** The changes to the first `entriesMax` entries. */
   readonly entries: readonly RecordedChange<A>[];
+  /** Set if `bytesMax` has ended `entries` early. To get the rest, select the transaction and pass this as `entriesFrom`. */
+  readonly entriesNext?: number;
 }
 
-/** What a revert did. A large revert has several steps, which all have the ID of the first step here. */
+/**
+ * What a revert did. A large revert has several steps, which all have the ID of the first step here.
+ *
+ * The two lists together name at most 100 transactions, and `isReverted` is judged by those. To get all of them, select
+ * the revert with `transactions`.
+ */
 export interface RecordedRevert extends TransactionName {
   /** The transactions that it undid. */
   readonly undone: readonly TransactionName[];
   /** The transactions that it put in force again, because it reverted an earlier revert. */
   readonly redone: readonly TransactionName[];
+  /** The number of transactions that it undid. It is set only if the lists are incomplete. */
+  readonly undoneCount?: number;
+  /** The number of transactions that it put in force again. It is set only if the lists are incomplete. */
+  readonly redoneCount?: number;
 }
 
 /** The number of entries that a transaction created, changed and deleted. */
@@ -154,13 +174,16 @@ export interface PastEntry<A = Attributes> {
   readonly isComplete: boolean;
 }
 
-/** The result of `lookup` as of an earlier time. An entry is `absent` before its creation and after its deletion. */
+/**
+ * The result of `lookup` as of an earlier time. An entry is `absent` before its creation and after its deletion. An
+ * entry whose deletion has no record is `absent` at every time, and the result is not complete.
+ */
 export type PastLookup<A = Attributes> =
   | { readonly kind: "live"; readonly entry: PastEntry<A> }
   | { readonly kind: "absent"; readonly isComplete: boolean };
 
 /** The options of `Replica.deletedEntries`. The filter applies to the transaction that deleted the entry. */
-export interface DeletedEntriesOptions extends HistoryFilter, Pick<HistoryOptions, "after"> {
+export interface DeletedEntriesOptions extends HistoryFilter, Pick<HistoryOptions, "after" | "bytesMax"> {
   /** Returns only the entries of this kind. */
   readonly kind?: string | undefined;
   /** The maximum number of entries on a page. The default is 100. */

@@ -25,6 +25,7 @@ import {
 } from "../database/key-space.js";
 import { pagesOf, withSnapshot } from "../database/snapshot-reads.js";
 import { creationsOf, readStates } from "../database/stored-state.js";
+import { parseBytesMax, ValueBudget } from "../read/value-budget.js";
 import { invalidEntries, referenceConflicts, uniqueConflicts } from "./constraint-conflicts.js";
 import { type ConflictReading, entryConflicts } from "./entry-conflicts.js";
 import { localNoteOfWaiting, waitingConflicts } from "./waiting-conflicts.js";
@@ -44,14 +45,16 @@ const IN_ORDER = Object.keys(SOURCES) as Source[];
 
 export const listConflicts = async (database: Database, options: ConflictsOptions): Promise<ConflictPage> => {
   const limit = pageLimit(options.limit);
+  const bytesMax = parseBytesMax(options.bytesMax);
   const uuid = options.uuid && uuidArgument(options.uuid);
   return reading(database, async (context) => {
     if (uuid !== undefined) return { conflicts: await conflictsOfEntry(context, uuid), next: undefined };
     const conflicts: Conflict[] = [];
+    const budget = new ValueBudget(bytesMax);
     for await (const conflict of conflictsAfter(context, options.after)) {
       if (options.cause !== undefined && conflict.cause !== options.cause) continue;
-      if (conflicts.length === limit) return { conflicts, next: conflicts.at(-1)?.id };
-      conflicts.push(conflict);
+      if (conflicts.length === limit || budget.isSpent) return { conflicts, next: conflicts.at(-1)?.id };
+      conflicts.push(budget.spend(conflict));
     }
     return { conflicts, next: undefined };
   });

@@ -2,13 +2,14 @@ import { expectOnlyOptions, pageLimit } from "../../api/arguments.js";
 import type { DeletedEntriesOptions, DeletedEntriesPage, DeletedEntry } from "../../api/history.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import type { HistoryRecord } from "../../database/history-record.js";
+import { parseBytesMax, ValueBudget } from "../../read/value-budget.js";
 import { printableActor } from "../record/actor.js";
 import { currentValues } from "./change-view.js";
 import { readEntryLog, readHeldEntry } from "./entry-log.js";
 import { FILTER_OPTIONS, filterAfter, invalidCursor, matchingTransactions, parseFilter } from "./history-filter.js";
 import type { HistoryLog } from "./history-log.js";
 import { PAGE_LIMIT } from "./list-history.js";
-import { nameOf } from "./transaction-view.js";
+import { nameOf } from "./transaction-name.js";
 
 /**
  * Lists the entries that are still deleted, by the transactions that deleted them, newest first. A cursor consists of
@@ -20,11 +21,12 @@ export const listDeletedEntries = async (
   log: HistoryLog,
   options: DeletedEntriesOptions,
 ): Promise<DeletedEntriesPage> => {
-  expectOnlyOptions(options, { ...FILTER_OPTIONS, kind: true, limit: true, after: true });
+  expectOnlyOptions(options, { ...FILTER_OPTIONS, kind: true, limit: true, bytesMax: true, after: true });
   const { kind, after } = options;
   if (kind !== undefined && typeof kind !== "string")
     throw new ReplicaError("invalid_argument", '"kind" must be a string.');
   const limit = pageLimit(options.limit ?? PAGE_LIMIT);
+  const budget = new ValueBudget(parseBytesMax(options.bytesMax));
   const [, startId, startPosition, startIndex] = after === undefined ? [] : (CURSOR.exec(after) ?? []);
   if (after !== undefined && startId === undefined) throw invalidCursor();
   const filter = { ...filterAfter({ ...parseFilter(options), isNewestFirst: true }, startId), after: undefined };
@@ -35,8 +37,8 @@ export const listDeletedEntries = async (
       if (id === startId && record.position < Number(startPosition)) continue;
       const skipped = id === startId && record.position === Number(startPosition) ? Number(startIndex) : 0;
       for await (const [index, entry] of deletedBy(log, record, skipped, kind)) {
-        if (entries.length >= limit) return { entries, next: `${id}.${record.position}.${index}` };
-        entries.push(entry);
+        if (entries.length >= limit || budget.isSpent) return { entries, next: `${id}.${record.position}.${index}` };
+        entries.push(budget.spend(entry));
       }
     }
   }

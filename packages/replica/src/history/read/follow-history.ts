@@ -8,10 +8,17 @@ import { entryKeyOfBytes, feedBetween, numberOfKey } from "../../database/key-sp
 import { isNearRecords } from "../../database/record-uuid.js";
 import { pageOf } from "../../database/snapshot-reads.js";
 import { stateOf } from "../../database/stored-state.js";
+import { ValueBudget } from "../../read/value-budget.js";
 import { AbortScope, endedByReturn } from "../../runtime/abort-scope.js";
 import { filterAfter } from "./history-filter.js";
 import { type HistoryLog, withHistoryLog } from "./history-log.js";
-import { type HistoryQuery, matchesOf, PAGE_LIMIT, parseHistoryQuery } from "./list-history.js";
+import {
+  type HistoryQuery,
+  type MatchingTransaction,
+  matchesOf,
+  PAGE_LIMIT,
+  parseHistoryQuery,
+} from "./list-history.js";
 
 export interface FollowContext {
   /** Returns the current database, which a refresh can replace. */
@@ -30,7 +37,7 @@ export const followHistory = (
   context: FollowContext,
   options: FollowHistoryOptions,
 ): AsyncIterable<RecordedTransaction> => {
-  expectOnlyOptions(options, { by: true, entry: true, entriesMax: true, since: true, signal: true });
+  expectOnlyOptions(options, { by: true, entry: true, entriesMax: true, bytesMax: true, since: true, signal: true });
   const { signal, ...conditions } = options;
   const query = parseHistoryQuery({ ...conditions, oldestFirst: true });
   const follower = new Follower(context.database(), query, options.since !== undefined);
@@ -58,6 +65,9 @@ export const followHistory = (
  * The number of yielded IDs that are remembered, because a site's transaction has a last record in each of its areas.
  */
 const REMEMBERED_MAX = 1_000;
+
+/** The size of the transactions that are read ahead of the consumer. */
+const BUFFERED_BYTES_MAX = 1024 * 1024;
 
 /** Reads the stored transactions by time, if it has to catch up, and then the new ones along the feed. */
 class Follower {
@@ -99,10 +109,11 @@ class Follower {
 
   async #fromBacklog(log: HistoryLog, backlog: HistoryQuery): Promise<RecordedTransaction[]> {
     const page: RecordedTransaction[] = [];
+    const budget = new ValueBudget(BUFFERED_BYTES_MAX);
     for await (const match of matchesOf(log, backlog)) {
       // A transaction that arrived later is found along the feed.
-      if (match.transaction.sequence <= this.#position.sequence) page.push(await match.view());
-      if (page.length < PAGE_LIMIT) continue;
+      if (match.transaction.sequence <= this.#position.sequence) page.push(budget.spend(await this.#view(match)));
+      if (page.length < PAGE_LIMIT && !budget.isSpent) continue;
       this.#backlog = { ...backlog, filter: filterAfter(backlog.filter, match.transaction.id) };
       return page;
     }
@@ -113,17 +124,26 @@ class Follower {
   async #fromFeed(log: HistoryLog): Promise<RecordedTransaction[]> {
     const { database, head, snapshot } = log;
     const { rows, more } = await pageOf(snapshot, feedBetween(this.#position.sequence, head.sequence));
-    const keys = rows.filter(({ value }) => isNearRecords(value, 0)).map(({ value }) => entryKeyOfBytes(value));
+    const records = rows.filter(({ value }) => isNearRecords(value, 0));
     const page: RecordedTransaction[] = [];
-    for (const value of await snapshot.getMany(keys)) {
+    const budget = new ValueBudget(BUFFERED_BYTES_MAX);
+    let last = more ? rows.at(-1) : undefined;
+    for (const row of records) {
+      const [value] = await snapshot.getMany([entryKeyOfBytes(row.value)]);
       const record = value && parseHistoryRecord(stateOf(database, value));
       if (!record?.isLast || (await log.transaction(record.id)) === undefined) continue;
       const query = { ...this.query, filter: { ...this.query.filter, names: [record.id] } };
-      for await (const match of matchesOf(log, query)) page.push(await match.view());
+      for await (const match of matchesOf(log, query)) page.push(budget.spend(await this.#view(match)));
+      if (!budget.isSpent) continue;
+      last = row;
+      break;
     }
-    const last = more ? rows.at(-1) : undefined;
     this.#position = { ...this.#position, sequence: last ? numberOfKey(last.key) : head.sequence };
     return page;
+  }
+
+  #view(match: MatchingTransaction): Promise<RecordedTransaction> {
+    return match.view(new ValueBudget(this.query.bytesMax));
   }
 
   #isNew({ id, changeId }: RecordedTransaction): boolean {

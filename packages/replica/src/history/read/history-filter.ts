@@ -124,10 +124,10 @@ const transactionsWithShortId = async (log: HistoryLog, earliestMicros: number):
 };
 
 /** @throws ReplicaError `invalid_argument` unless `given` is omitted, a non-negative integer, or infinite. */
-export const parseEntriesMax = (given: unknown, byDefault: number): number => {
+export const parseEntriesMax = (given: unknown, byDefault: number, name = "entriesMax"): number => {
   if (given === undefined) return byDefault;
   if (typeof given === "number" && given >= 0 && Math.floor(given) === given) return given;
-  throw invalid(`"entriesMax" must be a non-negative integer, but got ${String(given)}.`);
+  throw invalid(`"${name}" must be a non-negative integer, but got ${String(given)}.`);
 };
 
 const invalid = (message: string): ReplicaError => new ReplicaError("invalid_argument", message);

@@ -98,9 +98,11 @@ export class HistoryLog {
     let simultaneous: StoredRecord[] = [];
     const range = { ...recordsBetween(sinceMicros, untilMicros), reverse: isNewestFirst };
     for await (const rows of pagesOf(this.snapshot, range)) {
-      for (const { value } of rows) {
-        const record = parseHistoryRecord(stateOf(this.database, value));
+      for (const { key, value } of rows) {
+        const record = this.#records.get(uuidAtEnd(key)) ?? parseHistoryRecord(stateOf(this.database, value));
         if (record === undefined) continue;
+        // Every step of a revert and every transaction that it selected lead back to its marks.
+        if (record.marks.length > 0) this.#records.set(record.uuid, record);
         if (simultaneous[0] && simultaneous[0].record.changeId.ts !== record.changeId.ts) {
           yield* transactionsOf(simultaneous, isNewestFirst);
           simultaneous = [];

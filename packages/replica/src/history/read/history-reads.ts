@@ -60,12 +60,12 @@ export class HistoryReads {
     return this.#read(async (log) => {
       const { rules } = await readHeldEntry(log, uuidArgument(uuid));
       if (rules.kind !== of.name) return { transactions: [], next: undefined };
-      const { transactions, next } = await listHistory(log, query);
-      const converted = transactions.map((one) => ({
+      const page = await listHistory(log, query);
+      const converted = page.transactions.map((one) => ({
         ...one,
         entries: one.entries.map((change) => changeOfKind(change, of)),
       }));
-      return { transactions: converted, next };
+      return { ...page, transactions: converted };
     });
   }
 

@@ -1,7 +1,8 @@
 import { apartBy, isUnseen, seenIn, type Uuid } from "@concordat/crdt";
 import { expectOnlyOptions, pageLimit, uuidArgument } from "../../api/arguments.js";
-import type { HistoryOptions, HistoryPage, RecordedChange, RecordedTransaction } from "../../api/history.js";
+import type { HistoryOptions, HistoryPage, RecordedTransaction } from "../../api/history.js";
 import type { HistoryRecord } from "../../database/history-record.js";
+import { parseBytesMax, ValueBudget } from "../../read/value-budget.js";
 import { creationRecordsOf, type HeldEntry, readEntryLog, readHeldEntry } from "./entry-log.js";
 import {
   FILTER_OPTIONS,
@@ -13,10 +14,14 @@ import {
   type TransactionFilter,
 } from "./history-filter.js";
 import type { HistoryLog, LoggedTransaction } from "./history-log.js";
-import { firstChangesOf, loggedChangeView, transactionView } from "./transaction-view.js";
+import { similarActorsOf } from "./similar-actors.js";
+import { changesOf, loggedChangeView, transactionView } from "./transaction-view.js";
 
 export const PAGE_LIMIT = 100;
 const ENTRIES_MAX = 20;
+
+/** A revert may have selected any number of transactions, and must not make a page that lists it expensive. */
+const REVERT_NAMES_MAX = 100;
 
 /** Validated `HistoryOptions`. */
 export interface HistoryQuery {
@@ -24,43 +29,63 @@ export interface HistoryQuery {
   readonly entry: Uuid | undefined;
   readonly limit: number;
   readonly entriesMax: number;
+  readonly entriesFrom: number;
+  readonly bytesMax: number;
+  /** The number of transactions that are named in a revert. */
+  readonly namesMax: number;
 }
 
 /** @throws ReplicaError `invalid_argument`. */
 export const parseHistoryQuery = (options: HistoryOptions): HistoryQuery => {
-  const known = { ...FILTER_OPTIONS, entry: true, oldestFirst: true, limit: true, after: true, entriesMax: true };
-  expectOnlyOptions(options, known);
+  const paging = { limit: true, after: true, entriesMax: true, entriesFrom: true, bytesMax: true };
+  expectOnlyOptions(options, { ...FILTER_OPTIONS, ...paging, entry: true, oldestFirst: true });
   return {
     filter: filterAfter({ ...parseFilter(options), isNewestFirst: !options.oldestFirst }, options.after),
     entry: options.entry === undefined ? undefined : uuidArgument(options.entry),
     limit: pageLimit(options.limit ?? PAGE_LIMIT),
     entriesMax: parseEntriesMax(options.entriesMax, ENTRIES_MAX),
+    entriesFrom: parseEntriesMax(options.entriesFrom, 0, "entriesFrom"),
+    bytesMax: parseBytesMax(options.bytesMax),
+    namesMax: options.transactions === undefined ? REVERT_NAMES_MAX : Number.POSITIVE_INFINITY,
   };
 };
 
 /** A transaction that matches a query. Converting it is the expensive part, so that is left to the caller. */
 export interface MatchingTransaction {
   readonly transaction: LoggedTransaction;
-  view(): Promise<RecordedTransaction>;
+  /** Converts the transaction, and counts the result against `budget`. */
+  view(budget: ValueBudget): Promise<RecordedTransaction>;
 }
 
 export const listHistory = async (log: HistoryLog, query: HistoryQuery): Promise<HistoryPage> => {
   const transactions: RecordedTransaction[] = [];
+  const budget = new ValueBudget(query.bytesMax);
   for await (const match of matchesOf(log, query)) {
-    if (transactions.length >= query.limit) return { transactions, next: transactions.at(-1)?.id };
-    transactions.push(await match.view());
+    const next = transactions.at(-1)?.id;
+    if (transactions.length >= query.limit || budget.isSpent) return { transactions, next };
+    const transaction = await match.view(budget);
+    // The transaction may fit completely on a page of its own.
+    if (transaction.entriesNext !== undefined && next !== undefined) return { transactions, next };
+    transactions.push(transaction);
   }
-  return { transactions, next: undefined };
+  return {
+    transactions,
+    next: undefined,
+    ...(transactions.length === 0 && (await similarActorsOf(log, query.filter))),
+  };
 };
 
 /** Yields the transactions that match `query`, regardless of its limit. */
 export async function* matchesOf(log: HistoryLog, query: HistoryQuery): AsyncGenerator<MatchingTransaction> {
-  const { entriesMax, filter } = query;
+  const { entriesMax, entriesFrom, filter } = query;
   if (query.entry === undefined) {
     for await (const transaction of matchingTransactions(log, filter))
       yield {
         transaction,
-        view: async () => transactionView(log, transaction, await firstChangesOf(log, transaction, entriesMax)),
+        view: async (budget) => ({
+          ...budget.spend(await transactionView(log, transaction, query.namesMax)),
+          ...(await changesOf(log, transaction, query, budget)),
+        }),
       };
     return;
   }
@@ -70,9 +95,15 @@ export async function* matchesOf(log: HistoryLog, query: HistoryQuery): AsyncGen
     const change = matches(filter, record.id, record.actor) ? await log.changeIn(record, entry.uuid) : undefined;
     const transaction = change && (await isCounted(record)) && (await log.transaction(record.id));
     if (!transaction) continue;
-    const changes = async (): Promise<RecordedChange[]> =>
-      entriesMax === 0 ? [] : [await loggedChangeView(log, entry, record, change)];
-    yield { transaction, view: async () => transactionView(log, transaction, await changes()) };
+    const isListed = entriesMax > 0 && entriesFrom === 0;
+    yield {
+      transaction,
+      view: async (budget) =>
+        budget.spend({
+          ...(await transactionView(log, transaction, query.namesMax)),
+          entries: isListed ? [await loggedChangeView(log, entry, record, change)] : [],
+        }),
+    };
   }
 }
 

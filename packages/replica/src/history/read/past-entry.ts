@@ -35,8 +35,16 @@ export const readPastEntry = async (log: HistoryLog, given: Uuid, micros: number
     !lifetimes.some(({ sinceMicros, untilMicros }) => sinceMicros <= micros && micros < untilMicros)
   )
     return { kind: "absent", isComplete };
+  // A tombstone keeps its values for replication. Only the history makes them readable.
+  if (content.visible.kind === "tombstone" && !isDeletionRecorded(entry)) return { kind: "absent", isComplete: false };
   return { kind: "live", entry: { uuid, attributes: valuesAt(entry, content, micros).attributes, isComplete } };
 };
+
+/** Returns whether a deleted entry has a recorded deletion that is later than each of its creations. */
+const isDeletionRecorded = ({ changes, content }: EntryLog): boolean =>
+  (content?.creations ?? []).every(({ createdAt }) =>
+    changes.some((change) => change.action === "deleted" && microsOf(change) >= createdAt.ts),
+  );
 
 /** The values of an entry, with the merge type of each attribute. */
 export interface TypedValues {

@@ -1,54 +1,58 @@
-import { UUID_BYTES, type Uuid } from "@concordat/crdt";
-import type {
-  RecordedChange,
-  RecordedRevert,
-  RecordedTransaction,
-  TransactionName,
-  TransactionSummary,
-} from "../../api/history.js";
+import { UUID_BYTES } from "@concordat/crdt";
+import type { RecordedChange, RecordedTransaction, TransactionSummary } from "../../api/history.js";
 import type { HistoryRecord } from "../../database/history-record.js";
-import { shortIdOf } from "../../database/record-uuid.js";
+import type { ValueBudget } from "../../read/value-budget.js";
 import { printableActor } from "../record/actor.js";
 import type { EntryDiff } from "../record/entry-diff.js";
 import { changeView } from "./change-view.js";
 import { type HeldEntry, readEntryLog, readHeldEntry, recordedPart } from "./entry-log.js";
 import { type HistoryLog, isUndoneAt, type LoggedTransaction } from "./history-log.js";
 import { valuesAt } from "./past-entry.js";
+import { revertView } from "./revert-view.js";
+import { nameOf } from "./transaction-name.js";
 
-export const nameOf = (id: Uuid): TransactionName => ({ id, shortId: shortIdOf(id) });
-
-/** Converts a transaction to the form that applications see. `entries` are the changes that it lists. */
+/**
+ * Converts a transaction to the form that applications see, without its changes.
+ *
+ * @param namesMax the number of transactions that are named if it is a revert.
+ */
 export const transactionView = async (
   log: HistoryLog,
   transaction: LoggedTransaction,
-  entries: readonly RecordedChange[],
-): Promise<RecordedTransaction> => {
+  namesMax: number,
+): Promise<Omit<RecordedTransaction, "entries">> => {
   const { id, records } = transaction;
   const [{ actor, changeId, resolvesConflict, revert }] = records;
   const areas = [...new Set(records.flatMap(({ area }) => area?.name ?? []))];
-  const marking = revert && ((await log.transaction(revert))?.records ?? []);
   return {
     ...nameOf(id),
     changeId,
     by: printableActor(actor),
     ...(areas.length > 0 && { areas }),
-    isReverted: marking ? await isRevertReverted(log, marking) : await isUndone(log, records),
-    ...(revert && marking && { revert: revertView(revert, marking) }),
+    ...(revert ? await revertView(log, revert, namesMax) : { isReverted: await isUndone(log, records) }),
     ...(resolvesConflict && { resolvesConflict }),
     summary: await summaryOf(log, records),
-    entries,
   };
 };
 
-/** Returns the first changes of a transaction. */
-export const firstChangesOf = async (log: HistoryLog, { records }: LoggedTransaction, entriesMax: number) => {
+/** Returns the changes of a transaction from `entriesFrom` on, as far as `entriesMax` and `budget` allow. */
+export const changesOf = async (
+  log: HistoryLog,
+  { records }: LoggedTransaction,
+  { entriesFrom, entriesMax }: { readonly entriesFrom: number; readonly entriesMax: number },
+  budget: ValueBudget,
+): Promise<Pick<RecordedTransaction, "entries" | "entriesNext">> => {
   const entries: RecordedChange[] = [];
+  let index = -1;
   for (const record of entriesMax > 0 ? records : [])
     for await (const [uuid, change] of log.changesIn(record)) {
-      entries.push(await loggedChangeView(log, await readHeldEntry(log, uuid), record, change));
-      if (entries.length >= entriesMax) return entries;
+      index += 1;
+      if (index < entriesFrom) continue;
+      if (budget.isSpent && entries.length > 0) return { entries, entriesNext: index };
+      entries.push(budget.spend(await loggedChangeView(log, await readHeldEntry(log, uuid), record, change)));
+      if (entries.length >= entriesMax) return { entries };
     }
-  return entries;
+  return { entries };
 };
 
 /** Converts what `record` says about an entry. The values of a creation or deletion come from the entry's timeline. */
@@ -67,20 +71,6 @@ export const loggedChangeView = async (
 const isUndone = async (log: HistoryLog, records: readonly HistoryRecord[]): Promise<boolean> => {
   for (const record of records) if (!isUndoneAt(await log.turnOf(record))) return false;
   return true;
-};
-
-/** A revert is reverted when each of its marks has been turned over. */
-const isRevertReverted = async (log: HistoryLog, marking: readonly HistoryRecord[]): Promise<boolean> => {
-  for (const { area, marks } of marking)
-    for (const { id, turn } of marks) if (isUndoneAt(await log.turnOf({ id, area })) === isUndoneAt(turn)) return false;
-  return marking.some(({ marks }) => marks.length > 0);
-};
-
-const revertView = (id: Uuid, marking: readonly HistoryRecord[]): RecordedRevert => {
-  const marks = marking.flatMap((record) => record.marks);
-  const namesWhere = (undoes: boolean): TransactionName[] =>
-    [...new Set(marks.filter(({ turn }) => isUndoneAt(turn) === undoes).map((mark) => mark.id))].map(nameOf);
-  return { ...nameOf(id), undone: namesWhere(true), redone: namesWhere(false) };
 };
 
 const summaryOf = async (log: HistoryLog, records: readonly HistoryRecord[]): Promise<TransactionSummary> => {

@@ -14,7 +14,7 @@ import type { Writer, WriterContext } from "../../transaction/writer.js";
 import { changeView, currentValues } from "../read/change-view.js";
 import { FILTER_OPTIONS, parseEntriesMax, parseFilter } from "../read/history-filter.js";
 import { withHistoryLog } from "../read/history-log.js";
-import { nameOf } from "../read/transaction-view.js";
+import { nameOf } from "../read/transaction-name.js";
 import { heldContentOf } from "../record/fields.js";
 import { RecordRules } from "../record/record-rules.js";
 import { type RevertSelection, selectRevert } from "./revert-selection.js";

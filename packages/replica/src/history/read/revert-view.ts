@@ -1,0 +1,48 @@
+import type { Uuid } from "@concordat/crdt";
+import type { RecordedRevert } from "../../api/history.js";
+import type { HistoryRecord, RevertMark } from "../../database/history-record.js";
+import { type HistoryLog, isUndoneAt } from "./history-log.js";
+import { nameOf } from "./transaction-name.js";
+
+interface RevertView {
+  readonly isReverted: boolean;
+  readonly revert: RecordedRevert;
+}
+
+/** The reverts that have been converted from each log. All steps of a revert share one view. */
+const VIEWS = new WeakMap<HistoryLog, Map<Uuid, RevertView>>();
+
+/** Describes the revert `id` by the first `namesMax` transactions that it selected. */
+export const revertView = async (log: HistoryLog, id: Uuid, namesMax: number): Promise<RevertView> => {
+  const views = VIEWS.get(log) ?? new Map<Uuid, RevertView>();
+  const view = views.get(id) ?? (await readRevertView(log, id, namesMax));
+  VIEWS.set(log, views.set(id, view));
+  return view;
+};
+
+const readRevertView = async (log: HistoryLog, id: Uuid, namesMax: number): Promise<RevertView> => {
+  const records = (await log.transaction(id))?.records ?? [];
+  // A site marks a transaction once for each of its areas.
+  const [undone, redone] = [new Set<Uuid>(), new Set<Uuid>()];
+  const named: { readonly mark: RevertMark; readonly area: HistoryRecord["area"] }[] = [];
+  let isComplete = true;
+  for (const { area, marks } of records)
+    for (const mark of marks) {
+      (isUndoneAt(mark.turn) ? undone : redone).add(mark.id);
+      isComplete &&= undone.size + redone.size <= namesMax;
+      if (isComplete) named.push({ mark, area });
+    }
+  const namesWhere = (undoes: boolean) =>
+    [...new Set(named.flatMap(({ mark }) => (isUndoneAt(mark.turn) === undoes ? mark.id : [])))].map(nameOf);
+  const revert = {
+    ...nameOf(id),
+    undone: namesWhere(true),
+    redone: namesWhere(false),
+    ...(!isComplete && { undoneCount: undone.size, redoneCount: redone.size }),
+  };
+  // A revert is reverted when each of its marks has been turned over.
+  for (const { mark, area } of named)
+    if (isUndoneAt(await log.turnOf({ id: mark.id, area })) === isUndoneAt(mark.turn))
+      return { isReverted: false, revert };
+  return { isReverted: named.length > 0, revert };
+};

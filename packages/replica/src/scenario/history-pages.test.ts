@@ -1,0 +1,133 @@
+// Reading the history is as safe as any other read: pages are bounded, and tombstones stay private without a record.
+import { describe, expect, it } from "vitest";
+import type { HistoryPage, RecordedTransaction } from "../index.js";
+import { historyNodes, writeAs } from "../testing/history-nodes.js";
+import { heal } from "../testing/test-topology.js";
+
+const PHOTO = "x".repeat(10_000);
+const BYTES_MAX = 25_000;
+const sizeOf = (page: unknown): number => JSON.stringify(page).length;
+
+describe("bytesMax", () => {
+  it("ends pages of transactions and of deleted entries early, and loses nothing", async () => {
+    const [a] = await historyNodes(1);
+    const uuids = [];
+    for (let count = 0; count < 9; count += 1) uuids.push(await a.replica.create({ photo: PHOTO }));
+    for (const uuid of uuids) await a.replica.delete(uuid);
+
+    const transactions = [];
+    for (let after: string | undefined, isFirst = true; isFirst || after; isFirst = false) {
+      const page: HistoryPage = await a.replica.history({ bytesMax: BYTES_MAX, after });
+      expect(sizeOf(page)).toBeLessThan(BYTES_MAX + PHOTO.length);
+      transactions.push(...page.transactions);
+      after = page.next;
+    }
+    expect(transactions).toEqual((await a.replica.history()).transactions);
+
+    const first = await a.replica.deletedEntries({ bytesMax: BYTES_MAX });
+    expect(first.entries).toHaveLength(3);
+    const rest = await a.replica.deletedEntries({ after: first.next });
+    expect([...first.entries, ...rest.entries].map(({ uuid }) => uuid)).toEqual(uuids.toReversed());
+  });
+
+  it("continues the entries of one large transaction on further pages", async () => {
+    const [a] = await historyNodes(1);
+    const id = await writeAs(a, "job", async (tx) => {
+      for (let count = 0; count < 8; count += 1) await tx.create({ photo: PHOTO });
+    });
+    await a.replica.create({ title: "newer" });
+    // The large transaction does not share a page with the newer one.
+    expect(await a.replica.history({ bytesMax: BYTES_MAX })).toMatchObject({ transactions: [{ by: "app" }] });
+
+    const lists = [];
+    for (let entriesFrom: number | undefined = 0; entriesFrom !== undefined; ) {
+      const page: HistoryPage = await a.replica.history({ transactions: [id], bytesMax: BYTES_MAX, entriesFrom });
+      lists.push(page.transactions[0]?.entries ?? []);
+      entriesFrom = page.transactions[0]?.entriesNext;
+    }
+    expect(lists.map(({ length }) => length)).toEqual([3, 3, 2]);
+    expect(lists.flat()).toEqual((await a.replica.history({ transactions: [id] })).transactions[0]?.entries);
+  });
+
+  it("limits each followed transaction, and yields all of them, whether stored or new", async () => {
+    const [a] = await historyNodes(1);
+    const write = () =>
+      writeAs(a, "job", async (tx) => {
+        for (let count = 0; count < 3; count += 1) await tx.create({ photo: PHOTO.repeat(30) });
+      });
+    const ids = [await write(), await write(), await write()];
+    const feed = a.replica.followHistory({ since: new Date(0), bytesMax: 500_000 });
+    ids.push(await write(), await write(), await write());
+    const followed: RecordedTransaction[] = [];
+    for await (const transaction of feed) if (followed.push(transaction) === ids.length) break;
+    expect(followed.map(({ id, entriesNext }) => [id, entriesNext])).toEqual(ids.map((id) => [id, 2]));
+  });
+
+  it("ends a page of conflicts early", async () => {
+    const [a, b] = await historyNodes(2);
+    const uuids = [await a.replica.create({}), await a.replica.create({}), await a.replica.create({})];
+    await heal([a, b]);
+    for (const node of [a, b]) for (const uuid of uuids) await node.replica.modify(uuid, { photo: PHOTO + node.name });
+    await heal([a, b]);
+    const first = await a.replica.conflicts({ bytesMax: BYTES_MAX });
+    const rest = await a.replica.conflicts({ after: first.next });
+    expect([first.conflicts.length, rest.conflicts.length]).toEqual([2, 1]);
+  });
+});
+
+describe("a read as of an earlier time", () => {
+  it.each([
+    ["history is off", { enabled: false }],
+    ["its kind is excluded", { excludedKinds: ["customer"] }],
+  ])("does not return an entry that was deleted while %s", async (_, settings) => {
+    const [a] = await historyNodes(1);
+    const uuid = await a.replica.create({ kind: "customer", iban: "XX00" });
+    await a.replica.setHistory(settings);
+    const at = (await a.replica.transact((tx) => tx.modify(uuid, { iban: "XX11" }))).changeId ?? new Date();
+    await a.replica.delete(uuid);
+    expect(await a.replica.lookup(uuid, { at })).toEqual({ kind: "absent", isComplete: false });
+  });
+
+  it("returns an entry whose deletion was recorded, but not the values of a later unrecorded life", async () => {
+    const [a] = await historyNodes(1);
+    const uuid = await a.replica.create({ iban: "XX00" });
+    const [{ changeId: at }] = (await a.replica.history()).transactions as [RecordedTransaction];
+    await a.replica.delete(uuid);
+    await a.replica.setHistory({ enabled: false });
+    expect(await a.replica.get(uuid, { at })).toMatchObject({ attributes: { iban: "XX00" } });
+
+    const { changeId } = await a.replica.transact((tx) => tx.create({ iban: "XX11" }, { uuid, again: true }));
+    await a.replica.delete(uuid);
+    expect(await a.replica.get(uuid, { at: changeId ?? at })).toBeUndefined();
+  });
+});
+
+it("a page names the first 100 transactions of a large revert, and selecting the revert names all", async () => {
+  const [a] = await historyNodes(1);
+  await Promise.all(Array.from({ length: 130 }, () => writeAs(a, "job", (tx) => tx.create({}))));
+  const id = (await a.replica.revert({ by: "app job" })).revert?.id as string;
+  const [listed] = (await a.replica.history({ limit: 1 })).transactions;
+  expect(listed).toMatchObject({ isReverted: false, revert: { undoneCount: 130, redoneCount: 0 } });
+  expect(listed?.revert?.undone).toHaveLength(100);
+
+  await a.replica.revert({ transactions: [id] });
+  const [selected] = (await a.replica.history({ transactions: [id] })).transactions;
+  expect(selected?.revert?.undone).toHaveLength(130);
+  expect([selected?.isReverted, (await a.replica.history({ limit: 2 })).transactions[1]?.isReverted]).toEqual([
+    true,
+    true,
+  ]);
+});
+
+it.each([
+  ["ann", ["app ann"]],
+  ["app Ann", ["app ann"]],
+  ["app price", ["app price-job"]],
+  ["app prise-job", ["app price-job"]],
+  ["backup", undefined],
+])("a selection by %j matches nothing, and names the similar actors %j", async (by, similar) => {
+  const [a] = await historyNodes(1);
+  for (const actor of ["ann", "price-job nightly", "price-job weekly"]) await writeAs(a, actor, (tx) => tx.create({}));
+  const { transactions, similarActors } = await a.replica.history({ by });
+  expect([transactions, similarActors]).toEqual([[], similar]);
+});
