@@ -37,7 +37,9 @@ export const callPartners = (
     const { signal } = stop;
     const ended = keepCalling({
       connect: () =>
-        dialling.dial(partner, signal, () => connectTo(parsed.origin, { certificates, pins, signal, supplies: true })),
+        dialling.dial(partner, signal, (queueTimeoutMs) =>
+          connectTo(parsed.origin, { certificates, pins, queueTimeoutMs, signal, supplies: true }),
+        ),
       onChannel: (channel) => {
         const close = (): void => void channel.close();
         signal.addEventListener("abort", close);

@@ -20,9 +20,9 @@ export const dialWith =
       const deadline = AbortSignal.timeout(DEFAULT_LIMITS.handshakeTimeoutMs);
       return calls.next(origin.text, AbortSignal.any([signal, deadline]));
     }
-    return dialling.dial(origin.text, signal, () => {
+    return dialling.dial(origin.text, signal, (queueTimeoutMs) => {
       const pins = [...certificates.partners.accepted(origin.text).values()];
-      return connectTo(origin, { certificates, pins, signal, supplies: false });
+      return connectTo(origin, { certificates, pins, queueTimeoutMs, signal, supplies: false });
     });
   };
 
@@ -52,6 +52,7 @@ export const takeCallsTo =
 export interface ConnectToOptions {
   readonly certificates: NodeCertificates;
   readonly pins: readonly Uint8Array[];
+  readonly queueTimeoutMs?: number | undefined;
   readonly signal: AbortSignal;
   /** Whether the partner pulls over this connection. Otherwise this node pulls. */
   readonly supplies: boolean;

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { afterEach, expect, it, vi } from "vitest";
-import { SpreadDialling } from "./spread-dialling.js";
+import { QUEUE_TIMEOUT_MS, SpreadDialling } from "./spread-dialling.js";
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -49,4 +49,58 @@ it("waits longer after a timeout than after a refusal", async () => {
   expect(started).toEqual(["connection_refused"]);
   stop.abort();
   await Promise.all(next);
+});
+
+/** Dials one hub three times, and returns the attempts that have started, which the test settles. */
+const dialThrice = (spreadMs: number) => {
+  const dialling = new SpreadDialling({ site: undefined, spreadMs });
+  const stops = [1, 2, 3].map(() => new AbortController());
+  const started: { queueTimeoutMs: number | undefined; answer: () => void; fail: (code: string) => void }[] = [];
+  const outcomes = stops.map(({ signal }) =>
+    dialling
+      .dial(
+        "hub",
+        signal,
+        (queueTimeoutMs) =>
+          new Promise<string>((resolve, reject) => {
+            const fail = (code: string): void => reject(Object.assign(new Error(code), { code }));
+            if (signal.aborted) fail("closed");
+            else started.push({ queueTimeoutMs, answer: () => resolve("connected"), fail });
+            signal.addEventListener("abort", () => fail("closed"));
+          }),
+      )
+      .catch((error: Error) => error.message),
+  );
+  return { outcomes, started, stops };
+};
+
+it("a site of a large fleet waits in the hub's queue, and opens each connection after the previous answer", async () => {
+  const { outcomes, started } = dialThrice(5_000);
+  for (const count of [1, 2, 3]) {
+    await setImmediate();
+    expect(started.map(({ queueTimeoutMs }) => queueTimeoutMs)).toEqual(new Array(count).fill(QUEUE_TIMEOUT_MS));
+    started.at(-1)?.answer();
+  }
+  expect(await Promise.all(outcomes)).toEqual(["connected", "connected", "connected"]);
+});
+
+it("a site of a small fleet opens its connections together, with the usual timeout", () => {
+  expect(dialThrice(0).started.map(({ queueTimeoutMs }) => queueTimeoutMs)).toEqual([undefined, undefined, undefined]);
+});
+
+it("all waiting connections fail if the hub does not answer the first, so that a failover is not delayed", async () => {
+  const { outcomes, started } = dialThrice(5_000);
+  started[0]?.fail("timeout");
+  expect(await Promise.all(outcomes)).toEqual(["timeout", "timeout", "timeout"]);
+  expect(started).toHaveLength(1);
+});
+
+it("a connection that is cancelled or has an outdated pin does not affect the others", async () => {
+  const { outcomes, started, stops } = dialThrice(5_000);
+  stops[1]?.abort();
+  expect(await outcomes[1]).toBe("closed");
+  started[0]?.fail("certificate_not_pinned");
+  await setImmediate();
+  started[1]?.answer();
+  expect(await Promise.all(outcomes)).toEqual(["certificate_not_pinned", "closed", "connected"]);
 });

@@ -1,5 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { MembershipService } from "@concordat/membership";
+import { DEFAULT_LIMITS } from "@concordat/protocol";
 
 /** These errors say that this machine is offline, and nothing about the partner. */
 const OFFLINE = /^(ENETUNREACH|ENETDOWN|EADDRNOTAVAIL|ENOTFOUND|EAI_AGAIN)$/;
@@ -8,18 +9,30 @@ const OFFLINE = /^(ENETUNREACH|ENETDOWN|EADDRNOTAVAIL|ENOTFOUND|EAI_AGAIN)$/;
 const WAIT_MS_MAX = 120_000;
 
 /**
- * Keeps the sites of a large fleet from all returning to a hub at the same moment, when most of their handshakes would
- * time out. After a failed attempt, a site picks one random moment for its next connections to that hub. A connection
- * that merely broke is opened again at once.
+ * How long a site of a large fleet waits in its hub's queue. A longer time would delay the failover from a hub whose
+ * process is frozen, because the operating system still accepts that hub's connections.
+ */
+export const QUEUE_TIMEOUT_MS = 60_000;
+
+/** Opens one connection. `queueTimeoutMs` is the option of `connectTls`. */
+export type Connect<T> = (queueTimeoutMs: number | undefined) => Promise<T>;
+
+/**
+ * Paces the connections of a site in a large fleet, so that a hub that restarts is not overwhelmed.
  *
- * A timeout means that the hub is overloaded, so the next moment is drawn from a longer time. Otherwise a slow hub
- * would never catch up, because it would spend its time on handshakes that the sites have already given up.
+ * - After a failed attempt, the site picks one random moment for its next connections to that hub. A connection that
+ *   merely broke is opened again at once.
+ * - The site keeps its place in the hub's queue, and opens its next connection only when the hub has answered. A slow
+ *   hub therefore slows its sites down, and spends no time on handshakes that they have given up.
+ * - If even that wait times out, the next moment is drawn from a longer time.
  */
 export class SpreadDialling {
   /** For each origin, the monotonic time before which it is not dialled. */
   readonly #notBeforeMs = new Map<string, number>();
   /** For each origin, the number of consecutive timeouts. */
   readonly #timeouts = new Map<string, number>();
+  /** For each origin, the attempt in progress. It rejects only if the attempts that wait for it would fail too. */
+  readonly #attempts = new Map<string, Promise<void>>();
 
   constructor(private readonly membership: Pick<MembershipService, "site" | "spreadMs">) {}
 
@@ -28,28 +41,55 @@ export class SpreadDialling {
   }
 
   /** Calls `connect` when it is this node's turn, or when `signal` aborts. */
-  async dial<T>(origin: string, signal: AbortSignal, connect: () => Promise<T>): Promise<T> {
-    const notBeforeMs = this.#notBeforeMs.get(origin);
-    const waitMs = (notBeforeMs ?? 0) - performance.now();
+  async dial<T>(origin: string, signal: AbortSignal, connect: Connect<T>): Promise<T> {
+    if (this.membership.spreadMs === 0) return connect(undefined);
+    const waitMs = (this.#notBeforeMs.get(origin) ?? 0) - performance.now();
     if (waitMs > 0) await wait(waitMs, undefined, { signal }).catch(() => undefined);
-    try {
-      const connected = await connect();
-      this.#timeouts.delete(origin);
-      return connected;
-    } catch (error) {
-      // The attempts that began together share the next moment too.
-      if (this.#notBeforeMs.get(origin) === notBeforeMs && !signal.aborted) this.#noteFailure(origin, error as Error);
-      throw error;
-    }
+    for (let ahead = this.#attempts.get(origin); ahead && !signal.aborted; ahead = this.#attempts.get(origin))
+      await untilAborted(ahead, signal);
+    return signal.aborted ? connect(undefined) : this.#attempt(origin, signal, connect);
   }
 
-  #noteFailure(origin: string, error: Error): void {
+  #attempt<T>(origin: string, signal: AbortSignal, connect: Connect<T>): Promise<T> {
+    const startedAtMs = performance.now();
+    const connecting = connect(QUEUE_TIMEOUT_MS);
+    const attempt = connecting.then(
+      () => {
+        this.#attempts.delete(origin);
+        this.#timeouts.delete(origin);
+      },
+      (error: Error) => {
+        this.#attempts.delete(origin);
+        if (signal.aborted) return;
+        this.#noteFailure(origin, error, performance.now() - startedAtMs);
+        if (isUnanswered(error)) throw error;
+      },
+    );
+    attempt.catch(() => undefined);
+    this.#attempts.set(origin, attempt);
+    return connecting;
+  }
+
+  #noteFailure(origin: string, error: Error, elapsedMs: number): void {
     if (OFFLINE.test(codeOf(error.cause))) return;
-    const timeouts = codeOf(error) === "timeout" ? (this.#timeouts.get(origin) ?? 0) + 1 : 0;
+    // An overloaded hub may end a handshake with its own timeout before this site's has passed.
+    const isDropped = codeOf(error) === "connection_lost" && elapsedMs >= DEFAULT_LIMITS.handshakeTimeoutMs;
+    const timeouts = codeOf(error) === "timeout" || isDropped ? (this.#timeouts.get(origin) ?? 0) + 1 : 0;
     this.#timeouts.set(origin, timeouts);
     const spreadMs = Math.min(WAIT_MS_MAX, this.membership.spreadMs * 2 ** Math.min(timeouts, 10));
     this.#notBeforeMs.set(origin, performance.now() + Math.random() * spreadMs);
   }
 }
+
+/** Returns whether the hub did not answer. Any other error, such as a rejected certificate, concerns one connection. */
+const isUnanswered = (error: Error): boolean =>
+  ["connection_refused", "connection_lost", "name_not_resolved", "timeout"].includes(codeOf(error));
+
+const untilAborted = (attempt: Promise<void>, signal: AbortSignal): Promise<void> =>
+  new Promise((resolve, reject) => {
+    const onAbort = (): void => resolve();
+    signal.addEventListener("abort", onAbort, { once: true });
+    void attempt.then(resolve, reject).finally(() => signal.removeEventListener("abort", onAbort));
+  });
 
 const codeOf = (error: unknown): string => String((Object(error) as { readonly code?: unknown }).code);

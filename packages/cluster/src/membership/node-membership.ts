@@ -308,13 +308,14 @@ export class NodeMembership {
     const stop = AbortSignal.any([signal, this.#stopping.signal]);
     // A site gains nothing by giving up early, and its hub may be busy with many other sites.
     const routine = this.service.site ? DEFAULT_LIMITS : MEETING_LIMITS;
-    const meet = (): Promise<Meeting> =>
+    const meet = (queueTimeoutMs?: number): Promise<Meeting> =>
       meetTls({
         host: parsed.origin.host,
         port: parsed.origin.port,
         partner: text,
         identity: tlsIdentity(this.#node.certificates.identity),
         limits: isPatient ? JOIN_LIMITS : routine,
+        queueTimeoutMs,
         signal: stop,
       });
     // A patient connection belongs to a join, for which an operator is waiting.

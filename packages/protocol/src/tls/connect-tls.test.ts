@@ -129,6 +129,14 @@ describe("network failures", () => {
     await once(socket, "close");
   });
 
+  it("waits for `queueTimeoutMs` once the peer's machine has accepted the connection", async () => {
+    const port = await serve(createTcpServer());
+    const startedAtMs = performance.now();
+    const error = await failureOf(fixture.connect(port, { ...quick, queueTimeoutMs: 600 }));
+    expect(error).toMatchObject({ code: "timeout", retryable: true });
+    expect(performance.now() - startedAtMs).toBeGreaterThan(500);
+  });
+
   it("reports a peer that closes during the handshake", async () => {
     const port = await serve(createTcpServer((socket) => socket.end()));
     expect(await failureOf(fixture.connect(port))).toMatchObject({ code: "connection_lost", retryable: true });

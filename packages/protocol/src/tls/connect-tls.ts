@@ -31,6 +31,11 @@ export interface ConnectTlsOptions {
   readonly limits: ProtocolLimits;
   /** Whether this node is the supplier on this connection. By default, it is the consumer. */
   readonly supplies?: boolean;
+  /**
+   * How long to wait for the TLS handshake once the partner's machine has accepted the TCP connection. A busy partner
+   * leaves such connections in a queue. By default, `limits.handshakeTimeoutMs` applies to both steps together.
+   */
+  readonly queueTimeoutMs?: number | undefined;
   /** Cancels the connection attempt. It has no effect once the connection is established. */
   readonly signal?: AbortSignal;
   /** Returns the current time in milliseconds since the Unix epoch. Defaults to `Date.now`. */
@@ -98,7 +103,7 @@ interface ConnectionKind<C> {
 const ADDRESS_TIMEOUT_MS = 1_000;
 
 const connectPeer = async <C>(options: PeerOptions, kind: ConnectionKind<C>): Promise<C> => {
-  const { host, port, partner, limits, signal, nowMs = Date.now } = options;
+  const { host, port, partner, limits, queueTimeoutMs, signal, nowMs = Date.now } = options;
   const { handshakeTimeoutMs } = limits;
   const { secureContext, validToMs } = readIdentity(options.identity);
   assertOwnCertificateValid(validToMs, nowMs);
@@ -139,15 +144,18 @@ const connectPeer = async <C>(options: PeerOptions, kind: ConnectionKind<C>): Pr
     const onTimeout = (): void =>
       fail(
         isConnected
-          ? handshakeTimeout(peer, handshakeTimeoutMs)
+          ? handshakeTimeout(peer, queueTimeoutMs ?? handshakeTimeoutMs)
           : connectFailure(new ConnectTimeout(handshakeTimeoutMs), host, port),
       );
-    const timer = setTimeout(onTimeout, handshakeTimeoutMs);
+    let timer = setTimeout(onTimeout, handshakeTimeoutMs);
     signal?.addEventListener("abort", onAbort, { once: true });
     socket.on("error", onError);
     socket.on("close", onError);
     socket.once("connect", () => {
       isConnected = true;
+      if (queueTimeoutMs === undefined) return;
+      clearTimeout(timer);
+      timer = setTimeout(onTimeout, queueTimeoutMs);
     });
     // This handler is synchronous, so no data is read or written before the certificate is checked.
     socket.once("secureConnect", () => {

@@ -1,8 +1,10 @@
 import { spawn } from "node:child_process";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import type { ConnectionOptions, TLSSocket } from "node:tls";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { isWindows } from "../../../../scripts/testing/platform-limits.js";
 import { frameHeader } from "../channel/frame.js";
 import { DEFAULT_LIMITS } from "../limits.js";
 import type { MadeCertificate } from "./testing/certificate-maker.js";
@@ -194,6 +196,24 @@ describe("many idle connections from unknown clients", () => {
 });
 
 describe("partners", () => {
+  // Windows accepts several connections in one turn of the event loop.
+  it.skipIf(isWindows)("has only a few handshakes in progress when many partners connect at once", async () => {
+    let [pending, pendingMax] = [0, 0];
+    const onAccepted = (): void => {
+      pending += 1;
+      pendingMax = Math.max(pendingMax, pending);
+    };
+    const onChannel = (): void => {
+      pending -= 1;
+    };
+    const served = await fixture.listen({ limits: { ...DEFAULT_LIMITS, connectionsPerPartnerMax: 64 }, onChannel });
+    subscribe("net.server.socket", onAccepted);
+    fixture.onDispose(() => unsubscribe("net.server.socket", onAccepted));
+    await Promise.all(Array.from({ length: 64 }, () => fixture.connect(portOf(served))));
+    expect(pendingMax).toBeGreaterThan(0);
+    expect(pendingMax).toBeLessThanOrEqual(16);
+  });
+
   it("identifies each partner by its certificate", async () => {
     const other = fixture.certificates.make();
     const partners = new Map([
