@@ -95,9 +95,21 @@ bench
   .description("Measure what live sites cost their hub, over TLS.")
   .option("--sites <numbers>", "The numbers of sites, in ascending order.", "20,100,1000")
   .option("--rows <number>", "Add this many former writers to the version vector.", Number, 0)
-  .action(async ({ sites, rows }: { readonly sites: string; readonly rows: number }) => {
-    process.stdout.write(`${await measureFleet(sites.split(",").map(Number), rows)}\n`);
-  });
+  .option("--busy-share <fraction>", "The share of a core that the hub gets on a busy machine.", Number, 0.5)
+  .action(
+    async ({
+      sites,
+      rows,
+      busyShare,
+    }: {
+      readonly sites: string;
+      readonly rows: number;
+      readonly busyShare: number;
+    }) => {
+      const table = await measureFleet(sites.split(",").map(Number), { formerWriters: rows, busyShare });
+      process.stdout.write(`${table}\n`);
+    },
+  );
 
 bench
   .command("sizes")

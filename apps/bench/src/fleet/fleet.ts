@@ -52,16 +52,29 @@ export class Fleet {
     await this.#processOf(name).startShop(name, this.#directoryOf(name), await this.hub.invite(name));
   }
 
-  /** Kills the hub and starts it again. Resolves when it is in sync with all sites. */
-  async restart(): Promise<void> {
+  /** Kills the hub and starts it again. It gets `share` of a core until it is in sync with all sites. */
+  async restart(share: number): Promise<void> {
     await this.#restartHub(async () => undefined);
+    await this.hub.limitProcessor(share);
     await this.changePrice();
     await this.#untilInSync();
+    await this.hub.limitProcessor(1);
   }
 
   /** Creates an order in each of the named shops, and resolves when the hub has them all. */
   async sell(names: readonly string[]): Promise<void> {
     await Promise.all(this.#processes.map((one) => one.sell(names.filter((name) => this.#processOf(name) === one))));
+  }
+
+  /** Creates an order in every shop, and resolves when the traffic has calmed down. */
+  async sellEverywhere(): Promise<void> {
+    await this.sell(this.names);
+    await this.calm();
+  }
+
+  /** Brings the version vectors of the named shops up to `token`, as happens to a resting site every four hours. */
+  async catchUp(names: readonly string[], token: string): Promise<void> {
+    await Promise.all(names.map((name) => this.#processOf(name).waitFor(name, token)));
   }
 
   /** Changes an entry that every site reads, and resolves when all sites have the change. */

@@ -2,8 +2,9 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { type ReplicaMembers, serve } from "@concordat/cluster";
 import type { Uuid } from "@concordat/crdt";
-import { openReplica, type Replica, SILENT_LOG } from "@concordat/replica";
+import { openReplica, type Replica } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
+import { processorMs } from "../subject/processor-time.js";
 import { addFormerWriters } from "./former-writers.js";
 import { type TrafficSample, watchTraffic } from "./traffic.js";
 
@@ -14,14 +15,23 @@ const PRODUCTS = 100;
 const sampleTraffic = watchTraffic();
 let replica: Replica;
 let members: ReplicaMembers;
-let refused = 0;
+let throttle: NodeJS.Timeout | undefined;
 
 export const open = async (directory: string, origin: string): Promise<void> => {
-  const warn = (event: string): void => {
-    if (event === "connection_refused") refused += 1;
-  };
   replica = await openReplica({ storage: lmdbStorage(directory) });
-  ({ members } = await serve(replica, { directory, origin, log: { ...SILENT_LOG, warn } }));
+  ({ members } = await serve(replica, { directory, origin }));
+};
+
+/** Limits this process to a share of one core, as other programs on its machine would. A share of 1 ends the limit. */
+export const limitProcessor = (share: number): void => {
+  clearInterval(throttle);
+  if (share >= 1) return;
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  let usedMs = processorMs();
+  throttle = setInterval(() => {
+    Atomics.wait(never, 0, 0, (processorMs() - usedMs) * (1 / share - 1));
+    usedMs = processorMs();
+  }, 10);
 };
 
 /** Creates the shared catalogue, and returns the UUID of one product. */
@@ -42,14 +52,16 @@ export const setPrice = async (product: Uuid, price: number): Promise<void> => {
   await replica.modify(product, { price });
 };
 
+export const token = (): string => replica.token();
+
 /** Returns the number of sites that this hub pulls from, and is in sync with. */
 export const sitesInSync = (): number =>
   replica.status().partners.filter(({ connected, state }) => connected && state === "in-sync").length;
 
-export const sample = (): TrafficSample & { readonly processorMs: number; readonly refused: number } => {
-  const { system, user } = process.cpuUsage();
-  return { ...sampleTraffic(), processorMs: (system + user) / 1_000, refused };
-};
+export const sample = (): TrafficSample & { readonly processorMs: number } => ({
+  ...sampleTraffic(),
+  processorMs: processorMs(),
+});
 
 /** Returns the resident memory after a garbage collection, in bytes. */
 export const memoryBytes = (): number => {

@@ -2,12 +2,14 @@ import { setTimeout as wait } from "node:timers/promises";
 import { median } from "../report/measurement.js";
 import { endSubjects } from "../subject/start-subject.js";
 import { Fleet } from "./fleet.js";
-import { type Bytes, standingBytes } from "./traffic.js";
+import { standingBytes } from "./traffic.js";
 
 /** Each connection has one heartbeat in this time, so windows of this length contain the same idle traffic. */
 const HEARTBEAT_MS = 30_000;
 /** A site meets its hub within one round after the hub has restarted. */
 const ROUND_MS = 10_000;
+/** Sites acknowledge a change within this time. */
+const SETTLE_MS = 1_500;
 const DAY_MS = 86_400_000;
 /** A resting site visits a full node every ten minutes, and its version vector is updated every four hours. */
 const VISITS_PER_DAY = 144;
@@ -15,55 +17,85 @@ const CATCH_UPS_PER_DAY = 6;
 const WRITERS = 10;
 const JOINS = 5;
 
+/** The options of `measureFleet`. */
+export interface FleetOptions {
+  /** The number of former writers in the version vector. */
+  readonly formerWriters: number;
+  /** The share of one core that the hub gets while it restarts on a busy machine. */
+  readonly busyShare: number;
+}
+
+interface Restart {
+  readonly elapsedMs: number;
+  readonly processorMs: number;
+  readonly connections: number;
+  readonly refused: number;
+  /** The average traffic of a meeting after the restart. */
+  readonly meetingBytes: number;
+}
+
+/** The traffic in both directions and the hub's CPU time, for one site. */
+interface Cost {
+  readonly bytes: number;
+  readonly processorMs: number;
+}
+
 /** The results for one size of the fleet. */
 interface Figures {
-  readonly writeBytes: number;
-  /** For a site's first write after all other sites have written. */
-  readonly lateWriteBytes: number;
+  readonly sites: number;
+  readonly sale: Cost;
+  readonly sharedChange: Cost;
+  readonly quietChange: Cost;
+  readonly sharedChangeMs: number;
+  readonly restart: Restart;
+  readonly busyRestart: Restart;
   readonly idleBytesPerDay: number;
   readonly idleProcessorShare: number;
   readonly joinProcessorMs: number;
-  readonly connectionsPerSite: number;
-  readonly refused: number;
-  readonly restartMs: number;
-  readonly sharedChangeMs: number;
-  readonly sharedChangeProcessorMs: number;
   readonly memoryBytes: number;
 }
 
 const ROWS: readonly (readonly [label: string, cell: (figures: Figures, smallest: Figures) => string])[] = [
-  ["Bytes that the hub sends for one write in one area", ({ writeBytes }) => kilobytes(writeBytes)],
-  ["The same, if all other sites have written since that site's last write", (one) => kilobytes(one.lateWriteBytes)],
-  ["Traffic of an idle site per day", ({ idleBytesPerDay }) => `${(idleBytesPerDay / 1e6).toFixed(1)} MB`],
+  ["A shared change after sales: traffic and the hub's CPU time, per site", (one) => costText(one.sharedChange)],
+  ["The same in a quiet cluster", (one) => costText(one.quietChange)],
+  ["Time until a shared change has reached every site", ({ sharedChangeMs }) => seconds(sharedChangeMs)],
+  ["A sale at a site after the others have sold: traffic and the hub's CPU time", ({ sale }) => costText(sale)],
+  ["Traffic of a meeting", ({ restart }) => kilobytes(restart.meetingBytes)],
+  ["The hub restarts: time until all sites are in sync", ({ restart }) => seconds(restart.elapsedMs)],
+  ["The hub restarts: its CPU time per site", (one) => `${(one.restart.processorMs / one.sites).toFixed(0)} ms`],
+  ["The hub restarts: connections per site", ({ restart, sites }) => connectionsText(restart, sites)],
+  ["The hub restarts on a busy machine: time", ({ busyRestart }) => seconds(busyRestart.elapsedMs)],
+  ["The hub restarts on a busy machine: connections per site", (one) => connectionsText(one.busyRestart, one.sites)],
   [
     "One more site joins: CPU time of the hub",
     ({ joinProcessorMs: ms }, smallest) => `${ms.toFixed(0)} ms (${(ms / smallest.joinProcessorMs).toFixed(1)} ×)`,
   ],
-  [
-    "Connections per site after the hub restarts",
-    (one) => `${one.connectionsPerSite.toFixed(1)} (${one.refused} refused)`,
-  ],
-  ["Time from the restart until all sites are in sync", ({ restartMs }) => seconds(restartMs)],
-  ["Time until a change in a shared area has reached every site", ({ sharedChangeMs }) => seconds(sharedChangeMs)],
-  ["CPU time of the hub for that change", (one) => `${one.sharedChangeProcessorMs.toFixed(0)} ms`],
+  ["Traffic of an idle site per day", ({ idleBytesPerDay }) => `${(idleBytesPerDay / 1e6).toFixed(1)} MB`],
   ["CPU load of the idle hub", ({ idleProcessorShare }) => `${(idleProcessorShare * 100).toFixed(1)}%`],
   ["Resident memory of the hub", ({ memoryBytes }) => `${(memoryBytes / 2 ** 20).toFixed(0)} MiB`],
 ];
 
-const kilobytes = (bytes: number): string => `${(bytes / 1_000).toFixed(1)} KB`;
+const costText = ({ bytes, processorMs }: Cost): string => `${kilobytes(bytes)}, ${processorMs.toFixed(1)} ms`;
+
+const connectionsText = ({ connections, refused }: Restart, sites: number): string =>
+  `${(connections / sites).toFixed(1)} (${refused} refused)`;
+
+const kilobytes = (bytes: number): string => `${(bytes / 1_000).toFixed(2)} KB`;
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(2)} s`;
 
 /** Grows one fleet through `sizes`, and measures it at each size. Returns a Markdown table. */
-export const measureFleet = async (sizes: readonly number[], formerWriters: number): Promise<string> => {
+export const measureFleet = async (sizes: readonly number[], options: FleetOptions): Promise<string> => {
   if (!sizes.every((size, at) => Number.isInteger(size) && size >= (sizes[at - 1] ?? 0) + JOINS + WRITERS))
     throw new RangeError(`Each number of sites must exceed the previous one by at least ${JOINS + WRITERS}.`);
+  if (!(options.busyShare > 0 && options.busyShare <= 1))
+    throw new RangeError(`The busy hub's share of a core must be above 0 and at most 1, but got ${options.busyShare}.`);
   const results: Figures[] = [];
   try {
-    const fleet = await Fleet.start(formerWriters);
+    const fleet = await Fleet.start(options.formerWriters);
     for (const size of sizes) {
       process.stderr.write(`Starting ${size} sites.\n`);
-      results.push(await measureAt(fleet, size));
+      results.push(await measureAt(fleet, size, options.busyShare));
     }
   } finally {
     await endSubjects();
@@ -76,70 +108,90 @@ export const measureFleet = async (sizes: readonly number[], formerWriters: numb
   return lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 };
 
-const measureAt = async (fleet: Fleet, size: number): Promise<Figures> => {
-  await fleet.growTo(size - JOINS);
-  await fleet.calm();
+/** Every site writes before each measurement, because a quiet cluster hides costs that grow with the number of sites. */
+const measureAt = async (fleet: Fleet, sites: number, busyShare: number): Promise<Figures> => {
+  await fleet.growTo(sites - JOINS);
+  await fleet.sellEverywhere();
   const joins: number[] = [];
-  while (fleet.names.length < size) joins.push((await measured(fleet, () => fleet.joinOne())).processorMs);
+  while (fleet.names.length < sites) joins.push((await measured(fleet, () => fleet.joinOne())).processorMs);
 
-  process.stderr.write(`Measuring ${size} sites.\n`);
-  const restartedAtMs = performance.now();
-  await fleet.restart();
-  const restartMs = performance.now() - restartedAtMs;
-  await wait(1.5 * ROUND_MS);
-  const { accepted, closed, refused } = await fleet.hub.sample();
+  process.stderr.write(`Measuring ${sites} sites.\n`);
+  const restart = await measureRestart(fleet, 1);
+  const busyRestart = await measureRestart(fleet, busyShare);
 
-  // Every site writes, so that each has its own row in the version vector and lacks the rows of the others.
-  await fleet.sell(fleet.names);
-  await fleet.calm();
-  await fleet.changePrice();
-  await fleet.sell(fleet.names.slice(WRITERS));
-  await fleet.calm();
-  const writers = fleet.names.slice(0, WRITERS);
-  const sellInTurn = async (): Promise<void> => {
-    for (const name of writers) await fleet.sell([name]);
-  };
+  await fleet.sellEverywhere();
   const idle = await measured(fleet, async () => undefined, HEARTBEAT_MS);
-  const late = await measured(fleet, sellInTurn, HEARTBEAT_MS);
-  const write = await measured(fleet, sellInTurn, HEARTBEAT_MS);
+  const sellInTurn = async (): Promise<void> => {
+    for (const name of fleet.names.slice(0, WRITERS)) await fleet.sell([name]);
+  };
+  const sales = await measured(fleet, sellInTurn, HEARTBEAT_MS);
 
-  await fleet.changePrice();
+  await fleet.sellEverywhere();
+  const shared = await measured(fleet, () => fleet.changePrice(), SETTLE_MS);
   await fleet.calm();
-  const shared = await measured(fleet, () => fleet.changePrice());
-  const lateWriteBytes = (late.sent - idle.sent) / WRITERS;
-  const heartbeatBytes = (idle.sent + idle.received) / size;
-  // An update of the version vector costs at most what a late write costs: the changed rows, there and back.
-  const catchUpBytes = (late.sent + late.received - idle.sent - idle.received) / WRITERS;
+  const quiet = await measured(fleet, () => fleet.changePrice(), SETTLE_MS);
+  const memoryBytes = await fleet.hub.memoryBytes();
+
+  await fleet.sellEverywhere();
+  const token = await fleet.hub.token();
+  const catchUps = await measured(fleet, () => fleet.catchUp(fleet.names.slice(0, WRITERS), token), SETTLE_MS);
+  // The site and the hub each repeat the rows of such an update once on the connection on which the hub pulls.
+  const catchUpBytes = 2 * costOf(catchUps, idle, WRITERS).bytes;
   return {
-    writeBytes: (write.sent - idle.sent) / WRITERS,
-    lateWriteBytes,
-    // The connections that have closed since the restart were meetings.
+    sites,
+    sale: costOf(sales, idle, WRITERS),
+    sharedChange: costOf(shared, idle, sites),
+    quietChange: costOf(quiet, idle, sites),
+    sharedChangeMs: shared.workMs,
+    restart,
+    busyRestart,
     idleBytesPerDay:
-      heartbeatBytes * (DAY_MS / HEARTBEAT_MS) +
-      (closed.bytes / closed.count) * VISITS_PER_DAY +
+      (idle.bytes / sites) * (DAY_MS / HEARTBEAT_MS) +
+      restart.meetingBytes * VISITS_PER_DAY +
       catchUpBytes * CATCH_UPS_PER_DAY,
-    idleProcessorShare: idle.processorMs / HEARTBEAT_MS,
+    idleProcessorShare: idle.processorMs / idle.windowMs,
     joinProcessorMs: median(joins),
-    connectionsPerSite: accepted / size,
-    refused,
-    restartMs,
-    sharedChangeMs: shared.elapsedMs,
-    sharedChangeProcessorMs: shared.processorMs,
-    memoryBytes: await fleet.hub.memoryBytes(),
+    memoryBytes,
   };
 };
 
-/** Measures the hub's traffic and CPU time during `work`, or during `windowMs` if that is longer. */
-const measured = async (
-  { hub }: Fleet,
-  work: () => Promise<void>,
-  windowMs = 0,
-): Promise<Bytes & { readonly processorMs: number; readonly elapsedMs: number }> => {
+const measureRestart = async (fleet: Fleet, share: number): Promise<Restart> => {
+  await fleet.sellEverywhere();
+  const startedAtMs = performance.now();
+  await fleet.restart(share);
+  const elapsedMs = performance.now() - startedAtMs;
+  await wait(1.5 * ROUND_MS);
+  const { accepted, closed, processorMs, refused } = await fleet.hub.sample();
+  // The connections that have closed since the restart were meetings.
+  return { elapsedMs, processorMs, connections: accepted, refused, meetingBytes: closed.bytes / closed.count };
+};
+
+interface Window extends Cost {
+  readonly workMs: number;
+  readonly windowMs: number;
+}
+
+/** Measures the hub's traffic and CPU time during `work`, and until `windowMsMin` has passed. */
+const measured = async ({ hub }: Fleet, work: () => Promise<void>, windowMsMin = 0): Promise<Window> => {
   const before = await hub.sample();
   const startedAtMs = performance.now();
   await work();
-  const elapsedMs = performance.now() - startedAtMs;
-  await wait(Math.max(0, windowMs - elapsedMs));
+  const workMs = performance.now() - startedAtMs;
+  await wait(Math.max(0, windowMsMin - workMs));
   const after = await hub.sample();
-  return { ...standingBytes(before, after), processorMs: after.processorMs - before.processorMs, elapsedMs };
+  const { sent, received } = standingBytes(before, after);
+  const processorMs = after.processorMs - before.processorMs;
+  return { bytes: sent + received, processorMs, workMs, windowMs: Math.max(workMs, windowMsMin) };
+};
+
+/**
+ * Returns the cost of each of `count` events in a window. Heartbeats come in bursts, so the idle cost is subtracted only
+ * from a window that is long enough to contain all of them.
+ */
+const costOf = (window: Window, idle: Window, count: number): Cost => {
+  const periods = Math.floor(window.windowMs / HEARTBEAT_MS);
+  return {
+    bytes: (window.bytes - periods * idle.bytes) / count,
+    processorMs: Math.max(0, window.processorMs - periods * idle.processorMs) / count,
+  };
 };

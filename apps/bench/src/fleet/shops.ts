@@ -34,6 +34,11 @@ export const sell = async (names: readonly string[]): Promise<void> => {
   );
 };
 
+export const waitFor = async (name: string, token: string): Promise<void> => {
+  const { kind } = await (shops.get(name) as Replica).waitFor(token, PATIENCE);
+  if (kind !== "seen") throw new Error(`${name} has not caught up with the hub.`);
+};
+
 /** Resolves when every shop shows the price. It polls, because `waitFor` would end the shops' rest. */
 export const showPrice = async (product: Uuid, price: number): Promise<void> => {
   for (const [name, replica] of shops)

@@ -1,5 +1,5 @@
 import { subscribe } from "node:diagnostics_channel";
-import type { Socket } from "node:net";
+import type { Server, Socket } from "node:net";
 
 /** Bytes on the wire, including TLS and excluding the headers of TCP and IP. */
 export interface Bytes {
@@ -10,6 +10,8 @@ export interface Bytes {
 export interface TrafficSample {
   /** The number of connections that this process has accepted. */
   readonly accepted: number;
+  /** The number of those connections whose TLS handshake has not completed. */
+  readonly refused: number;
   /** The connections that have closed, and their bytes in both directions. */
   readonly closed: { readonly count: number; readonly bytes: number };
   /** The bytes of each open connection, by its number. */
@@ -20,9 +22,14 @@ export interface TrafficSample {
 export const watchTraffic = (): (() => TrafficSample) => {
   const sockets = new Map<number, Socket>();
   const closed = { count: 0, bytes: 0 };
-  let accepted = 0;
+  const servers = new Set<Server>();
+  let [accepted, secured] = [0, 0];
+  const onSecure = (): void => {
+    secured += 1;
+  };
   subscribe("net.server.socket", (message) => {
-    const { socket } = message as { readonly socket: Socket };
+    const { socket } = message as { readonly socket: Socket & { readonly server: Server } };
+    if (!servers.has(socket.server)) servers.add(socket.server.on("secureConnection", onSecure));
     accepted += 1;
     const number = accepted;
     sockets.set(number, socket);
@@ -33,7 +40,12 @@ export const watchTraffic = (): (() => TrafficSample) => {
     });
   });
   const bytesOf = ({ bytesRead, bytesWritten }: Socket): Bytes => ({ sent: bytesWritten, received: bytesRead });
-  return () => ({ accepted, closed, open: new Map([...sockets].map(([number, socket]) => [number, bytesOf(socket)])) });
+  return () => ({
+    accepted,
+    refused: accepted - secured,
+    closed,
+    open: new Map([...sockets].map(([number, socket]) => [number, bytesOf(socket)])),
+  });
 };
 
 /** Returns the bytes between two samples on the connections that were open throughout, which excludes meetings. */
