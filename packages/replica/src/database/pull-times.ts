@@ -22,6 +22,8 @@ const WRITTEN_EVERY_MICROS = 60_000_000;
 export class PartnerPullTimes {
   readonly #times: Map<string, PullTimes>;
   #written: ReadonlyMap<string, PullTimes>;
+  /** The most time that a crash would lose for any partner. A hub has too many partners to compute it at each commit. */
+  #unwrittenMicrosMax = 0;
 
   constructor(written: ReadonlyMap<string, PullTimes> = new Map()) {
     this.#times = new Map(written);
@@ -34,6 +36,7 @@ export class PartnerPullTimes {
 
   observePulled(origin: string, times: PullTimes): void {
     this.#times.set(origin, times);
+    this.#unwrittenMicrosMax = Math.max(this.#unwrittenMicrosMax, this.#unwrittenMicros(origin, times));
   }
 
   /**
@@ -41,7 +44,7 @@ export class PartnerPullTimes {
    */
   observeWhole(origin: string, wholeAtMicros: number): void {
     const times = this.#times.get(origin);
-    if (times) this.#times.set(origin, { ...times, wholeAtMicros });
+    if (times) this.observePulled(origin, { ...times, wholeAtMicros });
   }
 
   /** Forgets former partners from which nothing has been pulled since `throughMicros`. */
@@ -52,8 +55,9 @@ export class PartnerPullTimes {
 
   /** Returns the operation that stores the times, if that is due. With `last`, even recent changes are stored. */
   takeOperations({ last = false } = {}): Operation[] {
-    const lostMicros = Math.max(0, ...[...this.#times].map(([origin, times]) => this.#unwrittenMicros(origin, times)));
-    if (lostMicros < (last ? 1 : WRITTEN_EVERY_MICROS) && this.#times.size === this.#written.size) return [];
+    const isDue = this.#unwrittenMicrosMax >= (last ? 1 : WRITTEN_EVERY_MICROS);
+    if (!isDue && this.#times.size === this.#written.size) return [];
+    this.#unwrittenMicrosMax = 0;
     this.#written = new Map(this.#times);
     return [PULL_TIMES.write([...this.#times])];
   }

@@ -47,16 +47,21 @@ export class Restamping {
     const { clock, hasWriters, live, partnerClocks, served } = this.context;
     const { current } = served;
     const { ownMicros, othersMicros } = this.#newest(current);
+    const [nowMicros, skewMicros] = [clock.wallMicros(), live().clockSkewMaxMs * 1_000];
+    // The usual answer needs no look at the partners, of which a hub has thousands.
+    if (Math.max(ownMicros, othersMicros) <= nowMicros + skewMicros) {
+      this.#refusal = undefined;
+      return { kind: "none" };
+    }
     const ahead = stampsAhead({
-      nowMicros: clock.wallMicros(),
-      skewMicros: live().clockSkewMaxMs * 1_000,
+      nowMicros,
+      skewMicros,
       ownMicros,
       sharedMicros: current.agreements.sharedMicros,
       othersMicros,
       partnerClocksMicros: partnerClocks.trustedMicros(),
       hasWriters: hasWriters(),
     });
-    if (ahead.kind === "none") this.#refusal = undefined;
     if (ahead.kind !== "restampable" || this.#refusal?.database !== current) return ahead;
     const { kind } = this.#refusal;
     return kind === "unconfirmed" && ahead.isConfirmed ? ahead : { kind, untilMicros: ahead.untilMicros };

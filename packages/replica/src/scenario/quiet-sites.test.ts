@@ -12,6 +12,7 @@ import {
 } from "@concordat/protocol";
 import { expect, test } from "vitest";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { reboot } from "../testing/disks.js";
 import { settled } from "../testing/event-loop.js";
 import { Gate } from "../testing/gate.js";
 import { becomes, eventually, statusOf } from "../testing/links.js";
@@ -175,7 +176,66 @@ test("a resting site needs no new copy when a late deletion in another area is p
   expect(await hq.replica.purge()).toMatchObject({ kind: "purged", entries: 1 });
 
   await arrives(await hq.replica.create({ area: "all" }), north);
+  north.replica.reconnectPartner(statusOf(north).origin);
+  await arrives(await hq.replica.create({ area: "all" }), north);
   expect(north.replica.serverUuid).toBe(serverUuid);
+});
+
+/** Links the shops, and then lets 70 other writers write in an area that `north` does not read. */
+const busyShops = async () => {
+  const shops = await linkedShops();
+  const { hq, north, south, messages, pass } = shops;
+  const writeElsewhere = async (): Promise<void> => {
+    for (let count = 0; count < 70; count += 1) {
+      await reboot(south);
+      await south.replica.create({});
+    }
+    await give(south, hq);
+  };
+  const sell = async (): Promise<void> => {
+    await arrives(await north.replica.create({}), hq);
+    await pass(REPLICA_LIMITS.siteQuietMs);
+  };
+  // With this many rows, both connections exchange only the rows that change.
+  await writeElsewhere();
+  await north.replica.waitFor(hq.replica.token());
+  for (let count = 0; count < 2; count += 1) await sell();
+  await writeElsewhere();
+  messages.length = 0;
+  const rowsSent = (): number => messages.flatMap((message) => ("rows" in message ? message.rows : [])).length;
+  return { ...shops, rowsSent, sell };
+};
+
+test("a shared change and a sale carry no rows of the writers in other areas", async () => {
+  const { hq, north, messages, pass, rowsSent, sell } = await busyShops();
+  await arrives(await hq.replica.create({ area: "all" }), north);
+  await pass(REPLICA_LIMITS.subscribeHeartbeatMs);
+  expect(rowsSent()).toBeLessThan(5);
+
+  messages.length = 0;
+  await sell();
+  expect(await north.replica.waitUntilSent()).toEqual({ kind: "sent" });
+  expect(rowsSent()).toBeLessThan(12);
+  // The site does not send the shared entry back.
+  expect(messages.flatMap((message) => (message.type === "end" ? [message.count] : []))).toEqual([1, 0]);
+  expect([hq, north].map((node) => statusOf(node).behindBy?.changes)).toEqual([0, 0]);
+
+  expect(await north.replica.waitFor(hq.replica.token())).toEqual({ kind: "seen" });
+});
+
+test("a site that gets changes all the time still gets the complete version vector when its rest ends", async () => {
+  const { hq, north, south, pass } = await linkedShops();
+  const { siteRestFractionMax, subscribeHeartbeatMs } = REPLICA_LIMITS;
+  hq.replica.adjust({ changelogMaxAgeMs: (3 * subscribeHeartbeatMs) / siteRestFractionMax });
+  await south.replica.create({});
+  await give(south, hq);
+  const hasRowOfSouth: boolean[] = [];
+  for (let count = 0; count < 4; count += 1) {
+    await arrives(await hq.replica.create({ area: "all" }), north);
+    await pass(subscribeHeartbeatMs);
+    hasRowOfSouth.push(north.replica.ruv().has(south.replica.serverUuid));
+  }
+  expect(hasRowOfSouth.at(-1)).toBe(true);
 });
 
 test("a site that rests and then misses a purged deletion in its own areas takes a new copy", async () => {

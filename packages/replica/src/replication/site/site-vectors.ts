@@ -1,0 +1,79 @@
+import { claimedRows, differingRows, type PartedRuv, type Ruv, type RuvRow, type ServerUuid } from "@concordat/crdt";
+import type { SiteRights } from "@concordat/protocol";
+import type { Database } from "../../database/database.js";
+import { isServerOf } from "../../database/site-state.js";
+
+/*
+ * A connection carries only the version vector rows that have changed. Between a full node and a site, those would be
+ * the rows of all other sites that have written, so one shared change would cost the square of the number of sites. The
+ * full node therefore raises only the rows that concern the site, and repeats earlier values for the others. That is
+ * safe, because an earlier row only understates what the full node has. See section 13.9 of the protocol.
+ */
+
+/**
+ * Returns `earlier` with the current rows of the site's own writers, and of the writers in `named`.
+ *
+ * @param isDue selects further rows to raise.
+ */
+export const raisedForSite = (
+  site: SiteRights,
+  earlier: PartedRuv,
+  current: PartedRuv,
+  named: Iterable<ServerUuid>,
+  isDue?: (server: ServerUuid, row: RuvRow) => boolean,
+): PartedRuv => {
+  const servers = new Set(named);
+  for (const [server, row] of differingRows(current, earlier))
+    if (isServerOf(site, server) || isDue?.(server, row)) servers.add(server);
+  return earlier.with(
+    [...servers].flatMap((server) => {
+      const row = current.get(server);
+      return row === undefined || row === earlier.get(server) ? [] : [[server, row] as const];
+    }),
+  );
+};
+
+/** A connection on which a full node supplies a site. */
+export interface SiteSupply {
+  /** The version vector that the site has once it has applied the last stream. */
+  readonly sentRuv: Ruv;
+}
+
+const VECTORS = new WeakMap<Database, SiteVectors>();
+
+/** Chooses the version vectors with which a full node asks its sites for their changes. */
+export class SiteVectors {
+  /** For each site's tag, the connection that has last supplied the site. */
+  readonly #supplies = new Map<string, SiteSupply>();
+  /** For each connection on which this node pulls, the vector of the last request. */
+  readonly #asked = new WeakMap<object, PartedRuv>();
+
+  static of(database: Database): SiteVectors {
+    const vectors = VECTORS.get(database) ?? new SiteVectors(database);
+    VECTORS.set(database, vectors);
+    return vectors;
+  }
+
+  private constructor(private readonly database: Database) {}
+
+  observeSupply({ tag }: SiteRights, supply: SiteSupply): void {
+    this.#supplies.set(tag, supply);
+  }
+
+  observeSupplyEnd({ tag }: SiteRights, supply: SiteSupply): void {
+    if (this.#supplies.get(tag) === supply) this.#supplies.delete(tag);
+  }
+
+  /**
+   * Returns the version vector for the next request on `connection`. It covers everything that the site has been sent,
+   * so that the site does not send it back. If that is unknown, it is this node's complete vector.
+   */
+  requestFor(site: SiteRights, connection: object): PartedRuv {
+    const { ruv } = this.database.state;
+    const [earlier, supply] = [this.#asked.get(connection), this.#supplies.get(site.tag)];
+    const asked =
+      earlier && supply ? raisedForSite(site, earlier, ruv, claimedRows(earlier, supply.sentRuv).keys()) : ruv;
+    this.#asked.set(connection, asked);
+    return asked;
+  }
+}
