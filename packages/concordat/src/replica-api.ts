@@ -148,6 +148,7 @@ export type {
   Schema,
   SentOutcome,
   ServerLimit,
+  WriterWarning,
   ServerUuid,
   SiteOptions,
   SiteStatus,

@@ -94,6 +94,8 @@ export interface ReplicationConfig {
   readonly certificateRenewBeforeMs: number | undefined;
   /** How long a site (a partial replica) waits for its full node before it switches to another (`switch_after`). */
   readonly switchAfterMs?: number;
+  /** How many new writer UUIDs the node may take in a week, or `false` for no limit (`writer_budget`). */
+  readonly writerBudget?: number | false;
   /** The partners in the order of the file. Their origins are unique, and differ from this node's origin. */
   readonly partners: readonly PartnerConfig[];
 }

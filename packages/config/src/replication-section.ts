@@ -23,6 +23,7 @@ export const readReplication = (table: TableReader): ReplicationConfig | undefin
   table.rejectUnknownKeys("replication", isPartnerKey);
   const { origin, bindAddress } = table.has("name") ? readCaller(table) : readAddresses(table);
   const switchAfterMs = readDuration(table, "switch_after");
+  const writerBudget = readWriterBudget(table);
   const replication = {
     taskPollIntervalMs: readPollInterval(table),
     changelogMaxAgeMs: readDuration(table, "changelog_max_age") ?? 7 * DAY_MS,
@@ -30,6 +31,7 @@ export const readReplication = (table: TableReader): ReplicationConfig | undefin
     uniqueConflict: table.choice("unique_conflict", uniqueConflicts) ?? "earliest",
     certificateRenewBeforeMs: readRenewBefore(table),
     ...(switchAfterMs !== undefined && { switchAfterMs }),
+    ...(writerBudget !== undefined && { writerBudget }),
     partners: readPartners(table, table.keys.filter(isPartnerKey), origin),
   };
   return origin && bindAddress && { origin, bindAddress, ...replication };
@@ -90,6 +92,17 @@ const readPollInterval = (table: TableReader): number => {
       },
     );
   return Math.round(seconds * 1000);
+};
+
+const readWriterBudget = (table: TableReader): number | false | undefined => {
+  const key = "writer_budget";
+  if (table.any(key) === false) return false;
+  const writers = table.number(key);
+  if (writers !== undefined && !(Number.isInteger(writers) && writers > 0))
+    table.wrong(key, "invalid_value", `writer_budget must be a positive integer or false, but got ${writers}`, {
+      help: "the default is 200; false turns the budget off",
+    });
+  return writers;
 };
 
 const readDuration = (table: TableReader, key: string): number | undefined =>

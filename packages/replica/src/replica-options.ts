@@ -12,6 +12,7 @@ import { type Clock, type CreateHash, type Log, type Random, SILENT_LOG } from "
 import type { Schema } from "./api/schema.js";
 import type { KnownRules } from "./api/typed-attributes.js";
 import { parseHistoryOption } from "./database/history-settings.js";
+import { WRITER_BUDGET } from "./lineage/writer-budget.js";
 import type { DiscardedEntry } from "./replacement/lost-changes.js";
 import { type ChunkLimits, DEFAULT_CHUNK } from "./replication/session/chunk-limits.js";
 import { systemClock, systemHash, systemRandom } from "./runtime/system-ports.js";
@@ -53,6 +54,12 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly certificates?: CertificateExchange | undefined;
   /** The size limits of entries and protocol messages. */
   readonly limits?: ProtocolLimits | undefined;
+  /**
+   * The number of new writer UUIDs that this node may take in a week. The default is 200. A node that restarts more
+   * often without a boot marker keeps its writer UUID, and a rollback or a copy of its disk can then lose writes. With
+   * `false`, every such start adds a permanent row to the version vector of every node instead.
+   */
+  readonly writerBudget?: number | false | undefined;
   /** The size of the chunks in which changes are sent to partners. The default is 512 entries or 256 KiB. */
   readonly chunk?: ChunkLimits | undefined;
   /**
@@ -97,6 +104,7 @@ export const DEFAULTS = {
   ...LIVE_DEFAULTS,
   certificates: undefined,
   limits: DEFAULT_LIMITS,
+  writerBudget: WRITER_BUDGET,
   chunk: DEFAULT_CHUNK,
   keepReplacedDatabase: true,
   onDiscard: undefined,

@@ -136,6 +136,16 @@ class PostgresStorage implements Storage {
     return rows.map(({ name }) => name);
   }
 
+  /** A promoted standby has another start time, and a schema that was restored from a dump has new table IDs. */
+  async incarnation(): Promise<string> {
+    const { reads } = this.#opened();
+    const query = "SELECT concat(extract(epoch FROM pg_postmaster_start_time()), ' ', $1::regclass::oid) AS text";
+    const [row] = await this.#run("Cannot identify the server", () =>
+      reads.run((connection) => connection.rows<{ text: string }>(query, [this.#names.place])),
+    );
+    return row?.text ?? "";
+  }
+
   async openStore(name: string): Promise<Store> {
     const sessions = this.#opened();
     assertDatabaseName(name);

@@ -92,6 +92,24 @@ const PARTNERS = {
     cause: "This node, or a node that it pulls from, accepted writes while its clock was ahead.",
     remedy: "See [clock-skew](#clock-skew).",
   },
+  "writer-budget-near": {
+    cause:
+      "The node has used half of its [budget of writers](../internals/guarantees.md#the-budget-of-writers). It runs " +
+      "in a container or on PostgreSQL, and restarts often.",
+    remedy:
+      "Find out why it restarts. In a container, mount a `/dev/shm` that outlives the container. The condition " +
+      "clears within a week. To turn the budget off, set `writer_budget = false`.",
+  },
+  "writer-budget-reached": {
+    cause: "The node has used up its [budget of writers](../internals/guarantees.md#the-budget-of-writers).",
+    remedy: "See [writer-budget-near](#writer-budget-near). Until then, do not copy or roll back the node's disk.",
+  },
+  "partner-restarts-often": {
+    cause:
+      "The partner has taken at least 200 new writer UUIDs in a week. If the number keeps growing, the partner runs " +
+      "version 0.5, has no budget, has a wrong clock, or starts from the same disk image every time.",
+    remedy: "Upgrade the partner, give it a persistent volume, and see [writer-budget-near](#writer-budget-near).",
+  },
   "clock-drift": {
     cause:
       "Two clocks differ by more than a tenth of `max_clock_skew`. The node whose clock is ahead wins conflicts " +

@@ -2,6 +2,7 @@ import { cp, readFile, rm, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { smallDisk } from "../chaos/small-disk.js";
+import { exchangeBootMarker } from "../testing/boot-marker.js";
 import { advanceClock, MovableClock } from "../testing/clock-shift.js";
 import { eventually } from "../testing/eventually.js";
 import { freePort } from "../testing/free-port.js";
@@ -43,6 +44,20 @@ const silentShop = async (): Promise<Situation> => {
   const shop = await joinShop(node, "shop-1");
   await node.json("members", "set", "shop-1", "--expect-every", "1s");
   return { node, acts: { "make-reachable": () => shop.start() } };
+};
+
+/** Sets up a node that writes after each of several starts without a boot marker, and has a budget of four writers. */
+const restartLoop = async (writers: number): Promise<Record<"ofJob" | "ofPartner", Situation>> => {
+  const { node: job, others, precious = [] } = await synced(`${QUICK}writer_budget = 4\n`);
+  const written = [...precious];
+  while (written.length < writers) {
+    await job.stop();
+    await exchangeBootMarker(join(job.directory, "data"), "");
+    await job.start();
+    written.push(await job.put({ title: "after a restart" }));
+  }
+  const acts = { "replace-program": () => job.restart(), wait: async () => advanceClock(8 * DAY_MS) };
+  return { ofJob: { node: job, precious: written, acts }, ofPartner: { node: others[0], acts } };
 };
 
 const removedMember = async (): Promise<Situation> => {
@@ -148,6 +163,9 @@ export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-ou
       return { node: a, others: [b], acts: { "make-reachable": () => b.start() } };
     },
   ],
+  "writer-budget-near": [async () => (await restartLoop(2)).ofJob],
+  "writer-budget-reached": [async () => (await restartLoop(4)).ofJob],
+  "partner-restarts-often": [async () => (await restartLoop(4)).ofPartner],
   "clock-drift": [() => skewedBy(45)],
   "version-differs": [
     async () => {

@@ -64,7 +64,7 @@ export const openNodeReplica = async ({
     rules: "domain",
     partners: partners.replace(replication?.partners ?? []),
     ...liveSettings(config),
-    ...(replication && { uniqueConflict: replication.uniqueConflict }),
+    ...(replication && { uniqueConflict: replication.uniqueConflict, writerBudget: replication.writerBudget }),
     ...(certificates && { certificates }),
     software: SOFTWARE,
     remedies: "commands",
@@ -118,7 +118,7 @@ export const openStoppedReplica = async (config: Config): Promise<Replica | unde
         storage,
         attributes,
         rules: "domain",
-        ...(replication && { uniqueConflict: replication.uniqueConflict }),
+        ...(replication && { uniqueConflict: replication.uniqueConflict, writerBudget: replication.writerBudget }),
       });
     await copy?.remove();
     return undefined;

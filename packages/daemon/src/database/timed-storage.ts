@@ -10,6 +10,7 @@ export const timedStorage = (storage: Storage, observe: ObserveCommit): Storage 
   open: () => storage.open(),
   names: () => storage.names(),
   marker: storage.marker,
+  ...(storage.incarnation && { incarnation: storage.incarnation.bind(storage) }),
   openStore: async (name) => timedStore(await storage.openStore(name), observe),
   makeCurrent: (name) => storage.makeCurrent(name),
   drop: (name) => storage.drop(name),

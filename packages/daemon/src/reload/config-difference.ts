@@ -89,6 +89,7 @@ const SETTINGS: Readings<Config> = {
   "replication.origin": ({ replication }) => replication?.origin.text,
   "replication.bindaddress": ({ replication }) => replication && formatAddress(replication.bindAddress),
   "replication.unique_conflict": ({ replication }) => replication?.uniqueConflict,
+  "replication.writer_budget": ({ replication }) => replication?.writerBudget,
 };
 
 const renewBeforeText = ({ certificateRenewBeforeMs: ms }: ReplicationConfig): string =>

@@ -14,6 +14,7 @@ import { serviceConditions } from "./service-conditions.js";
 import { silentSiteConditions } from "./silent-sites.js";
 import { siteConditions, withAreas } from "./site-conditions.js";
 import { siteTroubleConditions } from "./site-trouble.js";
+import { writerConditions } from "./writer-conditions.js";
 
 /** All conditions of a node, most severe first. */
 export interface Health {
@@ -107,6 +108,7 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
       ...serviceConditions(node),
     );
   found.push(...siteConditions({ status, ...(node && { node }) }));
+  found.push(...writerConditions(status));
   if (stampedAhead) {
     const remedy = oneWay(doing(stampedAhead.mendedBy === "clocks" ? "set-clock" : "wait", stampedAhead.remedy));
     found.push(conditionOf("node", "stamped-ahead", stampedAhead.message, remedy));

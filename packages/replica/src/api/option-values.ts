@@ -15,6 +15,9 @@ const flag: ValueCheck = (value) =>
 const duration: ValueCheck = (value) =>
   typeof value !== "object" && Number(value) >= 0 ? undefined : "a number of milliseconds";
 
+const budget: ValueCheck = (value) =>
+  value === false || (Number.isInteger(value) && Number(value) > 0) ? undefined : "a positive integer or false";
+
 /** An option has the same meaning in every call that takes it. */
 const CHECKS: Readonly<Record<string, ValueCheck>> = {
   rules: oneOf("own", "domain"),
@@ -34,6 +37,7 @@ const CHECKS: Readonly<Record<string, ValueCheck>> = {
   changelogMaxAgeMs: duration,
   switchAfterMs: duration,
   timeoutMs: duration,
+  writerBudget: budget,
 };
 
 /**

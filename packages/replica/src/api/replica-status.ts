@@ -33,6 +33,8 @@ export interface ReplicaStatus {
   readonly rollback?: Rollback;
   /** Set once the version vector has reached a quarter of its maximum size. */
   readonly serverLimit?: ServerLimit;
+  /** Set while this node or one of its partners takes too many new writer UUIDs. */
+  readonly writerWarnings?: readonly WriterWarning[];
   /** Set if history has ever been turned on in the cluster. */
   readonly history?: HistoryStatus;
 }
@@ -56,6 +58,18 @@ export interface ServerLimit {
   /** The number of rows that this node and all of its partners support. */
   readonly serversMax: number;
   /** Whether this node has stopped taking new writer UUIDs. Replication continues, without rollback protection. */
+  readonly isReached: boolean;
+  readonly message: string;
+  readonly remedy: string;
+}
+
+/** Describes a node that restarts so often without a boot marker that it approaches or exceeds the `writerBudget`. */
+export interface WriterWarning {
+  /** The partner's origin. It is absent if the warning is about this node. */
+  readonly origin?: string;
+  /** The number of the node's writer UUIDs that have written in the last week. */
+  readonly writers: number;
+  /** Whether the budget is used up. This node then keeps its writer UUID, and is not protected against rollbacks. */
   readonly isReached: boolean;
   readonly message: string;
   readonly remedy: string;

@@ -214,9 +214,13 @@ export const ownCommitBefore = async (
   return firstCommitIn(database, { ...historyBefore(database.table.indexOf(writer), ts), reverse: true });
 };
 
-/** Returns this node's writers that have changes after `micros`, in the order in which they wrote. */
-export const writersAfter = ({ serverUuid, state }: Database, micros: number): ServerUuid[] =>
-  [...rowsEndingWith(state.ruv, nodeKeyOf(serverUuid))]
+/**
+ * Returns a node's writers that have changes after `micros`, in the order in which they wrote.
+ *
+ * @param node any server UUID or writer UUID of the node. The default is this node.
+ */
+export const writersAfter = ({ serverUuid, state }: Database, micros: number, node = serverUuid): ServerUuid[] =>
+  [...rowsEndingWith(state.ruv, nodeKeyOf(node))]
     .filter(([, { seen }]) => seen > micros)
     .sort(([, one], [, other]) => one.seen - other.seen)
     .map(([server]) => server);

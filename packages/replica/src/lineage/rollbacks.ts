@@ -13,6 +13,7 @@ import type { ReplicaContext } from "../database/replica-context.js";
 import { isWriterOf } from "../database/writer-uuid.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { localTimeText } from "../runtime/local-time.js";
+import { KEEPABLE_WRITER } from "./writer-budget.js";
 
 export interface RollbacksContext extends Pick<ReplicaContext, "clock" | "log"> {
   /** Whether this node never pulls from the partner. Such a partner cannot return the lost writes. */
@@ -57,6 +58,8 @@ export class Rollbacks {
       if (isFormerWriter && seen > ours(writer))
         this.observeLost(origin, writer, { afterMicros: ours(writer), throughMicros: seen });
     }
+    // A node that is known to have been rolled back takes a new writer at its next start, whatever its budget.
+    if (isFirst && this.#noticed) database.writeWithNext(KEEPABLE_WRITER.write(undefined));
     if (!isFirst || this.#noticed === undefined) return;
     const outlook = this.context.isReader(origin) ? "" : " The writes are recovered automatically.";
     const message = `${this.#description(origin)}${outlook}`;

@@ -1,5 +1,6 @@
 import { type EntryState, type ServerUuid, uuidFromBytes } from "@concordat/crdt";
 import { readEntry } from "@concordat/protocol";
+import { isWriterOf } from "@concordat/replica";
 import type { OrderedTree } from "@concordat/storage";
 import type { Disk } from "./disk.js";
 
@@ -59,6 +60,10 @@ export const storedAgreement = (disk: Disk, server: ServerUuid): number => {
   });
   return micros;
 };
+
+/** Returns the writers in the disk's version vector that belong to the same node as `server`, oldest first. */
+export const storedWriters = (disk: Disk, server: ServerUuid): ServerUuid[] =>
+  serversIn(currentTree(disk)).filter((writer) => isWriterOf(server, writer));
 
 const currentTree = (disk: Disk): OrderedTree => disk.tree(disk.current ?? "");
 

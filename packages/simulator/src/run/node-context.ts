@@ -22,6 +22,7 @@ export const nodeContext = (world: World): NodeContext => ({
     switchAfterMs: SETTINGS.switchAfterMs,
     area: world.plan.sites && "area",
     history: world.plan.history,
+    writerBudget: world.plan.writerBudget,
     clockSkewMaxMs: world.clockSkewMaxMs,
     changelogMaxAgeMs: world.plan.changelogMaxAgeMs,
     limits: { ...DEFAULT_LIMITS, entryBytesMax: world.plan.entryBytesMax ?? DEFAULT_LIMITS.entryBytesMax },

@@ -31,6 +31,8 @@ export interface Plan {
   readonly entryBytesMax?: number;
   /** Whether snapshots of disks include the machine's memory, so that restoring or copying one forks a history. */
   readonly memorySnapshots?: boolean;
+  /** A budget of writers that is small enough for nodes to use it up. If it is absent, the replica's default applies. */
+  readonly writerBudget?: number;
   /** Whether the nodes record history. */
   readonly history?: boolean;
 }
@@ -64,6 +66,9 @@ const ASKED_PROBABILITY = 0.03;
 /** The share of seeds that test the healing of forks. The other seeds test that forks are prevented. */
 const MEMORY_SNAPSHOTS_SHARE = 0.2;
 
+/** A node uses up this budget with its first write after a reboot. */
+const SMALL_WRITER_BUDGET = 2;
+
 /** The values of `changelog_max_age` that are short enough for a purge to happen within a run. */
 const SHORT_AGES_MS = [10_000, 30_000, 120_000] as const;
 const LONG_AGE_MS = 7 * 24 * 3_600_000;
@@ -83,6 +88,7 @@ export const drawPlan = (options: PlanOptions, random: SeededRandom): Plan => {
     nodes,
     ...topology,
     memorySnapshots,
+    ...(SeededRandom.of(seed, 41).chance(memorySnapshots ? 0.3 : 0.1) && { writerBudget: SMALL_WRITER_BUDGET }),
     callers: faults === "none" ? [] : drawCallers(nodes, topology.edges, SeededRandom.of(seed, 8)),
     // The faults are drawn from a separate generator, so that adding a fault class leaves the rest of a plan unchanged.
     faults: drawnFaults,

@@ -1,0 +1,16 @@
+import type { ReplicaStatus } from "@concordat/replica";
+import { type Condition, conditionOf } from "./condition.js";
+import { doing, oneWay } from "./remedy.js";
+
+const KEEP_MARKER =
+  "restart the node less often, or let /dev/shm outlive its container (`docker run -v /dev/shm:/dev/shm`)";
+
+const WAIT = "wait until the writer UUIDs are a week old";
+
+/** Reports this node and its partners if they take too many new writer UUIDs. */
+export const writerConditions = ({ writerWarnings = [] }: ReplicaStatus): Condition[] =>
+  writerWarnings.map(({ origin, isReached, message }) => {
+    const remedy = oneWay(doing("replace-program", KEEP_MARKER, origin), doing("wait", WAIT));
+    if (origin !== undefined) return conditionOf({ origin }, "partner-restarts-often", message, remedy);
+    return conditionOf("node", isReached ? "writer-budget-reached" : "writer-budget-near", message, remedy);
+  });
