@@ -148,7 +148,6 @@ export type {
   Schema,
   SentOutcome,
   ServerLimit,
-  WriterWarning,
   ServerUuid,
   SiteOptions,
   SiteStatus,
@@ -183,6 +182,7 @@ export type {
   WaitUntilSentOptions,
   Where,
   WriteOptions,
+  WriterWarning,
 } from "@concordat/replica";
 export {
   actingAs,

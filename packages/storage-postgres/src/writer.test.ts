@@ -72,6 +72,17 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
+  it("has the same incarnation after it is reopened, and another one after the server has restarted", async () => {
+    const first = await storage.incarnation?.();
+    await storage.close();
+    await storage.open();
+    expect([first?.length !== 0, await storage.incarnation?.()]).toEqual([true, first]);
+    await server.crash();
+    await server.restart();
+    expect(await storage.incarnation?.()).not.toBe(first);
+    await storage.close();
+  });
+
   it("rejects commits after another node has opened the schema, even after reconnecting", async () => {
     await put("mine");
     await endSessions();

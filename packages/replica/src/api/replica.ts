@@ -353,6 +353,9 @@ export interface Replica<
   /**
    * Returns an opaque token for everything that this replica has seen. Pass it to `waitFor` on another replica to read
    * your own writes there.
+   *
+   * Directly after a write, the token has less than 4 kB and fits into an HTTP header. At other times, it has about 31
+   * characters for each node whose changes have arrived since this replica's last write or start.
    */
   token(): string;
   /**

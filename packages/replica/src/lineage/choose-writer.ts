@@ -36,7 +36,8 @@ export const chooseWriter = async (database: Database, choice: WriterChoice): Pr
   const keepable = await KEEPABLE_WRITER.read(database.store);
 
   // A marker that contradicts the disk, or another incarnation of the storage, is evidence of a rollback.
-  const isUnsuspected = marked === undefined && keepable?.writer === formerWriter && keepable.incarnation === incarnation;
+  const isUnsuspected =
+    marked === undefined && keepable?.writer === formerWriter && keepable.incarnation === incarnation;
   const isRecent = Math.abs(nowMicros - seenIn(state.ruv)(formerWriter)) < KEPT_WRITER_MS_MAX * 1_000;
   const mayKeep = serverLimitOf(database, limits)?.isReached || (writersLeft <= 0 && isUnsuspected && isRecent);
   const keeps = !isProven && mayKeep && (await endsWithOwnCommit(database, formerWriter));
@@ -46,7 +47,8 @@ export const chooseWriter = async (database: Database, choice: WriterChoice): Pr
     const operation = KEEPABLE_WRITER.write(writersLeft <= 1 ? { writer, incarnation } : undefined);
     database.writeWithNext(operation);
     // The marker is about to be replaced, so the evidence must not wait for a commit. A full disk still has to open.
-    if (marked !== undefined && !isProven) await database.store.commit({ operations: [operation] }).catch(() => undefined);
+    if (marked !== undefined && !isProven)
+      await database.store.commit({ operations: [operation] }).catch(() => undefined);
   }
   return writer;
 };

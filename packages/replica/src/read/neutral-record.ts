@@ -33,6 +33,9 @@ export const neutralRecord = (state: EntryState): Uint8Array => {
   return joinedBytes([record, ...servers]);
 };
 
+/** Returns the number of writers that an entry's state names. */
+export const writerCountOf = (state: EntryState): number => recordWithServers(state).servers.length;
+
 /** Encodes a state with its own server table. The record refers to the UUIDs in `servers` by index. */
 const recordWithServers = (state: EntryState): { record: Uint8Array; servers: Uint8Array[] } => {
   const indexes = new Map<ServerUuid, number>();
@@ -44,14 +47,19 @@ const recordWithServers = (state: EntryState): { record: Uint8Array; servers: Ui
   return { record, servers: Array.from(indexes.keys(), uuidToBytes) };
 };
 
-/** A portable state consists of this format byte, the number of servers (2 bytes), their UUIDs, and the record. */
-const FORMAT = 1;
-const HEADER_BYTES = 3;
+/**
+ * A portable state consists of a format byte, the number of servers, their UUIDs, and the record. The format says how
+ * many bytes that number has. The short format is used whenever it suffices, because older versions read only that one.
+ */
+const SHORT = { format: 1, countBytes: 2 };
+const LONG = { format: 2, countBytes: 4 };
 
 /** Encodes an entry's state as a self-contained string that any replica can read. */
 export const portableState = (state: EntryState): string => {
   const { record, servers } = recordWithServers(state);
-  const header = Uint8Array.of(FORMAT, servers.length >> 8, servers.length & 0xff);
+  const { format, countBytes } = servers.length <= 0xffff ? SHORT : LONG;
+  const header = Buffer.alloc(1 + countBytes, format);
+  header.writeUIntBE(servers.length, 1, countBytes);
   return bufferOf(joinedBytes([header, ...servers, record])).toString("base64");
 };
 
@@ -63,9 +71,11 @@ export const portableState = (state: EntryState): string => {
 export const stateOfText = (text: string, limits: EntryLimits): EntryState => {
   try {
     const bytes = new Uint8Array(Buffer.from(text, "base64"));
-    if (bytes[0] !== FORMAT) throw new Error(`It has format ${bytes[0]}, but this version reads format ${FORMAT}.`);
-    const end = HEADER_BYTES + (((bytes[1] ?? 0) << 8) | (bytes[2] ?? 0)) * UUID_BYTES;
-    const [servers, record] = [uuidsIn<ServerUuid>(bytes.subarray(HEADER_BYTES, end)), bytes.subarray(end)];
+    const countBytes = [SHORT, LONG].find(({ format }) => format === bytes[0])?.countBytes;
+    if (countBytes === undefined) throw new Error(`It has format ${bytes[0]}, but this version reads formats 1 and 2.`);
+    const start = 1 + countBytes;
+    const end = start + bytes.subarray(1, start).reduce((high, byte) => high * 256 + byte, 0) * UUID_BYTES;
+    const [servers, record] = [uuidsIn<ServerUuid>(bytes.subarray(start, end)), bytes.subarray(end)];
     validateEntry(record, servers, limits);
     return readEntry(record, servers);
   } catch (cause) {

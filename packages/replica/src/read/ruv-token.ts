@@ -11,7 +11,7 @@ import {
 import { joinedBytes, PARTED_SERVERS_MAX } from "@concordat/protocol";
 import type { WaitOptions, WaitOutcome } from "../api/reading.js";
 import { ReplicaError } from "../api/replica-error.js";
-import type { Database } from "../database/database.js";
+import type { Database, DatabaseState } from "../database/database.js";
 import { numberBytes } from "../database/key-space.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { partsOf } from "../database/rows.js";
@@ -29,6 +29,8 @@ const TIME_BYTES = 7;
 const ROW_BYTES = UUID_BYTES + TIME_BYTES;
 /** A token with this many rows has about 2 kB. */
 const EXACT_ROWS_MAX = 64;
+/** A token with this many rows has 3,927 characters. Proxies commonly limit a header to 4 or 8 kB. */
+const WRITE_TOKEN_ROWS_MAX = 128;
 
 /** Stands for the changes of one server up to a time in microseconds. */
 export interface TokenRow {
@@ -42,15 +44,36 @@ export interface TokenRow {
  *
  * The token must fit into an HTTP header, so it omits the rows that this node's last write already implies.
  */
-export const tokenOf = ({ writerUuid, state: { ruv, writtenRuv } }: Database): string => {
+export const tokenOf = (database: Database): string => {
+  const parts = rowsOf(database).flatMap(([server, { seen }]) => [
+    uuidToBytes(server),
+    numberBytes(seen).subarray(-TIME_BYTES),
+  ]);
+  return bufferOf(joinedBytes([Uint8Array.of(FORMAT), ...parts])).toString("base64url");
+};
+
+/** Returns whether the token is too long for an HTTP header. Any change by this node shortens it to one row. */
+export const isTokenLong = (database: Database): boolean =>
+  database.state.ruv.size > WRITE_TOKEN_ROWS_MAX && rowsOf(database).length > WRITE_TOKEN_ROWS_MAX;
+
+type Row = readonly [ServerUuid, RuvRow];
+
+/** Until a node writes, each token has to consider all rows, so the result is kept until the next commit. */
+const ROWS = new WeakMap<DatabaseState, readonly Row[]>();
+
+const rowsOf = (database: Database): readonly Row[] => {
+  const rows = ROWS.get(database.state) ?? unimpliedRows(database);
+  if (database.state.writtenRuv !== database.state.ruv) ROWS.set(database.state, rows);
+  return rows;
+};
+
+const unimpliedRows = ({ writerUuid, state: { ruv, writtenRuv } }: Database): Row[] => {
   const known = writtenRuv ?? PartedRuv.EMPTY;
   const risen = [...differingRows(ruv, known)].filter(([server, { seen }]) => seen > (known.get(server)?.seen ?? 0));
   const rows = risen.length > EXACT_ROWS_MAX ? latestWriters(risen) : risen;
   const own = writtenRuv && ruv.get(writerUuid);
   if (own && !rows.some(([server]) => server === writerUuid)) rows.push([writerUuid, own]);
-  rows.sort(([left], [right]) => (left < right ? -1 : 1));
-  const parts = rows.flatMap(([server, { seen }]) => [uuidToBytes(server), numberBytes(seen).subarray(-TIME_BYTES)]);
-  return bufferOf(joinedBytes([Uint8Array.of(FORMAT), ...parts])).toString("base64url");
+  return rows.sort(([left], [right]) => (left < right ? -1 : 1));
 };
 
 /**
@@ -59,8 +82,8 @@ export const tokenOf = ({ writerUuid, state: { ruv, writtenRuv } }: Database): s
  * A writer's changes imply those of the node's earlier writers. The exception is a change that the node had lost in a
  * rollback when it wrote, which is why small tokens name every writer.
  */
-const latestWriters = (rows: readonly (readonly [ServerUuid, RuvRow])[]): (readonly [ServerUuid, RuvRow])[] => {
-  const latestByNode = new Map<string, readonly [ServerUuid, RuvRow]>();
+const latestWriters = (rows: readonly Row[]): Row[] => {
+  const latestByNode = new Map<string, Row>();
   for (const row of rows) {
     const node = nodeKeyOf(row[0]);
     if (row[1].seen > (latestByNode.get(node)?.[1].seen ?? 0)) latestByNode.set(node, row);

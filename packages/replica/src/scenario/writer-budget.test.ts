@@ -4,7 +4,15 @@ import { memoryStorage } from "@concordat/storage";
 import { expect, onTestFinished, test } from "vitest";
 import { type Log, openReplica, type ReplicaOptions } from "../index.js";
 import { goBack, photographDisk, photographDiskAlone, reboot } from "../testing/disks.js";
-import { closeAll, expectConverged, heal, pullOnce, restart, type TestNode, topology } from "../testing/test-topology.js";
+import {
+  closeAll,
+  expectConverged,
+  heal,
+  pullOnce,
+  restart,
+  type TestNode,
+  topology,
+} from "../testing/test-topology.js";
 
 const HOUR_MS = 3_600_000;
 const BUDGET = 6;
@@ -119,7 +127,9 @@ test("a hub names a partner that has used up the budget, also after a restart of
   const { job, hub, warnings } = await overBudget();
   for (let start = 1; start <= 2; start += 1) {
     await pullOnce(hub, job);
-    expect(hub.replica.status().writerWarnings).toMatchObject([{ origin: expect.stringContaining("job"), writers: BUDGET }]);
+    expect(hub.replica.status().writerWarnings).toMatchObject([
+      { origin: expect.stringContaining("job"), writers: BUDGET },
+    ]);
     expect(warnings.filter((event) => event === "partner_restarts_often")).toHaveLength(start);
     await restart(hub);
   }

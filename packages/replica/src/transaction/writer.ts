@@ -5,6 +5,7 @@ import { WriteBatch } from "../batch/write-batch.js";
 import { transactionIdOf } from "../database/record-uuid.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { APPLICATION } from "../history/record/actor.js";
+import { isTokenLong } from "../read/ruv-token.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import { TRANSACTION_FRAME } from "../runtime/mutex.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
@@ -77,12 +78,29 @@ export class Writer {
     watching.abort();
     try {
       await keepAreas(batch, this.context.area());
+      if (done.length > 0) this.#shortenToken(batch);
       await batch.commit();
     } catch (error) {
       for (const job of jobs) job.fail(error);
       return;
     }
     for (const finish of done) finish();
+  }
+
+  /**
+   * Adds an empty change to a batch that has none, if the token of its writes would not fit into an HTTP header. The
+   * change implies everything that this node has seen, so the token then needs only its row.
+   */
+  #shortenToken(batch: WriteBatch): void {
+    const { builder, database } = batch;
+    const { state, writerUuid } = database;
+    const hasChange = builder.row(writerUuid).seen > (state.ruv.get(writerUuid)?.seen ?? 0);
+    if (hasChange || this.context.live().readOnly || !isTokenLong(database)) return;
+    builder.addChange(writerUuid, this.#nextTimestamp(batch));
+  }
+
+  #nextTimestamp({ builder, database }: WriteBatch): number {
+    return nextTimestamp(this.context.clock.wallMicros(), Math.max(builder.clockMicros, database.writesAfterMicros));
   }
 
   #grouped(): number {
@@ -103,9 +121,9 @@ export class Writer {
    * durable.
    */
   async #run(job: Job, batch: WriteBatch, done: (() => void)[]): Promise<void> {
-    const { clock, writeLock } = this.context;
-    const { writerUuid: server, writesAfterMicros } = batch.database;
-    const ts = nextTimestamp(clock.wallMicros(), Math.max(batch.builder.clockMicros, writesAfterMicros));
+    const { writeLock } = this.context;
+    const server = batch.database.writerUuid;
+    const ts = this.#nextTimestamp(batch);
     const transaction = new ApplicationTransaction(this.context, batch, { ts, server }, job.options.actor);
     writeLock.isTransacting = true;
     try {

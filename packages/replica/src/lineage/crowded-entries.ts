@@ -1,0 +1,41 @@
+import type { Uuid } from "@concordat/crdt";
+import type { Log } from "../api/ports.js";
+import type { Database } from "../database/database.js";
+import { stateOfRecord } from "../database/stored-state.js";
+import { writerCountOf } from "../read/neutral-record.js";
+
+/** An entry with this many writers has about 150 kB, and takes tens of milliseconds to read or write. */
+export const CROWDED_ENTRY_WRITERS = 10_000;
+
+/** Each writer takes at least an index and a timestamp in a record. */
+const WRITER_BYTES_MIN = 10;
+
+/** The number of large entries that are remembered. Others are decoded again at their next write. */
+const REMEMBERED_MAX = 1_000;
+
+const REMEDY = "Give each site an entry of its own, and add them up with a query.";
+
+/** Warns about an entry that the whole fleet writes, which grows with each writer and never shrinks. */
+export class CrowdedEntries {
+  /** For each large entry, the record size below which it need not be decoded again. */
+  readonly #nextCheckBytes = new Map<Uuid, number>();
+
+  constructor(private readonly log: Log) {}
+
+  /** Checks a record that is being stored. Each entry is reported once after each start. */
+  observeRecord(database: Database, uuid: Uuid, record: Uint8Array): void {
+    if (
+      record.length < CROWDED_ENTRY_WRITERS * WRITER_BYTES_MIN ||
+      database.table.servers.length < CROWDED_ENTRY_WRITERS
+    )
+      return;
+    if (record.length < (this.#nextCheckBytes.get(uuid) ?? 0)) return;
+    const writers = writerCountOf(stateOfRecord(database, record));
+    const missing = CROWDED_ENTRY_WRITERS - writers;
+    if (this.#nextCheckBytes.size >= REMEMBERED_MAX) this.#nextCheckBytes.clear();
+    this.#nextCheckBytes.set(uuid, missing > 0 ? record.length + missing * WRITER_BYTES_MIN : Infinity);
+    if (missing > 0) return;
+    const message = `Entry ${uuid} has been written by ${writers} writers. It grows and becomes slower with each further one.`;
+    this.log.warn("entry_has_many_writers", message, { uuid, writers, remedy: REMEDY });
+  }
+}
