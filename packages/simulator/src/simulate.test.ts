@@ -31,3 +31,8 @@ test("a cluster of twelve nodes converges", async () => {
   const { plan } = await run({ seed: 5, nodes: 12, steps: 800 });
   expect(plan.nodes).toBe(12);
 });
+
+test("a disk that has used up its budget of writers is rolled back without its memory, and the nodes converge", async () => {
+  const { faults, plan } = await run({ seed: 14, alsoFaults: ["disk-rolled-back", "disk-cloned"] });
+  expect([plan.writerBudget, faults["forked-over-budget"]]).toEqual([2, 1]);
+});

@@ -125,7 +125,15 @@ const drawRollbacks = (rollback: ActionOf<"roll-back">, plan: Plan, random: Seed
       afterMs: index === 0 ? afterMs : 30,
       action: { kind: "write", node, seed: random.word() },
     }));
-  const actions = [atOnce({ kind: "photograph", node }), ...writesAfter(0)];
+  const reboot = { kind: "crash", node, inThe: "middle", afterEffects: 1, downMs: 50, unsynced: "lost" } as const;
+  // Only a run that allows for a fork may roll back a disk that has used up its budget of writers.
+  const reboots = Array.from({ length: plan.memorySnapshots ? (plan.writerBudget ?? 0) : 0 }, () => [
+    { afterMs: 200, action: { ...reboot, isSilent: false } },
+    ...writesAfter(0).slice(0, 1),
+    ...writesAfter(1_500).slice(0, 1),
+  ]).flat();
+  const photograph: TimedAction = { afterMs: reboots.length > 0 ? 500 : 0, action: { kind: "photograph", node } };
+  const actions = [...reboots, photograph, ...writesAfter(0)];
   for (let rounds = random.between(1, 3); rounds > 0; rounds -= 1) {
     actions.push({ afterMs: random.between(20, 600), action: { ...rollback, age: 0 } });
     if (random.chance(0.6))
