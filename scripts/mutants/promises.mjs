@@ -51,8 +51,8 @@ export const mutants = [
     suite: `${SCENARIO}/rollback.test.ts`,
     test: "both histories of a rolled-back node count once, even if a relay reaches the only witness first",
     file: `${REPLICA}/lineage/choose-writer.ts`,
-    find: "return newWriterUuid(database.random, database.serverUuid);",
-    replace: "return formerWriter;",
+    find: "newWriterUuid(database.random, database.serverUuid);",
+    replace: "formerWriter;",
   },
   {
     promise: "no write is lost",
