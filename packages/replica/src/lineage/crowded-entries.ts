@@ -24,10 +24,7 @@ export class CrowdedEntries {
 
   /** Checks a record that is being stored. Each entry is reported once after each start. */
   observeRecord(database: Database, uuid: Uuid, record: Uint8Array): void {
-    if (
-      record.length < CROWDED_ENTRY_WRITERS * WRITER_BYTES_MIN ||
-      database.table.servers.length < CROWDED_ENTRY_WRITERS
-    )
+    if (record.length < CROWDED_ENTRY_WRITERS * WRITER_BYTES_MIN || database.table.length < CROWDED_ENTRY_WRITERS)
       return;
     if (record.length < (this.#nextCheckBytes.get(uuid) ?? 0)) return;
     const writers = writerCountOf(stateOfRecord(database, record));

@@ -1,7 +1,6 @@
-import { claimedRows, differingRows, type PartedRuv, type Ruv, type RuvRow, type ServerUuid } from "@concordat/crdt";
+import { claimedRows, type PartedRuv, type Ruv, rowsEndingWith, type ServerUuid } from "@concordat/crdt";
 import type { SiteRights } from "@concordat/protocol";
 import type { Database } from "../../database/database.js";
-import { isServerOf } from "../../database/site-state.js";
 
 /*
  * A connection carries only the version vector rows that have changed. Between a full node and a site, those would be
@@ -10,27 +9,18 @@ import { isServerOf } from "../../database/site-state.js";
  * safe, because an earlier row only understates what the full node has. See section 13.9 of the protocol.
  */
 
-/**
- * Returns `earlier` with the current rows of the site's own writers, and of the writers in `named`.
- *
- * @param isDue selects further rows to raise.
- */
+/** Returns `earlier` with the current rows of the site's own writers, and of the writers in `named`. */
 export const raisedForSite = (
-  site: SiteRights,
+  { tag }: SiteRights,
   earlier: PartedRuv,
   current: PartedRuv,
   named: Iterable<ServerUuid>,
-  isDue?: (server: ServerUuid, row: RuvRow) => boolean,
 ): PartedRuv => {
-  const servers = new Set(named);
-  for (const [server, row] of differingRows(current, earlier))
-    if (isServerOf(site, server) || isDue?.(server, row)) servers.add(server);
-  return earlier.with(
-    [...servers].flatMap((server) => {
-      const row = current.get(server);
-      return row === undefined || row === earlier.get(server) ? [] : [[server, row] as const];
-    }),
-  );
+  const rows = [...named].flatMap((server) => {
+    const row = current.get(server);
+    return row ? [[server, row] as const] : [];
+  });
+  return earlier.with([...rows, ...rowsEndingWith(current, tag)]);
 };
 
 /** A connection on which a full node supplies a site. */
