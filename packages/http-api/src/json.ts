@@ -29,7 +29,7 @@ export type { Filter } from "./filter/filter.js";
 export { FilterError } from "./filter/filter-error.js";
 export { filterParameter } from "./filter/filter-parameter.js";
 export { filterPredicate } from "./filter/filter-predicate.js";
-export { parseFilter } from "./filter/parse-filter.js";
+export { parseFilter, parseSortKeys } from "./filter/parse-filter.js";
 export { certificateConditions, type KnownCertificates } from "./health/certificate-conditions.js";
 export type { Condition, Severity } from "./health/condition.js";
 export {

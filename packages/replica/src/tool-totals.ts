@@ -1,16 +1,14 @@
 import type { Attributes } from "./api/entry.js";
-import type { EntryKind } from "./api/entry-kinds.js";
 import type { Where } from "./api/query.js";
 import type { Replica } from "./api/replica.js";
-import { ReplicaError } from "./api/replica-error.js";
 import type { Schema } from "./api/schema.js";
-import { compareGroups, type Group, GroupTotals } from "./query/group-totals.js";
-import type { ParsedQuery } from "./query/parsed-query.js";
-import type { Queries } from "./query/queries.js";
+import type { FilterCondition } from "./filter/filter-condition.js";
+import { attributeNamed, valueNamed } from "./filter/named-values.js";
+import { runFilter } from "./filter/run-filter.js";
+import { compareGroups, expectExactSum, type Group, GroupTotals } from "./query/group-totals.js";
+import type { MatchSink } from "./query/match-sink.js";
 import { type GroupingOptions, groupingOf } from "./query/totals-query.js";
 import type { ReplicaHandle } from "./replica-handle.js";
-import { attributesByKind } from "./tool-calls.js";
-import { isOfKind } from "./view/kind-view.js";
 
 /**
  * The options of `totalsOfEntries`.
@@ -23,13 +21,15 @@ export interface EntryTotalsOptions {
   /** The attribute to aggregate. */
   readonly of?: string | undefined;
   readonly by: readonly GroupingOptions[];
-  /** Selects the entries. By default, all entries count. */
+  /** Selects the entries, and lets the query engine choose an index. */
+  readonly condition?: FilterCondition | undefined;
+  /** Selects the entries with a function, which is called for every entry. By default, all entries count. */
   readonly filter?:
     | {
         readonly accepts: (attributes: Attributes) => boolean;
         /** The attributes that `accepts` reads, or `undefined` if it may read any. */
         readonly names: readonly string[] | undefined;
-        /** Returns conditions that every accepted entry meets, so that an index can find the candidates. */
+        /** @deprecated This function is no longer called. */
         readonly impliedWhere: (schema: Schema, isOfKind: boolean) => Where;
       }
     | undefined;
@@ -38,86 +38,36 @@ export interface EntryTotalsOptions {
 }
 
 /**
- * Computes totals over the attributes that `attributesByKind` returns, for tools that do not know the application's
- * schema. It reads one snapshot in one pass, and uses indexes where they give the same result. The groups are sorted by
- * their values.
+ * Computes totals for tools that do not know the application's schema. Names mean the same as in a filter. It reads one
+ * snapshot in one pass, and uses indexes where they give the same result. The groups are sorted by their values.
  *
- * @throws ReplicaError `invalid_argument` for too many groups, an unknown time zone, or a period of a value that is not
- * a date.
+ * @throws ReplicaError `invalid_argument` for too many groups, an unknown time zone, a period of a value that is not a
+ * date, or a sum of integers that is too large to be exact.
  * @internal
  */
 export const totalsOfEntries = async (replica: Replica, options: EntryTotalsOptions): Promise<readonly Group[]> => {
-  const { kinds = {}, queries } = replica as Partial<ReplicaHandle>;
-  const { filter, groupsMax, of } = options;
-  const kind = options.kind === undefined ? undefined : kinds[options.kind]?.kind;
+  const { filter, groupsMax, kind, of } = options;
   const by = options.by.map(groupingOf);
-  const createTotals = (): GroupTotals => new GroupTotals(of, by, groupsMax);
-
-  const names = namesRead(options);
-  const isQueryable =
-    queries &&
-    names &&
-    (kind ? await isConvertedByKind(queries, kind, names) : !Object.keys(kinds).length || !names.length);
-  const queried = isQueryable ? await byQuery(queries, kind, names, filter, createTotals) : undefined;
-  return [...(queried ?? (await byFullScan(replica, kind, filter, createTotals()))).all].sort(compareGroups);
+  const names = [...by.map(({ attribute }) => attribute), ...(of === undefined ? [] : [of])];
+  const parts: FilterCondition[] = [
+    ...(options.condition ? [options.condition] : []),
+    ...(filter ? [{ kind: "predicate", accepts: filter.accepts, names: filter.names } as const] : []),
+  ];
+  const condition = parts.length > 1 ? ({ kind: "and", parts } as const) : parts[0];
+  return runFilter((replica as ReplicaHandle).queries, { kind, condition }, async (query, { schema }, own) => {
+    const totals = new GroupTotals(of, by, groupsMax);
+    await query.scan(names, names.some((name) => name.includes(".")) ? withNestedNames(totals, names) : totals);
+    if (of !== undefined)
+      for (const { total } of totals.all)
+        expectExactSum(total, of, (attributeNamed(own, of)?.rules ?? schema[of])?.type);
+    return [...totals.all].sort(compareGroups);
+  });
 };
 
-type Filter = EntryTotalsOptions["filter"];
-
-const namesRead = ({ by, filter, of }: EntryTotalsOptions): readonly string[] | undefined => {
-  const filtered = filter ? filter.names : [];
-  return (
-    filtered && [...new Set([...filtered, ...by.map(({ attribute }) => attribute), ...(of === undefined ? [] : [of])])]
-  );
-};
-
-/** Tools also see undeclared attributes and values of the wrong type, which a query of the kind omits. */
-const isConvertedByKind = async (queries: Queries, kind: EntryKind, names: readonly string[]): Promise<boolean> =>
-  names.every((name) => kind.attributes.has(name)) && (names.length === 0 || !(await queries.mayHaveInvalid()));
-
-/** Returns `undefined` if the indexes cannot be used at the moment. */
-const byQuery = async (
-  queries: Queries,
-  kind: EntryKind | undefined,
-  names: readonly string[],
-  filter: Filter,
-  createTotals: () => GroupTotals,
-): Promise<GroupTotals | undefined> => {
-  try {
-    if (filter === undefined) return await queries.scan(queries.parsed({}, kind), names, createTotals);
-    const { totals } = await queries.scan(narrowed(queries, kind, filter), names, () => {
-      const totals = createTotals();
-      return { totals, add: (attributes: Attributes) => filter.accepts(attributes) && totals.add(attributes) };
-    });
-    return totals;
-  } catch (error) {
-    if (error instanceof ReplicaError && error.code === "not_indexed") return undefined;
-    throw error;
-  }
-};
-
-const narrowed = (queries: Queries, kind: EntryKind | undefined, filter: NonNullable<Filter>): ParsedQuery => {
-  try {
-    const where = filter.impliedWhere((kind ?? queries.constraints).schema, kind !== undefined);
-    return queries.parsed({ where }, kind);
-  } catch (error) {
-    // A filter may compare with a value of the wrong type, which `where` rejects.
-    if (error instanceof ReplicaError) return queries.parsed({}, kind);
-    throw error;
-  }
-};
-
-const byFullScan = async (
-  replica: Replica,
-  kind: EntryKind | undefined,
-  filter: Filter,
-  totals: GroupTotals,
-): Promise<GroupTotals> => {
-  const visible = attributesByKind(replica);
-  for await (const entry of replica.entries()) {
-    if (kind && !isOfKind(entry, kind)) continue;
-    const attributes = visible(entry);
-    if (filter?.accepts(attributes) ?? true) totals.add(attributes);
-  }
-  return totals;
-};
+/** Gives `totals` the value of each name as if it were an attribute. */
+const withNestedNames = (totals: GroupTotals, names: readonly string[]): MatchSink => ({
+  add: (attributes) => {
+    const values = names.map((name) => [name, valueNamed(attributes, name)] as const);
+    totals.add(Object.fromEntries(values.filter(([, value]) => value !== undefined)) as Attributes);
+  },
+});

@@ -66,6 +66,29 @@ describe("concordat entry", () => {
     expect(JSON.parse(filtered.stdout).attributes).toEqual({ name: "two" });
   });
 
+  it("lists, counts, explains and totals the entries of a kind", async () => {
+    const node = await startedNode();
+    await node.run("schema", "set", "order.shop", "type=string");
+    await node.run("schema", "set", "order.issued", "type=string", "format=day");
+    await node.put({ kind: "refund", shop: "north", issued: "2026-02-01", cents: 1 });
+    await node.put({ kind: "order", shop: "north", issued: "2026-01-31", cents: 20 });
+    await node.put({ kind: "order", shop: "north", issued: "2026-02-01", cents: 300 });
+    const orders = (command: string, ...options: string[]) => node.run("entry", command, "--kind", "order", ...options);
+
+    const listed = await orders("list", "--order-by", "shop,-@createdAt", "--limit", "1", "--total", "--json");
+    expect(JSON.parse(listed.stdout).attributes.cents).toBe(300);
+    expect(listed.stderr).toContain("Total: 2");
+    const plan = await orders("list", "--filter", 'shop eq "north"', "--explain");
+    expect(plan.stdout).toContain("concordat schema set order.shop index");
+    const totals = await orders("totals", "--of", "cents", "--by", "shop", "issued", "--per", "month");
+    expect(totals.stdout.split("\n").map((line) => line.split(/ +/).join())).toEqual([
+      "shop,issued,COUNT,SUM,MIN,MAX",
+      "north,2026-01,1,20,20,20",
+      "north,2026-02,1,300,300,300",
+      "",
+    ]);
+  });
+
   it("sorts entries by an ordered attribute", async () => {
     const node = await createNode();
     await node.editConfig((text) => `${text}\n[attributes.size]\nordered = true\n`);

@@ -11,14 +11,13 @@ import {
 import type { DaemonClient, DaemonRequest } from "../client/daemon-client.js";
 import { readText } from "../client/typed-text.js";
 import type { Answer } from "../terminal/answer.js";
-import { printable } from "../terminal/printable.js";
 import { TIME_HELP, typedTime } from "../terminal/typed-time.js";
 import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
-import { type EntryTable, entryTable } from "./entry-table.js";
+import { addList } from "./entry-list.js";
+import { addTotals } from "./entry-totals.js";
 import { statusWithHistory } from "./history-filter.js";
 import { readServerNames } from "./server-names.js";
-import { unreadText } from "./unread-text.js";
 
 export const addEntry = (program: Command): void => {
   const entry = program
@@ -30,6 +29,7 @@ export const addEntry = (program: Command): void => {
   addPatch(entry);
   addDelete(entry);
   addList(entry);
+  addTotals(entry);
 };
 
 const addGet = (entry: Command): void => {
@@ -105,59 +105,6 @@ const addDelete = (entry: Command): void => {
     await withDaemon((daemon) => daemon.json({ method: "DELETE", path: pathOf(uuid) }));
     return { json: [{ deleted: uuid }], says: [`Deleted ${uuid}`] };
   });
-};
-
-interface EntryPageJson {
-  readonly entries: readonly EntryJson[];
-  readonly next?: string;
-}
-
-const addList = (entry: Command): void => {
-  const command = entry
-    .command("list")
-    .description(
-      "List entries, ordered by UUID or by an attribute. Prints a table on a terminal, and one UUID with its JSON attributes per line to a pipe.",
-    )
-    .option("--filter <filter>", `List only matching entries, such as 'title sw "hel" and tags pr'.`)
-    .option(
-      "--sort <attribute>",
-      "Sort by an attribute. Prefix it with - for descending order. Entries without the attribute are omitted.",
-    )
-    .option("--limit <count>", "The maximum number of entries to print.", "100")
-    .option("--cursor <cursor>", "Continue from where the previous page ended.");
-  const example = `concordat entry list --filter 'title eq "hello"' --limit 10`;
-  defineCommand(command, example, async ({ terminal, withDaemon }, options) => {
-    const query = new URLSearchParams();
-    for (const name of ["filter", "sort", "limit", "cursor"] as const)
-      if (options[name] !== undefined) query.set(name, options[name]);
-    const { entries, next } = await withDaemon((daemon) =>
-      daemon.json<EntryPageJson>({ method: "GET", path: `/v1/entries?${query}` }),
-    );
-    const line = ({ uuid, attributes, unread }: EntryJson): string =>
-      `${uuid}  ${JSON.stringify(attributes)}${unreadText(unread)}`;
-    const sorted = options.sort?.replace(/^-/, "");
-    const notes = [
-      ...(sorted === undefined ? [] : [`Entries without ${sorted} are omitted.`]),
-      ...(next === undefined ? [] : [`There are more entries. For the next page, add --cursor ${next}`]),
-    ];
-    const { width } = terminal.style;
-    if (width === undefined) return { json: entries, lines: entries.map(line), notes };
-    if (entries.length === 0) return { json: [], says: ["No entries found."], notes };
-    const table = entryTable(entries, width, sorted);
-    return { json: entries, lines: table.lines, says: shorteningNotes(table), notes };
-  });
-};
-
-const OMITTED_NAMES_MAX = 5;
-
-const shorteningNotes = ({ omitted, isTruncated }: EntryTable): string[] => {
-  if (omitted.length === 0 && !isTruncated) return [];
-  const names = omitted.slice(0, OMITTED_NAMES_MAX).map(printable).join(", ");
-  const more = omitted.length > OMITTED_NAMES_MAX ? ` and ${omitted.length - OMITTED_NAMES_MAX} more` : "";
-  return [
-    ...(omitted.length === 0 ? [] : [`Not shown: ${names}${more}.`]),
-    "For the complete values, add --json or run: concordat entry get UUID",
-  ];
 };
 
 const write = async ({ withDaemon }: CommandContext, request: DaemonRequest): Promise<Answer> => {

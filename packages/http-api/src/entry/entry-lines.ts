@@ -1,19 +1,33 @@
 import { entryToJson, isoMicros, valueToJson } from "@concordat/json";
 import { PlainJson } from "@concordat/protocol";
-import { attributesByKind, type Entry, type EntryVisitor, type Replica, visitEntries } from "@concordat/replica";
+import { type Entry, type EntryVisitor, entryMatcher, type Replica, visitEntries } from "@concordat/replica";
 import type { Filter } from "../filter/filter.js";
-import { filterPredicate } from "../filter/filter-predicate.js";
+import { filterCondition } from "../filter/filter-condition.js";
+import { queryProblem } from "../filter/filter-parameter.js";
 
 /**
  * Lines are batched into chunks of this size, because writing each line separately would cost more than producing it.
  */
 const CHUNK_BYTES = 64 * 1024;
 
-/** Streams entries as NDJSON in UUID order. Each chunk contains only complete lines. */
-export async function* entryLines(replica: Replica, filter: Filter | undefined): AsyncGenerator<Uint8Array> {
-  const shown = attributesByKind(replica);
-  const accepts = filter && filterPredicate(filter);
-  const lines = new EntryLines(accepts && ((entry) => accepts(shown(entry))));
+/**
+ * Streams entries as NDJSON in UUID order. Each chunk contains only complete lines.
+ *
+ * @throws Problem `invalid_parameter` for a filter that cannot be run, before the stream starts.
+ */
+export const entryLines = (replica: Replica, filter: Filter | undefined): AsyncGenerator<Uint8Array> => {
+  try {
+    return matchingLines(replica, filter && entryMatcher(replica, filterCondition(filter)));
+  } catch (error) {
+    throw queryProblem(error);
+  }
+};
+
+async function* matchingLines(
+  replica: Replica,
+  createTest: ReturnType<typeof entryMatcher> | undefined,
+): AsyncGenerator<Uint8Array> {
+  const lines = new EntryLines(await createTest?.());
   for await (const _ of visitEntries(replica, lines)) if (lines.length >= CHUNK_BYTES) yield lines.take();
   if (lines.length > 0) yield lines.take();
 }

@@ -14,7 +14,7 @@ const KIND = "kind";
 /** The maximum number of distinct kinds in one page. */
 const KINDS_MAX = 1_000;
 
-/** Restricts a filter to one kind. The filter's own conditions come first, so that an index can serve them. */
+/** Restricts a filter to one kind. */
 export const ofKind = (kind: string, filter: Filter | undefined): Filter => {
   const isOfKind: Filter = { kind: "compare", path: KIND, operator: "eq", operand: kind };
   return filter ? { kind: "and", filters: [filter, isOfKind] } : isOfKind;

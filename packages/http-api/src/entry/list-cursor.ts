@@ -10,10 +10,25 @@ export const decodeListCursor = (cursor: string): Uuid => {
   const bytes = Buffer.from(cursor, "base64url");
   const isOurs = bytes.length === 1 + UUID_BYTES && bytes[0] === FORMAT && bytes.toString("base64url") === cursor;
   if (isOurs) return uuidFromBytes<Uuid>(bytes, 1);
-  throw new Problem(
+  throw invalidCursor();
+};
+
+export const invalidCursor = (cause?: unknown): Problem =>
+  new Problem(
     "invalid_cursor",
-    "The cursor was not issued by this API. Use the `next` value of the previous page, or omit it to start over.",
+    "The cursor was not issued for this listing. Use the `next` value of the previous page, or omit it to start over.",
+    { cause },
   );
+
+/** Versions up to 0.5.0 began the cursors among the entries without a sort value with this character. */
+export const AMONG_MISSING = ".";
+
+/** Decodes such a cursor. It ends with a UUID, unless it points to the first of those entries. */
+export const decodeMissingCursor = (cursor: string): Uuid | undefined => {
+  if (cursor === AMONG_MISSING) return undefined;
+  const bytes = Buffer.from(cursor.slice(AMONG_MISSING.length), "base64url");
+  if (bytes.length <= UUID_BYTES || bytes.length > 2 + UUID_BYTES) throw invalidCursor();
+  return uuidFromBytes<Uuid>(bytes, bytes.length - UUID_BYTES);
 };
 
 const FORMAT = 1;

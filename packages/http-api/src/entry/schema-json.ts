@@ -31,6 +31,7 @@ const kindToJson = ({ schema, defaults, targets }: DeclaredKind): SchemaJson["at
 const rulesToJson = ({ merge = "register", type, ...rules }: AttributeSchema): AttributeRulesJson => ({
   merge: typeof merge === "string" ? merge : merge.name,
   ...(typeof type === "string" && { type }),
+  ...(rules.format && { format: rules.format }),
   ...Object.fromEntries(RULES.filter((rule) => rules[rule] === true).map((rule) => [rule, true])),
   ...(rules.belongs && { belongs: true }),
   ...(rules.history === false && { history: false }),

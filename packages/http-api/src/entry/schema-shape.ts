@@ -12,6 +12,7 @@ const attributeRulesShape = shape({
     v.description("How concurrent writes are merged: register, set, map, counter, or a custom merge type."),
   ),
   type: v.exactOptional(v.string()),
+  format: v.exactOptional(v.pipe(v.string(), v.description("`day` if the strings are days, such as 2026-02-01."))),
   unique: rule,
   reference: rule,
   index: rule,

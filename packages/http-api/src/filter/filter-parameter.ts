@@ -1,8 +1,8 @@
 import { Problem } from "@concordat/json";
-import { ReplicaError, searchTest } from "@concordat/replica";
+import { ReplicaError, type SortKey, searchTest } from "@concordat/replica";
 import type { Filter } from "./filter.js";
 import { FilterError } from "./filter-error.js";
-import { parseFilter } from "./parse-filter.js";
+import { parseFilter, parseSortKeys } from "./parse-filter.js";
 
 /**
  * Combines the `filter` and `search` parameters into one filter. Throws the problem `invalid_filter` for a syntax
@@ -29,12 +29,28 @@ export const filterParameter = (text: string): Filter => {
   }
 };
 
+/** Parses the `orderBy` parameter. Throws the problem `invalid_parameter` for a syntax error. */
+export const orderParameter = (text: string): SortKey[] => {
+  try {
+    return parseSortKeys(text);
+  } catch (error) {
+    if (!(error instanceof FilterError)) throw error;
+    throw new Problem("invalid_parameter", `Invalid orderBy: ${error.message}.`, { cause: error });
+  }
+};
+
+/** Converts the errors of the query engine that are the client's fault to the problem `invalid_parameter`. */
+export const queryProblem = (error: unknown): unknown =>
+  error instanceof ReplicaError && (error.code === "invalid_argument" || error.code === "not_indexed")
+    ? new Problem("invalid_parameter", error.message, { cause: error })
+    : error;
+
 /** @throws Problem `invalid_parameter` if the search is too long */
 const searchParameter = (words: string): Filter => {
   try {
     searchTest(words);
     return { kind: "search", words };
   } catch (error) {
-    throw error instanceof ReplicaError ? new Problem("invalid_parameter", error.message, { cause: error }) : error;
+    throw queryProblem(error);
   }
 };

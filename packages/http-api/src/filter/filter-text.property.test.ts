@@ -20,6 +20,10 @@ const filterText = (filter: Filter): string => {
       return `${pathText(filter.path)} pr`;
     case "search":
       throw new Error("the grammar has no search");
+    case "reference":
+      return `${pathText(filter.path)}[${filterText(filter.filter)}]`;
+    case "meta":
+      return `@${filter.field} ${filter.operator} ${operandText(filter.operand)}`;
     case "compare":
       return `${pathText(filter.path)} ${filter.operator} ${operandText(filter.operand)}`;
   }

@@ -40,7 +40,10 @@ describe("parseFilter", () => {
     ["title co 5", 10, "co requires a string"],
     ["title gt true", 10, "gt requires a string or a number"],
     ["title eq 1e999", 10, "too large"],
-    ['emails[type eq "work"]', 7, "expected an operator"],
+    ['emails[type eq "work")', 22, 'expected "and", "or" or "]"'],
+    ['@id eq "x"', 1, "expected @uuid"],
+    ['@uuid sw "x"', 7, "expected an operator"],
+    ["@createdAt gt 5", 15, "requires a string"],
     ['title eq "\\q"', 10, "expected a valid JSON string"],
   ])("rejects the filter %s at character %i", (text, position, message) => {
     expect(() => parseFilter(text)).toThrow(expect.objectContaining({ position }));

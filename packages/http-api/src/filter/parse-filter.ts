@@ -1,9 +1,10 @@
-import type { Comparison, Filter, FilterOperand } from "./filter.js";
+import type { SortKey } from "@concordat/replica";
+import type { Comparison, Filter, FilterOperand, MetaField } from "./filter.js";
 import { FilterError } from "./filter-error.js";
 
 /** The maximum length of a filter, in UTF-16 code units. */
 export const FILTER_CHARACTERS_MAX = 8_192;
-/** The maximum nesting depth of parentheses. */
+/** The maximum nesting depth of parentheses and brackets. */
 export const FILTER_DEPTH_MAX = 32;
 
 /**
@@ -11,7 +12,8 @@ export const FILTER_DEPTH_MAX = 32;
  *
  *     or     = and *("or" and)
  *     and    = term *("and" term)
- *     term   = ["not"] "(" or ")" / path "pr" / path operator operand
+ *     term   = ["not"] "(" or ")" / path "pr" / path operator operand / path "[" or "]" / meta operator string
+ *     meta   = "@uuid" / "@createdAt" / "@modifiedAt"
  *     path   = attribute name, with dots into maps; in double quotes unless it has only letters, digits and _ $ . : -
  *
  * Operators and keywords are case-insensitive, but attribute names are case-sensitive. Operands are JSON values.
@@ -28,6 +30,18 @@ export const parseFilter = (text: string): Filter => {
   return filter;
 };
 
+/**
+ * Parses a list of sort keys, such as `shop,-"unit price",-@createdAt`. Names are written as in a filter.
+ *
+ * @throws FilterError if the list is invalid
+ * @internal
+ */
+export const parseSortKeys = (text: string): SortKey[] => new FilterParser(text).sortKeys();
+
+const META = /@(uuid|createdAt|modifiedAt)(?![\p{L}\p{M}\p{N}_$.:-])/uy;
+const MINUS = /-/y;
+const COMMA = /\s*,/y;
+const BRACKET = /\s*(?=\[)/y;
 const SPACE = /\s*/y;
 const NAME = /[\p{L}\p{N}_$][\p{L}\p{M}\p{N}_$.:-]*/uy;
 const WORD = /[A-Za-z]+(?![\p{L}\p{M}\p{N}_$.:-])/uy;
@@ -56,6 +70,19 @@ class FilterParser {
     if (this.#offset < this.#text.length) throw this.#error('expected "and", "or" or the end of the filter');
   }
 
+  sortKeys(): SortKey[] {
+    const keys: SortKey[] = [];
+    do {
+      this.#take(SPACE);
+      const direction = this.#take(MINUS) ? "desc" : "asc";
+      const meta = this.#meta();
+      keys.push(meta ? { meta, direction } : { attribute: this.#path("an attribute name"), direction });
+    } while (this.#take(COMMA));
+    this.#take(SPACE);
+    if (this.#offset < this.#text.length) throw this.#error('expected "," or the end of the list');
+    return keys;
+  }
+
   #chain(kind: "and" | "or", next: () => Filter): Filter {
     const first = next();
     const filters = [first];
@@ -67,22 +94,45 @@ class FilterParser {
     this.#take(SPACE);
     if (this.#take(NEGATION)) return { kind: "not", filter: this.#group(depth + 1) };
     if (this.#text[this.#offset] === "(") return this.#group(depth + 1);
-    return this.#comparison();
+    const field = this.#meta();
+    if (field) return this.#metaComparison(field);
+    const path = this.#path('an attribute name, "not" or "("');
+    if (this.#take(BRACKET)) return { kind: "reference", path, filter: this.#group(depth + 1, "]") };
+    return this.#comparison(path);
   }
 
-  #group(depth: number): Filter {
+  #group(depth: number, end = ")"): Filter {
     if (depth > FILTER_DEPTH_MAX)
       throw this.#error(`parentheses can be nested at most ${FILTER_DEPTH_MAX} levels deep`);
     this.#offset += 1;
     const filter = this.disjunction(depth);
     this.#take(SPACE);
-    if (this.#text[this.#offset] !== ")") throw this.#error('expected "and", "or" or ")"');
+    if (this.#text[this.#offset] !== end) throw this.#error(`expected "and", "or" or "${end}"`);
     this.#offset += 1;
     return filter;
   }
 
-  #comparison(): Filter {
-    const path = this.#path();
+  #meta(): MetaField | undefined {
+    if (this.#text[this.#offset] !== "@") return undefined;
+    const name = this.#take(META);
+    if (name) return name[1] as MetaField;
+    throw this.#error("expected @uuid, @createdAt, @modifiedAt, or an attribute name in double quotes");
+  }
+
+  #metaComparison(field: MetaField): Filter {
+    this.#take(SPACE);
+    const start = this.#offset;
+    const operator = this.#take(WORD)?.[0].toLowerCase();
+    if (!isComparison(operator) || operator === "co" || operator === "sw" || operator === "ew")
+      throw this.#error("expected an operator: eq, ne, gt, ge, lt or le", start);
+    this.#take(SPACE);
+    const operandStart = this.#offset;
+    const operand = this.#json();
+    if (typeof operand !== "string") throw this.#error(`@${field} requires a string`, operandStart);
+    return { kind: "meta", field, operator, operand };
+  }
+
+  #comparison(path: string): Filter {
     this.#take(SPACE);
     const start = this.#offset;
     const operator = this.#take(WORD)?.[0].toLowerCase();
@@ -91,13 +141,13 @@ class FilterParser {
     return { kind: "compare", path, operator, operand: this.#operand(operator) };
   }
 
-  #path(): string {
+  #path(expected: string): string {
     const start = this.#offset;
     const quoted = this.#take(STRING);
     if (quoted) return this.#unquote(quoted[0], start);
     const name = this.#take(NAME);
     if (name) return name[0];
-    throw this.#error('expected an attribute name, "not" or "("');
+    throw this.#error(`expected ${expected}`);
   }
 
   #operand(operator: Comparison): FilterOperand {

@@ -1,3 +1,4 @@
+import { schemaReference } from "@concordat/json";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { answer, BY, inHeader, inPath, inQuery, operation, WRITE_HEADERS } from "./operation.js";
 
@@ -10,11 +11,12 @@ const ONE_ENTRY = [
   ),
 ];
 
-const FILTER = `A SCIM filter (RFC 7644, section 3.4.2.2) without \`[…]\`, such as \`title sw "he" and (tags eq "new" or not (hits gt 3))\`.
+const FILTER = `A SCIM filter (RFC 7644, section 3.4.2.2), such as \`title sw "he" and (tags eq "new" or not (hits gt 3))\`.
 The operators are eq, ne, co, sw, ew, gt, ge, lt, le and pr, combined with and, or, not and parentheses. Attribute names are
 case-sensitive, use dots to reach into maps, and need double quotes if they contain other characters. Operands are JSON
-values. An array matches if any element matches. \`ne\` is the negation of \`eq\`, and \`eq null\` matches a missing value. An index
-is used if the filter is an \`eq\` on an indexed attribute, or an \`and\` that contains one. Otherwise all entries are scanned.`;
+values. An array matches if any element matches. \`ne\` is the negation of \`eq\`, and \`eq null\` matches a missing value.
+\`customer[town eq "Bern"]\` filters by a referenced entry. \`@uuid\`, \`@createdAt\` and \`@modifiedAt\` are the entry's metadata.
+For a declared date, a complete time with an offset is compared as an instant.`;
 
 const SEARCH =
   "Words to search for in the strings, numbers and dates of an entry, ignoring case and accents. At most 100 different words are accepted. This scans the entries, so a page may end early with `searched` and `next`.";
@@ -41,7 +43,7 @@ export const entryPaths = {
     }),
     get: operation({
       operationId: "listEntries",
-      summary: "List entries, in UUID order or sorted by an attribute",
+      summary: "List entries, in UUID order or sorted",
       parameters: [
         inQuery("filter", FILTER, { type: "string", maxLength: 8192 }),
         inQuery("search", SEARCH, { type: "string", maxLength: 8192 }),
@@ -61,23 +63,33 @@ export const entryPaths = {
         ),
         inQuery(
           "sort",
-          "The attribute to sort by. Unless it is `ordered`, each page scans all matching entries. Prefix it with `-` for descending order. Entries without the attribute are omitted by default. Comparisons on ordered attributes in `filter` then use their indexes.",
+          "The name of one attribute to sort by, taken literally. Prefix it with `-` for descending order. Unless an index has that order, each page scans all matching entries.",
+        ),
+        inQuery(
+          "orderBy",
+          'Comma-separated sort keys, such as `shop,-"unit price",-@createdAt`. Names are written as in a filter, and `-` means descending order. Cannot be combined with `sort`.',
         ),
         inQuery(
           "missing",
-          "With `last`, the entries without a value for `sort` follow all others, in either direction.",
+          "With `last`, the entries without a value for the first sort key follow all others, in either direction. The default is `omit`, except for a required attribute of the kind.",
           {
             type: "string",
             enum: ["omit", "last"],
           },
         ),
         inQuery("cursor", "The `next` value of the previous page, for pagination."),
+        inQuery("total", "Also count the entries on all pages.", { type: "boolean" }),
+        inQuery("explain", "Return the query plan instead of entries.", { type: "boolean" }),
         inQuery(
           "uuids",
           `Return the existing entries with these comma-separated UUIDs, in the given order. Accepts at most ${HTTP_LIMITS.uuidsMax} UUIDs, and cannot be combined with other parameters.`,
         ),
       ],
-      answers: { "200": answer("A page of entries.", "EntryPage") },
+      answers: {
+        "200": answer("A page of entries, or the plan with `explain=true`.", {
+          anyOf: [schemaReference("EntryPage"), schemaReference("EntryPlan")],
+        }),
+      },
       problems: ["invalid_filter", "invalid_cursor", "invalid_parameter", "invalid_uuid"],
     }),
   },

@@ -1,4 +1,5 @@
 import { HTTP_LIMITS } from "../request/http-limits.js";
+import { PERIODS } from "../routes/totals-json.js";
 import { answer, BY, inHeader, inPath, inQuery, operation, WRITE_HEADERS } from "./operation.js";
 
 const TEXT = { type: "string" };
@@ -62,13 +63,16 @@ export const schemaPaths = {
         }),
         inQuery(
           "per",
-          "Groups the dates of the last grouping attribute by calendar period. A week is named by its Monday.",
+          "Groups the dates, days or timestamps of the last grouping attribute by calendar period. A week is named by its Monday.",
           {
             type: "string",
-            enum: ["day", "week", "month"],
+            enum: PERIODS,
           },
         ),
-        inQuery("timeZone", "The IANA time zone of the periods, such as `Europe/Zurich`. The default is UTC."),
+        inQuery(
+          "timeZone",
+          "The IANA time zone of the periods, such as `Europe/Zurich`. The default is UTC. Days and timestamps without an offset stay in their own period.",
+        ),
         inQuery("kind", "Include only entries of this kind."),
         inQuery("filter", "A filter, as in `GET /v1/entries`."),
         inQuery("search", "Search words, as in `GET /v1/entries`."),

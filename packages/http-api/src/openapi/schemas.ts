@@ -18,6 +18,7 @@ import {
   conflictSideShape,
   resolvedConflictShape,
 } from "../conflict/conflict-shape.js";
+import { entryPlanShape } from "../entry/plan-shape.js";
 import { kindPageShape, schemaShape, totalsShape } from "../entry/schema-shape.js";
 import {
   deletedPageShape,
@@ -63,6 +64,7 @@ const FROM_SHAPES = toJsonSchemaDefs(
   {
     Entry: entryShape,
     EntryPage: entryPageShape,
+    EntryPlan: entryPlanShape,
     Schema: schemaShape,
     KindPage: kindPageShape,
     Totals: totalsShape,

@@ -43,4 +43,10 @@ export const limitOf = (text: string | undefined, max: number): number => {
   throw invalidParameter(`limit must be an integer from 1 to ${max}, but got ${JSON.stringify(text.slice(0, 60))}.`);
 };
 
+/** Parses a parameter that is `true` or `false`. It is false if it is omitted. */
+export const flagOf = (name: string, text: string | undefined): boolean => {
+  if (text === undefined || text === "true" || text === "false") return text === "true";
+  throw invalidParameter(`${name} must be true or false, but got ${JSON.stringify(text.slice(0, 60))}.`);
+};
+
 export const invalidParameter = (detail: string): Problem => new Problem("invalid_parameter", detail);

@@ -1,12 +1,12 @@
 import type { EntryJson } from "@concordat/json";
-import { ReplicaError } from "@concordat/replica";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { listPage } from "../entry/list-page.js";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
 
 interface Page {
   readonly entries: readonly EntryJson[];
   readonly next?: string;
+  readonly searched?: number;
 }
 
 const list = async ({ send }: ApiUnderTest, parameters: Readonly<Record<string, string>>): Promise<Page> => {
@@ -71,20 +71,18 @@ describe("listing", () => {
   it("uses an index if part of the filter is indexed", async () => {
     const api = await openApi({ attributes: { number: { index: true } } });
     await fill(api, 300);
-    const [all, find] = [vi.spyOn(api.replica, "list"), vi.spyOn(api.replica, "find")];
-    const { entries, next } = await list(api, { filter: "odd eq true and number eq 7" });
+    const { entries, next, searched } = await list(api, { filter: "odd eq true and number eq 7" });
     expect(entries.map(({ attributes }) => attributes.number)).toEqual([7]);
-    expect(next).toBeUndefined();
-    expect((await list(api, { filter: "number eq 7 and odd eq false" })).entries).toEqual([]);
-    expect([all.mock.calls.length, find.mock.calls.length]).toEqual([0, 2]);
-    await list(api, { filter: "odd eq true or number eq 7" });
-    expect([all.mock.calls.length > 0, find.mock.calls.length]).toEqual([true, 2]);
+    expect([next, searched]).toEqual([undefined, 1]);
+    expect(await list(api, { filter: "number eq 7 and odd eq false" })).toEqual({ entries: [], searched: 1 });
+    expect((await list(api, { filter: "number eq 8 or number eq 7" })).searched).toBe(2);
+    expect((await list(api, { filter: "text pr or number eq 7" })).searched).toBe(300);
   });
 
   it("falls back to a full scan if the index has been removed", async () => {
     const api = await openApi({ attributes: { number: { index: true } } });
     await fill(api, 3);
-    vi.spyOn(api.replica, "find").mockRejectedValue(new ReplicaError("not_indexed", "no more"));
+    await api.replica.setSchema({});
     expect((await list(api, { filter: "number eq 1" })).entries).toHaveLength(1);
   });
 
@@ -93,7 +91,6 @@ describe("listing", () => {
       attributes: { due: { type: "date", ordered: true }, title: { type: "string", ordered: true } },
     });
     for (let day = 1; day <= 9; day += 1) await api.replica.create({ title: `t${9 - day}`, due: `2026-01-0${day}` });
-    const all = vi.spyOn(api.replica, "list");
     const dues = async (query: Record<string, string>): Promise<unknown[]> => {
       const { entries, next } = await list(api, query);
       return [
@@ -107,7 +104,7 @@ describe("listing", () => {
     expect(await dues({ sort: "-due", filter: `${early} and title gt "t6"`, limit: "1" })).toEqual([second, first]);
     expect(await dues({ sort: "title", filter: early })).toEqual([third, second, first]);
     expect(await dues({ sort: "due", filter: "title gt 6" })).toEqual([]);
-    expect(all).not.toHaveBeenCalled();
+    expect((await list(api, { sort: "due", filter: early })).searched).toBe(3);
     for (const [query, code] of [
       [`search=${"a".repeat(8_193)}`, "invalid_parameter"],
       ["sort=-", "invalid_parameter"],
@@ -152,6 +149,16 @@ describe("listing", () => {
     ["limit=10001", "invalid_parameter"],
     ["limit=1&limit=2", "invalid_parameter"],
     ["filters=a", "invalid_parameter"],
+    ["total=yes", "invalid_parameter"],
+    ["orderBy=", "invalid_parameter"],
+    ["orderBy=a,", "invalid_parameter"],
+    ["orderBy=a,-a", "invalid_parameter"],
+    ["orderBy=@id", "invalid_parameter"],
+    ["orderBy=a&sort=b", "invalid_parameter"],
+    ["orderBy=a,b&cursor=.", "invalid_cursor"],
+    ["filter=address[town pr]", "invalid_parameter"],
+    ['filter=@uuid eq "7"', "invalid_parameter"],
+    ['filter=@createdAt gt "2026-01-01"', "invalid_parameter"],
     ["cursor=", "invalid_cursor"],
     ["cursor=AAAA", "invalid_cursor"],
     ["cursor=0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f", "invalid_cursor"],

@@ -1,13 +1,12 @@
 import { entryToJson } from "@concordat/json";
-import { declaredKinds, type Replica } from "@concordat/replica";
+import { declaredKinds, type Replica, type SortKey } from "@concordat/replica";
 import type { Hono } from "hono";
 import { ofKind } from "../entry/kind-page.js";
-import { type ListPageOptions, listPage } from "../entry/list-page.js";
-import type { Sorting } from "../entry/sorted-pages.js";
+import { type ListPageOptions, listPage, listPlan } from "../entry/list-page.js";
 import { writeEntry } from "../entry/write-entry.js";
-import { filterOf } from "../filter/filter-parameter.js";
+import { filterOf, orderParameter } from "../filter/filter-parameter.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
-import { invalidParameter, limitOf, queryOf } from "../request/query-parameters.js";
+import { flagOf, invalidParameter, limitOf, queryOf } from "../request/query-parameters.js";
 import { uuidParameter } from "../request/uuid-parameter.js";
 import type { ApiContext } from "./api-context.js";
 import { readEntryBody } from "./entry-body.js";
@@ -20,9 +19,11 @@ export const registerEntriesRoutes = (app: Hono, { replica, bodyBytesMax }: ApiC
   });
 
   app.get(PATH, async (context) => {
-    const query = queryOf(context, "kind", "filter", "search", "sort", "missing", "limit", "cursor", "uuids");
+    const query = queryOf(context, ...LIST_PARAMETERS, "explain", "uuids");
     if (query.uuids !== undefined) return entriesResponse(replica, query.uuids, Object.keys(query).length > 1);
-    const page = await listPage(replica, listParameters(query, replica), HTTP_LIMITS.pageCharactersMax);
+    const options = listParameters(query, replica);
+    if (flagOf("explain", query.explain)) return Response.json({ plan: await listPlan(replica, options) });
+    const page = await listPage(replica, options, HTTP_LIMITS.pageCharactersMax);
     return new Response(page, { headers: { "Content-Type": "application/json" } });
   });
 };
@@ -37,36 +38,36 @@ const entriesResponse = async (replica: Replica, text: string, hasOthers: boolea
   return Response.json({ entries: entries.flatMap((entry) => (entry ? [entryToJson(entry)] : [])) });
 };
 
-interface ListQuery {
-  readonly kind?: string;
-  readonly filter?: string;
-  readonly search?: string;
-  readonly sort?: string;
-  readonly missing?: string;
-  readonly limit?: string;
-  readonly cursor?: string;
-}
+const LIST_PARAMETERS = ["kind", "filter", "search", "sort", "orderBy", "missing", "limit", "cursor", "total"] as const;
 
-const listParameters = ({ cursor, limit, missing, sort, ...query }: ListQuery, replica: Replica): ListPageOptions => {
+type ListQuery = { readonly [Name in (typeof LIST_PARAMETERS)[number]]?: string };
+
+const listParameters = (query: ListQuery, replica: Replica): ListPageOptions => {
+  const { cursor, kind, missing } = query;
   const filter = filterOf(query);
-  const kind = query.kind === undefined ? undefined : declaredKinds(replica).find(({ name }) => name === query.kind);
+  const isDeclared = kind !== undefined && declaredKinds(replica).some(({ name }) => name === kind);
+  const orderBy = sortKeysOf(query);
+  if (missing !== undefined && missing !== "omit" && missing !== "last")
+    throw invalidParameter(`missing must be omit or last, but got ${JSON.stringify(missing.slice(0, 60))}.`);
+  if (orderBy === undefined && missing !== undefined)
+    throw invalidParameter("missing has no effect without sort or orderBy. Add one of them, or remove missing.");
   return {
     cursor,
-    sorting: sortingOf(sort, missing),
-    limit: limitOf(limit, HTTP_LIMITS.pageEntriesMax),
-    kind,
-    filter: query.kind === undefined || kind ? filter : ofKind(query.kind, filter),
+    orderBy,
+    missing,
+    limit: limitOf(query.limit, HTTP_LIMITS.pageEntriesMax),
+    total: flagOf("total", query.total),
+    kind: isDeclared ? kind : undefined,
+    filter: kind === undefined || isDeclared ? filter : ofKind(kind, filter),
   };
 };
 
-const sortingOf = (text: string | undefined, missing: string | undefined): Sorting | undefined => {
-  if (missing !== undefined && missing !== "omit" && missing !== "last")
-    throw invalidParameter(`missing must be omit or last, but got ${JSON.stringify(missing.slice(0, 60))}.`);
-  if (text === undefined && missing !== undefined)
-    throw invalidParameter("missing has no effect without sort. Add sort, or remove missing.");
-  if (text === undefined) return undefined;
-  const reverse = text.startsWith("-");
-  const attribute = reverse ? text.slice(1) : text;
-  if (attribute !== "") return { attribute, reverse, missing: missing ?? "omit" };
+/** `sort` takes one name literally, so that it cannot express a list or metadata. `orderBy` has a syntax for both. */
+const sortKeysOf = ({ sort, orderBy }: ListQuery): SortKey[] | undefined => {
+  if (sort === undefined) return orderBy === undefined ? undefined : orderParameter(orderBy);
+  if (orderBy !== undefined) throw invalidParameter("sort and orderBy cannot be combined. List all keys in orderBy.");
+  const isDescending = sort.startsWith("-");
+  const attribute = isDescending ? sort.slice(1) : sort;
+  if (attribute !== "") return [{ attribute, direction: isDescending ? "desc" : "asc" }];
   throw invalidParameter("sort must be an attribute name, optionally prefixed with - for descending order.");
 };

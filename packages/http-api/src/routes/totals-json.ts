@@ -1,24 +1,17 @@
-import { Problem, valueToJson } from "@concordat/json";
-import {
-  declaredKinds,
-  type EntryTotalsOptions,
-  type Replica,
-  ReplicaError,
-  totalsOfEntries,
-} from "@concordat/replica";
+import { valueToJson } from "@concordat/json";
+import { declaredKinds, type EntryTotalsOptions, type Replica, totalsOfEntries } from "@concordat/replica";
 import type * as v from "valibot";
 import { ofKind } from "../entry/kind-page.js";
 import type { totalsShape } from "../entry/schema-shape.js";
 import type { Filter } from "../filter/filter.js";
-import { attributesOfFilter } from "../filter/filter-plan.js";
-import { filterPredicate } from "../filter/filter-predicate.js";
-import { filterWhere } from "../filter/filter-where.js";
+import { filterCondition } from "../filter/filter-condition.js";
+import { queryProblem } from "../filter/filter-parameter.js";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { invalidParameter } from "../request/query-parameters.js";
 
 type TotalsJson = v.InferOutput<typeof totalsShape>;
 
-const PERIODS = ["day", "week", "month"] as const;
+export const PERIODS = ["hour", "day", "week", "month", "quarter", "year"] as const;
 
 /** The parameters of `GET /v1/totals`. */
 export interface TotalsParameters {
@@ -44,15 +37,10 @@ export const totalsToJson = async (replica: Replica, parameters: TotalsParameter
     kind: isDeclared ? kind : undefined,
     of,
     by: groupingsOf(parameters),
-    filter: filter && {
-      accepts: filterPredicate(filter),
-      names: attributesOfFilter(filter),
-      impliedWhere: (schema, isOfKind) => filterWhere(filter, schema, isOfKind),
-    },
+    condition: filter && filterCondition(filter),
     groupsMax: HTTP_LIMITS.groupsMax,
   }).catch((error: unknown) => {
-    const isInvalid = error instanceof ReplicaError && error.code === "invalid_argument";
-    throw isInvalid ? new Problem("invalid_parameter", error.message, { cause: error }) : error;
+    throw queryProblem(error);
   });
   return {
     totals: groups.map(({ values, total: { count, sum, min, max } }) => {
@@ -79,7 +67,7 @@ const groupingsOf = ({ by, per, timeZone }: TotalsParameters): EntryTotalsOption
   if (per === undefined) return groupings;
   const period = PERIODS.find((one) => one === per);
   if (period === undefined)
-    throw invalidParameter(`per must be day, week or month, but got ${JSON.stringify(per.slice(0, 60))}.`);
+    throw invalidParameter(`per must be one of ${PERIODS.join(", ")}, but got ${JSON.stringify(per.slice(0, 60))}.`);
   const last = groupings.pop();
   if (last === undefined) throw invalidParameter("per needs an attribute that holds dates, as in by=placedAt&per=day.");
   return [...groupings, { ...last, per: period, timeZone: timeZone ?? "UTC" }];

@@ -60,7 +60,8 @@ describe.each(SCHEMAS)("GET /v1/totals with %s", (_, options) => {
     ['shop ne "north"', 4_300],
     ["not (shop pr) or cents eq 1", 4_001],
     ['placedAt gt "2026-01-31" and placedAt le "2026-02-02"', 21],
-    ['placedAt ge "2026-01-31T23:00-02:00" and placedAt lt "2026-02-02T09:00:00.000Z"', 320],
+    // A declared date is compared as an instant, and any other attribute as a string.
+    ['placedAt ge "2026-01-31T23:00-02:00" and placedAt lt "2026-02-02T09:00:00.000Z"', options.kinds ? 300 : 320],
     ['kind eq "order" and placedAt sw "2026-02"', 4_300],
     ["shop eq 5", undefined],
   ])("adds up the entries that the filter %s lists", async (text, sum) => {
@@ -122,10 +123,12 @@ it.each([
   ["thenBy=shop", "needs by"],
   [`by=${[..."abcdefghi"].join("&thenBy=")}`, "at most 8"],
   ["per=day", "by=placedAt"],
-  ["by=placedAt&per=year", '"year"'],
+  ["by=placedAt&per=decade", '"decade"'],
   ["by=placedAt&timeZone=UTC", "without per"],
   ["by=placedAt&per=day&timeZone=Mars", '"Mars"'],
-  ["by=shop&per=day", "is not a date"],
+  ["by=shop&per=day", "is not a day or a timestamp"],
+  ["by=placedAt&per=day&timeZone=BST", "abbreviation"],
+  ["by=placedAt&per=day&timeZone=ist", "abbreviation"],
   ["of=cents&of=shop", "only once"],
 ])("rejects the totals %s", async (query, detail) => {
   const api = await withOrders({});
@@ -140,5 +143,51 @@ it("rejects totals with too many groups", async () => {
   await api.replica.create({ members: Array.from({ length: 10_001 }, (_, at) => at) });
   expect(await problemOf(await api.send("GET", "/v1/totals?by=members"))).toMatchObject({
     detail: expect.stringContaining("more than 10000 groups"),
+  });
+});
+
+it("counts days and timestamps without an offset in their own period, whatever the time zone is", async () => {
+  const api = await openApi();
+  const issued = ["2026-01-31", "2026-02-01", "2026-02-01 00:00:00.000", "2026-02-01T00:30", "2026-02-01 00:30:00+01"];
+  for (const [at, one] of issued.entries()) await api.create({ kind: "order", issued: one, cents: 10 ** at });
+  expect(await sums(api, "by=issued&per=month&timeZone=America/New_York")).toEqual([
+    [{ issued: "2026-01" }, 10_001],
+    [{ issued: "2026-02" }, 1_110],
+  ]);
+  expect(await sums(api, "by=issued&per=quarter&timeZone=Asia/Tokyo")).toEqual([[{ issued: "2026-Q1" }, 11_111]]);
+  const problem = await problemOf(await api.send("GET", "/v1/totals?by=issued&per=hour"));
+  expect(problem).toMatchObject({ code: "invalid_parameter", detail: expect.stringContaining("without a time") });
+  await api.create({ issued: "2026-02-30" });
+  expect((await api.send("GET", "/v1/totals?by=issued&per=month")).status).toBe(400);
+});
+
+it("rejects a sum of integers that would be rounded, but not one that only passes the limit on the way", async () => {
+  const api = await openApi();
+  const large = Number.MAX_SAFE_INTEGER;
+  for (const cents of [large, large, 2]) await api.create({ kind: "order", cents });
+  const problem = await problemOf(await api.send("GET", "/v1/totals?of=cents"));
+  expect(problem).toMatchObject({ code: "invalid_parameter", detail: expect.stringContaining("18014398509481984") });
+  for (const cents of [-large, -large, 1]) await api.create({ kind: "order", cents });
+  expect(await sums(api, "")).toEqual([3]);
+});
+
+it.each([
+  ["no schema", {}],
+  ["a declared kind", { kinds: { order: { address: { type: "json" }, cents: { type: "integer" } } } }],
+] as const)("a nested name means the same in filter, by, of and sort, with %s", async (_, options) => {
+  const api = await openApi(options);
+  for (const [town, cents] of Object.entries({ York: 1, Bath: 20, Leeds: 300 }))
+    await api.create({ kind: "order", address: { town, floor: cents }, cents });
+  await api.create({ kind: "order", cents: 4_000 });
+  const json = async (path: string): Promise<unknown> => (await api.send("GET", path)).json();
+  expect(await sums(api, `by=address.town&filter=${encodeURIComponent('address.town ne "York"')}`)).toEqual([
+    [{ "address.town": "Bath" }, 20],
+    [{ "address.town": "Leeds" }, 300],
+    [{}, 4_000],
+  ]);
+  expect(await json("/v1/totals?kind=order&of=address.floor")).toMatchObject({ totals: [{ sum: 321 }] });
+  expect(await json("/v1/entries?kind=order&sort=-address.town&limit=2&total=true")).toMatchObject({
+    entries: [1, 300].map((cents) => ({ attributes: { cents } })),
+    total: 3,
   });
 });

@@ -7,6 +7,7 @@ import * as v from "valibot";
 import { onTestFinished } from "vitest";
 import { createApi } from "../api.js";
 import { conflictPageShape, conflictShape, resolvedConflictShape } from "../conflict/conflict-shape.js";
+import { entryPlanShape } from "../entry/plan-shape.js";
 import { kindPageShape, schemaShape, totalsShape } from "../entry/schema-shape.js";
 import { deletedPageShape, historyPageShape, pastEntryShape, revertOutcomeShape } from "../history/history-shape.js";
 import type { ApiMetrics, ApiOptions } from "../routes/api-context.js";
@@ -48,6 +49,7 @@ export const openApi = async (
 
 /** The responses that every test validates against their declared schemas. */
 const ANSWERS: readonly (readonly [RegExp, v.GenericSchema])[] = [
+  [/^GET \/v1\/entries\?.*explain=true/, entryPlanShape],
   [/^GET \/v1\/entries(\?|$)/, entryPageShape],
   [/^GET \/v1\/history\/entries/, pastEntryShape],
   [/^GET \/v1\/history(\?|$)/, historyPageShape],

@@ -73,7 +73,10 @@ export const entryPageShape = shape({
   searched: v.exactOptional(
     v.pipe(
       v.number(),
-      v.description("The number of entries that were tested against the filter. Present only if there is a filter."),
+      v.description("The number of entries that were examined for this page. Present only if there is a filter."),
     ),
+  ),
+  total: v.exactOptional(
+    v.pipe(v.number(), v.description("The number of entries on all pages. Present only with `total=true`.")),
   ),
 });

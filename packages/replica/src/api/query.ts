@@ -1,3 +1,4 @@
+import type { GivenDate } from "./date-value.js";
 import type { Attributes, Entry } from "./entry.js";
 import type { GivenValue } from "./given-value.js";
 import type { ListOptions } from "./reading.js";
@@ -26,25 +27,63 @@ export interface ValueComparison<V = GivenValue> {
 /** A value to match exactly, or comparison operators. To match an object, write it as `{ eq: … }`. */
 export type Condition<V = GivenValue> = V | ValueComparison<V>;
 
-/**
- * Conditions by attribute, all of which must hold. The key `or` takes a list of such objects, at least one of which
- * must hold, unless the schema declares an attribute named `or`.
- */
-export interface Where {
-  readonly [attribute: string]: Condition<GivenValue | null> | readonly Where[] | undefined;
+/** Conditions on the metadata of an entry. They go under the key `$meta` of `where`. */
+export type MetaWhere = {
+  readonly uuid?: string | MetaComparison<string>;
+  /** A `Date`, or an ISO 8601 time with an offset, which can also give microseconds. */
+  readonly createdAt?: GivenDate | string | MetaComparison<GivenDate | string>;
+  readonly modifiedAt?: GivenDate | string | MetaComparison<GivenDate | string>;
+};
+
+type MetaComparison<V> = Pick<ValueComparison<V>, "eq" | "ne" | "in" | "gt" | "gte" | "lt" | "lte">;
+
+/** A condition on the entry that a reference points to. */
+interface ReferenceWhere {
+  readonly where: Where;
 }
 
-/** The options of `Replica.query`, `Replica.live` and `Replica.explain`. */
+/** One key of a sort order: an attribute, or metadata of the entry. The default direction is `"asc"`. */
+export type SortKey<N = string> =
+  | { readonly attribute: N; readonly direction?: "asc" | "desc" | undefined }
+  | { readonly meta: keyof MetaWhere; readonly direction?: "asc" | "desc" | undefined };
+
+/** A sort order by one key, or by several, of which each breaks the ties of the previous ones. */
+export type SortOrder<N = string> = N | SortKey<N> | readonly (N | SortKey<N>)[];
+
+/**
+ * Conditions by attribute, all of which must hold. The key `or` takes a list of such objects, at least one of which
+ * must hold, unless the schema declares an attribute named `or`. The key `$meta` takes a `MetaWhere`. The condition
+ * `{ where: … }` on a reference selects by the referenced entry.
+ */
+export interface Where {
+  readonly [attribute: string]:
+    | Condition<GivenValue | null>
+    | readonly Where[]
+    | ReferenceWhere
+    | MetaWhere
+    | undefined;
+}
+
+/**
+ * The options of `Replica.query`, `Replica.live` and `Replica.explain`. `O` is the type of `orderBy`. To hold a list of
+ * sort keys, write `QueryOptions<Attributes, Where, SortOrder>`.
+ */
 export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omit<ListOptions<A>, "after"> {
   readonly where?: W | undefined;
   /**
-   * The attribute to sort by. Entries without a value for it are omitted. Without an index that has this order, the
-   * query scans all matches. Defaults to the first `ordered` attribute in `where` with a range, or to the order of
-   * UUIDs.
+   * The attribute to sort by, or a list of sort keys. Without an index that has the order of the first key, the query
+   * scans all matches. Defaults to the first `ordered` attribute in `where` with a range, or to the order of UUIDs.
    */
   readonly orderBy?: O | undefined;
-  /** Sorts in descending order. */
+  /** Inverts the direction of every sort key. */
   readonly reverse?: boolean | undefined;
+  /**
+   * Whether entries without a value for the first sort key are omitted or come last. The default is `"omit"`, except
+   * for a `required` attribute of a kind. For the other sort keys, such entries always come last.
+   */
+  readonly missing?: "omit" | "last" | undefined;
+  /** Also counts the matches on all pages, and returns their number as `total`. */
+  readonly total?: boolean | undefined;
   /** The `next` cursor of the previous page. The cursor stays valid when entries change. */
   readonly after?: string | undefined;
   /**
@@ -54,11 +93,16 @@ export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omi
   readonly search?: string | undefined;
 }
 
+/** The options that the queries of an untyped replica accept. */
+export type AnyQueryOptions = QueryOptions<Attributes, Where, SortOrder>;
+
 /** One page of the result of a query. */
 export interface QueryPage<A = Attributes> {
   readonly entries: readonly Entry<A>[];
   /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
   readonly next: string | undefined;
+  /** The number of matches on all pages. It is present only if the query has `total: true`. */
+  readonly total?: number;
 }
 
 /** Describes how a query would run. See `Replica.explain`. */
@@ -71,8 +115,12 @@ export interface QueryPlan {
   readonly answered: readonly string[];
   /** Attributes in `where` that are checked on each entry found. */
   readonly tried: readonly string[];
-  /** The attribute that the result is sorted by, or `uuid`. */
+  /** The attribute that the result is sorted by, or `uuid`, `@createdAt` or `@modifiedAt`. */
   readonly orderBy: string;
+  /** The further sort keys, if there are any. */
+  readonly thenBy?: readonly string[];
+  /** For each condition through a reference, the plan that finds the referenced entries. */
+  readonly references?: readonly { readonly attribute: string; readonly plan: QueryPlan }[];
   /** Whether all matches are read and then sorted, because they are few or because no index has the order. */
   readonly sorts: boolean;
   /**

@@ -16,7 +16,7 @@ import type {
 } from "./maintenance.js";
 import type { PartnerOptions } from "./partner.js";
 import type { PullOutcome } from "./pull-outcome.js";
-import type { LiveResult, QueryOptions, QueryPage, QueryPlan } from "./query.js";
+import type { AnyQueryOptions, LiveResult, QueryPage, QueryPlan } from "./query.js";
 import type {
   ChangeFeed,
   ChangesOptions,
@@ -49,7 +49,7 @@ export interface Replica<
   N = GivenAttributes,
   C = AnyChanges,
   F = FindOptions,
-  Q extends { readonly where?: unknown } = QueryOptions,
+  Q extends { readonly where?: unknown } = AnyQueryOptions,
 > extends HistoryCalls<A> {
   /** Identifies the cluster. Replicas exchange changes only within one domain. */
   readonly domainUuid: DomainUuid;

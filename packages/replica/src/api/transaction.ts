@@ -1,6 +1,6 @@
 import type { ChangeId, Uuid } from "@concordat/crdt";
 import type { AnyChanges, Attributes, Entry, GivenAttributes, Lookup } from "./entry.js";
-import type { QueryOptions, QueryPage } from "./query.js";
+import type { AnyQueryOptions, QueryPage } from "./query.js";
 
 /**
  * The transaction object that `Replica.transact` passes to its callback. The type parameters are inferred from the
@@ -10,7 +10,7 @@ export interface Transaction<
   A = Attributes,
   N = GivenAttributes,
   C = AnyChanges,
-  Q extends { readonly where?: unknown } = QueryOptions,
+  Q extends { readonly where?: unknown } = AnyQueryOptions,
 > {
   /** The transaction's change ID. It is known from the start, but is used only if the transaction writes. */
   readonly changeId: ChangeId;

@@ -3,7 +3,7 @@ import type { DateValue, GivenDate } from "./date-value.js";
 import type { AttributeChanges, Attributes, ClientCount, CounterChange, GivenAttributes } from "./entry.js";
 import type { GivenValue } from "./given-value.js";
 import type { DefinedKind } from "./merge-kind.js";
-import type { Condition, QueryOptions } from "./query.js";
+import type { AnyQueryOptions, Condition, MetaWhere, QueryOptions, SortOrder } from "./query.js";
 import type { FindOptions, ListOptions } from "./reading.js";
 import type { Replica } from "./replica.js";
 import type { AttributeSchema } from "./schema.js";
@@ -196,12 +196,18 @@ type IndexedNames<S> = NamesWith<
 >;
 
 export type QueryOptionsOf<S> =
-  IsTyped<S> extends true ? QueryOptions<AttributesOf<S>, WhereOf<S>, keyof S & string> : QueryOptions;
+  IsTyped<S> extends true ? QueryOptions<AttributesOf<S>, WhereOf<S>, SortOrder<keyof S & string>> : AnyQueryOptions;
 
 type WhereOf<S> = {
-  readonly [K in keyof S | "or"]?: K extends keyof S
-    ? ConditionOf<S[K]> | Condition<GivenElementOf<S[K]>> | undefined
-    : readonly WhereOf<S>[];
+  readonly [K in keyof S | "or" | "$meta"]?: K extends keyof S
+    ?
+        | ConditionOf<S[K]>
+        | Condition<GivenElementOf<S[K]>>
+        | (S[K] extends { readonly reference: true } ? { readonly where: WhereOf<S> } : never)
+        | undefined
+    : K extends "or"
+      ? readonly WhereOf<S>[]
+      : MetaWhere;
 };
 
 /** The type of a replica with a given schema, as in `ReplicaOf<typeof attributes>`. */

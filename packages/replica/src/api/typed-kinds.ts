@@ -9,7 +9,7 @@ import type {
   PastEntry,
   PastOptions,
 } from "./history.js";
-import type { LiveResult, QueryOptions, QueryPage, QueryPlan } from "./query.js";
+import type { LiveResult, MetaWhere, QueryOptions, QueryPage, QueryPlan, SortOrder } from "./query.js";
 import type { Replica } from "./replica.js";
 import type {
   Committed,
@@ -22,10 +22,22 @@ import type {
 } from "./transaction.js";
 import type { ConditionOf, KindAttributes, KindChanges, NewKindAttributes, ShownOf } from "./typed-attributes.js";
 
-/** Conditions by attribute, all of which must hold. `or` takes alternatives, unless the kind has an attribute `or`. */
-export type KindWhere<K> = {
-  readonly [N in keyof K | "or"]?: N extends keyof K ? ConditionOf<K[N]> : readonly KindWhere<K>[];
+/**
+ * Conditions by attribute, all of which must hold. `or` takes alternatives, unless the kind has an attribute `or`.
+ * `$meta` takes conditions on the UUID and the times. If `All` is given, a reference also takes `{ where: … }`.
+ */
+export type KindWhere<K, All = unknown> = {
+  readonly [N in keyof K | "or" | "$meta"]?: N extends keyof K
+    ? ConditionOf<K[N]> | ThroughReference<K[N], All>
+    : N extends "or"
+      ? readonly KindWhere<K, All>[]
+      : MetaWhere;
 };
+
+/** The type of a condition on the entry that an attribute with the rules `R` refers to. */
+type ThroughReference<R, All> = R extends { readonly reference: infer T extends keyof All }
+  ? { readonly where: KindWhere<All[T], All> }
+  : never;
 
 /**
  * All references in all kinds, with names such as `"order.product"`. The union is built once and filtered for each
@@ -53,13 +65,15 @@ export type KindInclude<K, All = unknown, Name = never> = {
     : N]?: true;
 };
 
-/** The options of a query on one kind. */
-export interface KindQuery<K, I = KindInclude<K>> extends Pick<QueryOptions, "search" | "reverse" | "limit" | "after"> {
-  readonly where?: KindWhere<K> | undefined;
+/** The options of a query on one kind. Sort keys and conditions through references need `All`, the type of all kinds. */
+export interface KindQuery<K, I = KindInclude<K>, All = unknown>
+  extends Pick<QueryOptions, "search" | "reverse" | "missing" | "total" | "limit" | "after"> {
+  readonly where?: KindWhere<K, All> | undefined;
   /**
-   * The attribute to sort by. Defaults to the first `ordered` one in `where` with a range, or to the order of UUIDs.
+   * The attribute to sort by, or a list of sort keys. Defaults to the first `ordered` attribute in `where` with a
+   * range, or to the order of UUIDs.
    */
-  readonly orderBy?: keyof K | undefined;
+  readonly orderBy?: keyof K | (unknown extends All ? never : SortOrder<keyof K>) | undefined;
   /**
    * Also loads the entries that the results refer to, or that refer to the results. They are returned in `included`.
    */
@@ -88,8 +102,8 @@ type NamesOf<K, Shown> = { [N in keyof K]: ShownOf<K[N]> extends Shown ? N : nev
 type PartOf<V> = V extends readonly (infer E)[] ? E : V;
 
 /** The options of `sum`, `min` and `max`. */
-export interface TotalOptions<K, B> extends Pick<QueryOptions, "search"> {
-  readonly where?: KindWhere<K> | undefined;
+export interface TotalOptions<K, B, All = unknown> extends Pick<QueryOptions, "search"> {
+  readonly where?: KindWhere<K, All> | undefined;
   /** Groups the result by this attribute. Entries without a value are grouped under `undefined`. */
   readonly by?: B | undefined;
 }
@@ -101,20 +115,31 @@ type TotalBy<K, B, T, None = never> = [B] extends [keyof K]
     : ReadonlyMap<PartOf<ShownOf<K[B]>> | undefined, T>
   : T | None;
 
-/** Groups the entries by the calendar day, week or month of a date. */
+/** Groups the entries by the calendar period of a date, or of a string that holds a day or a timestamp. */
 export interface PeriodGrouping<N = string> {
   readonly attribute: N;
-  /** A day is named "2026-01-31" and a month "2026-01". A week is named by the date of its Monday. */
-  readonly per: "day" | "week" | "month";
-  /** An IANA time zone, such as "Europe/Zurich". Defaults to UTC. */
+  /**
+   * The periods have names such as "2026-01-31T09", "2026-01-31", "2026-01", "2026-Q1" and "2026". A week is named by
+   * the date of its Monday.
+   */
+  readonly per: "hour" | "day" | "week" | "month" | "quarter" | "year";
+  /**
+   * An IANA time zone, such as "Europe/Zurich". Defaults to UTC. It has no effect on days and on timestamps without an
+   * offset.
+   */
   readonly timeZone?: string | undefined;
 }
 
-type GroupingOf<K> = keyof K | PeriodGrouping<NamesOf<K, GivenDate | readonly GivenDate[]>>;
+type GroupingOf<K> = keyof K | PeriodGrouping<NamesOf<K, Dated | readonly Dated[]> | UntypedNames<K>>;
+
+type Dated = GivenDate | string;
+
+/** The attributes that may hold any value, and therefore also days. */
+type UntypedNames<K> = { [N in keyof K]: string extends PartOf<ShownOf<K[N]>> ? N : never }[keyof K];
 
 /** The options of `totals`. */
-export interface TotalsOptions<K, N, B> extends Pick<QueryOptions, "search"> {
-  readonly where?: KindWhere<K> | undefined;
+export interface TotalsOptions<K, N, B, All = unknown> extends Pick<QueryOptions, "search"> {
+  readonly where?: KindWhere<K, All> | undefined;
   /** The attribute of which `sum`, `min` and `max` are computed. Without it, entries are only counted. */
   readonly of?: N | undefined;
   /** The attributes and calendar periods to group by. */
@@ -146,7 +171,7 @@ export interface KindEntry<All, K, I = unknown> extends Entry<KindAttributes<K>>
 }
 
 /** One page of the result of a query on a kind. */
-export interface KindPage<All, K, I> extends Pick<QueryPage, "next"> {
+export interface KindPage<All, K, I> extends Pick<QueryPage, "next" | "total"> {
   readonly entries: readonly KindEntry<All, K, I>[];
 }
 
@@ -208,11 +233,15 @@ export interface KindWriter<All, K, Name = never> {
     options?: { readonly by?: { [N in keyof K]: K[N] extends KeyRule ? N : never }[keyof K] },
   ): Promise<Uuid>;
   /** Applies `changes` to all entries that match, and returns how many there were. */
-  modifyAll(where: KindWhere<K>, changes: KindChanges<K>): Promise<number>;
+  modifyAll(where: KindWhere<K, All>, changes: KindChanges<K>): Promise<number>;
   /** Deletes all entries that match, and returns how many there were. */
-  deleteAll(where: KindWhere<K>): Promise<number>;
+  deleteAll(where: KindWhere<K, All>): Promise<number>;
   /** Reads an entry. Returns `undefined` if it does not exist or is of another kind. */
   get(uuid: Uuid): Promise<Entry<KindAttributes<K>> | undefined>;
+  /**
+   * Reads several entries, in the order of `uuids`. An entry that does not exist or is of another kind is `undefined`.
+   */
+  getMany(uuids: readonly Uuid[]): Promise<(Entry<KindAttributes<K>> | undefined)[]>;
   /**
    * Returns a sorted page of the entries that match all conditions. Without a suitable index, it scans the kind.
    *
@@ -229,33 +258,33 @@ export interface KindWriter<All, K, Name = never> {
    * ```
    */
   query<const I extends KindInclude<K, All, Name> = Readonly<Record<never, never>>>(
-    options?: KindQuery<K, I>,
+    options?: KindQuery<K, I, All>,
   ): Promise<KindPage<All, K, I>>;
   /**
    * Returns the first entry that matches. If `where` asks for a unique value that several entries share, it returns the
    * one that had the value first.
    */
   first<const I extends KindInclude<K, All, Name> = Readonly<Record<never, never>>>(
-    options?: KindQuery<K, I>,
+    options?: KindQuery<K, I, All>,
   ): Promise<KindEntry<All, K, I> | undefined>;
   /** Counts the entries that match. */
-  count(where?: KindWhere<K>): Promise<number>;
+  count(where?: KindWhere<K, All>): Promise<number>;
   /** Counts the entries for each value of an attribute. Entries without a value are counted under `undefined`. */
-  countBy<B extends keyof K>(attribute: B, where?: KindWhere<K>): Promise<TotalBy<K, B, number>>;
+  countBy<B extends keyof K>(attribute: B, where?: KindWhere<K, All>): Promise<TotalBy<K, B, number>>;
   /** Adds up the numbers in `attribute`. */
   sum<B extends keyof K = never>(
     attribute: NamesOf<K, number | readonly number[]>,
-    options?: TotalOptions<K, B>,
+    options?: TotalOptions<K, B, All>,
   ): Promise<TotalBy<K, B, number>>;
   /** Returns the smallest value of `attribute`, or `undefined` if no matching entry has one. */
   min<N extends keyof K, B extends keyof K = never>(
     attribute: N,
-    options?: TotalOptions<K, B>,
+    options?: TotalOptions<K, B, All>,
   ): Promise<TotalBy<K, B, PartOf<ShownOf<K[N]>>, undefined>>;
   /** Returns the largest value of `attribute`, or `undefined` if no matching entry has one. */
   max<N extends keyof K, B extends keyof K = never>(
     attribute: N,
-    options?: TotalOptions<K, B>,
+    options?: TotalOptions<K, B, All>,
   ): Promise<TotalBy<K, B, PartOf<ShownOf<K[N]>>, undefined>>;
   /**
    * Computes the count, sum, minimum and maximum of each group in one pass. The rows are sorted by group. Without `by`,
@@ -278,7 +307,7 @@ export interface KindWriter<All, K, Name = never> {
    * ```
    */
   totals<N extends keyof K = never, const B extends GroupingOf<K> = never>(
-    options?: TotalsOptions<K, N, B>,
+    options?: TotalsOptions<K, N, B, All>,
   ): Promise<readonly TotalsRow<K, N, B>[]>;
 }
 
@@ -308,7 +337,7 @@ export interface KindOf<All, K, Name = never> extends KindWriter<All, K, Name> {
   /** Returns a page of the deleted entries of this kind, with their last values. See `Replica.deletedEntries`. */
   deletedEntries(options?: Omit<DeletedEntriesOptions, "kind">): Promise<DeletedEntriesPage<KindAttributes<K>>>;
   /** Returns the plan that `query` would use now. Without an index, a query reads all entries of the kind. */
-  explain(options?: KindQuery<K>): Promise<QueryPlan>;
+  explain(options?: KindQuery<K, KindInclude<K>, All>): Promise<QueryPlan>;
   /**
    * Yields the result of a query, and then a new result whenever it changes. See `Replica.live`.
    *
@@ -327,7 +356,7 @@ export interface KindOf<All, K, Name = never> extends KindWriter<All, K, Name> {
    * ```
    */
   live<const I extends KindInclude<K, All, Name> = Readonly<Record<never, never>>>(
-    options?: KindQuery<K, I>,
+    options?: KindQuery<K, I, All>,
     signal?: AbortSignal,
   ): AsyncIterable<KindLiveResult<All, K, I>>;
   /**
@@ -347,7 +376,7 @@ export interface KindOf<All, K, Name = never> extends KindWriter<All, K, Name> {
    * ```
    */
   liveTotals<N extends keyof K = never, const B extends GroupingOf<K> = never>(
-    options?: TotalsOptions<K, N, B>,
+    options?: TotalsOptions<K, N, B, All>,
     signal?: AbortSignal,
   ): AsyncIterable<readonly TotalsRow<K, N, B>[]>;
 }

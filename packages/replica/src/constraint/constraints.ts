@@ -133,17 +133,28 @@ export const COMPOUND_ROWS_VERSION = 3;
 
 type CompoundIndexes = readonly (readonly [kind: string, attribute: string, indexWith: readonly string[]])[];
 
+type Days = readonly (readonly [kind: string, attribute: string])[];
+
 /**
- * Keeps compound indexes apart from the kinds, because the tools of earlier releases reject a rule they do not know.
+ * Keeps compound indexes and formats apart from the kinds, because the tools of earlier releases reject a rule that
+ * they do not know.
  */
 const descriptionOf = (schema: StoredSchema): Uint8Array => {
   const all = Object.entries(schema.kinds ?? {});
-  const indexes: CompoundIndexes = all.flatMap(([kind, own]) =>
-    Object.entries(own).flatMap(([name, { indexWith }]) => (indexWith ? [[kind, name, indexWith] as const] : [])),
+  const attributes = all.flatMap(([kind, own]) => Object.entries(own).map(([name, rules]) => ({ kind, name, rules })));
+  const indexes: CompoundIndexes = attributes.flatMap(({ kind, name, rules: { indexWith } }) =>
+    indexWith ? [[kind, name, indexWith] as const] : [],
   );
-  if (indexes.length === 0) return encodeValue({ ...schema, rows: ROWS_VERSION } as unknown as Value);
-  const kinds = mapValues(all, (own) => mapValues(Object.entries(own), ({ indexWith: _, ...rules }) => rules));
-  return encodeValue({ ...schema, kinds, rows: COMPOUND_ROWS_VERSION, indexes } as unknown as Value);
+  const days: Days = attributes.filter(({ rules }) => rules.format).map(({ kind, name }) => [kind, name]);
+  const kinds = mapValues(all, (own) =>
+    mapValues(Object.entries(own), ({ indexWith: _, format: __, ...rules }) => rules),
+  );
+  return encodeValue({
+    ...schema,
+    ...(schema.kinds && { kinds }),
+    ...(indexes.length === 0 ? { rows: ROWS_VERSION } : { rows: COMPOUND_ROWS_VERSION, indexes }),
+    ...(days.length > 0 && { days }),
+  } as unknown as Value);
 };
 
 /** Returns the parts of a schema that the index rows depend on, without validators or custom merge types. */
@@ -160,13 +171,19 @@ export const storedSchemaOf = (schema: Schema, entryKinds: EntryKinds | undefine
 export const describedBy = (description?: Uint8Array): Partial<StoredSchema> & { readonly rows?: number } => {
   const value = description && readValue(description);
   if (!isRecord(value)) return {};
-  const { indexes = [], ...schema } = value as Partial<StoredSchema> & { readonly indexes?: CompoundIndexes };
+  const {
+    indexes = [],
+    days = [],
+    ...schema
+  } = value as Partial<StoredSchema> & { readonly indexes?: CompoundIndexes; readonly days?: Days };
+  for (const [kind, name] of days) Object.assign(schema.kinds?.[kind]?.[name] ?? {}, { format: "day" });
   for (const [kind, name, indexWith] of indexes) Object.assign(schema.kinds?.[kind]?.[name] ?? {}, { indexWith });
   return schema;
 };
 
 const describedRules = (rules: AttributeSchema): Readonly<Record<string, Value>> => ({
   ...(isValueType(rules.type) && { type: rules.type }),
+  ...(rules.format && { format: rules.format }),
   ...(rules.uniqueWith && { uniqueWith: [...rules.uniqueWith] }),
   ...(rules.indexWith && { indexWith: [...rules.indexWith] }),
   ...(rules.initial && { initial: rules.initial }),

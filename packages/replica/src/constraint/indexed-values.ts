@@ -34,15 +34,18 @@ export const isSameValue = (element: Value, value: Value): boolean => {
   return indexedValueOf(element) === indexedValueOf(value);
 };
 
-const keysOfLists = new WeakMap<readonly Value[], ReadonlySet<IndexedValue>>();
+const keysOfLists = new WeakMap<readonly Value[], ReadonlySet<string>>();
 
 /**
  * Returns whether `value` equals any of `values`. The list is cached as a set, so it must not be modified afterwards.
  */
 export const isAmong = (value: Value, values: readonly Value[]): boolean => {
-  if (!keysOfLists.has(values)) keysOfLists.set(values, new Set(values.map(indexedValueOf)));
-  return keysOfLists.get(values)?.has(indexedValueOf(value)) === true;
+  if (!keysOfLists.has(values)) keysOfLists.set(values, new Set(values.map(listKeyOf)));
+  return keysOfLists.get(values)?.has(listKeyOf(value)) === true;
 };
+
+/** Strings serve as their own keys, which avoids encoding them. No stored string starts with half a surrogate pair. */
+const listKeyOf = (value: Value): string => (typeof value === "string" ? value : `\udc00${indexedValueOf(value)}`);
 
 const indexedValueOf = (value: Value): IndexedValue => elementKey(encodeIndexed(value));
 

@@ -62,6 +62,18 @@ export const readOrdered = (bytes: Uint8Array, start: number, end: number): Valu
   return FLOAT.getFloat64(0);
 };
 
+/** Decodes a whole sort key. Returns `undefined` if it does not identify one value, for example if it is truncated. */
+export const decodedExactly = (bytes: Uint8Array): Value | undefined => {
+  if (bytes.length > ORDERED_BYTES_MAX) return undefined;
+  try {
+    const value = readOrdered(bytes, 0, bytes.length);
+    return value !== undefined && compareKeys(orderedValue(value), bytes) === 0 ? value : undefined;
+  } catch {
+    // The key may come from a cursor, and hold any bytes.
+    return undefined;
+  }
+};
+
 const int32At = (bytes: Uint8Array, at: number): number =>
   ((bytes[at] as number) << 24) |
   ((bytes[at + 1] as number) << 16) |

@@ -4,7 +4,7 @@ import { type EntryAttribute, fitsType, KIND } from "../api/entry-kinds.js";
 import { withDates } from "../api/given-value.js";
 import type { AttributeSchema } from "../api/schema.js";
 import { issuesOf } from "../api/standard-schema.js";
-import { isValueType, typedPartsOf, typeProblem } from "../api/value-type.js";
+import { dayProblem, isValueType, typedPartsOf, typeProblem } from "../api/value-type.js";
 import type { Constraints, DeclaredMerge } from "../database/constraint-index.js";
 import { visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, visibleValue } from "../merge-type/visible-value.js";
@@ -74,6 +74,9 @@ const problemsInKind = (
 ): readonly string[] => {
   const { merge, required, type } = rules;
   if (value === undefined) return required && instead === undefined ? [MISSING] : [];
+  // Reads still return a string that is not a day, as versions without the format do.
+  const notDay = rules.format && dayProblem(value, merge);
+  if (notDay) return [notDay];
   if (fitsType(value, rules)) return rejectionsOf(value, rules);
   return [(isValueType(type) && typeProblem(type, value)) || `is a ${merge}, but the stored value is not`];
 };

@@ -1,10 +1,17 @@
 import type { Value } from "@concordat/crdt";
-import { dateAt, dateOf, type GivenDate, isDateText, storedDateText } from "../api/date-value.js";
+import { dateAt, dateOf, type GivenDate, instantText, isDateText, isDayText } from "../api/date-value.js";
 import { ReplicaError } from "../api/replica-error.js";
 
-export const PERIODS = ["day", "week", "month"] as const;
+export const PERIODS = ["hour", "day", "week", "month", "quarter", "year"] as const;
 
 export type Period = (typeof PERIODS)[number];
+
+/** @throws ReplicaError `invalid_argument`. */
+export const expectPeriod = (given: unknown): void => {
+  if (PERIODS.includes(given as Period)) return;
+  const message = `"per" must be one of ${PERIODS.join(", ")}, but got ${JSON.stringify(given)?.slice(0, 60)}.`;
+  throw new ReplicaError("invalid_argument", message);
+};
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -13,22 +20,16 @@ const DAY_MS = 24 * HOUR_MS;
 const HOUR_LENGTH = 13;
 
 /**
- * Returns a function that names the calendar period of a stored date in a time zone: "2026-01-31" for a day, the date
- * of its Monday for a week, and "2026-01" for a month.
+ * Returns a function that names the calendar period of a value. An instant belongs to its period in `timeZone`. A day,
+ * or a timestamp without an offset, belongs to its own period in every time zone.
  *
- * @throws ReplicaError `invalid_argument` for an unknown time zone. The returned function throws it for a value that is
- * not an ISO 8601 date.
+ * @throws ReplicaError `invalid_argument` for an unknown period or time zone. The returned function throws it for a
+ * value that is neither a day nor a timestamp.
  */
 export const periodNamer = (period: Period, timeZone: string): ((value: Value) => string) => {
+  expectPeriod(period);
   const offsetAt = offsetReader(timeZone);
-  const nameAt = (ms: number, offsetMs = offsetAt(ms)): string => {
-    const local = dateAt(ms + offsetMs);
-    const daysBack = period === "week" ? (local.getUTCDay() + 6) % 7 : 0;
-    const [day = ""] = dateAt(local.getTime() - daysBack * DAY_MS)
-      .toISOString()
-      .split("T");
-    return period === "month" ? day.slice(0, -3) : day;
-  };
+  const nameAt = (ms: number, offsetMs = offsetAt(ms)): string => periodName(period, ms + offsetMs);
   // Asking for an offset is slow. Most hours lie within one period, and nearly all have one offset.
   const hours = new Map<string, { readonly name?: string; readonly offsetMs?: number }>();
   const describe = (hour: string) => {
@@ -38,25 +39,45 @@ export const periodNamer = (period: Period, timeZone: string): ((value: Value) =
     const name = nameAt(start, offsetMs);
     return name === nameAt(end, offsetMs) ? { name } : { offsetMs };
   };
-  return (value) => {
-    const stored = isDateText(value) ? (value as string) : normalized(value, period);
+  const ofInstant = (stored: string): string => {
     const hour = stored.slice(0, HOUR_LENGTH);
     const known = hours.get(hour) ?? describe(hour);
     hours.set(hour, known);
     return known.name ?? nameAt(msOf(stored), known.offsetMs);
   };
+  return (value) => {
+    if (isDateText(value)) return ofInstant(value as string);
+    const [, day, time, hours, minutes = "00"] = (typeof value === "string" && TIMESTAMP.exec(value)) || [];
+    const local = instantText(`${day}T${time ?? "00:00"}Z`);
+    const instant = hours && instantText(`${day}T${time}${hours === "Z" ? hours : `${hours}:${minutes}`}`);
+    // JavaScript would read 30 February as a day in March.
+    if (!local || !isDayText(day) || (hours && !instant))
+      throw cannotGroup(period, value, 'is not a day or a timestamp, such as "2026-01-31" or "2026-01-31T09:00Z"');
+    if (time === undefined && period === "hour") throw cannotGroup(period, value, "is a day without a time");
+    return instant ? ofInstant(instant) : periodName(period, msOf(local));
+  };
 };
 
-/** An attribute without a declared type may hold dates in other ISO 8601 forms, or values that are not dates. */
-const normalized = (value: Value, period: Period): string => {
-  // A day without a time belongs to no time zone, so converting it could move it to another day.
-  const text = typeof value === "string" && value.includes("T") ? storedDateText(value) : "";
-  if (isDateText(text)) return text;
+/** Matches a day, or a timestamp as ISO 8601 and SQL databases write it. Captures the day, the time and the offset. */
+const TIMESTAMP =
+  /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?)(?: ?(Z|[+-]\d\d)(?:(?<!Z):?(\d\d))?)?)?$/;
+
+/** Names the period of a local time, which is given in milliseconds as if it were in UTC. */
+const periodName = (period: Period, localMs: number): string => {
+  const daysBack = period === "week" ? (dateAt(localMs).getUTCDay() + 6) % 7 : 0;
+  const start = dateAt(localMs - daysBack * DAY_MS);
+  const [day = "", time = ""] = start.toISOString().split("T");
+  if (period === "hour") return `${day}T${time.slice(0, 2)}`;
+  if (period === "day" || period === "week") return day;
+  if (period === "month") return day.slice(0, -3);
+  const year = day.slice(0, -6);
+  return period === "year" ? year : `${year}-Q${1 + Math.floor(start.getUTCMonth() / 3)}`;
+};
+
+const cannotGroup = (period: Period, value: Value, problem: string): ReplicaError => {
   const printed = typeof value === "string" ? JSON.stringify(value.slice(0, 60)) : `a value of type ${typeof value}`;
-  throw new ReplicaError(
-    "invalid_argument",
-    `Cannot group by ${period}, because ${printed} is not a date with a time and an offset, such as "2026-01-31T09:00Z". Exclude such entries with a filter.`,
-  );
+  const message = `Cannot group by ${period}, because ${printed} ${problem}. Exclude such entries with a filter.`;
+  return new ReplicaError("invalid_argument", message);
 };
 
 const msOf = (stored: string): number => (dateOf(stored) as GivenDate).getTime();
@@ -71,7 +92,15 @@ const offsetReader = (timeZone: string): ((ms: number) => number) => {
   };
 };
 
+/** The IANA names that have three letters. `Intl` also accepts abbreviations, and takes BST for Bangladesh. */
+const SHORT_ZONES = /^(UTC|UCT|GMT|CET|EET|MET|WET|EST|MST|HST|PRC|ROC|ROK)$/i;
+
 const offsetFormat = (timeZone: string): Intl.DateTimeFormat => {
+  if (/^[a-z]{3}$/i.test(timeZone) && !SHORT_ZONES.test(timeZone))
+    throw new ReplicaError(
+      "invalid_argument",
+      `The time zone ${JSON.stringify(timeZone)} is an abbreviation, which can stand for several zones. Use an IANA name, such as "Europe/London".`,
+    );
   try {
     return new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" });
   } catch (cause) {

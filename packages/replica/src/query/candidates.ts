@@ -1,4 +1,4 @@
-import { parseUuid, UUID_BYTES, uuidToBytes, type Value } from "@concordat/crdt";
+import { parseUuid, UUID_BYTES, type Uuid, uuidToBytes, type Value } from "@concordat/crdt";
 import { encodeValue, joinedBytes } from "@concordat/protocol";
 import { compareKeys, type KeyRange, type Row, type Snapshot } from "@concordat/storage";
 import { type ColumnUse, columnName } from "../api/column.js";
@@ -16,26 +16,33 @@ import {
   ALL_ENTRIES,
   behind,
   entryKey,
+  invalidKey,
   memberKey,
   membersOf,
   NOTHING,
   orderedKey,
   referenceKey,
   referencesTo,
+  SPACES,
 } from "../database/key-space.js";
 import { partsOf } from "../database/rows.js";
 import { pageOf, visitPage } from "../database/snapshot-reads.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { metaName } from "./entry-meta.js";
 import { isMetByNone } from "./matching.js";
 import type { OrderPosition } from "./order-position.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import {
   attributesOfWhere,
+  hasRange,
   namesOfWhere,
   type ParsedCondition,
+  type ParsedTest,
   type ParsedWhere,
   soughtValues,
 } from "./parsed-where.js";
-import { type Candidate, type CandidatePage, type CandidateSource, mergedSource } from "./sorted-source.js";
+import { type Candidate, type CandidatePage, type CandidateSource, listSource, mergedSource } from "./sorted-source.js";
+import { combinationCount, combinationsOf, distinctBy, rangesOf } from "./value-ranges.js";
 
 /** A way to find the candidates of a query by an index. */
 export interface Way {
@@ -48,6 +55,8 @@ export interface Way {
   readonly size?: ((snapshot: Snapshot) => Promise<number>) | undefined;
   /** Whether `source` may return an entry once for each of its values. */
   readonly mayRepeat?: boolean;
+  /** Whether `source` reads a range of values, and is therefore not sorted by UUID. */
+  readonly isRange?: boolean;
   readonly compound?: CompoundRows;
 }
 
@@ -55,7 +64,7 @@ export interface Way {
 export interface CompoundRows {
   /** The attributes of the index, in order. */
   readonly attributes: readonly string[];
-  readonly range: KeyRange;
+  readonly ranges: readonly KeyRange[];
   /** Where the first value starts in a key. */
   readonly offset: number;
   /** Reads the rows in the order of the index, which is cheaper than `Way.source`. */
@@ -65,10 +74,21 @@ export interface CompoundRows {
 }
 
 /** Returns the ways that indexes on single attributes offer for the conditions of a query. */
-export const waysOf = (index: RowRules, query: ParsedQuery): Way[] => [
+export const waysOf = (index: RowRules, query: Pick<ParsedQuery, "conditions" | "tests" | "of" | "orderBy">): Way[] => [
   ...query.conditions.flatMap((condition) => wayOf(index, query, condition) ?? []),
-  ...query.tests.flatMap((test) => (test.kind === "or" && alternativesWay(index, query.of, test.branches)) || []),
+  ...query.tests.flatMap((test) => testWay(index, query.of, test) ?? []),
 ];
+
+const testWay = (index: RowRules, of: EntryKind | undefined, test: ParsedTest): Way | undefined => {
+  if (test.kind === "or") return alternativesWay(index, of, test.branches);
+  // The list of invalid entries is incomplete while the schema changes.
+  if (test.kind === "predicate" && test.isViolation && index.constraints.former === undefined)
+    return { index: "invalid", answered: test.names, source: invalidSource };
+  const uuids = test.kind === "meta" && test.field === "uuid" && !test.isNegated && soughtValues(test.condition);
+  if (!uuids) return undefined;
+  const name = metaName("uuid");
+  return { index: name, answered: [name], source: listSource((uuids as readonly Uuid[]).map(uuidToBytes)) };
+};
 
 /** Unites the candidates of all alternatives, if each of them asks for particular values of an indexed attribute. */
 const alternativesWay = (
@@ -77,8 +97,8 @@ const alternativesWay = (
   branches: readonly ParsedWhere[],
 ): Way | undefined => {
   const sources: CandidateSource[] = [];
-  for (const { conditions } of branches) {
-    const [way] = conditions.flatMap((condition) => wayOf(index, { of, orderBy: undefined }, condition) ?? []);
+  for (const branch of branches) {
+    const way = waysOf(index, { ...branch, of, orderBy: undefined }).find(({ isRange }) => !isRange);
     if (way === undefined) return undefined;
     sources.push(way.source);
   }
@@ -86,7 +106,7 @@ const alternativesWay = (
 };
 
 /**
- * Finds the entries of each requested value, sorted by UUID, or those of a range if the result is sorted by a value.
+ * Finds the entries of each requested value, sorted by UUID, or those of a range, sorted by value.
  */
 const wayOf = (
   index: RowRules,
@@ -99,8 +119,13 @@ const wayOf = (
   const ordered = rowsNamed(constraints, "ordered", of, attribute);
   const found = { index: attribute, answered: [attribute] };
   if (values === undefined) {
-    if (ordered === undefined || orderBy === undefined) return undefined;
-    return { ...found, source: orderedSource(ordered, rangeOf(condition)), mayRepeat: !hasOneValue(of, attribute) };
+    if (ordered === undefined || (orderBy === undefined && !hasRange(condition))) return undefined;
+    return {
+      ...found,
+      source: rangesSource(ordered, condition),
+      isRange: true,
+      mayRepeat: !hasOneValue(of, attribute),
+    };
   }
   const combined = (sourceOf: (value: Value) => CandidateSource): Way => ({
     ...found,
@@ -134,7 +159,7 @@ export const hasOneValue = (of: EntryKind | undefined, attribute: string): boole
 export const expectIndexed = ({ index: { constraints } }: Database, query: ParsedQuery): void => {
   const names = namesOfWhere(query);
   const isBeingBuilt = attributesOfWhere(query).some((attribute) => isChanging(constraints, attribute));
-  if (query.of || names.length === 0 || isBeingBuilt) return;
+  if (query.of || query.mayScan || names.length === 0 || isBeingBuilt) return;
   const quoted = names.map((name) => JSON.stringify(name)).join(", ");
   const [kind] = constraints.entryKinds?.byName.keys() ?? [];
   const remedy =
@@ -144,31 +169,39 @@ export const expectIndexed = ({ index: { constraints } }: Database, query: Parse
   throw new ReplicaError("not_indexed", `No index finds entries by ${quoted}. ${remedy}`);
 };
 
-/** Finds entries by the unique row of a composite key, if the query asks for one value of each attribute of the key. */
+/** Finds entries by the unique row of a composite key, if the query asks for values of each attribute of the key. */
 export const keyWay = ({ constraints, createHash }: RowRules, { conditions, of }: ParsedQuery): Way | undefined => {
   const { claimed, declared, former } = constraints;
   const kind = of ?? declared.every;
   for (const condition of conditions) {
     const key = kind?.attributes.get(condition.attribute)?.key;
     if (kind === undefined || key === undefined || isMetByNone(of, condition)) continue;
-    const values = key.map(({ name }) => conditions.find(({ attribute }) => attribute === name)?.eq);
+    const lists = key.map(({ name }) => keyValues(conditions.find(({ attribute }) => attribute === name)));
     const column = columnName("unique", kind.name, condition.attribute);
-    if (values.includes(undefined) || !claimed.includes(column) || former?.changed.has(column)) continue;
+    const count = combinationCount(lists);
+    if (count === 0 || count > REPLICA_LIMITS.indexRangesMax) continue;
+    if (!claimed.includes(column) || former?.changed.has(column)) continue;
+    const keyOf = (values: Value[]): ValueKey =>
+      valueKeyOf({ attribute: column, bytes: encodeKey(values) }, createHash);
     return {
       index: condition.attribute,
       answered: [condition.attribute],
-      source: claimantSource([valueKeyOf({ attribute: column, bytes: encodeKey(values) }, createHash)]),
+      source: claimantSource(combinationsOf(lists).map(keyOf)),
     };
   }
   return undefined;
 };
+
+/** Returns the values that a condition asks for. A composite key treats the Unicode forms of a string as one value. */
+const keyValues = (condition: ParsedCondition | undefined): readonly Value[] =>
+  distinctBy((condition && soughtValues(condition)) ?? [], (value) => encodeKey([value]));
 
 /** Follows the index of an `ordered` attribute. Returns `undefined` if there is none, or while it is being built. */
 export const orderedWay = ({ constraints }: RowRules, query: ParsedQuery, attribute: string): Way | undefined => {
   const ordered = rowsNamed(constraints, "ordered", query.of, attribute);
   if (ordered === undefined) return undefined;
   const condition = query.conditions.find((one) => one.attribute === attribute);
-  const source = orderedSource(ordered, rangeOf(condition ?? {}));
+  const source = rangesSource(ordered, condition ?? { attribute });
   return { index: attribute, answered: condition ? [attribute] : [], source };
 };
 
@@ -229,6 +262,7 @@ const rowSource =
     const isBefore =
       start && (reverse ? compareKeys(start, range.to ?? start) > 0 : compareKeys(start, range.from) < 0);
     const rest = behind({ from: range.from, to: range.to, reverse }, isBefore ? undefined : start);
+    if (rest.to && compareKeys(rest.from, rest.to) >= 0) return { candidates: [], more: false };
     const { rows, more } = await pageOf(snapshot, rest, rowsMax);
     return { candidates: rows.map(candidateOf), more };
   };
@@ -246,6 +280,12 @@ const orderedSource = (attribute: string, range: ValueRange): CandidateSource =>
     ({ key }) => ({ value: key.subarray(1 + name.length, -UUID_BYTES), key }),
   );
 };
+
+const rangesSource = (attribute: string, condition: ParsedCondition): CandidateSource =>
+  mergedSource(
+    rangesOf(condition).map((range) => orderedSource(attribute, range)),
+    true,
+  );
 
 /** Reads the rows in `range`, whose keys consist of `prefix`, the value that sorts them, if any, and a UUID. */
 export const prefixSource = (prefix: Uint8Array, range: KeyRange): CandidateSource =>
@@ -280,6 +320,9 @@ const entrySource = rowSource(
   ({ uuid }) => entryKey(uuid),
   ({ key, value }) => ({ value: undefined, key, stored: value }),
 );
+
+/** A source of the entries that violate the schema, sorted by UUID. */
+export const invalidSource = rowSource(SPACES.invalid, ({ uuid }) => invalidKey(uuid));
 
 /** The number of rows that a search tests before it lets other work run. */
 const SEARCHED_TOGETHER = 1_024;

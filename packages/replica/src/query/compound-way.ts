@@ -5,14 +5,16 @@ import { columnName } from "../api/column.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import { IRREGULAR } from "../constraint/compound-index.js";
 import { encodedName } from "../constraint/indexed-values.js";
-import { orderedEnd, orderedValue, rangeOf } from "../constraint/ordered-value.js";
+import { orderedEnd, orderedValue } from "../constraint/ordered-value.js";
 import type { Constraints } from "../database/constraint-index.js";
 import { behind, NOTHING, orderedKey } from "../database/key-space.js";
 import { pageOf } from "../database/snapshot-reads.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { type CompoundRows, prefixSource, type Way } from "./candidates.js";
 import type { ParsedQuery } from "./parsed-query.js";
-import { hasRange, type ParsedCondition } from "./parsed-where.js";
-import { type Candidate, type CandidateSource, compareUuids, resumingSource } from "./sorted-source.js";
+import { hasRange, type ParsedCondition, soughtValues } from "./parsed-where.js";
+import { type Candidate, type CandidateSource, compareUuids, mergedSource, resumingSource } from "./sorted-source.js";
+import { combinationCount, combinationsOf, distinctBy, rangesOf } from "./value-ranges.js";
 
 export interface CompoundWay extends Way {
   readonly attributes: readonly string[];
@@ -38,9 +40,9 @@ export const compoundWays = (
     .sort((one, other) => other.answered.length - one.answered.length);
 };
 
-/** Returns whether the way narrows down its candidates by every part of the query's `where`. */
+/** Returns whether the way narrows down its candidates by every part of `where` that an index could serve. */
 export const answersAll = ({ answered }: Way, { conditions, tests }: ParsedQuery): boolean =>
-  answered.length === conditions.length + tests.length;
+  answered.length === conditions.length + tests.filter((test) => test.kind !== "predicate" || test.isViolation).length;
 
 /** What all queries know about one compound index. */
 interface CompoundIndex {
@@ -76,8 +78,8 @@ class PlannedWay implements CompoundWay {
   readonly index: string;
   readonly answered: readonly string[];
   readonly isInOrder: boolean;
-  /** The values of the leading attributes. */
-  readonly #equal: Value[] = [];
+  /** The requested values of each leading attribute. */
+  readonly #equal: (readonly Value[])[] = [];
   /** The condition that bounds the next attribute. */
   readonly #bounds: ParsedCondition | undefined;
   #encoded: Pick<CompoundWay, "source" | "compound"> | undefined;
@@ -90,13 +92,16 @@ class PlannedWay implements CompoundWay {
     const { attributes } = compoundIndex;
     const conditionOn = (name: string | undefined) => conditions.find(({ attribute }) => attribute === name);
     for (const name of attributes) {
-      const value = conditionOn(name)?.eq;
-      if (value === undefined || name === orderBy) break;
-      this.#equal.push(value);
+      const condition = conditionOn(name);
+      const values = condition && soughtValues(condition);
+      if (values === undefined || name === orderBy) break;
+      if (values.length * combinationCount(this.#equal) > REPLICA_LIMITS.indexRangesMax) break;
+      this.#equal.push(values);
     }
     const next = attributes[this.#equal.length];
     const onNext = conditionOn(next);
-    this.#bounds = onNext && (hasRange(onNext) || onNext.eq !== undefined) ? onNext : undefined;
+    this.#bounds =
+      onNext && (hasRange(onNext) || onNext.eq !== undefined || (onNext.in && next === orderBy)) ? onNext : undefined;
     this.index = attributes[0] as string;
     this.answered = attributes.slice(0, this.#equal.length + (this.#bounds ? 1 : 0));
     this.isInOrder = orderBy !== undefined && next === orderBy;
@@ -119,17 +124,26 @@ class PlannedWay implements CompoundWay {
   #encode(): Pick<CompoundWay, "source" | "compound"> {
     const { attributes, irregular, start } = this.compoundIndex;
     const { isInOrder } = this;
-    const prefix = joinedBytes([start, ...this.#equal.map(orderedValue)]);
-    const { from, to } = this.#bounds
-      ? rangeOf(this.#bounds)
-      : { from: isInOrder ? ANY_VALUE : NOTHING, to: IRREGULAR };
+    const encoded = combinationsOf(this.#equal).map((values) => joinedBytes([start, ...values.map(orderedValue)]));
+    const prefixes = distinctBy(encoded, (prefix) => prefix);
+    const bounds = this.#bounds
+      ? rangesOf(this.#bounds, REPLICA_LIMITS.indexRangesMax / prefixes.length)
+      : [{ from: isInOrder ? ANY_VALUE : NOTHING, to: IRREGULAR }];
     const left = attributes.length - this.#equal.length;
-    const range =
-      left === 0 ? prefixRange(prefix) : { from: joinedBytes([prefix, from]), to: joinedBytes([prefix, to]) };
-    const source = prefixSource(prefix, range);
+    const ranges: KeyRange[] = [];
+    const [inIndexOrder, inResultOrder]: [CandidateSource[], CandidateSource[]] = [[], []];
+    for (const prefix of prefixes)
+      for (const { from, to } of bounds) {
+        const range =
+          left === 0 ? prefixRange(prefix) : { from: joinedBytes([prefix, from]), to: joinedBytes([prefix, to]) };
+        const source = prefixSource(prefix, range);
+        ranges.push(range);
+        inIndexOrder.push(source);
+        inResultOrder.push(left === (isInOrder ? 1 : 0) ? source : withTiesSorted(prefix, range, isInOrder));
+      }
     return {
-      source: left === (isInOrder ? 1 : 0) ? source : withTiesSorted(prefix, range, isInOrder),
-      compound: { attributes, range, offset: start.length, source, irregular },
+      source: mergedSource(inResultOrder, isInOrder),
+      compound: { attributes, ranges, offset: start.length, source: mergedSource(inIndexOrder, true), irregular },
     };
   }
 }
@@ -149,6 +163,7 @@ const withTiesSorted = (prefix: Uint8Array, range: KeyRange, isInOrder: boolean)
     let rest: KeyRange = { ...range, reverse };
     if (run && !reverse && compareKeys(run.from, range.from) > 0) rest = { ...rest, from: run.from };
     if (run && reverse && compareKeys(run.to as Uint8Array, range.to as Uint8Array) < 0) rest = { ...rest, to: run.to };
+    if (compareKeys(rest.from, rest.to as Uint8Array) >= 0) return;
     let tied: Candidate[] = [];
     for (let rowsMax = firstRows + 2; ; rowsMax = Math.min(2 * rowsMax, PAGE_ROWS_MAX)) {
       const { rows, more } = await pageOf(snapshot, rest, rowsMax);

@@ -17,6 +17,10 @@ export interface Total {
   sum: number;
   min?: Value;
   max?: Value;
+  /** @internal The exact sum of the integers, from the moment at which `sum` has left the range of safe integers. */
+  exact?: bigint;
+  /** @internal Whether some value is not an integer, so that rounding is expected. */
+  isApproximate?: true;
 }
 
 /** An attribute by which totals are grouped. */
@@ -101,7 +105,8 @@ export class GroupTotals {
   /** Returns what one entry contributes to each of its groups. */
   totalOf(attributes: Attributes): Total {
     const visible = this.attribute === undefined ? undefined : actualValue(attributes, this.attribute);
-    if (typeof visible === "number") return { count: 1, sum: visible, min: visible, max: visible };
+    if (typeof visible === "number" && Number.isSafeInteger(visible))
+      return { count: 1, sum: visible, min: visible, max: visible };
     const total: Total = { count: 1, sum: 0 };
     for (const value of visible === undefined ? [] : elementsOf(visible)) addValue(total, value);
     return total;
@@ -182,15 +187,46 @@ const nameOf = (value: Value | undefined): unknown => {
 };
 
 const addValue = (total: Total, value: Value): void => {
-  total.sum += typeof value === "number" || typeof value === "bigint" ? Number(value) : Number.NaN;
+  if (typeof value === "bigint") addSum(total, Number(value), value);
+  else if (Number.isSafeInteger(value)) addSum(total, value as number, undefined);
+  else {
+    total.isApproximate = true;
+    total.sum += typeof value === "number" ? value : Number.NaN;
+  }
   if (total.min === undefined || isBefore(value, total.min)) total.min = value;
   if (total.max === undefined || isBefore(total.max, value)) total.max = value;
 };
 
+/** Adds an integer. Large sums continue as a bigint, so that the result does not depend on the order of the values. */
+const addSum = (total: Total, sum: number, exact: bigint | undefined): void => {
+  const next = total.sum + sum;
+  const isSafe = exact === undefined && total.exact === undefined && Math.abs(next) <= Number.MAX_SAFE_INTEGER;
+  if (isSafe || total.isApproximate) total.sum = next;
+  else {
+    total.exact = (total.exact ?? BigInt(total.sum)) + (exact ?? BigInt(sum));
+    total.sum = Number(total.exact);
+  }
+};
+
+/**
+ * Checks that a sum of integers has not been rounded. An attribute with `type: "number"` holds floating-point numbers,
+ * even if they happen to be integers.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const expectExactSum = ({ exact, isApproximate, sum }: Total, attribute: string, type: unknown): void => {
+  if (isApproximate || type === "number" || Number.isSafeInteger(sum)) return;
+  throw new ReplicaError(
+    "invalid_argument",
+    `The sum of ${JSON.stringify(attribute)} is ${exact}, which a number cannot hold exactly. Select fewer entries, or group them.`,
+  );
+};
+
 /** Adds `part` to `total`. */
-export const mergeTotal = (total: Total, { count, sum, min, max }: Total): void => {
+export const mergeTotal = (total: Total, { count, sum, min, max, exact, isApproximate }: Total): void => {
   total.count += count;
-  total.sum += sum;
+  if (isApproximate) total.isApproximate = true;
+  addSum(total, sum, exact);
   if (min !== undefined && (total.min === undefined || isBefore(min, total.min))) total.min = min;
   if (max !== undefined && (total.max === undefined || isBefore(total.max, max))) total.max = max;
 };

@@ -21,11 +21,11 @@ import { firstRowOf, pagesOf, visitKeys } from "../database/snapshot-reads.js";
 import { unmaskedView } from "../read/entry-reader.js";
 import { countIn, hasOneValue, membersKey, orderedRows, rowsNamed } from "./candidates.js";
 import type { Group } from "./group-totals.js";
+import type { MatchPage } from "./match-page.js";
 import { isMetByNone, isMetByPlaceholder, positionInResult } from "./matching.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import type { ParsedCondition } from "./parsed-where.js";
 import type { QueryContext } from "./query-context.js";
-import type { MatchPage } from "./run-query.js";
 import { scanMatches } from "./scan-matches.js";
 
 /**
@@ -96,7 +96,9 @@ const onlyClaiming = onlyIn(CLAIM_BYTES);
  */
 export const countEntries = async (context: QueryContext, query: ParsedQuery): Promise<number> => {
   const counted =
-    query.conditions.length < 2 && query.tests.length === 0 ? await countIndexed(context, query) : undefined;
+    query.conditions.length < 2 && query.tests.length === 0 && !query.filter
+      ? await countIndexed(context, query)
+      : undefined;
   if (counted !== undefined) return counted;
   let count = 0;
   const add = (): void => {

@@ -14,8 +14,7 @@ import { actualValue, kindView } from "../view/kind-view.js";
 import { hasOneValue } from "./candidates.js";
 import type { KindQueryOptions, ParsedQuery } from "./parsed-query.js";
 import type { ParsedCondition } from "./parsed-where.js";
-import type { QuerySource } from "./query-source.js";
-import type { IncludingEntry } from "./run-query.js";
+import type { IncludingEntry, QuerySource } from "./query-source.js";
 import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
 
 /** The options of `sum`, `min` and `max`. */
@@ -42,6 +41,11 @@ export class KindReader<S extends QuerySource = QuerySource> {
     return entry && kindView(entry, this.kind);
   }
 
+  async getMany(uuids: readonly Uuid[]): Promise<(Entry | undefined)[]> {
+    if (!Array.isArray(uuids)) throw invalid("getMany needs an array of UUIDs.");
+    return (await this.source.getMany(uuids)).map((entry) => entry && kindView(entry, this.kind));
+  }
+
   query(options?: KindQueryOptions): Promise<QueryPage> {
     return this.source.query(options, this.kind);
   }
@@ -50,7 +54,12 @@ export class KindReader<S extends QuerySource = QuerySource> {
     const query = this.source.parsed(options, this.kind);
     const unique = query.conditions.find((one) => one.eq !== undefined && this.kind.schema[one.attribute]?.unique);
     // Several entries can have a unique value until the conflict is resolved, so read them all and pick the earliest.
-    const { entries } = await this.source.page({ ...query, limit: unique ? undefined : 1, mayEndEarly: false });
+    const { entries } = await this.source.page({
+      ...query,
+      limit: unique ? undefined : 1,
+      mayEndEarly: false,
+      hasTotal: false,
+    });
     const holder = unique && entries.length > 1 ? await this.#holderOf(unique) : undefined;
     return (entries.find(({ uuid }) => uuid === holder) ?? entries[0]) as IncludingEntry | undefined;
   }
@@ -80,31 +89,40 @@ export class KindReader<S extends QuerySource = QuerySource> {
     return this.#outermost("max", attribute, options);
   }
 
-  async totals(options?: TotalsOptions): Promise<readonly TotalsRow[]> {
+  totals(options?: TotalsOptions): Promise<readonly TotalsRow[]> {
+    return this.#totals(options, true);
+  }
+
+  /** @param readsSum whether a sum that is too large to be exact is an error. */
+  async #totals(options: TotalsOptions | undefined, readsSum: boolean): Promise<readonly TotalsRow[]> {
     const totals = new TotalsQuery(this.kind, options);
     const { attribute, by, names, query } = totals;
     const [only] = by;
     const isUnfiltered = query.conditions.length + query.tests.length === 0 && !query.filter;
     const isPlainCount = only && by.length === 1 && !only.periodOf && attribute === undefined && isUnfiltered;
     const counted = isPlainCount ? await this.source.storedCounts(this.kind, only.attribute) : undefined;
-    const read = (asked: ParsedQuery) => this.source.scan(asked, names, () => totals.createTotals());
-    return totals.rowsOf(counted ?? (await this.source.askTwice(query, read, ({ size }) => size === 0)).all);
+    if (counted) return totals.rowsOf(counted);
+    const { all } = await this.source.resolving(query, (source, resolved) => {
+      const read = (asked: ParsedQuery) => source.scan(asked, names, () => totals.createTotals());
+      return source.askTwice(resolved, read, ({ size }) => size === 0);
+    });
+    return totals.rowsOf(all, readsSum);
   }
 
   async #outermost(end: "min" | "max", attribute: string, options: TotalOptions = {}): Promise<Outermost> {
     expectKnownOptions(options, TOTAL_OPTIONS);
     const { by, where, search } = options;
-    const fromAll = (): Promise<Outermost> => this.#each(attribute, options, (row) => row[end]);
+    const fromAll = (): Promise<Outermost> => this.#each(attribute, options, (row) => row[end], false);
     const isIndexed = hasOneValue(this.kind, expectName(attribute)) && this.kind.schema[attribute]?.ordered;
     if (!isIndexed || by !== undefined) return fromAll();
     const query = this.source.parsed(
-      { where, search, orderBy: attribute, reverse: end === "max", limit: 1 },
+      { where, search, orderBy: attribute, reverse: end === "max", missing: "omit", limit: 1 },
       this.kind,
     );
     const [entry] = (await this.source.page({ ...query, mayEndEarly: false })).entries;
     if (entry === undefined) return undefined;
     const value = actualValue(entry.attributes, attribute);
-    // The index also lists placeholders, and does not sort long values that start alike.
+    // The index does not sort long values that start alike.
     return value !== undefined && isDecodable(storedValue(value)) ? value : fromAll();
   }
 
@@ -113,12 +131,13 @@ export class KindReader<S extends QuerySource = QuerySource> {
     attribute: string | undefined,
     options: TotalOptions = {},
     figureOf: (row: TotalsRow) => T | undefined,
+    readsSum = true,
   ): Promise<T | Totals<T> | undefined> {
     expectKnownOptions(options, TOTAL_OPTIONS);
     const { by } = options;
     if (by !== undefined && typeof by !== "string")
       throw invalid('"by" must be the name of one attribute. To group by several, or by a period, call totals().');
-    const rows = await this.totals({ ...options, of: attribute });
+    const rows = await this.#totals({ ...options, of: attribute }, readsSum);
     if (by === undefined) return figureOf(rows[0] as TotalsRow);
     const figures = rows.map((row) => [row.group[by], figureOf(row)] as const);
     return new Map(figures.filter((pair): pair is [Value | undefined, T] => pair[1] !== undefined));

@@ -8,10 +8,12 @@ import { AbortScope } from "../runtime/abort-scope.js";
 import { CommitSignal } from "../runtime/commit-signal.js";
 import { firstIndex } from "../runtime/first-index.js";
 import { listedView, NONE_INCLUDED } from "../view/kind-view.js";
+import { LiveReferences } from "./live-references.js";
+import type { Match } from "./match-page.js";
+import { matchesIn } from "./matching.js";
 import { compareInOrder, type OrderPosition } from "./order-position.js";
 import type { ParsedQuery } from "./parsed-query.js";
-import type { QuerySource } from "./query-source.js";
-import { type IncludingEntry, includedOf, type Match, matchesIn } from "./run-query.js";
+import { type IncludingEntry, includedOf, type QuerySource } from "./query-source.js";
 
 /**
  * Maintains one result that all readers of identical live queries share. Each change costs one binary search for its
@@ -136,18 +138,25 @@ class LiveWindow {
   readonly #positions = new Map<Uuid, OrderPosition>();
   /** Whether more entries may follow the window. */
   #hasMore = true;
+  readonly #references: LiveReferences;
 
   constructor(
-    private readonly query: ParsedQuery,
+    query: ParsedQuery,
     private readonly source: QuerySource,
   ) {
     this.#limit = query.limit ?? Number.POSITIVE_INFINITY;
+    this.#references = new LiveReferences(query, source);
+  }
+
+  private get query(): ParsedQuery {
+    return this.#references.query;
   }
 
   /** Applies `changes`, and returns the new result. The returned array is never modified afterwards. */
   async take(changes: readonly Change[]): Promise<readonly Match[]> {
     this.#matches = [...this.#matches];
-    for (const change of changes) this.#apply(change);
+    if (await this.#references.update(changes)) this.#clear();
+    else for (const change of changes) this.#apply(change);
     await this.#fill();
     await this.#include(changes);
     return this.#matches;
@@ -179,21 +188,25 @@ class LiveWindow {
     for (const [at, entry] of entries.entries()) this.#put({ entry, position: (stale[at] as Match).position });
   }
 
+  #clear(): void {
+    this.#matches = [];
+    this.#positions.clear();
+    this.#hasMore = true;
+  }
+
   #apply(change: Change): void {
     if (change.kind === "reset") {
-      this.#matches = [];
-      this.#positions.clear();
-      this.#hasMore = true;
+      this.#clear();
       return;
     }
     this.#remove(change.uuid);
     if (change.kind === "delete") return;
-    const { after, of, reverse } = this.query;
+    const { after, of } = this.query;
     const [match] = matchesIn([listedView(change.entry, of)], this.query);
-    if (match === undefined || (after && compareInOrder(match.position, after, reverse) <= 0)) return;
+    if (match === undefined || (after && compareInOrder(match.position, after, this.query) <= 0)) return;
     const last = this.#matches.at(-1);
     // An entry beyond the end of the window is ignored now, and is read when the window has to be refilled.
-    if (this.#hasMore && (last === undefined || compareInOrder(match.position, last.position, reverse) > 0)) return;
+    if (this.#hasMore && (last === undefined || compareInOrder(match.position, last.position, this.query) > 0)) return;
     this.#put(match);
     if (this.#matches.length <= this.#limit) return;
     this.#hasMore = true;
@@ -214,6 +227,6 @@ class LiveWindow {
 
   /** Returns the index at which `position` is, or at which it would be inserted. */
   #indexOf(position: OrderPosition): number {
-    return firstIndex(this.#matches, (one) => compareInOrder(one.position, position, this.query.reverse) < 0);
+    return firstIndex(this.#matches, (one) => compareInOrder(one.position, position, this.query) < 0);
   }
 }

@@ -6,9 +6,10 @@ import { uuidAtEnd } from "../database/key-space.js";
 import { changePagesFrom } from "../read/change-feed.js";
 import { listedView } from "../view/kind-view.js";
 import { type Group, type GroupTotals, mergeTotal, type Total } from "./group-totals.js";
+import { LiveReferences } from "./live-references.js";
 import type { MatchSink } from "./match-sink.js";
+import { matchesIn } from "./matching.js";
 import type { QuerySource } from "./query-source.js";
-import { matchesIn } from "./run-query.js";
 import type { TotalsQuery, TotalsRow } from "./totals-query.js";
 
 /** Yields the rows of `totals`, and then new rows whenever a write changes them. Any of `signals` ends it. */
@@ -17,17 +18,21 @@ export async function* followTotals(
   totals: TotalsQuery,
   signals: readonly (AbortSignal | undefined)[],
 ): AsyncGenerator<readonly TotalsRow[]> {
-  const { query, names } = totals;
+  const references = new LiveReferences(totals.query, source);
   const isEnded = (): boolean => signals.some((signal) => signal?.aborted);
-  const read = (): Promise<TrackedTotals> => source.scan(query, names, () => new TrackedTotals(totals.createTotals()));
+  const read = (): Promise<TrackedTotals> =>
+    source.scan(references.query, totals.names, () => new TrackedTotals(totals.createTotals()));
   // The feed starts before the first read. A change that the read has already seen is applied again, without effect.
   const pages = changePagesFrom({ database: () => source.database, signals }, newestPosition(source.database));
   try {
+    await references.update([]);
     let tracked = await read();
     let rows = totals.rowsOf(tracked.groups());
     if (isEnded()) return;
     yield rows;
     for await (const changes of pages) {
+      if (await references.update(changes)) tracked = await read();
+      const { query } = references;
       for (const change of changes) {
         if (change.kind === "reset") tracked = await read();
         else {

@@ -1,13 +1,14 @@
 import type { Value } from "@concordat/crdt";
-import type { Attributes } from "../api/entry.js";
+import type { Attributes, Entry } from "../api/entry.js";
 
 /** Receives the entries that match a query, each once and in no particular order. It must not read from the store. */
 export interface MatchSink {
   /**
    * @param attributes has at least the requested attributes. A date is either a `Date` or its stored string.
    * @param key ends with the UUID of the entry. It is valid only during the call.
+   * @param entry the whole entry. A scan of storage passes it if the query `needsEntries`.
    */
-  add(attributes: Attributes, key: Uint8Array): void;
+  add(attributes: Attributes, key: Uint8Array, entry?: Entry): void;
 
   /**
    * Returns a faster replacement for `add`, for entries that are read from an index. It receives the values of the

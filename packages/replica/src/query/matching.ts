@@ -1,23 +1,34 @@
 import type { Value } from "@concordat/crdt";
-import { PlainValues, readValue } from "@concordat/protocol";
 import { compareKeys } from "@concordat/storage";
 import type { Attributes, Entry } from "../api/entry.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
 import { elementsOf, isAmong, isSameValue } from "../constraint/indexed-values.js";
 import { orderedValue } from "../constraint/ordered-value.js";
-import { RECORD_OFFSET } from "../database/rows.js";
-import { inOneBuffer } from "../read/one-buffer.js";
-import { actualValue, ownOf } from "../view/kind-view.js";
-import { compareValues, type OrderPosition } from "./order-position.js";
+import { actualValue } from "../view/kind-view.js";
+import { metaValue } from "./entry-meta.js";
+import type { Match } from "./match-page.js";
+import { compareValues, MISSING, type OrderPosition } from "./order-position.js";
+import type { OrderKey } from "./parsed-order.js";
 import type { ParsedQuery } from "./parsed-query.js";
-import type { ParsedCondition, ParsedTest, ParsedWhere } from "./parsed-where.js";
+import type { ParsedCondition, ParsedTest, ParsedWhere, PredicateTest } from "./parsed-where.js";
+
+/** Returns the `entries` that match a query. Each must come from `listedView`. */
+export const matchesIn = (entries: readonly (Entry | undefined)[], query: ParsedQuery): readonly Match[] => {
+  const all = entries.map((entry) => ({ entry, position: entry && positionInResult(entry, query) }));
+  const met = all.filter((one): one is Match => one.position !== undefined);
+  return acceptedBy(query, met);
+};
+
+export const acceptedBy = ({ filter }: ParsedQuery, matches: readonly Match[]): readonly Match[] =>
+  filter ? matches.filter(({ entry }) => filter(entry)) : matches;
 
 /**
  * Returns an entry's sort position in the result, or `undefined` if it does not match the conditions. The filter is not
  * applied.
  *
- * @param found the `orderBy` value under which an index found the entry, if that value is known to match.
+ * @param entry must be a whole entry if the query `needsEntries`.
+ * @param found the value of the first key under which an index found the entry, if that value is known to match.
  */
 export const positionInResult = (
   entry: Pick<Entry, "attributes" | "uuid">,
@@ -25,60 +36,57 @@ export const positionInResult = (
   found?: Uint8Array,
 ): OrderPosition | undefined => {
   const { attributes, uuid } = entry;
-  const { conditions, orderBy } = query;
-  for (const condition of conditions)
-    if (condition.attribute !== orderBy && !isMatching(attributes, condition)) return undefined;
-  for (const test of query.tests) if (!passes(attributes, test)) return undefined;
+  const { conditions, keys } = query;
+  const [first] = keys;
+  const sorting = first && conditionOn(first, conditions);
+  for (const condition of conditions) if (condition !== sorting && !isMatching(attributes, condition)) return undefined;
+  for (const test of query.tests) if (!passes(attributes, test, entry as Entry)) return undefined;
   // When sorting by UUID, the entry itself serves as its position.
-  if (orderBy === undefined) return entry as OrderPosition;
-  const condition = conditions.find(({ attribute }) => attribute === orderBy);
-  // Without a condition on it, a placeholder sorts where it is displayed.
-  const visible = condition ? actualValue(attributes, orderBy) : ownOf(attributes, orderBy);
-  if (found && visible !== undefined && !Array.isArray(visible)) return { value: found.slice(), uuid };
-  const values = matchingValues(visible, condition ?? { attribute: orderBy }).map(orderedValue);
-  if (values.length === 0) return undefined;
-  // An entry with several values sorts by whichever comes first in the requested direction.
-  return { value: values.reduce((best, one) => (compareKeys(one, best) < 0 !== query.reverse ? one : best)), uuid };
+  if (first === undefined) return entry as OrderPosition;
+  const visible = keyValue(entry, first);
+  const isFound = found && visible !== undefined && !Array.isArray(visible);
+  const value = isFound ? found.slice() : sortValue(visible, first, sorting);
+  if (value === MISSING && (sorting || query.missing === "omit")) return undefined;
+  if (keys.length === 1) return { value, uuid };
+  const later = keys.slice(1).map((key) => sortValue(keyValue(entry, key), key, conditionOn(key, conditions)));
+  return { value, later, uuid };
 };
 
-/**
- * Creates a quick test that rules out an entry from its stored row, by decoding only the queried attributes. Most
- * scanned entries do not match, and building one takes ten times as long. Returns `undefined` if no condition can be
- * tested this way.
- */
-export const rowRejection = (
-  { of, orderBy }: ParsedQuery,
-  conditions: readonly ParsedCondition[],
-): ((row: Uint8Array) => boolean) | undefined => {
-  if (conditions.length === 0) return undefined;
-  const asked = new Map(
-    conditions.flatMap((condition) => {
-      const { attribute } = condition;
-      const { stored = attribute } = of?.attributes.get(attribute) ?? {};
-      return attribute === orderBy || isMetByNone(of, condition) ? [] : [[stored, condition] as const];
-    }),
-  );
-  if (asked.size === 0) return undefined;
-  const found = new PlainValues(asked.keys());
-  const inOrder = found.names.map((name) => asked.get(name) as (typeof conditions)[number]);
-  return (row) => {
-    if (!found.find(inOneBuffer(row), RECORD_OFFSET, row.length)) return false;
-    return inOrder.some((condition, at) => {
-      if (found.values[at] === 0) return true;
-      const value = readValue(row.subarray(found.values[at], found.ends[at]));
-      return !Array.isArray(value) && !meets(value, condition);
-    });
-  };
+export const conditionOn = (key: OrderKey, conditions: readonly ParsedCondition[]): ParsedCondition | undefined =>
+  key.read ? undefined : conditions.find(({ attribute }) => attribute === key.name);
+
+const keyValue = (entry: Pick<Entry, "attributes">, { name, read }: OrderKey): Value | undefined =>
+  read ? read(entry as Entry) : actualValue(entry.attributes, name);
+
+/** Encodes the value by which an entry sorts. Of several values that match, that is the first in the key's direction. */
+export const sortValue = (visible: Value | undefined, key: OrderKey, condition?: ParsedCondition): Uint8Array => {
+  const values = matchingValues(visible, condition ?? { attribute: key.name }).map(orderedValue);
+  if (values.length === 0) return MISSING;
+  return values.reduce((best, one) => (compareKeys(one, best) < 0 !== key.reverse ? one : best));
 };
 
-export const matchesWhere = (attributes: Attributes, { conditions, tests }: ParsedWhere): boolean => {
+/** Returns whether an attribute has a value to sort by. Unlike `present`, that includes an empty string. */
+export const isSortable = (value: Value | undefined): boolean => value !== undefined && elementsOf(value).length > 0;
+
+/** Creates a test for the entries that have a value to sort by, or for those that have none. */
+export const sortableTest = (name: string, isWanted: boolean): PredicateTest => ({
+  kind: "predicate",
+  names: [name],
+  accepts: (attributes) => isSortable(actualValue(attributes, name)) === isWanted,
+});
+
+/** @param entry is needed if `where` has a condition on metadata. */
+export const matchesWhere = (attributes: Attributes, { conditions, tests }: ParsedWhere, entry?: Entry): boolean => {
   for (const condition of conditions) if (!isMatching(attributes, condition)) return false;
-  for (const test of tests) if (!passes(attributes, test)) return false;
+  for (const test of tests) if (!passes(attributes, test, entry)) return false;
   return true;
 };
 
-const passes = (attributes: Attributes, test: ParsedTest): boolean => {
-  if (test.kind === "or") return test.branches.some((branch) => matchesWhere(attributes, branch));
+const passes = (attributes: Attributes, test: ParsedTest, entry: Entry | undefined): boolean => {
+  if (test.kind === "or") return test.branches.some((branch) => matchesWhere(attributes, branch, entry));
+  if (test.kind === "predicate") return test.accepts(attributes);
+  if (test.kind === "meta") return meets(metaValue(entry as Entry, test.field), test.condition) === !test.isNegated;
+  if (test.kind === "reference") throw new Error("A condition through a reference has not been resolved.");
   const visible = actualValue(attributes, test.attribute);
   const values = visible === undefined ? [] : elementsOf(storedValue(visible));
   if (test.kind === "present") return values.some(isNotEmpty) === test.isPresent;
@@ -86,7 +94,7 @@ const passes = (attributes: Attributes, test: ParsedTest): boolean => {
 };
 
 /** Follows `pr` of SCIM filters (RFC 7644), so that `present` means the same in the library and in the HTTP API. */
-const isNotEmpty = (value: Value | null): boolean => {
+export const isNotEmpty = (value: Value | null): boolean => {
   if (typeof value === "string" || value instanceof Uint8Array) return value.length > 0;
   return value !== null && (typeof value !== "object" || Object.keys(value).length > 0);
 };
@@ -113,7 +121,11 @@ export const isMetByPlaceholder = (of: EntryKind | undefined, condition: ParsedC
   return instead === undefined && absent !== undefined && meets(absent, condition);
 };
 
-const meets = (value: Value, { eq, in: some, gt, gte, lt, lte, startsWith, contains }: ParsedCondition): boolean =>
+/** Returns whether a single value, in its stored form, satisfies a condition. */
+export const meets = (
+  value: Value,
+  { eq, in: some, gt, gte, lt, lte, startsWith, prefixes, contains }: ParsedCondition,
+): boolean =>
   (eq === undefined || isSameValue(value, eq)) &&
   (some === undefined || isAmong(value, some)) &&
   (gt === undefined || compareValues(value, gt) > 0) &&
@@ -121,4 +133,5 @@ const meets = (value: Value, { eq, in: some, gt, gte, lt, lte, startsWith, conta
   (lt === undefined || compareValues(value, lt) < 0) &&
   (lte === undefined || compareValues(value, lte) <= 0) &&
   (startsWith === undefined || (typeof value === "string" && value.startsWith(startsWith))) &&
+  (prefixes === undefined || (typeof value === "string" && prefixes.some((prefix) => value.startsWith(prefix)))) &&
   (contains === undefined || (typeof value === "string" && value.includes(contains)));

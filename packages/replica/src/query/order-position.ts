@@ -2,47 +2,94 @@ import { UUID_BYTES, type Uuid, uuidToBytes, type Value } from "@concordat/crdt"
 import { joinedBytes } from "@concordat/protocol";
 import { compareKeys } from "@concordat/storage";
 import { ReplicaError } from "../api/replica-error.js";
+import { orderedEnd } from "../constraint/ordered-value.js";
 import { NOTHING, uuidAtEnd } from "../database/key-space.js";
-import { bufferOf } from "../runtime/hexadecimal.js";
+import type { ParsedOrder } from "./parsed-order.js";
 
 export interface OrderPosition {
-  /** The sort key from `orderedValue`. It is `undefined` when sorting by UUID. */
+  /** The value of the first sort key, from `orderedValue`, or `MISSING`. It is `undefined` when sorting by UUID. */
   readonly value?: Uint8Array | undefined;
+  /** The values of the other sort keys, if there are any. */
+  readonly later?: readonly Uint8Array[] | undefined;
   readonly uuid: Uuid;
 }
 
-/** Compares two sort positions. The result is negative if `left` comes first. */
-export const compareInOrder = (left: OrderPosition, right: OrderPosition, reverse: boolean): number => {
-  const byValue = left.value && right.value ? compareKeys(left.value, right.value) : 0;
-  return (byValue || (left.uuid < right.uuid ? -1 : left.uuid > right.uuid ? 1 : 0)) * (reverse ? -1 : 1);
+/** Stands for an entry without a value, which comes last in both directions. No encoded value starts with this byte. */
+export const MISSING: Uint8Array = Uint8Array.of(0xff);
+
+export const isMissing = (value: Uint8Array | undefined): boolean => value?.[0] === MISSING[0];
+
+/**
+ * Compares two sort positions. The result is negative if `left` comes first. Ties are sorted by UUID in the direction
+ * of the last key, or in ascending order if that key has no value.
+ */
+export const compareInOrder = (left: OrderPosition, right: OrderPosition, order: ParsedOrder): number => {
+  let { reverse } = order;
+  for (let at = 0; at < order.keys.length; at += 1) {
+    const one = (at === 0 ? left.value : left.later?.[at - 1]) as Uint8Array;
+    const other = (at === 0 ? right.value : right.later?.[at - 1]) as Uint8Array;
+    reverse = order.keys[at]?.reverse === true && !isMissing(one) && !isMissing(other);
+    const difference = compareKeys(one, other);
+    if (difference !== 0) return reverse ? -difference : difference;
+  }
+  return (left.uuid < right.uuid ? -1 : left.uuid > right.uuid ? 1 : 0) * (reverse ? -1 : 1);
 };
 
 /** Encodes a position as an opaque pagination cursor, which is valid only for the same sort order. */
-export const nextOf = ({ value, uuid }: OrderPosition, orderBy: string | undefined, reverse: boolean): string =>
-  bufferOf(joinedBytes([orderMark(orderBy, reverse), value ?? NOTHING, uuidToBytes(uuid)])).toString("base64url");
+export const nextOf = ({ value = NOTHING, later = [], uuid }: OrderPosition, order: ParsedOrder): string => {
+  let text = "";
+  for (const byte of joinedBytes([orderMark(order), value, ...later, uuidToBytes(uuid)]))
+    text += String.fromCharCode(byte);
+  return btoa(text).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+};
 
 /**
  * Decodes a pagination cursor.
  *
  * @throws ReplicaError `invalid_argument` if the cursor is malformed or belongs to another sort order.
  */
-export const positionOfNext = (cursor: string, orderBy: string | undefined, reverse: boolean): OrderPosition => {
-  const bytes = typeof cursor === "string" ? new Uint8Array(Buffer.from(cursor, "base64url")) : NOTHING;
-  const mark = orderMark(orderBy, reverse);
-  const valueLength = bytes.length - mark.length - UUID_BYTES;
-  const isOfOrder = compareKeys(bytes.subarray(0, mark.length), mark) === 0;
-  if (!isOfOrder || (orderBy === undefined ? valueLength !== 0 : valueLength <= 0))
-    throw new ReplicaError(
+export const positionOfNext = (cursor: string, order: ParsedOrder): OrderPosition => {
+  const bytes = cursorBytes(cursor);
+  const mark = orderMark(order);
+  let end = mark.length;
+  const [value, ...later] = order.keys.map(() => {
+    const start = end;
+    end = isMissing(bytes.subarray(start)) ? start + MISSING.length : orderedEnd(bytes, start);
+    return bytes.slice(start, end);
+  });
+  if (compareKeys(bytes.subarray(0, mark.length), mark) !== 0 || end + UUID_BYTES !== bytes.length)
+    throw new InvalidCursor();
+  return { value, ...(later.length > 0 && { later }), uuid: uuidAtEnd(bytes) };
+};
+
+/**
+ * The error for a cursor that is malformed or belongs to another sort order.
+ *
+ * @internal
+ */
+export class InvalidCursor extends ReplicaError {
+  constructor() {
+    super(
       "invalid_argument",
       "after must be the `next` value of a page of the same query. Omit it to start from the first page.",
     );
-  return { value: orderBy === undefined ? undefined : bytes.slice(mark.length, -UUID_BYTES), uuid: uuidAtEnd(bytes) };
+  }
+}
+
+/** Decodes base64url without `Buffer`, which browsers lack. Returns no bytes if `cursor` is malformed. */
+const cursorBytes = (cursor: string): Uint8Array => {
+  try {
+    return Uint8Array.from(atob(cursor.replaceAll("-", "+").replaceAll("_", "/")), (one) => one.charCodeAt(0));
+  } catch {
+    return NOTHING;
+  }
 };
 
 /** Returns a two-byte checksum of the sort order. */
-const orderMark = (orderBy: string | undefined, reverse: boolean): Uint8Array => {
+const orderMark = ({ keys, orderBy = "", reverse }: ParsedOrder): Uint8Array => {
+  const later = keys.slice(1).map((key) => `${key.reverse ? "-" : "+"}${key.name}`);
   let mark = reverse ? 1 : 0;
-  for (const character of orderBy ?? "") mark = (mark * 31 + (character.codePointAt(0) as number)) & 0xffff;
+  for (const character of orderBy + later.join("")) mark = (mark * 31 + (character.codePointAt(0) as number)) & 0xffff;
   return Uint8Array.of(mark >> 8, mark & 0xff);
 };
 

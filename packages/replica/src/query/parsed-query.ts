@@ -3,45 +3,63 @@ import { encodeValue } from "@concordat/protocol";
 import { expectKnownOptions, expectMembers, pageLimit } from "../api/arguments.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import { remedyFor } from "../api/misspelt.js";
-import type { QueryOptions } from "../api/query.js";
+import type { AnyQueryOptions } from "../api/query.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { rulesOf, type Schema } from "../api/schema.js";
 import { storedChange } from "../api/stored-change.js";
 import { isSameValue } from "../constraint/indexed-values.js";
 import { searchRejection, searchTest } from "../read/search.js";
 import { type OrderPosition, positionOfNext } from "./order-position.js";
+import { attributesOfOrder, type ParsedOrder, parseOrder } from "./parsed-order.js";
 import {
   attributesOfWhere,
   expectMeetable,
   hasRange,
+  hasTest,
   type ParsedWhere,
   parseWhere,
   soughtValues,
 } from "./parsed-where.js";
 
-export interface ParsedQuery extends ParsedWhere {
+export interface ParsedQuery extends ParsedWhere, ParsedOrder {
   /**
    * The kind that is queried, whose attribute names the conditions use. It is `undefined` for a query across all kinds.
    */
   readonly of: EntryKind | undefined;
   /** The references whose related entries are loaded with the result. */
   readonly include: readonly string[];
-  readonly orderBy: string | undefined;
-  readonly reverse: boolean;
+  /** What happens to the entries that have no value for the first sort key. */
+  readonly missing: "omit" | "last";
+  /** Whether the result also has the number of all matches. */
+  readonly hasTotal: boolean;
   readonly limit: number | undefined;
   readonly after: OrderPosition | undefined;
-  readonly filter: QueryOptions["filter"];
+  readonly filter: AnyQueryOptions["filter"];
   /** Returns true for some of the stored rows whose entries `filter` would reject, without building them. */
   readonly rejectsRow: ((row: Uint8Array) => boolean) | undefined;
   /** Whether a page may end before it is full if `filter` rejects very many entries. */
   readonly mayEndEarly: boolean;
+  /** Whether entries that fail a condition also count as rejected, like those that fail `filter`. */
+  readonly countsAllRejected?: boolean;
+  /** Whether a query across all kinds may read all entries, instead of failing with `not_indexed`. */
+  readonly mayScan?: boolean;
 }
 
-export interface KindQueryOptions extends QueryOptions {
+export interface KindQueryOptions extends AnyQueryOptions {
   readonly include?: Readonly<Record<string, true | undefined>> | undefined;
 }
 
-const QUERY = { after: true, limit: true, filter: true, where: true, search: true, orderBy: true, reverse: true };
+const QUERY = {
+  after: true,
+  limit: true,
+  filter: true,
+  where: true,
+  search: true,
+  orderBy: true,
+  reverse: true,
+  missing: true,
+  total: true,
+};
 const KIND_QUERY = { ...QUERY, include: true };
 
 /**
@@ -51,10 +69,10 @@ const KIND_QUERY = { ...QUERY, include: true };
  * @throws ReplicaError `invalid_argument`.
  */
 export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: EntryKind): ParsedQuery => {
-  expectKnownOptions<QueryOptions>(options, of ? KIND_QUERY : QUERY);
+  expectKnownOptions<AnyQueryOptions>(options, of ? KIND_QUERY : QUERY);
   const { where = {}, include: included = {}, limit, search } = options;
   expectMembers(included, "include option");
-  expectType("orderBy", options.orderBy, "string", 'the name of one attribute, as in `orderBy: "name", reverse: true`');
+  expectType("total", options.total, "boolean", "true or false");
   expectType("reverse", options.reverse, "boolean", "true or false");
   expectType("filter", options.filter, "function", "a function. To filter by attribute values, use `where: { … }`");
   expectType("search", search, "string", "a string with the words to find");
@@ -68,14 +86,43 @@ export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: 
   const { conditions, tests } = parseWhere(where, { schema, isOfKind: of !== undefined });
   const isOrdered = (attribute: string): boolean => rulesOf(schema, attribute)?.ordered === true;
   const ranged = conditions.find((one) => hasRange(one) && !soughtValues(one) && isOrdered(one.attribute));
-  const orderBy = options.orderBy ?? ranged?.attribute;
-  if (of) expectAttributes(of, [...attributesOfWhere({ conditions, tests }), ...[orderBy ?? []].flat()], include);
-  const reverse = options.reverse ?? false;
-  const after = options.after === undefined ? undefined : positionOfNext(options.after, orderBy, reverse);
+  const order = parseOrder(options.orderBy ?? ranged?.attribute, options.reverse ?? false);
+  if (of) expectAttributes(of, [...attributesOfWhere({ conditions, tests }), ...attributesOfOrder(order)], include);
+  const after = options.after === undefined ? undefined : positionOfNext(options.after, order);
   pageLimit(limit);
-  const mayEndEarly = limit !== undefined;
-  return { of, include, conditions, tests, orderBy, reverse, limit, after, filter, rejectsRow, mayEndEarly };
+  return {
+    of,
+    include,
+    conditions,
+    tests,
+    keys: order.keys,
+    orderBy: order.orderBy,
+    reverse: order.reverse,
+    missing: missingOf(options.missing, order, of),
+    hasTotal: options.total === true,
+    limit,
+    after,
+    filter,
+    rejectsRow,
+    mayEndEarly: limit !== undefined,
+  };
 };
+
+/**
+ * Returns what happens to entries without a value. An application expects a list that is sorted by a required attribute
+ * to be complete, even if a node with an older schema has written entries that lack the attribute.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const missingOf = (given: unknown, { keys: [first] }: ParsedOrder, of?: EntryKind): ParsedQuery["missing"] => {
+  if (given === "omit" || given === "last") return given;
+  if (given === undefined) return first && !first.read && of?.schema[first.name]?.required ? "last" : "omit";
+  throw new ReplicaError("invalid_argument", `missing must be "omit" or "last", but got ${JSON.stringify(given)}.`);
+};
+
+/** Returns whether a query can be evaluated only on whole entries, and not on some of their attributes. */
+export const needsEntries = (query: ParsedQuery): boolean =>
+  query.filter !== undefined || query.keys.some(({ read }) => read) || hasTest(query, "meta");
 
 /**
  * Returns the query with its operands converted as a write would store them, or `undefined` if that changes nothing.
@@ -112,11 +159,15 @@ const expectType = (option: string, given: unknown, type: string, takes: string)
   throw new ReplicaError("invalid_argument", `${option} must be ${takes}.`);
 };
 
-/** Returns a key that is the same for identical queries. A query with a filter function is identical only to itself. */
+/**
+ * Returns a key that is the same for identical queries. A query with a filter function or a condition through a
+ * reference is identical only to itself.
+ */
 export const nameOfQuery = (query: ParsedQuery): unknown => {
-  const { of, include, conditions, tests, orderBy, reverse, limit, after, filter } = query;
-  if (filter) return query;
-  const asked = [of?.name ?? 0, include, conditions, tests, orderBy ?? 0, reverse, String(limit), { ...after }];
+  const { of, include, conditions, tests, keys, reverse, missing, limit, after, filter } = query;
+  if (filter || hasTest(query, "reference")) return query;
+  const order = [keys.map((key) => [key.name, key.reverse, !key.read]), reverse, missing];
+  const asked = [of?.name ?? 0, include, conditions, tests, order, String(limit), { ...after }];
   return elementKey(encodeValue(asked as unknown as Value));
 };
 

@@ -1,5 +1,7 @@
 import type { Value } from "@concordat/crdt";
 import { expectMembers } from "../api/arguments.js";
+import { instantText } from "../api/date-value.js";
+import type { Attributes } from "../api/entry.js";
 import { type GivenValue, storedValue } from "../api/given-value.js";
 import { isRecord } from "../api/is-record.js";
 import type { ValueComparison, Where } from "../api/query.js";
@@ -10,18 +12,41 @@ import { storedChange } from "../api/stored-change.js";
 import { isValueType, soughtProblem } from "../api/value-type.js";
 import { encodeIndexed, isSameValue } from "../constraint/indexed-values.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { isMetaField, type MetaField, metaName, metaOperand } from "./entry-meta.js";
 import { kindOf } from "./order-position.js";
 
 /** Comparisons that one value of an attribute must satisfy, with operands in their stored form. An index can help. */
 export interface ParsedCondition extends Omit<ValueComparison<Value>, "ne" | "present"> {
   readonly attribute: string;
+  /** Matches strings that start with any of these prefixes, none of which starts with another. */
+  readonly prefixes?: readonly string[];
 }
 
 /** A part of `where` that is not about one value of one attribute. */
 export type ParsedTest =
   | { readonly kind: "none-of"; readonly attribute: string; readonly values: readonly Value[] }
   | { readonly kind: "present"; readonly attribute: string; readonly isPresent: boolean }
-  | { readonly kind: "or"; readonly branches: readonly ParsedWhere[] };
+  | { readonly kind: "or"; readonly branches: readonly ParsedWhere[] }
+  | { readonly kind: "meta"; readonly field: MetaField; readonly condition: ParsedCondition; readonly isNegated?: true }
+  | ReferenceTest
+  | PredicateTest;
+
+/** A condition on the entry that an attribute refers to. `resolveReferences` replaces it before a query runs. */
+export interface ReferenceTest {
+  readonly kind: "reference";
+  readonly attribute: string;
+  readonly where: Where;
+}
+
+/** A test that the engine adds to a query. */
+export interface PredicateTest {
+  readonly kind: "predicate";
+  /** The attributes that `accepts` reads. */
+  readonly names: readonly string[];
+  readonly accepts: (attributes: Attributes) => boolean;
+  /** Whether every accepted entry violates the schema, so that the list of invalid entries has them all. */
+  readonly isViolation?: boolean;
+}
 
 /** An entry matches if it satisfies all conditions and all tests. */
 export interface ParsedWhere {
@@ -41,18 +66,38 @@ export const soughtValues = ({ eq, in: some }: ParsedCondition): readonly Value[
 
 const RANGES = ["gt", "gte", "lt", "lte", "startsWith"] as const;
 
-export const hasRange = (condition: ParsedCondition): boolean => RANGES.some((name) => name in condition);
+export const hasRange = (condition: ParsedCondition): boolean =>
+  condition.prefixes !== undefined || RANGES.some((name) => name in condition);
 
 /** Returns the attributes that `where` reads, possibly with duplicates. */
 export const attributesOfWhere = ({ conditions, tests }: ParsedWhere): string[] => [
   ...conditions.map(({ attribute }) => attribute),
-  ...tests.flatMap((test) => (test.kind === "or" ? test.branches.flatMap(attributesOfWhere) : test.attribute)),
+  ...tests.flatMap((test) => {
+    if (test.kind === "or") return test.branches.flatMap(attributesOfWhere);
+    return test.kind === "meta" ? [] : test.kind === "predicate" ? test.names : test.attribute;
+  }),
 ];
 
 /** Returns the names by which plans and error messages refer to the parts of `where`. */
 export const namesOfWhere = ({ conditions, tests }: ParsedWhere): string[] => [
-  ...new Set([...conditions, ...tests].map((part) => ("attribute" in part ? part.attribute : "or"))),
+  ...new Set([...conditions.map(({ attribute }) => attribute), ...tests.flatMap(namesOfTest)]),
 ];
+
+const namesOfTest = (test: ParsedTest): string | readonly string[] => {
+  if (test.kind === "or") return "or";
+  return test.kind === "meta" ? metaName(test.field) : test.kind === "predicate" ? test.names : test.attribute;
+};
+
+/** Returns whether `where` has a test of this kind, at any depth. */
+export const hasTest = ({ tests }: ParsedWhere, kind: ParsedTest["kind"]): boolean =>
+  tests.some((test) => test.kind === kind || (test.kind === "or" && test.branches.some((one) => hasTest(one, kind))));
+
+/** Creates a test that accepts the entries with these UUIDs. */
+export const uuidTest = (uuids: readonly string[]): ParsedTest => ({
+  kind: "meta",
+  field: "uuid",
+  condition: { attribute: metaName("uuid"), in: uuids },
+});
 
 /** @throws ReplicaError `invalid_argument`. */
 export const parseWhere = (where: Where, rules: WhereRules): ParsedWhere => parseLevel(where, rules, { branches: 0 });
@@ -68,8 +113,19 @@ const parseLevel = (where: Where, rules: WhereRules, counted: { branches: number
       tests.push({ kind: "or", branches: parseBranches(given, rules, counted) });
       continue;
     }
+    if (attribute === META && isMetaWhere(given, declared)) {
+      for (const [field, condition] of Object.entries(given as object)) tests.push(...parseMeta(field, condition));
+      continue;
+    }
     const own = declared ?? {};
-    const { ne, present, ...operands } = parseOperands(attribute, given, own);
+    let compared: unknown = given;
+    if (isRecord(given) && Object.hasOwn(given, "where")) {
+      const { where: ofTarget, ...others } = given as { readonly where: Where | undefined };
+      tests.push(parseReference(attribute, ofTarget, own));
+      if (Object.keys(others).length === 0) continue;
+      compared = others;
+    }
+    const { ne, present, ...operands } = parseOperands(attribute, compared, own);
     if (rules.isOfKind && isValueType(own.type)) {
       expectMeetable({ attribute, ...operands }, own);
       if (ne !== undefined) expectMeetable({ attribute, eq: ne }, own);
@@ -82,6 +138,38 @@ const parseLevel = (where: Where, rules: WhereRules, counted: { branches: number
     if (present !== undefined) tests.push({ kind: "present", attribute, isPresent: present });
   }
   return { conditions, tests };
+};
+
+const META = "$meta";
+
+/** An attribute may also have the name `$meta`. No condition on an attribute has the keys of a `MetaWhere`. */
+const isMetaWhere = (given: unknown, declared: AttributeSchema | undefined): boolean => {
+  const names = isRecord(given) ? Object.keys(given) : [];
+  return declared ? names.some(isMetaField) : names.some((name) => !COMPARISONS.includes(name));
+};
+
+const parseMeta = (field: string, given: unknown): ParsedTest[] => {
+  if (!isMetaField(field))
+    throw invalid(META, `Unknown field ${JSON.stringify(field)}. Use uuid, createdAt or modifiedAt.`);
+  const attribute = metaName(field);
+  const operands = Object.entries(parseOperands(attribute, given, {})).map(([name, operand]) => {
+    if (name === "present" || name === "startsWith" || name === "contains")
+      throw invalid(attribute, `"${name}" applies only to attributes. Use eq, ne, in, gt, gte, lt or lte.`);
+    const converted = (one: Value): Value => metaOperand(field, one);
+    return [name, name === "in" ? (operand as Value[]).map(converted) : converted(operand)];
+  });
+  const { ne, ...others }: ValueComparison<Value> = Object.fromEntries(operands);
+  const tests: ParsedTest[] = [{ kind: "meta", field, condition: { attribute, ...others } }];
+  if (ne !== undefined) tests.push({ kind: "meta", field, condition: { attribute, eq: ne }, isNegated: true });
+  return tests;
+};
+
+const parseReference = (attribute: string, where: Where | undefined, rules: AttributeSchema): ReferenceTest => {
+  if (!rules.reference)
+    throw invalid(attribute, '"where" applies only to references. To match an object, write it as { eq: … }.');
+  if (where === undefined) throw missing(attribute, "where");
+  expectMembers(where, "conditions");
+  return { kind: "reference", attribute, where };
 };
 
 const parseBranches = (given: unknown, rules: WhereRules, counted: { branches: number }): ParsedWhere[] => {
@@ -153,13 +241,15 @@ const parseOperands = (attribute: string, condition: unknown, rules: AttributeSc
 };
 
 /** @throws ReplicaError `invalid_argument` for a condition that no value of the attribute's type can satisfy. */
-export const expectMeetable = (condition: ParsedCondition, { type, merge }: AttributeSchema): void => {
+export const expectMeetable = (condition: ParsedCondition, { type, merge, format }: AttributeSchema): void => {
   const { attribute, ...operands } = condition;
   if (type === undefined || merge === "map") return;
   const { in: some = [], ...others } = operands;
   for (const [name, operand] of [...Object.entries(others), ...some.map((one) => ["eq", one] as const)]) {
     const problem = isValueType(type) ? soughtProblem(type, name, operand) : misreadProblem(type, operand);
     if (problem !== undefined) throw invalid(attribute, problem);
+    if (format && instantText(operand))
+      throw invalid(attribute, `A day cannot be compared with the time ${operand}. Use a day, such as "2026-02-01".`);
   }
 };
 

@@ -5,23 +5,26 @@ import type { Database } from "../database/database.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { expectIndexed, keyWay, orderedWay, sourceOfAll, type Way, waysOf } from "./candidates.js";
 import { answersAll, compoundWays } from "./compound-way.js";
+import { attributesOfOrder } from "./parsed-order.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import { namesOfWhere } from "./parsed-where.js";
 import { planScan } from "./plan-scan.js";
-import { type Candidate, type CandidatePage, type CandidateSource, positionOf } from "./sorted-source.js";
+import { type Candidate, type CandidatePage, type CandidateSource, listSource, positionOf } from "./sorted-source.js";
 import { suggestedIndex } from "./suggested-index.js";
+
+/** Reads candidates in the order of the first sort key until the page is full. */
+export interface FollowPlan {
+  readonly kind: "follow";
+  /** `undefined` for a scan of all entries. */
+  readonly way: Way | undefined;
+  readonly source: CandidateSource;
+  /** Returns all candidates of another index, if there are at most `most`. */
+  readonly gather?: (most: number) => Promise<readonly Candidate[] | undefined>;
+}
 
 /** How a page of a query is read. */
 export type ChosenPlan =
-  /** Reads candidates in the order of the result until the page is full. */
-  | {
-      readonly kind: "follow";
-      /** `undefined` for a scan of all entries. */
-      readonly way: Way | undefined;
-      readonly source: CandidateSource;
-      /** Returns all candidates of another index, if there are at most `most`. */
-      readonly gather?: (most: number) => Promise<readonly Candidate[] | undefined>;
-    }
+  | FollowPlan
   /** Reads a few candidates, and sorts them. */
   | { readonly kind: "gathered"; readonly way: Way; readonly candidates: readonly Candidate[] }
   /** Scans all matches and keeps the best, because no index has the order. */
@@ -35,6 +38,7 @@ export type ChosenPlan =
 export const planQuery = async (database: Database, snapshot: Snapshot, query: ParsedQuery): Promise<ChosenPlan> => {
   const { conditions, orderBy } = query;
   const { index } = database;
+  if (query.keys[0]?.read) return { kind: "sort" };
   const byKey = orderBy === undefined ? keyWay(index, query) : undefined;
   if (byKey) return following(byKey);
   const compounds = compoundWays(index.constraints, query, orderBy);
@@ -59,6 +63,7 @@ export const planQuery = async (database: Database, snapshot: Snapshot, query: P
     expectIndexed(database, query);
     return { kind: "follow", way: undefined, source: await sourceOfAll(database, snapshot, query) };
   }
+  if (!inOrder && ways.some(({ isRange }) => isRange)) return planRangesByUuid(database, snapshot, query, ways);
   if (rest.length === 0) return following(first);
   const hasAllEntries = first.answered.length === 0 && conditions.length <= singles.length;
   const fewest = await fewestOf(snapshot, hasAllEntries ? rest : ways, REPLICA_LIMITS.gatheredEntriesMax);
@@ -67,13 +72,44 @@ export const planQuery = async (database: Database, snapshot: Snapshot, query: P
   return inOrder && fewest.way !== inOrder ? { kind: "gathered", ...fewest } : following(fewest.way);
 };
 
+/**
+ * Plans a query that is sorted by UUID, although an index serves one of its ranges. The keys of a narrow range are read
+ * and sorted. The matches of a wide range are so frequent that a walk in UUID order soon fills the page.
+ */
+const planRangesByUuid = async (
+  database: Database,
+  snapshot: Snapshot,
+  query: ParsedQuery,
+  ways: readonly Way[],
+): Promise<FollowPlan> => {
+  const gather = async (most: number) => (await fewestOf(snapshot, ways, most))?.candidates;
+  const fewest = await fewestOf(snapshot, ways, SORTED_KEYS_MAX);
+  if (fewest) return following({ ...fewest.way, source: listSource(fewest.candidates.map(({ key }) => key)) });
+  const way = ways.find(({ isRange }) => !isRange);
+  return { kind: "follow", way, source: way?.source ?? (await sourceOfAll(database, snapshot, query)), gather };
+};
+
+/** Sorting keys reads no entries, so it pays off for more candidates than sorting entries does. */
+const SORTED_KEYS_MAX = 8 * REPLICA_LIMITS.gatheredEntriesMax;
+
 const following = (way: Way) => ({ kind: "follow", way, source: way.source }) as const;
 
-/** Describes the plan by which a query would run now. @throws ReplicaError `not_indexed`. */
-export const explainQuery = async (database: Database, snapshot: Snapshot, query: ParsedQuery): Promise<QueryPlan> => {
-  const { orderBy = "uuid" } = query;
-  const chosen = await planQuery(database, snapshot, query);
-  const { way } = chosen.kind === "sort" ? await planScan(database, snapshot, query, [orderBy]) : chosen;
+/**
+ * Describes the plan by which a query would run now.
+ *
+ * @param isScan whether the query reads all matches in any order, instead of a page.
+ * @throws ReplicaError `not_indexed`.
+ */
+export const explainQuery = async (
+  database: Database,
+  snapshot: Snapshot,
+  query: ParsedQuery,
+  isScan: boolean,
+): Promise<QueryPlan> => {
+  const orderBy = (!isScan && query.orderBy) || "uuid";
+  const chosen = isScan ? undefined : await planQuery(database, snapshot, query);
+  const { way } =
+    chosen && chosen.kind !== "sort" ? chosen : await planScan(database, snapshot, query, attributesOfOrder(query));
   const names = namesOfWhere(query);
   const plan: QueryPlan = {
     index: way?.index,
@@ -81,7 +117,8 @@ export const explainQuery = async (database: Database, snapshot: Snapshot, query
     answered: names.filter((name) => way?.answered.includes(name)),
     tried: names.filter((name) => !way?.answered.includes(name)),
     orderBy,
-    sorts: chosen.kind !== "follow",
+    ...(query.keys.length > 1 && { thenBy: query.keys.slice(1).map(({ name }) => name) }),
+    sorts: chosen !== undefined && chosen.kind !== "follow",
   };
   const suggested = suggestedIndex(query, plan);
   return suggested ? { ...plan, suggestedIndex: suggested } : plan;

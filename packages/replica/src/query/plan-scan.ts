@@ -2,7 +2,7 @@ import type { Snapshot } from "@concordat/storage";
 import type { Database } from "../database/database.js";
 import { countIn, expectIndexed, keyWay, membersKey, type Way, waysOf } from "./candidates.js";
 import { answersAll, compoundWays } from "./compound-way.js";
-import type { ParsedQuery } from "./parsed-query.js";
+import { needsEntries, type ParsedQuery } from "./parsed-query.js";
 import { attributesOfWhere } from "./parsed-where.js";
 import { candidatePages } from "./sorted-source.js";
 
@@ -35,7 +35,7 @@ export const planScan = async (
   const needed = [...names, ...attributesOfWhere(query)];
   const compounds = compoundWays(index.constraints, query, undefined).map((way) => ({
     way,
-    isCovered: !query.filter && needed.every((name) => way.attributes.includes(name)),
+    isCovered: !needsEntries(query) && needed.every((name) => way.attributes.includes(name)),
   }));
   const ideal = compounds.find(({ way, isCovered }) => isCovered && answersAll(way, query));
   if (ideal) return ideal;

@@ -15,16 +15,16 @@ import type { ReplicaContext } from "../database/replica-context.js";
 import { readEntries, readEntry } from "../read/entry-reader.js";
 import { endedByReturn } from "../runtime/abort-scope.js";
 import type { Group } from "./group-totals.js";
-import { countEntries, countsInIndex, mayHaveInvalid, onlyMatch } from "./index-answers.js";
+import { countEntries, countsInIndex, onlyMatch } from "./index-answers.js";
 import { LiveQuery } from "./live-query.js";
 import { followTotals } from "./live-totals.js";
+import type { MatchPage } from "./match-page.js";
 import type { MatchSink } from "./match-sink.js";
 import { type KindQueryOptions, nameOfQuery, type ParsedQuery, parseQuery } from "./parsed-query.js";
-import { explainQuery } from "./plan-query.js";
 import { type QueryContext, readingEntries } from "./query-context.js";
 import { QuerySource } from "./query-source.js";
-import { type MatchPage, runQuery } from "./run-query.js";
-import { scanMatches } from "./scan-matches.js";
+import { runQuery } from "./run-query.js";
+import { SnapshotSource } from "./snapshot-source.js";
 import { type TotalsOptions, TotalsQuery } from "./totals-query.js";
 
 const FIND = { after: true, limit: true, filter: true, attribute: true, value: true };
@@ -106,38 +106,28 @@ export class Queries extends QuerySource {
   }
 
   #allMatches(query: ParsedQuery): Promise<MatchPage> {
-    return this.#byIndex((context) => runQuery(context, query));
+    return this.byIndex((context) => runQuery(context, query));
   }
 
   protected numberOf(query: ParsedQuery): Promise<number> {
-    return this.#byIndex((context) => countEntries(context, query));
+    return this.byIndex((context) => countEntries(context, query));
   }
 
   scan<S extends MatchSink>(query: ParsedQuery, names: readonly string[], createSink: () => S): Promise<S> {
-    return this.#byIndex(async (context) => {
-      const sink = createSink();
-      await scanMatches(context, query, names, sink);
-      return sink;
-    });
+    return this.inOneSnapshot((source) => source.scan(query, names, createSink));
+  }
+
+  protected override inOneSnapshot<T>(read: (source: SnapshotSource) => Promise<T>): Promise<T> {
+    return this.byIndex((context) => read(new SnapshotSource(context)));
   }
 
   override storedCounts(of: EntryKind, attribute: string): Promise<readonly Group[] | undefined> {
-    return this.#byIndex((context) => countsInIndex(context, of, attribute));
-  }
-
-  /** Returns whether any entry may violate the schema. */
-  mayHaveInvalid(): Promise<boolean> {
-    return this.current((database) =>
-      readingEntries(
-        database,
-        async ({ snapshot }) => database.index.rows !== "whole" || mayHaveInvalid(database.index.constraints, snapshot),
-      ),
-    );
+    return this.byIndex((context) => countsInIndex(context, of, attribute));
   }
 
   async explain(options?: KindQueryOptions, of?: EntryKind): Promise<QueryPlan> {
     const query = this.parsed(options, of);
-    return this.#byIndex(({ database, snapshot }) => explainQuery(database, snapshot, query));
+    return this.inOneSnapshot((source) => source.explain(query));
   }
 
   liveTotals(options: TotalsOptions | undefined, signal: AbortSignal | undefined, of: EntryKind) {
@@ -151,6 +141,8 @@ export class Queries extends QuerySource {
   live(options?: KindQueryOptions, signal?: AbortSignal, of?: EntryKind): AsyncGenerator<LiveResult> {
     if (this.context.closing.aborted) throw closedError();
     const query = this.parsed(options, of);
+    if (query.hasTotal)
+      throw new ReplicaError("invalid_argument", "A live query cannot have a total. Follow it with liveTotals().");
     return endedByReturn((returned) => this.#follow(query, [signal, returned]));
   }
 
@@ -167,7 +159,7 @@ export class Queries extends QuerySource {
    *
    * @throws ReplicaError `not_indexed` if the indexes could not be built.
    */
-  async #byIndex<T>(read: (context: QueryContext) => Promise<T>): Promise<T> {
+  async byIndex<T>(read: (context: QueryContext) => Promise<T>): Promise<T> {
     for (;;) {
       const { index } = this.database;
       if (index.rows === "broken" && !this.context.closing.aborted)

@@ -1,19 +1,32 @@
-import type { Uuid } from "@concordat/crdt";
+import type { Uuid, Value } from "@concordat/crdt";
 import type { Entry } from "../api/entry.js";
 import { type EntryKind, kindNamed } from "../api/entry-kinds.js";
 import type { QueryPage, Where } from "../api/query.js";
 import type { Constraints } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
+import { uuidAtEnd } from "../database/key-space.js";
 import { kindView } from "../view/kind-view.js";
 import type { Group } from "./group-totals.js";
+import type { MatchPage } from "./match-page.js";
 import type { MatchSink } from "./match-sink.js";
-import { positionInResult } from "./matching.js";
+import { conditionOn, isSortable, positionInResult, sortableTest } from "./matching.js";
 import { nextOf, type OrderPosition } from "./order-position.js";
+import { BY_UUID } from "./parsed-order.js";
 import { type KindQueryOptions, type ParsedQuery, parseQuery, secondReading } from "./parsed-query.js";
-import { type IncludingEntry, includedOf, type MatchPage } from "./run-query.js";
+import { hasTest, type ReferenceTest } from "./parsed-where.js";
+import { resolveReferences, type TargetFinder } from "./resolve-references.js";
+
+/** An entry of a kind, with the related entries that the query includes. */
+export interface IncludingEntry extends Entry {
+  readonly included: Readonly<Record<string, Entry | readonly Entry[] | undefined>>;
+}
+
+/** Returns the UUIDs that the attributes `names` of an entry refer to. */
+export const includedOf = ({ attributes }: Entry, names: readonly string[]): Uuid[] =>
+  names.flatMap((name) => (attributes[name] ?? []) as Value as Uuid | Uuid[]);
 
 /** The query logic that replicas and transactions share. A transaction also finds its own uncommitted writes. */
-export abstract class QuerySource {
+export abstract class QuerySource implements TargetFinder {
   abstract get database(): Database;
   abstract get(uuid: Uuid): Promise<Entry | undefined>;
   /** Reads several entries, in the order of `uuids`. */
@@ -42,16 +55,67 @@ export abstract class QuerySource {
   }
 
   async page(query: ParsedQuery): Promise<QueryPage> {
-    const isNone = ({ matches, reached }: MatchPage): boolean => matches.length === 0 && !reached;
-    const { matches, reached } = await this.askTwice(query, (asked) => this.matchesOf(asked), isNone);
+    const { matches, reached, total } =
+      query.hasTotal || hasTest(query, "reference")
+        ? await this.resolving(query, (source, resolved) => source.#pageWithTotal(resolved), true)
+        : { ...(await this.#matchPage(query)), total: undefined };
     const found = matches.map(({ entry }) => entry);
     const entries = query.include.length === 0 || !query.of ? found : await this.including(found, query);
-    return { entries, next: reached && nextOf(reached, query.orderBy, query.reverse) };
+    const next = reached && nextOf(reached, query);
+    return total === undefined ? { entries, next } : { entries, next, total };
+  }
+
+  #matchPage(query: ParsedQuery): Promise<MatchPage> {
+    const isNone = ({ matches, reached }: MatchPage): boolean => matches.length === 0 && !reached;
+    return this.askTwice(query, (asked) => this.matchesOf(asked), isNone);
+  }
+
+  async #pageWithTotal(query: ParsedQuery): Promise<MatchPage & { readonly total: number | undefined }> {
+    const page = await this.#matchPage(query);
+    if (!query.hasTotal) return { ...page, total: undefined };
+    const isWhole = query.after === undefined && page.reached === undefined;
+    return { ...page, total: isWhole ? page.matches.length : await this.#count(countedQuery(query)) };
   }
 
   async count(where?: Where, of?: EntryKind): Promise<number> {
+    return this.resolving(this.parsed({ where }, of), (source, query) => source.#count(query));
+  }
+
+  #count(query: ParsedQuery): Promise<number> {
     const isNone = (count: number): boolean => count === 0;
-    return this.askTwice(this.parsed({ where }, of), (asked) => this.numberOf(asked), isNone);
+    return this.askTwice(query, (asked) => this.numberOf(asked), isNone);
+  }
+
+  /**
+   * Resolves the conditions through references in `query`, and runs `read` on the same state of the data.
+   *
+   * @param readsTwice whether `read` itself needs one state for several reads.
+   */
+  resolving<T>(
+    query: ParsedQuery,
+    read: (source: QuerySource, query: ParsedQuery) => Promise<T>,
+    readsTwice = false,
+  ): Promise<T> {
+    if (!readsTwice && !hasTest(query, "reference")) return read(this, query);
+    return this.inOneSnapshot(async (source) => read(source, (await resolveReferences(source, query)).query));
+  }
+
+  /** Runs `read` with a source whose data does not change. A source that others can write to overrides this. */
+  protected inOneSnapshot<T>(read: (source: QuerySource) => Promise<T>): Promise<T> {
+    return read(this);
+  }
+
+  targetQuery({ attribute, where }: ReferenceTest, of: EntryKind | undefined): ParsedQuery {
+    return this.parsed({ where }, of && kindNamed(this.constraints.declared, of.targets.get(attribute)));
+  }
+
+  targetsOf(query: ParsedQuery): ReturnType<TargetFinder["targetsOf"]> {
+    const read = (asked: ParsedQuery) =>
+      this.scan(asked, [], () => {
+        const uuids: Uuid[] = [];
+        return { query: asked, uuids, add: (_: unknown, key: Uint8Array) => uuids.push(uuidAtEnd(key)) };
+      });
+    return this.askTwice(query, read, ({ uuids }) => uuids.length === 0);
   }
 
   /**
@@ -93,9 +157,20 @@ export abstract class QuerySource {
   }
 }
 
+/** Returns a query without an order that matches the entries on all pages of `query`. */
+export const countedQuery = (query: ParsedQuery): ParsedQuery => {
+  const { conditions, filter, keys, missing, tests } = query;
+  const all = { ...query, ...BY_UUID, after: undefined, mayScan: true };
+  const [first] = keys;
+  if (first === undefined || missing === "last" || conditionOn(first, conditions)) return all;
+  const { name, read } = first;
+  if (read) return { ...all, filter: (entry) => isSortable(read(entry)) && (filter?.(entry) ?? true) };
+  return { ...all, tests: [...tests, sortableTest(name, true)] };
+};
+
 /** Returns the cursor with which a query of a kind continues after one entry of its result. */
 export const cursorAfter = (entry: Entry, options: KindQueryOptions, of: EntryKind): string => {
   const query = parseQuery(options, of.schema, of);
   const position = positionInResult(entry, query) ?? positionInResult(entry, secondReading(query, of.schema) ?? query);
-  return nextOf(position as OrderPosition, query.orderBy, query.reverse);
+  return nextOf(position as OrderPosition, query);
 };

@@ -8,12 +8,13 @@ import { unmaskedView } from "../read/entry-reader.js";
 import { hasSeveral, liveView } from "../view/entry-view.js";
 import { listedView } from "../view/kind-view.js";
 import { countEntries, onlyMatch } from "./index-answers.js";
+import { type MatchPage, mergePages } from "./match-page.js";
 import type { MatchSink } from "./match-sink.js";
-import { isMetByNone } from "./matching.js";
+import { isMetByNone, matchesIn } from "./matching.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import { soughtValues } from "./parsed-where.js";
 import type { QueryContext } from "./query-context.js";
-import { type MatchPage, matchesIn, mergePages, runQuery } from "./run-query.js";
+import { runQuery } from "./run-query.js";
 import { scanMatches } from "./scan-matches.js";
 
 /**

@@ -19,9 +19,9 @@ import { attributesOfWhere, type ParsedWhere } from "./parsed-where.js";
 /**
  * Passes the matches of a query to `sink`, with values from the keys of a compound index. It reads no entries.
  *
- * @param answered the attributes whose conditions determine the range of `rows`.
+ * @param answered the attributes whose conditions determine the ranges of `rows`.
  */
-export const scanIndex = (
+export const scanIndex = async (
   snapshot: Snapshot,
   rows: CompoundRows,
   answered: readonly string[],
@@ -34,15 +34,14 @@ export const scanIndex = (
     return !(answered.includes(condition.attribute) && isOnlyRangeOrValue && isRangeExact(condition));
   });
   const rest: ParsedWhere = { conditions, tests: query.tests };
-  const { attributes: parts, range } = rows;
+  const { attributes: parts, ranges } = rows;
   const decoder = new KeyDecoder(rows, [...names, ...attributesOfWhere(rest)], query.of);
   const add = conditions.length + query.tests.length === 0 ? sink.valuesAdder?.(parts) : undefined;
-  if (add)
-    return visitKeys(snapshot, range, (key) => {
-      add(decoder.valuesOf(key));
-      return true;
-    });
-  return visitKeys(snapshot, range, (key) => {
+  const addValues = (key: Uint8Array): true => {
+    add?.(decoder.valuesOf(key));
+    return true;
+  };
+  const addMatch = (key: Uint8Array): true => {
     const values = decoder.valuesOf(key);
     const attributes: Record<string, Value> = {};
     for (let at = 0; at < values.length; at += 1) {
@@ -51,7 +50,8 @@ export const scanIndex = (
     }
     if (matchesWhere(attributes, rest)) sink.add(attributes, key);
     return true;
-  });
+  };
+  for (const range of ranges) await visitKeys(snapshot, range, add ? addValues : addMatch);
 };
 
 /** One attribute of a compound index. */

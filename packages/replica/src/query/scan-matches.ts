@@ -3,7 +3,7 @@ import { uuidAtEnd } from "../database/key-space.js";
 import { sourceOfAll } from "./candidates.js";
 import type { MatchSink } from "./match-sink.js";
 import { matchesWhere } from "./matching.js";
-import type { ParsedQuery } from "./parsed-query.js";
+import { needsEntries, type ParsedQuery } from "./parsed-query.js";
 import { attributesOfWhere } from "./parsed-where.js";
 import { planScan } from "./plan-scan.js";
 import { type QueryContext, storedRowsOf } from "./query-context.js";
@@ -30,7 +30,7 @@ export const scanMatches = async (
   const { database, snapshot, isReplaced } = context;
   const { way, isCovered } = await planScan(database, snapshot, query, names);
   const target: MatchSink = isReplaced
-    ? { add: (attributes, key) => isReplaced(uuidAtEnd(key)) || sink.add(attributes, key) }
+    ? { add: (attributes, key, entry) => isReplaced(uuidAtEnd(key)) || sink.add(attributes, key, entry) }
     : sink;
   const read = (source: CandidateSource, into = target) => scanEntries(context, source, query, names, into);
   if (way === undefined) return read(await sourceOfAll(database, snapshot, query));
@@ -43,9 +43,9 @@ export const scanMatches = async (
 const eachOnce = (sink: MatchSink): MatchSink => {
   const seen = new Set<string>();
   return {
-    add: (attributes, key) => {
+    add: (attributes, key, entry) => {
       const { size } = seen;
-      if (seen.add(elementKey(key.subarray(-UUID_BYTES))).size > size) sink.add(attributes, key);
+      if (seen.add(elementKey(key.subarray(-UUID_BYTES))).size > size) sink.add(attributes, key, entry);
     },
   };
 };
@@ -59,7 +59,7 @@ const scanEntries = async (
 ): Promise<void> => {
   const { filter, of, rejectsRow } = query;
   const needed = [...new Set([...names, ...attributesOfWhere(query)])];
-  const project = filter ? undefined : rowProjection(context.database.index.constraints, of, needed);
+  const project = needsEntries(query) ? undefined : rowProjection(context.database.index.constraints, of, needed);
   for await (const candidates of candidatePages(source, context.snapshot, ENTRIES_TOGETHER)) {
     const rows = await storedRowsOf(context, candidates);
     const others: { readonly row: Uint8Array; readonly key: Uint8Array }[] = [];
@@ -72,7 +72,7 @@ const scanEntries = async (
     }
     const stored = others.map(({ row }) => row);
     for (const [at, entry] of (await context.viewsOf(stored, of)).entries())
-      if (entry && matchesWhere(entry.attributes, query) && (filter?.(entry) ?? true))
-        sink.add(entry.attributes, others[at]?.key as Uint8Array);
+      if (entry && matchesWhere(entry.attributes, query, entry) && (filter?.(entry) ?? true))
+        sink.add(entry.attributes, others[at]?.key as Uint8Array, entry);
   }
 };

@@ -91,11 +91,23 @@ export const resumingSource = (open: CandidateStream): CandidateSource => {
   };
 };
 
-/** Merges sources that are sorted by UUID, and returns each entry once. Reads each row of each source once. */
-export const mergedSource = (sources: readonly CandidateSource[]): CandidateSource => {
+/**
+ * Merges sources that are sorted by UUID, and returns each entry once. Reads each row of each source once.
+ *
+ * @param isByValue whether the sources are sorted by value first. An entry is then returned once for each value.
+ */
+export const mergedSource = (sources: readonly CandidateSource[], isByValue = false): CandidateSource => {
   const [only] = sources;
-  return only && sources.length === 1 ? only : resumingSource((...start) => merged(sources, ...start));
+  return only && sources.length === 1 ? only : resumingSource((...start) => merged(sources, isByValue, ...start));
 };
+
+/** Creates a source from the keys of candidates, in any order and possibly with duplicates. */
+export const listSource = (keys: readonly Uint8Array[]): CandidateSource =>
+  resumingSource(async function* (_snapshot, _after, reverse) {
+    const all = keys.map((key) => ({ value: undefined, key })).sort(compareUuids);
+    const distinct = all.filter((one, at) => at === 0 || compareUuids(one, all[at - 1] as Candidate) !== 0);
+    yield reverse ? distinct.reverse() : distinct;
+  });
 
 /** One source in a merge. */
 interface Branch {
@@ -111,15 +123,18 @@ const PAGE_ROWS = { min: 8, max: 256 };
 
 async function* merged(
   sources: readonly CandidateSource[],
+  isByValue: boolean,
   ...[snapshot, after, reverse, rowsMax]: Parameters<CandidateSource>
 ): AsyncGenerator<readonly Candidate[]> {
-  const compare = reverse ? (left: Candidate, right: Candidate) => compareUuids(right, left) : compareUuids;
+  const compare = reverse ? (left: Candidate, right: Candidate) => compareCandidates(right, left) : compareCandidates;
   const pageRows = Math.max(PAGE_ROWS.min, Math.ceil(rowsMax / sources.length) + 1);
   const refill = async (branch: Branch): Promise<void> => {
     const { candidates, more } = await branch.source(snapshot, branch.after, reverse, branch.pageRows);
     const last = candidates.at(-1);
-    branch.buffer = branch.buffer.concat(candidates.map(({ key }) => ({ value: undefined, key })));
-    branch.after = last && { uuid: uuidAtEnd(last.key) };
+    branch.buffer = branch.buffer.concat(
+      isByValue ? candidates : candidates.map(({ key }) => ({ value: undefined, key })),
+    );
+    branch.after = last && (isByValue ? positionOf(last) : { uuid: uuidAtEnd(last.key) });
     branch.more = more && last !== undefined;
     branch.pageRows = Math.min(2 * branch.pageRows, PAGE_ROWS.max);
   };

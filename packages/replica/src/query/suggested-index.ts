@@ -6,18 +6,17 @@ import { hasRange, soughtValues } from "./parsed-where.js";
  * Returns the index with which a query of a kind would read only its matches, in order. Returns `undefined` if the kind
  * has that index, or if no index would help.
  */
-export const suggestedIndex = (
-  { conditions, of, orderBy }: ParsedQuery,
-  plan: QueryPlan,
-): QueryPlan["suggestedIndex"] => {
+export const suggestedIndex = ({ conditions, of, keys }: ParsedQuery, plan: QueryPlan): QueryPlan["suggestedIndex"] => {
   if (of === undefined) return undefined;
+  const orderBy = keys[0]?.read ? undefined : keys[0]?.name;
   const isRegister = (name: string): boolean => (of.schema[name]?.merge ?? "register") === "register";
   const equal = conditions.filter(({ eq }) => eq !== undefined).map(({ attribute }) => attribute);
   const isUnique = equal.some((name) => of.attributes.get(name)?.key?.every((part) => equal.includes(part.name)));
   if (isUnique || equal.some((name) => of.schema[name]?.unique)) return undefined;
   const last = orderBy ?? conditions.find((one) => hasRange(one) && !equal.includes(one.attribute))?.attribute;
   const parts = [...equal.filter((name) => name !== last), ...(last === undefined ? [] : [last])];
-  const isServed = !plan.sorts && parts.every((name) => name === orderBy || plan.answered.includes(name));
+  const isServed =
+    (!plan.sorts || orderBy === undefined) && parts.every((name) => name === orderBy || plan.answered.includes(name));
   if (parts.length > 0 && isServed) return undefined;
   const registers = parts.filter(isRegister);
   if (registers.length > 1) {

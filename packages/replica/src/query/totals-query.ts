@@ -4,8 +4,8 @@ import type { EntryKind } from "../api/entry-kinds.js";
 import { withDates } from "../api/given-value.js";
 import { isRecord } from "../api/is-record.js";
 import { ReplicaError } from "../api/replica-error.js";
-import { PERIODS, type Period, periodNamer } from "./calendar-period.js";
-import { compareGroups, type Group, type Grouping, GroupTotals } from "./group-totals.js";
+import { expectPeriod, type Period, periodNamer } from "./calendar-period.js";
+import { compareGroups, expectExactSum, type Group, type Grouping, GroupTotals } from "./group-totals.js";
 import { expectAttributes, type KindQueryOptions, type ParsedQuery, parseQuery } from "./parsed-query.js";
 
 type GivenGrouping = string | { readonly attribute: string; readonly per: Period; readonly timeZone?: string };
@@ -54,8 +54,15 @@ export class TotalsQuery {
     return new GroupTotals(this.attribute, this.by);
   }
 
-  /** Returns one row for each group, sorted by the values of the group. Without `by`, there is always one row. */
-  rowsOf(groups: readonly Group[]): TotalsRow[] {
+  /**
+   * Returns one row for each group, sorted by the values of the group. Without `by`, there is always one row.
+   *
+   * @throws ReplicaError `invalid_argument` if `readsSum` is true, and a sum of integers is too large to be exact.
+   */
+  rowsOf(groups: readonly Group[], readsSum = true): TotalsRow[] {
+    const summed = readsSum ? this.attribute : undefined;
+    if (summed !== undefined)
+      for (const { total } of groups) expectExactSum(total, summed, this.kind.schema[summed]?.type);
     const all = groups.length === 0 && this.by.length === 0 ? [{ values: [], total: { count: 0, sum: 0 } }] : groups;
     return [...all].sort(compareGroups).map(({ values, total }: Group) => ({
       group: Object.fromEntries(
@@ -77,6 +84,8 @@ export class TotalsQuery {
   }
 }
 
+const UNDATED: readonly unknown[] = ["integer", "number", "boolean", "bytes", "uuid"];
+
 const parseGrouping = (given: GivenGrouping, kind: EntryKind): Grouping => {
   if (typeof given === "string") return { attribute: given };
   if (!isRecord(given) || typeof given.attribute !== "string")
@@ -84,10 +93,12 @@ const parseGrouping = (given: GivenGrouping, kind: EntryKind): Grouping => {
   expectOnlyOptions(given, { attribute: true, per: true, timeZone: true });
   const { attribute, per } = given;
   expectAttributes(kind, [attribute]);
-  if (!PERIODS.includes(per)) throw invalid(`"per" must be "day", "week" or "month", but got ${JSON.stringify(per)}.`);
+  expectPeriod(per);
   const { type, merge } = kind.schema[attribute] ?? {};
-  if (type !== "date" || merge === "map")
-    throw invalid(`Cannot group by the ${per} of ${JSON.stringify(attribute)}. Only dates have a calendar period.`);
+  if (merge === "map" || merge === "counter" || UNDATED.includes(type))
+    throw invalid(
+      `Cannot group by the ${per} of ${JSON.stringify(attribute)}. Only dates, and strings that hold a day or a timestamp, have a calendar period.`,
+    );
   return groupingOf(given);
 };
 

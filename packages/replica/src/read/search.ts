@@ -10,8 +10,8 @@ import { actualValue } from "../view/kind-view.js";
 import { inOneBuffer } from "./one-buffer.js";
 
 /**
- * Returns a test for whether attributes contain every word of `search`, ignoring case and accents. It searches strings,
- * numbers, dates and the keys of maps, but not UUIDs, booleans or the name of the kind.
+ * Returns a test for whether attributes contain every word of `search`, ignoring case, accents and the form of
+ * apostrophes. It searches strings, numbers, dates and the keys of maps, but not UUIDs, booleans or the kind's name.
  *
  * @throws ReplicaError `invalid_argument` if `search` is too long.
  * @example
@@ -125,8 +125,17 @@ const LETTERS: Readonly<Record<string, string>> = { ø: "o", ł: "l", đ: "d", �
 /** In other scripts, such as Devanagari, marks are vowels and distinguish words. */
 const ACCENTED = /([\p{Script=Latin}\p{Script=Greek}])\p{M}+/gu;
 
+/** The characters that keyboards and word processors write for an apostrophe. */
+const APOSTROPHES = /[‘’‛ʼ´′]/g;
+
 const folded = (text: string): string => {
   if (!/[^\0-\x7f]/.test(text)) return text.toLowerCase();
-  const plain = text.normalize("NFKD").replace(ACCENTED, "$1").toUpperCase().toLowerCase().normalize("NFC");
+  const plain = text
+    .replace(APOSTROPHES, "'")
+    .normalize("NFKD")
+    .replace(ACCENTED, "$1")
+    .toUpperCase()
+    .toLowerCase()
+    .normalize("NFC");
   return plain.replace(/[øłđæœþıς]/g, (letter) => LETTERS[letter] as string);
 };

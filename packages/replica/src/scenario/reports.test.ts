@@ -1,9 +1,9 @@
 import type { Uuid } from "@concordat/crdt";
-import { memoryStorage, type Snapshot, type Storage } from "@concordat/storage";
+import { memoryStorage, type Storage } from "@concordat/storage";
 import { afterEach, describe, expect, expectTypeOf, test } from "vitest";
 import { z } from "zod";
-import { SPACES } from "../database/key-space.js";
 import { defineKinds, type KindReplica, type Kinds, openReplica, type Replica, storedSchema } from "../index.js";
+import { countingStorage, readsOf } from "../testing/counted-reads.js";
 import { eventually } from "../testing/links.js";
 
 const opened: Pick<Replica, "close" | "verify">[] = [];
@@ -14,40 +14,6 @@ afterEach(async () => {
     await replica.close();
   }
 });
-
-const reads = { entries: 0, others: 0 };
-
-/** A storage whose snapshots count the rows that they read. */
-const countingStorage = (): Storage => {
-  const storage = memoryStorage();
-  const count = (key: Uint8Array): number => (key[0] === SPACES.entry.byte ? reads.entries++ : reads.others++);
-  const counting = (snapshot: Snapshot): Snapshot => ({
-    getMany: (keys) => {
-      keys.forEach(count);
-      return snapshot.getMany(keys);
-    },
-    scan: async (range, limits) => {
-      const page = await snapshot.scan(range, limits);
-      for (const { key } of page.rows) count(key);
-      return page;
-    },
-    close: () => snapshot.close(),
-  });
-  const openStore = storage.openStore.bind(storage);
-  storage.openStore = async (name) => {
-    const store = await openStore(name);
-    const snapshot = store.snapshot.bind(store);
-    store.snapshot = async () => counting(await snapshot());
-    return store;
-  };
-  return storage;
-};
-
-const readsOf = async (work: () => Promise<unknown>): Promise<typeof reads> => {
-  Object.assign(reads, { entries: 0, others: 0 });
-  await work();
-  return { ...reads };
-};
 
 const open = async <const All extends Kinds>(kinds: All, storage = countingStorage()) => {
   const replica = await openReplica({ storage, kinds: kinds as Kinds });
@@ -188,8 +154,8 @@ describe("an aggregate", () => {
     await expect(order.sum("cents", { by: ["shop", "at"] })).rejects.toThrow("call totals()");
     // @ts-expect-error a total has no limit
     await expect(order.min("at", { limit: 1 })).rejects.toMatchObject(INVALID);
-    // @ts-expect-error a shop is no date
-    await expect(order.totals({ by: { attribute: "shop", per: "day" } })).rejects.toMatchObject(INVALID);
+    // @ts-expect-error a number is no date
+    await expect(order.totals({ by: { attribute: "cents", per: "day" } })).rejects.toMatchObject(INVALID);
     await expect(order.totals({ by: { attribute: "at", per: "day", timeZone: "Mars" } })).rejects.toThrow("time zone");
   });
 

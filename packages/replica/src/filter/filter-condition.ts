@@ -1,0 +1,56 @@
+import type { Uuid } from "@concordat/crdt";
+import type { Attributes } from "../api/entry.js";
+import type { MetaField } from "../query/entry-meta.js";
+
+/**
+ * A condition of a tool that does not know the application's schema.
+ *
+ * A `name` is that of an attribute, or leads into maps and objects with dots. An array matches if any element does. A
+ * value of another type than the operand does not match. `eq`, `startsWith`, `endsWith` and `contains` treat the Unicode
+ * forms of a string as equal, and ranges compare strings by UTF-16 code units. For a declared date, an operand that is
+ * a complete time is compared as an instant.
+ *
+ * @internal
+ */
+export type FilterCondition =
+  | { readonly kind: "and" | "or"; readonly parts: readonly FilterCondition[] }
+  | { readonly kind: "not"; readonly part: FilterCondition }
+  | { readonly kind: "present"; readonly name: string }
+  | { readonly kind: "search"; readonly words: string }
+  | FilterComparison
+  | { readonly kind: "meta"; readonly field: MetaField; readonly operator: OrderOperator; readonly operand: string }
+  /** `targets` lists the entries that satisfy `target`, once the reference has been resolved. */
+  | {
+      readonly kind: "reference";
+      readonly name: string;
+      readonly target: FilterCondition;
+      readonly targets?: readonly Uuid[];
+    }
+  /** `names` lists the attributes that `accepts` reads, if they are known. */
+  | {
+      readonly kind: "predicate";
+      readonly accepts: (attributes: Attributes) => boolean;
+      readonly names: readonly string[] | undefined;
+    };
+
+export interface FilterComparison {
+  readonly kind: "compare";
+  readonly name: string;
+  readonly operator: OrderOperator | "startsWith" | "endsWith" | "contains";
+  readonly operand: string | number | bigint | boolean;
+}
+
+export type OrderOperator = "eq" | "gt" | "gte" | "lt" | "lte";
+
+/** Returns the conditions in a tree that have no parts. It does not descend into the target of a reference. */
+export const leavesOf = (condition: FilterCondition | undefined): FilterCondition[] => {
+  if (condition === undefined) return [];
+  if (condition.kind === "not") return leavesOf(condition.part);
+  return "parts" in condition ? condition.parts.flatMap(leavesOf) : [condition];
+};
+
+/** Returns the names that a condition reads, or `undefined` if it needs whole entries. */
+export const namesOfCondition = (condition: FilterCondition | undefined): readonly string[] | undefined => {
+  const names = leavesOf(condition).map((leaf) => ("name" in leaf ? [leaf.name] : "names" in leaf && leaf.names));
+  return names.every(Array.isArray) ? names.flat() : undefined;
+};

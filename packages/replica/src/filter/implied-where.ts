@@ -1,0 +1,117 @@
+import type { Value } from "@concordat/crdt";
+import type { EntryKind } from "../api/entry-kinds.js";
+import type { Constraints } from "../database/constraint-index.js";
+import { hasOneValue } from "../query/candidates.js";
+import { metaOperand } from "../query/entry-meta.js";
+import { type ParsedCondition, type ParsedWhere, soughtValues, uuidTest } from "../query/parsed-where.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import type { FilterComparison, FilterCondition } from "./filter-condition.js";
+import { instantOperand } from "./filter-predicate.js";
+import { isDateName, kindsOf, queriedAttribute } from "./named-values.js";
+import { prefixesOf, spellingsOf } from "./unicode-spellings.js";
+
+export const ANY_ENTRY: ParsedWhere = { conditions: [], tests: [] };
+
+/**
+ * Returns conditions of the query engine that every match of a filter satisfies, unless the match is a misfit. They may
+ * also admit other entries.
+ */
+export const impliedWhere = (
+  condition: FilterCondition,
+  constraints: Constraints,
+  of: EntryKind | undefined,
+): ParsedWhere => {
+  if ("parts" in condition) {
+    const parts = condition.parts.map((part) => impliedWhere(part, constraints, of));
+    return condition.kind === "and" ? allOf(parts, of) : anyOf(parts);
+  }
+  if (condition.kind === "meta" && condition.field === "uuid" && condition.operator === "eq")
+    return { conditions: [], tests: [uuidTest([metaOperand("uuid", condition.operand) as string])] };
+  if (condition.kind !== "compare" && condition.kind !== "reference") return ANY_ENTRY;
+  const attribute = queriedAttribute(constraints, of, condition.name);
+  if (attribute === undefined || isChangingType(constraints, of, attribute)) return ANY_ENTRY;
+  const operands =
+    condition.kind === "reference" ? { in: condition.targets ?? [] } : comparisonOperands(condition, constraints, of);
+  return operands ? { conditions: [{ attribute, ...operands }], tests: [] } : ANY_ENTRY;
+};
+
+/** The misfits of an attribute are not all known until a change of its type has reached every entry. */
+export const isChangingType = ({ former }: Constraints, of: EntryKind | undefined, attribute: string): boolean => {
+  const own = of?.attributes.get(attribute);
+  if (former === undefined || of === undefined || own === undefined) return false;
+  return [former.kinds, former.next].some((kinds) => {
+    const before = kinds.byName.get(of.name)?.byStored.get(own.stored)?.rules;
+    const isRetyped = typeof own.rules.type === "string" && before?.type !== own.rules.type;
+    return isRetyped || (typeof own.rules.merge === "string" && (before?.merge ?? "register") !== own.rules.merge);
+  });
+};
+
+type Operands = Omit<ParsedCondition, "attribute">;
+
+const comparisonOperands = (
+  comparison: FilterComparison,
+  constraints: Constraints,
+  of: EntryKind | undefined,
+): Operands | undefined => {
+  const kinds = of ? [of] : [undefined, ...kindsOf(constraints)];
+  const instants = kinds.map((kind) => instantOperand(comparison, (name) => isDateName(constraints, kind, name)));
+  // Across all kinds, the same name may be a date in some entries and a string in others.
+  if (new Set(instants).size > 1) return undefined;
+  const { operator } = comparison;
+  const operand = instants[0] ?? comparison.operand;
+  if (operator === "contains" || operator === "endsWith" || !isStorable(operand)) return undefined;
+  if (typeof operand !== "string") return operator === "startsWith" ? undefined : { [operator]: operand };
+  const most = REPLICA_LIMITS.indexRangesMax;
+  if (operator === "eq") {
+    const spellings = spellingsOf(operand, most);
+    return spellings && amongValues(spellings);
+  }
+  if (operator !== "startsWith") return textBound(operator, operand);
+  const prefixes = prefixesOf(operand, most);
+  return prefixes && (prefixes.length === 1 ? { startsWith: prefixes[0] as string } : { prefixes });
+};
+
+const amongValues = (values: readonly Value[]): Operands =>
+  values.length === 1 ? { eq: values[0] as Value } : { in: values };
+
+const isStorable = (operand: FilterComparison["operand"]): boolean => {
+  if (typeof operand === "string") return !/\p{Surrogate}/u.test(operand);
+  return (
+    typeof operand !== "bigint" || BigInt.asIntN(64, operand) === operand || BigInt.asUintN(64, operand) === operand
+  );
+};
+
+/** From these characters upwards, the order of code units differs from that of code points, which indexes have. */
+const AMBIGUOUS = /[\ud7ff-\uffff]/;
+
+/** Widens a bound that has an ambiguous character to all strings that are equal up to that character. */
+const textBound = (operator: "gt" | "gte" | "lt" | "lte", operand: string): Operands => {
+  const at = operand.search(AMBIGUOUS);
+  if (at < 0) return { [operator]: operand };
+  const start = operand.slice(0, at);
+  if (operator === "gt" || operator === "gte") return { gte: `${start}\ud7ff` };
+  return at === 0 ? { gte: "" } : { lt: start.slice(0, -1) + String.fromCharCode(start.charCodeAt(at - 1) + 1) };
+};
+
+const allOf = (parts: readonly ParsedWhere[], of: EntryKind | undefined): ParsedWhere => {
+  const conditions = new Map<string, ParsedCondition>();
+  for (const condition of parts.flatMap((part) => part.conditions)) {
+    const { attribute } = condition;
+    const earlier = conditions.get(attribute);
+    // Different elements of an array may satisfy two comparisons, so only a single value has to meet both.
+    if (earlier === undefined || hasOneValue(of, attribute)) conditions.set(attribute, { ...condition, ...earlier });
+    else if (soughtValues(condition) && !soughtValues(earlier)) conditions.set(attribute, condition);
+  }
+  return { conditions: [...conditions.values()], tests: parts.flatMap(({ tests }) => tests) };
+};
+
+const anyOf = (branches: readonly ParsedWhere[]): ParsedWhere => {
+  if (branches.some(({ conditions, tests }) => conditions.length + tests.length === 0)) return ANY_ENTRY;
+  const attribute = branches[0]?.conditions[0]?.attribute;
+  const lists = branches.map(({ conditions: [only, other], tests }) =>
+    only && only.attribute === attribute && !other && tests.length === 0 ? soughtValues(only) : undefined,
+  );
+  if (attribute === undefined || !lists.every(Array.isArray))
+    return { conditions: [], tests: [{ kind: "or", branches }] };
+  return { conditions: [{ attribute, ...amongValues(lists.flat()) }], tests: [] };
+};

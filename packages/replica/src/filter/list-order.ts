@@ -1,0 +1,53 @@
+import type { Uuid } from "@concordat/crdt";
+import type { EntryKind } from "../api/entry-kinds.js";
+import type { SortKey } from "../api/query.js";
+import type { Constraints } from "../database/constraint-index.js";
+import { MISSING, type OrderPosition, positionOfNext } from "../query/order-position.js";
+import { type OrderKey, orderOf, type ParsedOrder, parseOrder } from "../query/parsed-order.js";
+import { missingOf, unknownAttribute } from "../query/parsed-query.js";
+import { filterViewOf, type Paging } from "./filtered-query.js";
+import { attributeNamed, attributesOfName, queriedAttribute, valueNamed } from "./named-values.js";
+
+/** The order and the limits of a page of a tool. Names mean the same as in a `FilterCondition`. */
+export interface ListOrder {
+  /** Without keys, the entries are sorted by UUID. */
+  readonly orderBy?: readonly SortKey[] | undefined;
+  readonly missing?: "omit" | "last" | undefined;
+  readonly limit?: number | undefined;
+  /**
+   * A cursor, or a position among the entries that only their UUIDs sort. With one sort key, those are the entries
+   * without a value, and a position without a UUID is their start.
+   */
+  readonly after?: string | { readonly uuid: Uuid | undefined } | undefined;
+}
+
+/** @throws ReplicaError `invalid_argument`. */
+export const pagingOf = (options: ListOrder, constraints: Constraints, of: EntryKind | undefined): Paging => {
+  const resolved = (key: OrderKey): OrderKey => {
+    if (key.read) return key;
+    const { name, reverse } = key;
+    const attribute = queriedAttribute(constraints, of, name);
+    if (attribute !== undefined) return { name: attribute, reverse };
+    if (of && !attributesOfName(name).some((own) => attributeNamed(of, own)))
+      throw unknownAttribute(of, name, "invalid_argument");
+    return { name, reverse, read: (view) => valueNamed(filterViewOf(view, constraints, of), name) };
+  };
+  // An attribute may be given under its declared and under its stored name, so check for duplicates by one of them.
+  const declared = options.orderBy?.map((key) =>
+    "attribute" in key ? { ...key, attribute: attributeNamed(of, key.attribute)?.name ?? key.attribute } : key,
+  );
+  const given = parseOrder(declared, false);
+  const order = orderOf(given.keys.map(resolved), given.reverse);
+  const { after, limit } = options;
+  return { ...order, missing: missingOf(options.missing, order, of), limit, after: positionAfter(after, order) };
+};
+
+const positionAfter = (after: ListOrder["after"], order: ParsedOrder): OrderPosition | undefined => {
+  if (typeof after !== "object") return after === undefined ? undefined : positionOfNext(after, order);
+  const { uuid } = after;
+  if (order.keys.length === 0) return uuid && { uuid };
+  // Every encoded value lies between these two bytes.
+  return uuid ? { value: MISSING, uuid } : { value: Uint8Array.of(order.reverse ? 0x00 : 0xfe), uuid: ANY_UUID };
+};
+
+const ANY_UUID = "00000000-0000-0000-0000-000000000000" as Uuid;

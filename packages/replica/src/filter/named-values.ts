@@ -1,0 +1,83 @@
+import type { Value } from "@concordat/crdt";
+import type { Attributes, Entry } from "../api/entry.js";
+import type { EntryAttribute, EntryKind } from "../api/entry-kinds.js";
+import { isRecord } from "../api/is-record.js";
+import { elementsOf } from "../constraint/indexed-values.js";
+import type { Constraints } from "../database/constraint-index.js";
+import { setOwn } from "../merge-type/visible-value.js";
+import { actualValue, isOfKind, kindView, ownOf } from "../view/kind-view.js";
+
+/** Returns the attribute of a kind that has this declared name, or else this stored name. */
+export const attributeNamed = (kind: EntryKind | undefined, name: string): EntryAttribute | undefined =>
+  kind?.attributes.get(name) ?? kind?.byStored.get(name);
+
+export const kindsOf = ({ declared }: Constraints): readonly EntryKind[] => [...declared.byName.values()];
+
+export const kindOfView = (entry: Entry, kinds: readonly EntryKind[]): EntryKind | undefined =>
+  kinds.find((kind) => isOfKind(entry, kind));
+
+/**
+ * Returns the values of an untyped entry as filters see them. An attribute of its kind has the value that the kind
+ * reads, which may be a default, under its declared and its stored name. All other stored values stay visible.
+ *
+ * @param typed the entry as its kind reads it, if the caller already has that view.
+ */
+export const filterView = (entry: Entry, kind: EntryKind | undefined, typed?: Entry): Attributes => {
+  if (kind === undefined) return entry.attributes;
+  const { attributes } = typed ?? (kindView(entry, kind) as Entry);
+  const values: Record<string, Value> = { ...entry.attributes };
+  for (const { name, stored } of kind.attributes.values()) {
+    const read = actualValue(attributes, name);
+    const value = read === undefined ? ownOf(entry.attributes, stored) : read;
+    if (value !== undefined) setOwn(values, name, value);
+    else if (name !== stored) delete values[name];
+    if (value !== undefined && !kind.attributes.has(stored)) setOwn(values, stored, value);
+  }
+  return values;
+};
+
+/**
+ * Returns the value that a name stands for in filters, sort orders and totals. Dots lead into maps and objects, unless
+ * there is an attribute or a key with the whole name. If the name leads to several values, they form an array.
+ */
+export const valueNamed = (container: Attributes, name: string): Value | undefined => {
+  if (Object.hasOwn(container, name)) return container[name];
+  const found: Value[] = [];
+  for (let dot = name.indexOf("."); dot >= 0; dot = name.indexOf(".", dot + 1)) {
+    const outer = ownOf(container, name.slice(0, dot));
+    for (const element of outer === undefined ? [] : elementsOf(outer)) {
+      const value = isRecord(element) ? valueNamed(element as Attributes, name.slice(dot + 1)) : undefined;
+      if (value !== undefined) found.push(value);
+    }
+  }
+  return found.length > 1 ? found.flat() : found[0];
+};
+
+/** Returns the attributes that a name may read. Each dot is either part of an attribute's name or leads into its value. */
+export const attributesOfName = (name: string): string[] =>
+  name.split(".").map((_, at, parts) => parts.slice(0, at + 1).join("."));
+
+/**
+ * Returns the attribute of a query that has the same values as `name` has in a filter, except in the entries that
+ * violate the schema. Returns `undefined` if there is none, and no index can therefore serve the name.
+ *
+ * @param of the kind that is queried. Without a kind, a query reads the stored values and knows no defaults.
+ */
+export const queriedAttribute = (
+  constraints: Constraints,
+  of: EntryKind | undefined,
+  name: string,
+): string | undefined => {
+  if (name.includes(".")) return undefined;
+  if (of) return attributeNamed(of, name)?.name;
+  const mayBeHidden = constraints.unique.includes(name) || constraints.reference.includes(name);
+  const isAsStored = (kind: EntryKind): boolean => {
+    const attribute = attributeNamed(kind, name);
+    return attribute === undefined || (attribute.stored === name && attribute.default === undefined && !mayBeHidden);
+  };
+  return kindsOf(constraints).every(isAsStored) ? name : undefined;
+};
+
+/** Returns whether `name` stands for a declared date in the entries of `kind`, or for a value in a map of dates. */
+export const isDateName = ({ schema }: Constraints, kind: EntryKind | undefined, name: string): boolean =>
+  attributesOfName(name).some((own) => (attributeNamed(kind, own)?.rules.type ?? schema[own]?.type) === "date");

@@ -1,0 +1,88 @@
+import type { Entry } from "../api/entry.js";
+import { type EntryKind, kindNamed } from "../api/entry-kinds.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { rulesOf } from "../api/schema.js";
+import type { Constraints } from "../database/constraint-index.js";
+import { countReference } from "../query/resolve-references.js";
+import { type FilterCondition, leavesOf } from "./filter-condition.js";
+import { conditionPredicate, type FilterPredicate } from "./filter-predicate.js";
+import { attributeNamed, filterView, isDateName, kindOfView, kindsOf } from "./named-values.js";
+
+/**
+ * Returns the kinds of the entries that a name refers to. `undefined` stands for all entries.
+ *
+ * @throws ReplicaError `invalid_argument` if the name is not a declared reference.
+ */
+export const targetKinds = (
+  constraints: Constraints,
+  of: EntryKind | undefined,
+  name: string,
+): readonly (EntryKind | undefined)[] => {
+  const targets = (of ? [of] : kindsOf(constraints)).flatMap((kind) => {
+    const target = kind.targets.get(attributeNamed(kind, name)?.name ?? name);
+    return target === undefined ? [] : (kindNamed(constraints.declared, target) ?? []);
+  });
+  if (rulesOf(constraints.schema, name)?.reference && !(of && targets.length > 0)) return [undefined];
+  if (targets.length > 0) return [...new Set(targets)];
+  throw new ReplicaError(
+    "invalid_argument",
+    `Cannot filter through ${JSON.stringify(name)}, because it is not a declared reference. To filter by a key of an object, use a dot, as in address.town.`,
+  );
+};
+
+/**
+ * Rejects a condition that could not be run, before anything is read.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ */
+export const checkCondition = (
+  condition: FilterCondition,
+  constraints: Constraints,
+  of: EntryKind | undefined,
+  counted = { references: 0 },
+): void => {
+  conditionPredicate(condition, () => false);
+  for (const leaf of leavesOf(condition)) {
+    if (leaf.kind !== "reference") continue;
+    for (const target of targetKinds(constraints, of, leaf.name)) {
+      countReference(counted);
+      checkCondition(leaf.target, constraints, target, counted);
+    }
+  }
+};
+
+type Reference = Extract<FilterCondition, { readonly kind: "reference" }>;
+
+/** Returns the condition with each of its references replaced by the result of `resolve`. */
+export const withResolved = async (
+  condition: FilterCondition,
+  resolve: (reference: Reference) => Promise<Reference>,
+): Promise<FilterCondition> => {
+  if (condition.kind === "reference") return resolve(condition);
+  if (condition.kind === "not") return { kind: "not", part: await withResolved(condition.part, resolve) };
+  if (!("parts" in condition)) return condition;
+  const parts: FilterCondition[] = [];
+  for (const part of condition.parts) parts.push(await withResolved(part, resolve));
+  return { kind: condition.kind, parts };
+};
+
+/**
+ * Compiles a resolved condition to a test of untyped entries. The kind of each entry decides which names are dates.
+ *
+ * @param of the kind of all entries, if it is known. The test then also takes the entry as that kind reads it.
+ */
+export const entryTest = (
+  condition: FilterCondition,
+  constraints: Constraints,
+  of?: EntryKind,
+): ((entry: Entry, typed?: Entry) => boolean) => {
+  const kinds = kindsOf(constraints);
+  const predicates = new Map<EntryKind | undefined, FilterPredicate>();
+  return (entry, typed) => {
+    const kind = of ?? kindOfView(entry, kinds);
+    const accepts =
+      predicates.get(kind) ?? conditionPredicate(condition, (name) => isDateName(constraints, kind, name));
+    predicates.set(kind, accepts);
+    return accepts(filterView(entry, kind, of && typed), entry);
+  };
+};

@@ -1,0 +1,40 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { prefixesOf, spellingsOf } from "./unicode-spellings.js";
+
+/** Letters and marks that compose, reorder, have twins, or are excluded from composition. */
+const CHARACTERS = [
+  ..."aeuKüéêệẹÅ\u212b\u212a;\u037eάα\u1f71\u0301\u0341\u0302\u0308\u0323\u030a\u0344한하\u1112\u1161\u11abक\u0958\u093c😀",
+];
+
+const text = fc.array(fc.constantFrom(...CHARACTERS), { maxLength: 4 }).map((characters) => characters.join(""));
+
+test("every string is among the spellings of its normal form, and all of those are equivalent", () => {
+  fc.assert(
+    fc.property(text, (written) => {
+      const spellings = spellingsOf(written.normalize(), 10_000);
+      fc.pre(spellings !== undefined);
+      expect(spellings).toContain(written);
+      expect(new Set(spellings.map((one) => one.normalize()))).toEqual(new Set([written.normalize()]));
+    }),
+    { numRuns: 1_000 },
+  );
+});
+
+test("every string starts with one of the prefixes for each beginning of its normal form", () => {
+  fc.assert(
+    fc.property(text, fc.nat(3), (written, length) => {
+      const prefixes = prefixesOf([...written.normalize()].slice(0, length + 1).join(""), 10_000);
+      fc.pre(prefixes !== undefined);
+      expect(prefixes.filter((prefix) => written.startsWith(prefix))).toHaveLength(1);
+    }),
+    { numRuns: 1_000 },
+  );
+});
+
+test("everyday names have few spellings, and a string with too many has none listed", () => {
+  const names = ["Bern", "Zürich", "Nguyễn Thị Minh Khai", "東京", "김민준"];
+  expect(names.map((name) => (spellingsOf(name, 1_024)?.length ?? Number.NaN) <= 32)).not.toContain(false);
+  expect(spellingsOf("ü".repeat(11), 1_024)).toBeUndefined();
+  expect(spellingsOf(`e${"\u0301\u0323".repeat(20)}`, 1_024)).toBeUndefined();
+});

@@ -1,0 +1,147 @@
+import { sameBytes, UUID_BYTES, type Uuid, type Value } from "@concordat/crdt";
+import { joinedBytes } from "@concordat/protocol";
+import { decodedExactly, orderedEnd } from "../constraint/ordered-value.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { actualValue } from "../view/kind-view.js";
+import { matchesAmong, READ_TOGETHER, sortedAmong } from "./candidate-matches.js";
+import { hasOneValue } from "./candidates.js";
+import { type Match, type MatchPage, NO_MATCHES, pageOfMatches } from "./match-page.js";
+import { conditionOn, meets, sortableTest, sortValue } from "./matching.js";
+import { isMissing, MISSING, type OrderPosition } from "./order-position.js";
+import { type OrderKey, orderOf } from "./parsed-order.js";
+import type { ParsedQuery } from "./parsed-query.js";
+import type { ParsedTest, ParsedWhere } from "./parsed-where.js";
+import type { FollowPlan } from "./plan-query.js";
+import type { QueryContext } from "./query-context.js";
+
+type RunQuery = (query: ParsedQuery) => Promise<MatchPage>;
+
+/**
+ * Reads a page that is sorted by several keys, along an index that has the order of the first key.
+ *
+ * Short runs of equal values are read and sorted in memory. A run that continues beyond one read may be very long, so
+ * it becomes a query of its own, which can use a compound index for the next key.
+ *
+ * @returns `undefined` if such a run has a value that the index does not hold exactly, such as a long string.
+ */
+export const followTies = async (
+  context: QueryContext,
+  { way, source, gather }: FollowPlan,
+  query: ParsedQuery,
+  run: RunQuery,
+): Promise<MatchPage | undefined> => {
+  const { limit = Number.POSITIVE_INFINITY, reverse } = query;
+  const rows = way?.compound?.source ?? source;
+  const matches: Match[] = [];
+  let [rejected, lookedAt, gatheredAt] = [0, 0, REPLICA_LIMITS.gatheredEntriesMax];
+  let tied = query.after?.value;
+  // The first read is short, because a single long run often fills the page.
+  for (let rowsMax = FIRST_ROWS; ; rowsMax = Math.min(Math.max(limit + 1, 2 * rowsMax), READ_TOGETHER)) {
+    if (tied) {
+      if (decodedExactly(tied) === undefined) return undefined;
+      const page = await pageOfTies(query, tied, limit - matches.length, run);
+      for (const match of page.matches) matches.push(match);
+      if (matches.length > limit) return pageOfMatches(matches, query);
+      if (page.reached) return { matches, reached: page.reached };
+      if (query.mayEndEarly && rejected >= REPLICA_LIMITS.refusedEntriesMax)
+        return { matches, reached: endOfTies(tied, query) };
+    }
+    if (lookedAt - matches.length >= 2 * gatheredAt) {
+      gatheredAt *= 2;
+      const few = await gather?.(gatheredAt);
+      if (few) return sortedAmong(context, [few], query);
+    }
+    const page = await rows(context.snapshot, tied && beyondRows(tied, reverse), reverse, rowsMax);
+    const candidates = page.candidates.map(({ key, value = MISSING }) => ({
+      key,
+      value: value.subarray(0, orderedEnd(value, 0)),
+    }));
+    const last = page.more ? candidates.at(-1)?.value : undefined;
+    const complete = candidates.filter(({ value }) => last === undefined || !sameBytes(value, last));
+    if (complete.length > 0) {
+      const found = await matchesAmong(context, complete, query, way?.answered);
+      matches.push(...pageOfMatches(found.accepted, query, Number.POSITIVE_INFINITY).matches);
+      rejected += found.rejected;
+    }
+    if (last === undefined || matches.length > limit) return pageOfMatches(matches, query);
+    lookedAt += candidates.length;
+    tied = last;
+  }
+};
+
+const FIRST_ROWS = 2;
+
+/**
+ * Returns a page of the matches whose first sort key has the encoded `value`, or is `MISSING`.
+ *
+ * @param wanted the size of the page. With 0, one match is read all the same, to reveal whether there are more.
+ */
+export const pageOfTies = async (
+  query: ParsedQuery,
+  value: Uint8Array,
+  wanted: number,
+  run: RunQuery,
+): Promise<MatchPage> => {
+  const where = isMissing(value) ? whereMissing(query) : whereEqual(query, value);
+  if (where === undefined) return NO_MATCHES;
+  const { after, keys } = query;
+  const isContinued = after?.value !== undefined && sameBytes(after.value, value);
+  const { matches, reached } = await run({
+    ...query,
+    ...where,
+    ...orderOf(keys.slice(1)),
+    missing: "last",
+    mayScan: true,
+    limit: Math.max(wanted, 1),
+    after: isContinued ? { value: after.later?.[0], later: after.later?.slice(1), uuid: after.uuid } : undefined,
+  });
+  const inWhole = ({ value: second = MISSING, later = [], uuid }: OrderPosition): OrderPosition =>
+    keys.length === 1 ? { value, uuid } : { value, later: [second, ...later], uuid };
+  return {
+    matches: matches.map(({ entry, position }) => ({ entry, position: inWhole(position) })),
+    reached: reached && inWhole(reached),
+  };
+};
+
+/** Returns the conditions for the matches without a value, or `undefined` if there cannot be any. */
+const whereMissing = ({ conditions, tests, keys, of }: ParsedQuery): ParsedWhere | undefined => {
+  const { name } = keys[0] as OrderKey;
+  const attribute = of?.attributes.get(name);
+  const isSingle = hasOneValue(of, name);
+  if (isSingle && attribute?.default !== undefined) return undefined;
+  const isViolation = isSingle && attribute?.rules.required === true;
+  return { conditions, tests: [...tests, { ...sortableTest(name, false), isViolation }] };
+};
+
+/** Returns the conditions for the matches that sort by `value`, or `undefined` if there cannot be any. */
+const whereEqual = ({ conditions, tests, keys, of }: ParsedQuery, value: Uint8Array): ParsedWhere | undefined => {
+  const key = keys[0] as OrderKey;
+  const own = conditionOn(key, conditions);
+  const eq = decodedExactly(value) as Value;
+  if (own && !meets(eq, own)) return undefined;
+  // An entry with several values belongs only to the run of the value by which it sorts.
+  const sortsHere: ParsedTest = {
+    kind: "predicate",
+    names: [key.name],
+    accepts: (attributes) => sameBytes(sortValue(actualValue(attributes, key.name), key, own), value),
+  };
+  return {
+    conditions: [{ attribute: key.name, eq }, ...conditions.filter((condition) => condition !== own)],
+    tests: hasOneValue(of, key.name) ? tests : [...tests, sortsHere],
+  };
+};
+
+const LOWEST_UUID = "00000000-0000-0000-0000-000000000000" as Uuid;
+const HIGHEST_UUID = "ffffffff-ffff-ffff-ffff-ffffffffffff" as Uuid;
+const HIGHEST_BYTES = new Uint8Array(UUID_BYTES).fill(0xff);
+
+/** Returns a position in an index that lies beyond all rows that start with `value`. */
+const beyondRows = (value: Uint8Array, reverse: boolean): OrderPosition =>
+  reverse ? { value, uuid: LOWEST_UUID } : { value: joinedBytes([value, HIGHEST_BYTES]), uuid: HIGHEST_UUID };
+
+/** Returns the last position in the result that has `value` as its first key. */
+const endOfTies = (value: Uint8Array, { keys }: ParsedQuery): OrderPosition => ({
+  value,
+  later: keys.slice(1).map(() => MISSING),
+  uuid: HIGHEST_UUID,
+});

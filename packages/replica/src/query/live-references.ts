@@ -1,0 +1,43 @@
+import type { Uuid } from "@concordat/crdt";
+import type { Change } from "../api/reading.js";
+import { listedView } from "../view/kind-view.js";
+import { matchesIn } from "./matching.js";
+import type { ParsedQuery } from "./parsed-query.js";
+import { resolveReferences, type TargetFinder, type Targets } from "./resolve-references.js";
+
+/** Keeps the conditions through references of a live query up to date. */
+export class LiveReferences {
+  /** The query with its references resolved, once `update` has been called. */
+  query: ParsedQuery;
+  #targets: readonly { readonly query: ParsedQuery; readonly uuids: ReadonlySet<Uuid> }[] | undefined;
+
+  constructor(
+    private readonly given: ParsedQuery,
+    private readonly finder: TargetFinder,
+  ) {
+    this.query = given;
+  }
+
+  /**
+   * Resolves the references again if one of the changed entries has started or stopped to satisfy a condition.
+   *
+   * @returns whether the result has to be read again.
+   */
+  async update(changes: readonly Change[]): Promise<boolean> {
+    if (this.#targets && !changes.some((change) => this.#isAffectedBy(change))) return false;
+    const { query, targets } = await resolveReferences(this.finder, this.given);
+    this.query = query;
+    this.#targets = allOf(targets).map((one) => ({ query: one.query, uuids: new Set(one.uuids) }));
+    return true;
+  }
+
+  #isAffectedBy(change: Change): boolean {
+    return (this.#targets ?? []).some(({ query, uuids }) => {
+      if (change.kind === "reset") return true;
+      const isMatch = change.kind === "put" && matchesIn([listedView(change.entry, query.of)], query).length > 0;
+      return isMatch !== uuids.has(change.uuid);
+    });
+  }
+}
+
+const allOf = (targets: readonly Targets[]): Targets[] => targets.flatMap((one) => [one, ...allOf(one.nested)]);

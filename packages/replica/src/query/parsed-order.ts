@@ -1,0 +1,74 @@
+import type { Value } from "@concordat/crdt";
+import { expectOnlyOptions } from "../api/arguments.js";
+import type { Entry } from "../api/entry.js";
+import { isRecord } from "../api/is-record.js";
+import type { AnyQueryOptions, SortKey } from "../api/query.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import { isMetaField, META_FIELDS, metaName, metaValue } from "./entry-meta.js";
+
+/** One key of a sort order. */
+export interface OrderKey {
+  /** The name of an attribute, unless there is `read`. */
+  readonly name: string;
+  readonly reverse: boolean;
+  /** Reads a value that no index holds, such as the creation time. It needs the whole entry. */
+  readonly read?: ((entry: Entry) => Value | undefined) | undefined;
+}
+
+/** A sort order. Entries that are equal in all keys are sorted by UUID. */
+export interface ParsedOrder {
+  readonly keys: readonly OrderKey[];
+  /** The name of the first key, or `undefined` when sorting by UUID alone. */
+  readonly orderBy: string | undefined;
+  /** The direction of the first key, or of the UUIDs if there is no key. */
+  readonly reverse: boolean;
+}
+
+export const orderOf = (keys: readonly OrderKey[], reverse = false): ParsedOrder => ({
+  keys,
+  orderBy: keys[0]?.name,
+  reverse: keys[0]?.reverse ?? reverse,
+});
+
+export const BY_UUID = orderOf([]);
+
+/** Returns the attributes that the keys read. */
+export const attributesOfOrder = ({ keys }: ParsedOrder): string[] =>
+  keys.flatMap(({ name, read }) => (read ? [] : name));
+
+/** @throws ReplicaError `invalid_argument`. */
+export const parseOrder = (orderBy: AnyQueryOptions["orderBy"] | null, reverse: boolean): ParsedOrder => {
+  if (typeof orderBy === "string") return orderOf([{ name: orderBy, reverse }]);
+  const given = [orderBy ?? []].flat();
+  const { sortKeysMax } = REPLICA_LIMITS;
+  if (given.length > sortKeysMax) throw invalid(`orderBy has more than ${sortKeysMax} keys. Remove the last ones.`);
+  const keys = given.map((key) => parseKey(key, reverse));
+  const repeated = keys.find(({ name, read }, at) =>
+    keys.slice(0, at).some((other) => other.name === name && !other.read === !read),
+  );
+  if (repeated) throw invalid(`orderBy names ${JSON.stringify(repeated.name)} twice. Remove one of them.`);
+  const [first] = keys;
+  // UUIDs have no ties, and the entries are stored in their order.
+  return first?.read && first.name === metaName("uuid") ? orderOf([], first.reverse) : orderOf(keys, reverse);
+};
+
+const parseKey = (given: string | SortKey, isInverted: boolean): OrderKey => {
+  if (typeof given === "string") return { name: given, reverse: isInverted };
+  const key: { readonly attribute?: unknown; readonly meta?: unknown; readonly direction?: unknown } = given;
+  if (!isRecord(given) || (key.meta === undefined ? typeof key.attribute !== "string" : key.attribute !== undefined))
+    throw invalid(
+      'orderBy must be the name of an attribute, or a list such as ["shop", { attribute: "price", direction: "desc" }].',
+    );
+  expectOnlyOptions(key, { attribute: true, meta: true, direction: true });
+  const { attribute, meta, direction = "asc" } = key;
+  if (direction !== "asc" && direction !== "desc")
+    throw invalid(`direction must be "asc" or "desc", but got ${JSON.stringify(direction)}.`);
+  const reverse = (direction === "desc") !== isInverted;
+  if (typeof attribute === "string") return { name: attribute, reverse };
+  if (!isMetaField(meta))
+    throw invalid(`meta must be one of ${META_FIELDS.join(", ")}, but got ${JSON.stringify(meta)}.`);
+  return { name: metaName(meta), reverse, read: (entry) => metaValue(entry, meta) };
+};
+
+const invalid = (message: string): ReplicaError => new ReplicaError("invalid_argument", message);

@@ -1,0 +1,76 @@
+import type { Uuid } from "@concordat/crdt";
+import type { EntryKind } from "../api/entry-kinds.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import type { ParsedQuery } from "./parsed-query.js";
+import type { ParsedTest, ParsedWhere, ReferenceTest } from "./parsed-where.js";
+
+/** Runs the queries for the referenced entries. */
+export interface TargetFinder {
+  /** Parses the conditions on the entries that an attribute of the kind `of` refers to. */
+  targetQuery(test: ReferenceTest, of: EntryKind | undefined): ParsedQuery;
+  /** Returns the UUIDs of the matches, and the query in the form that found them. */
+  targetsOf(query: ParsedQuery): Promise<Pick<Targets, "query" | "uuids">>;
+}
+
+/** The entries that satisfy one condition through a reference. */
+export interface Targets {
+  readonly attribute: string;
+  readonly query: ParsedQuery;
+  readonly uuids: readonly Uuid[];
+  /** The targets of the references in that condition. */
+  readonly nested: readonly Targets[];
+}
+
+export interface ResolvedQuery {
+  readonly query: ParsedQuery;
+  readonly targets: readonly Targets[];
+}
+
+/**
+ * Replaces each condition through a reference with the list of the UUIDs that satisfy it (a semi-join). Both queries
+ * can then use their indexes.
+ *
+ * @throws ReplicaError `invalid_argument`, `not_indexed`.
+ */
+export const resolveReferences = async (
+  finder: TargetFinder,
+  query: ParsedQuery,
+  counted = { references: 0 },
+): Promise<ResolvedQuery> => {
+  const targets: Targets[] = [];
+  const resolve = async (where: ParsedWhere): Promise<ParsedWhere> => {
+    const conditions = [...where.conditions];
+    const tests: ParsedTest[] = [];
+    for (const test of where.tests) {
+      if (test.kind === "or") {
+        const branches: ParsedWhere[] = [];
+        for (const branch of test.branches) branches.push(await resolve(branch));
+        tests.push({ kind: "or", branches });
+      } else if (test.kind === "reference") {
+        countReference(counted);
+        const { attribute } = test;
+        const inner = await resolveReferences(finder, finder.targetQuery(test, query.of), counted);
+        const found = await finder.targetsOf(inner.query);
+        targets.push({ attribute, ...found, nested: inner.targets });
+        const condition = { attribute, in: found.uuids };
+        // `conditions` has at most one condition for each attribute.
+        if (conditions.every((other) => other.attribute !== attribute)) conditions.push(condition);
+        else tests.push({ kind: "or", branches: [{ conditions: [condition], tests: [] }] });
+      } else tests.push(test);
+    }
+    return { conditions, tests };
+  };
+  return { query: { ...query, ...(await resolve(query)) }, targets };
+};
+
+/** @throws ReplicaError `invalid_argument` if the query has too many references. */
+export const countReference = (counted: { references: number }): void => {
+  const { whereReferencesMax } = REPLICA_LIMITS;
+  counted.references += 1;
+  if (counted.references > whereReferencesMax)
+    throw new ReplicaError(
+      "invalid_argument",
+      `The query has more than ${whereReferencesMax} conditions through references. Combine those on the same reference.`,
+    );
+};

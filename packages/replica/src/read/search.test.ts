@@ -1,0 +1,12 @@
+import { expect, test } from "vitest";
+import { searchTest } from "./search.js";
+
+test.each([
+  ["Κώστας", "Κωσ"],
+  ["Κώστας", "ΚΩΣΤΑΣ"],
+  ["O’Brien", "O'Brien"],
+  ["D'Souza", "d’souza"],
+  ["Oʼahu", "o’ahu"],
+])("%s is found by %s", (name, search) => {
+  expect(searchTest(search)({ name })).toBe(true);
+});

@@ -1,0 +1,54 @@
+import { memoryStorage } from "@concordat/storage";
+import { expect, onTestFinished, test } from "vitest";
+import { connect, defineKinds, openReplica, storedSchema } from "../index.js";
+
+const kinds = defineKinds({ invoice: { issued: { type: "string", format: "day" }, net: { type: "integer" } } });
+
+const open = async (storage = memoryStorage()) => {
+  const db = await openReplica({ storage, kinds });
+  onTestFinished(() => db.close());
+  return db;
+};
+
+test("a day stays a day, and belongs to its own month in every time zone", async () => {
+  const { invoice } = (await open()).kinds;
+  await invoice.create({ issued: "2026-02-01", net: 200 });
+  const by = { attribute: "issued", per: "month", timeZone: "America/New_York" } as const;
+  expect(await invoice.totals({ of: "net", by })).toMatchObject([{ group: { issued: "2026-02" }, sum: 200 }]);
+  expect((await invoice.first())?.attributes.issued).toBe("2026-02-01");
+  const where = { issued: { gte: "2026-02-01T00:00:00Z" } };
+  await expect(invoice.count(where)).rejects.toMatchObject({ code: "invalid_argument" });
+});
+
+test.each(["2026-02-30", "2026-2-1", "01.02.2026", "2026-02-01T00:00:00.000Z"])("%s is not a day", async (issued) => {
+  const { invoice } = (await open()).kinds;
+  await expect(invoice.create({ issued })).rejects.toThrow("must be a day");
+});
+
+test("a string that a node without the format has written is listed as a conflict", async () => {
+  const db = await open();
+  const other = await openReplica({ storage: memoryStorage() });
+  onTestFinished(() => other.close());
+  const uuid = await other.create({ kind: "invoice", issued: "soon" });
+  connect(other, db);
+  await db.waitFor(other.token());
+  expect((await db.conflicts()).conflicts).toHaveLength(1);
+  expect((await db.kinds.invoice.get(uuid))?.attributes.issued).toBe("soon");
+});
+
+test("the stored schema keeps the format", async () => {
+  const storage = memoryStorage();
+  await (await open(storage)).close();
+  expect((await storedSchema(storage))?.kinds).toEqual(kinds);
+});
+
+test.each([
+  { type: "date", format: "day" },
+  { format: "day" },
+  { type: "string", format: "week" },
+  { type: "string", format: "day", default: "today" },
+])("the rules %j are rejected", (issued) => {
+  expect(() => defineKinds({ invoice: { issued } } as never)).toThrow(
+    expect.objectContaining({ code: "invalid_schema" }),
+  );
+});

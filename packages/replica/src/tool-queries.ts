@@ -1,0 +1,82 @@
+import type { Uuid } from "@concordat/crdt";
+import type { Entry } from "./api/entry.js";
+import type { QueryPlan } from "./api/query.js";
+import type { Replica } from "./api/replica.js";
+import type { FilterCondition } from "./filter/filter-condition.js";
+import { untypedEntry } from "./filter/filtered-query.js";
+import { type ListOrder, pagingOf } from "./filter/list-order.js";
+import { checkCondition, entryTest } from "./filter/resolve-filter.js";
+import { runFilter } from "./filter/run-filter.js";
+import { nextOf } from "./query/order-position.js";
+import type { ReplicaHandle } from "./replica-handle.js";
+
+/**
+ * A query of a tool that does not know the application's schema.
+ *
+ * @internal
+ */
+export interface EntryListOptions extends ListOrder {
+  /** Restricts the list to the entries of this declared kind. */
+  readonly kind?: string | undefined;
+  readonly condition?: FilterCondition | undefined;
+  /** Whether to count the entries on all pages as well. */
+  readonly total?: boolean | undefined;
+}
+
+/** @internal */
+export interface EntryList {
+  readonly entries: readonly Entry[];
+  /** Where the next page starts: its cursor, and the UUID of the entry that it follows. */
+  readonly next: { readonly cursor: string; readonly uuid: Uuid } | undefined;
+  /** The number of entries that were examined for this page. */
+  readonly searched: number;
+  readonly total: number | undefined;
+}
+
+/**
+ * Returns a page of untyped entries. The page may end early if very many entries do not match.
+ *
+ * @throws ReplicaError `invalid_argument`, or `not_indexed` if the indexes could not be built.
+ * @internal
+ */
+export const listEntries = (replica: Replica, options: EntryListOptions): Promise<EntryList> =>
+  runFilter(queriesOf(replica), options, async (query, constraints, of) => {
+    const paging = pagingOf(options, constraints, of);
+    const { matches, reached } = await query.page(paging);
+    const isWhole = paging.after === undefined && reached === undefined;
+    return {
+      entries: matches.map(({ entry }) => untypedEntry(entry)),
+      next: reached && { cursor: nextOf(reached, paging), uuid: reached.uuid },
+      searched: query.searched,
+      total: !options.total ? undefined : isWhole ? matches.length : await query.count(paging),
+    };
+  });
+
+/**
+ * Returns the plan by which `listEntries` would run now, and throws the same errors.
+ *
+ * @internal
+ */
+export const explainEntries = (replica: Replica, options: EntryListOptions): Promise<QueryPlan> =>
+  runFilter(queriesOf(replica), options, (query, constraints, of) => query.explain(pagingOf(options, constraints, of)));
+
+/**
+ * Checks a condition, and returns a function that compiles it to a test for entries of any kind. That function finds
+ * the targets of references.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ * @internal
+ */
+export const entryMatcher = (
+  replica: Replica,
+  condition: FilterCondition,
+): (() => Promise<(entry: Entry) => boolean>) => {
+  const queries = queriesOf(replica);
+  checkCondition(condition, queries.constraints, undefined);
+  return () =>
+    runFilter(queries, { condition }, async (query, constraints) =>
+      entryTest(query.condition ?? condition, constraints),
+    );
+};
+
+const queriesOf = (replica: Replica): ReplicaHandle["queries"] => (replica as ReplicaHandle).queries;
