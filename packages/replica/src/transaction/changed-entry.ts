@@ -20,7 +20,6 @@ import { type DefinedKind, isDefinedKind } from "../api/merge-kind.js";
 import { remedyFor } from "../api/misspelt.js";
 import { ReplicaError } from "../api/replica-error.js";
 import { type AttributeSchema, mergeKindOf, rulesOf, type Schema } from "../api/schema.js";
-import { answered } from "../api/standard-schema.js";
 import { type ConvertPart, storedChange } from "../api/stored-change.js";
 import { isValueType } from "../api/value-type.js";
 import { replacedAttribute, type WriteAttribute } from "../batch/write-attribute.js";
@@ -29,6 +28,7 @@ import type { Constraints, DeclaredMerges } from "../database/constraint-index.j
 import { withoutAssignments } from "../merge-type/counter-assignments.js";
 import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, partedFor, unreadView, visibleValue } from "../merge-type/visible-value.js";
+import { transformedEdit } from "./unchanged-parts.js";
 import { withAssignment, withStandings } from "./write-notes.js";
 
 /** The schema under which a caller writes. */
@@ -172,8 +172,9 @@ const exceptUnchanged = (current: () => Value | undefined, merge: MergeKind | De
     held ??= { value: current() };
     const { value } = held;
     const isPart = (one: unknown): boolean => isSameGiven(one as Value, part as AttributeChange);
-    if (merge === "set" && Array.isArray(value)) return value.some(isPart) ? part : answered(type, part);
-    return isPart(key !== undefined && isRecord(value) ? value[key] : value) ? part : answered(type, part);
+    const parts =
+      merge === "set" && Array.isArray(value) ? value : [key !== undefined && isRecord(value) ? value[key] : value];
+    return parts.some(isPart) ? part : transformedEdit(type, part, value === undefined ? [] : parts);
   };
 };
 
