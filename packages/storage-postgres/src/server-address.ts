@@ -1,5 +1,6 @@
 import { StorageError } from "@concordat/storage";
 import { checkParameters } from "./connection-parameters.js";
+import { withEnvironment } from "./libpq-environment.js";
 
 /** A parsed libpq connection string, which specifies where a database is and how to connect to it. */
 export interface ServerAddress {
@@ -10,7 +11,7 @@ export interface ServerAddress {
   readonly hosts: readonly { readonly host: string; readonly port: number | undefined; readonly hostaddr?: string }[];
   /** The connection parameters that were given, such as `user`, `password`, `dbname` and `sslmode`. */
   readonly parameters: ReadonlyMap<string, string>;
-  /** One message for each parameter that has no effect. */
+  /** One message for each parameter, variable or default file that has no effect. */
   readonly warnings: readonly string[];
 }
 
@@ -21,10 +22,11 @@ export interface ServerAddress {
  */
 export const parseAddress = (text: string): ServerAddress => {
   const url = /^postgres(?:ql)?:\/\/(.*)$/s.exec(text)?.[1];
-  const parameters = url === undefined ? parseSettings(text) : parseUrl(url);
-  const check = checkParameters(parameters);
+  const given = url === undefined ? parseSettings(text) : parseUrl(url);
+  const check = checkParameters(given);
   if (check.kind === "rejected") throw unusableAddress(check.reason);
-  return { hosts: hostsIn(parameters), parameters, warnings: check.warnings };
+  const { parameters, warnings } = withEnvironment(given);
+  return { hosts: hostsIn(parameters), parameters, warnings: [...check.warnings, ...warnings] };
 };
 
 const hostsIn = (parameters: ReadonlyMap<string, string>): ServerAddress["hosts"] => {

@@ -1,6 +1,6 @@
 import type { ClientConfig } from "pg";
 import { unusableAddress } from "./server-address.js";
-import { readText, variable } from "./this-machine.js";
+import { defaultFile, readText, variable } from "./this-machine.js";
 
 /** The driver's TLS options, or `false` for no encryption. */
 export type Encryption = Exclude<ClientConfig["ssl"], true | undefined>;
@@ -19,8 +19,8 @@ export const encryptionsToTry = (
 ): readonly Encryption[] => {
   const given = (name: string): string | undefined =>
     parameters.get(name) || variable(`PG${name.toUpperCase()}`) || undefined;
-  const file = (name: string): string | undefined => {
-    const path = given(name);
+  const file = (name: string, byDefault?: string): string | undefined => {
+    const path = given(name) ?? (byDefault && defaultFile(byDefault));
     return path === undefined ? undefined : readNamed(path, name);
   };
   const isSystem = given("sslrootcert") === "system";
@@ -32,10 +32,12 @@ export const encryptionsToTry = (
     throw unusableAddress(`sslrootcert=system requires sslmode=verify-full, but got ${mode}`);
   if (mode === "disable") return [false];
 
-  const ca = isSystem ? undefined : file("sslrootcert");
+  // `ssl=true` comes from other drivers, which trust the system's authorities and not libpq's default file.
+  const isOfDriver = given("sslmode") === undefined && parameters.has("ssl");
+  const ca = isSystem ? undefined : file("sslrootcert", isOfDriver ? undefined : "root.crt");
   const sendsCertificate = parameters.get("sslcertmode") !== "disable";
-  const cert = sendsCertificate && file("sslcert");
-  const key = sendsCertificate && file("sslkey");
+  const cert = sendsCertificate && file("sslcert", "postgresql.crt");
+  const key = sendsCertificate && file("sslkey", cert ? "postgresql.key" : undefined);
   const passphrase = given("sslpassword");
   const minVersion = parameters.get("ssl_min_protocol_version") as TlsVersion | undefined;
   const maxVersion = parameters.get("ssl_max_protocol_version") as TlsVersion | undefined;
@@ -80,6 +82,6 @@ const readNamed = (path: string, name: string): string => {
   try {
     return readText(path);
   } catch (error) {
-    throw unusableAddress(`cannot read the file given as ${name} (${(error as Error).message})`);
+    throw unusableAddress(`cannot read the file for ${name} (${(error as Error).message})`);
   }
 };

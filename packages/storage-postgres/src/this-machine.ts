@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { userInfo } from "node:os";
+import { homedir, userInfo } from "node:os";
+import { join } from "node:path";
 import { emitWarning, env } from "node:process";
 
 /** Returns a libpq environment variable such as `PGHOST`, or `undefined` if it is unset or empty. */
@@ -11,6 +12,17 @@ export const userName = (): string | undefined => {
     return userInfo().username;
   } catch {
     // A container may run as a user without a name.
+    return undefined;
+  }
+};
+
+/** Returns the path of one of libpq's default files, such as `~/.postgresql/root.crt`, if that file exists. */
+export const defaultFile = (name: string): string | undefined => {
+  try {
+    const path = env.APPDATA ? join(env.APPDATA, "postgresql", name) : join(homedir(), ".postgresql", name);
+    return existsSync(path) ? path : undefined;
+  } catch {
+    // A container may run as a user without a home directory.
     return undefined;
   }
 };
