@@ -1,5 +1,6 @@
 export { type BackupSource, backupSource } from "./read/backup-source.js";
 export { DEFAULT_NULLS, quoted, shortened, writeCell } from "./read/cell.js";
+export { compareFile } from "./read/compare-file.js";
 export { type Decision, decisionOf } from "./read/decision.js";
 export { remedyOf } from "./read/file-refusal.js";
 export { presentMembers } from "./read/foreign-values.js";
@@ -25,6 +26,7 @@ export {
   expectDecided,
   importFailure,
   type MatchOptions,
+  spellingWarnings,
 } from "./read/refusals.js";
 export { typedUuid } from "./read/row.js";
 export { RowIdentity } from "./read/row-identity.js";

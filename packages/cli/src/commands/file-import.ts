@@ -5,6 +5,7 @@ import type { Uuid } from "@concordat/crdt";
 import { commandText, run, type SchemaJson, type StatusJson } from "@concordat/http-api/json";
 import type { SentRows } from "@concordat/import";
 import {
+  compareFile,
   type Decision,
   decisionOf,
   doubtRefusal,
@@ -19,6 +20,7 @@ import {
   rulesOfAll,
   type SendOptions,
   sendRows,
+  spellingWarnings,
   typedUuid,
 } from "@concordat/import";
 import type { ImportRequest, ImportSummary } from "@concordat/import/write";
@@ -47,7 +49,7 @@ type Chosen = Pick<ImportRequest, "key" | "replaces" | "attempt">;
  * writes, and reports.
  */
 export class FileImport {
-  readonly #sending: SendOptions;
+  #sending: SendOptions;
 
   /**
    * @param mayBeRefused whether a comparison could reject the file. In an empty database, that happens only if the file
@@ -57,7 +59,7 @@ export class FileImport {
     private readonly terminal: Terminal,
     private readonly options: Choices,
     private readonly file: string,
-    private readonly opened: OpenedImport,
+    private opened: OpenedImport,
     private readonly imports: readonly ImportSummary[],
     private readonly mayBeRefused: boolean,
     post: SendOptions["post"],
@@ -101,6 +103,7 @@ export class FileImport {
     await tell(terminal, { json: [], says: planLines(file, opened) });
     const plan = this.mayBeRefused || options.dryRun ? await this.#compare() : undefined;
     const decision: Decision = plan ? decisionOf(plan, this.imports, nameOfImport(file)) : { kind: "write" };
+    for (const warning of plan ? spellingWarnings(opened.plan, plan) : []) terminal.say(warning);
     const command = explicitCommand(file, opened, options, plan);
     if (decision.kind !== "doubt") await tell(terminal, { json: [], says: [`Equivalent command: ${command}`] });
     if (plan && options.dryRun) return { json: [opened.plan], says: await this.#foretell(plan, decision) };
@@ -131,8 +134,13 @@ export class FileImport {
    * @throws CommandError if the file contradicts itself or the existing entries
    */
   async #compare(chosen?: Chosen): Promise<SentRows> {
-    const request = { ...this.#sending.request, ...chosen, isPlan: true };
-    const plan = await sendRows(this.opened.rowsBefore(), { ...this.#sending, request });
+    const { request, only, post } = this.#sending;
+    const compared = await compareFile({ sender: async () => post }, this.opened, {
+      request: { ...request, ...chosen },
+      only,
+    });
+    const { opened, sending, sent: plan } = compared;
+    [this.opened, this.#sending] = [opened, sending];
     expectDecided(this.file, this.opened.plan, plan, this.options);
     return plan;
   }

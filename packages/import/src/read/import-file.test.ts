@@ -33,3 +33,40 @@ it("an application previews, imports, updates and undoes a file without the comm
   if (id) await undoImport(replica, id);
   expect(await prices()).toEqual([1, 2]);
 });
+
+/** Opens a replica, and returns it with a function that imports a file with the given name and text. */
+const openImporter = async (attributes = {}) => {
+  const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
+  const replica = await openReplica({ storage: memoryStorage(), attributes });
+  onTestFinished(async () => {
+    await replica.close();
+    await rm(directory, { recursive: true });
+  });
+  const importing = async (name: string, text: string, options: FileImportOptions = {}) => {
+    await writeFile(join(directory, name), text);
+    return importFile(replica, join(directory, name), options);
+  };
+  return { replica, importing };
+};
+
+it("an LDIF file adopts the spellings of existing entries and of the schema, even for its key", async () => {
+  const { replica, importing } = await openImporter({ objectClass: { merge: "set" } });
+  await importing("first.ldif", "dn: uid=u1\nmailBox: one\ngivenName: One\n");
+  const second = "dn: uid=u1\nmailbox: one\ngivenname: Uno\n\ndn: uid=u2\nMAILBOX: two\nobjectclass: person\n";
+  expect(await importing("second.ldif", second, { key: "mailbox" })).toMatchObject({ created: 1, updated: 1 });
+  expect(new Set((await replica.list()).entries.map(({ attributes }) => attributes))).toEqual(
+    new Set([
+      { dn: "uid=u1", mailBox: "one", givenName: "Uno" },
+      { dn: "uid=u2", mailBox: "two", objectClass: ["person"] },
+    ]),
+  );
+  expect(await importing("second.ldif", second, { key: "mailbox" })).toMatchObject({ unchanged: 2 });
+});
+
+it("a JSON file keeps a name that differs only in case, with a warning", async () => {
+  const { replica, importing } = await openImporter();
+  await replica.create({ givenName: "One" });
+  const { warnings } = await importing("people.ndjson", '{"attributes":{"givenname":"Two"}}\n');
+  expect(warnings).toEqual([expect.stringMatching(/"givenname".*"givenName"/)]);
+  expect((await replica.list()).entries.map(({ attributes }) => attributes)).toContainEqual({ givenname: "Two" });
+});

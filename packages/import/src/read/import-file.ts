@@ -29,6 +29,8 @@ export interface FileImportResult {
   readonly skipped: { readonly changed: number; readonly deleted: number };
   /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
   readonly missing: number;
+  /** Set if a JSON file has names that differ only in case from existing attributes. */
+  readonly warnings?: readonly string[];
 }
 
 /**
@@ -55,9 +57,22 @@ export const importFile = async (
   const opened = await openImport(path, { ...options, textsAmong }, await target.schema());
   try {
     const file = path === "-" ? path : resolve(path);
-    const { id, sent, missing } = await runImport(target, opened, { ...options, name: path, file, putsBack: true });
+    const { id, sent, missing, warnings } = await runImport(target, opened, {
+      ...options,
+      name: path,
+      file,
+      putsBack: true,
+    });
     const { created, changed: updated, same: unchanged, kept: changed, deleted } = sent.counts;
-    return { id, created, updated, unchanged, skipped: { changed, deleted }, missing };
+    return {
+      id,
+      created,
+      updated,
+      unchanged,
+      skipped: { changed, deleted },
+      missing,
+      ...(warnings.length > 0 && { warnings }),
+    };
   } finally {
     opened.close();
   }

@@ -89,7 +89,8 @@ export const importUpload = async (
     read = { format: formatOf(opened) };
     // Only `replace` overwrites other people's changes, so that a real run never does more than its dry run showed.
     const run = await runImport(target, opened, { ...options, file: name, putsBack: dryRun });
-    return { ...read, outcome: outcomeOf(run) };
+    const format = formatOf(opened);
+    return { format: { ...format, notes: [...format.notes, ...run.warnings] }, outcome: outcomeOf(run) };
   } catch (error) {
     if (!(error instanceof CommandError && REJECTIONS.includes(error.code))) throw error;
     return { ...read, rejection: { message: [error.message, ...error.details].join(" "), remedy: error.remedy } };

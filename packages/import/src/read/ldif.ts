@@ -12,6 +12,8 @@ export interface LdifPlan {
    * The attributes that are always imported as arrays, because they are sets or some entry has several values for them.
    */
   readonly lists: readonly string[];
+  /** The names that the database spells differently, in the spelling of the database. */
+  readonly spellings?: readonly string[];
 }
 
 /** Decides how to read an LDIF file. Returns `undefined` if the text is not LDIF. */
@@ -48,8 +50,9 @@ const addLists = (lists: Set<string>, records: readonly LdifRecord[]): void => {
 
 /** Reads the records of an LDIF file as rows. Throws a `TextError` at the first record that cannot be read. */
 export async function* ldifRows(text: AsyncIterable<string>, plan: LdifPlan): AsyncGenerator<Row> {
-  const read = recordReader();
-  const rowOf = (record: LdifRecord): Row => inLine(record.line, () => readRecord(record, plan));
+  const read = recordReader(plan.spellings);
+  const lists = new Set(plan.lists.map((name) => name.toLowerCase()));
+  const rowOf = (record: LdifRecord): Row => inLine(record.line, () => readRecord(record, lists));
   for await (const lines of textLines(text, ENTRY_BYTES_MAX)) for (const one of lines.flatMap(read)) yield rowOf(one);
   yield* read("").map(rowOf);
 }
@@ -63,12 +66,12 @@ interface LdifRecord {
  * Returns a function that consumes one line at a time and returns each completed record. A record ends at an empty
  * line, or at the next `dn` if files were concatenated.
  */
-const recordReader = (): ((text: string) => readonly LdifRecord[]) => {
+const recordReader = (known: readonly string[] = []): ((text: string) => readonly LdifRecord[]) => {
   let number = 0;
   let line = 0;
   let fields: string[] = [];
-  // LDAP attribute names are case-insensitive, so the first spelling is used throughout.
-  const spellings = new Map<string, string>();
+  // LDAP attribute names are case-insensitive, so the known or else the first spelling is used throughout.
+  const spellings = new Map(known.map((name) => [name.toLowerCase(), name]));
   const spelling = (name: string): string => {
     if (!spellings.has(name.toLowerCase())) spellings.set(name.toLowerCase(), name);
     return spellings.get(name.toLowerCase()) ?? name;
@@ -95,7 +98,8 @@ const isFailure = (field: string): boolean => /^result: [1-9]/.test(field);
 /** The names that Kanidm, OpenLDAP and 389 Directory Server use for an entry's UUID, in order of preference. */
 const UUID_NAMES = ["uuid", "entryuuid", "nsuniqueid"];
 
-const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
+/** @param lists the attributes that are always arrays, in lower case. */
+const readRecord = ({ line, fields }: LdifRecord, lists: ReadonlySet<string>): Row => {
   if (!/^dn:/i.test(fields[0] ?? "")) {
     const failure = fields.find(isFailure);
     if (failure)
@@ -126,7 +130,10 @@ const readRecord = ({ line, fields }: LdifRecord, { lists }: LdifPlan): Row => {
     UUID_NAMES.flatMap((one) => [...values].filter(([name]) => name.toLowerCase() === one))[0] ?? [];
   const uuid = typedUuid(String(named).replaceAll("-", ""));
   if (uuid) values.delete(key);
-  const attributes = [...values].map(([name, all]) => [name, all.length > 1 || lists.includes(name) ? all : all[0]]);
+  const attributes = [...values].map(([name, all]) => [
+    name,
+    all.length > 1 || lists.has(name.toLowerCase()) ? all : all[0],
+  ]);
   return { line, uuid, isComplete: uuid ? undefined : true, attributes: Object.fromEntries(attributes) };
 };
 

@@ -111,7 +111,14 @@ const planTwice = async (
   const planned = await planBytes(bytes, options, schema);
   const textAgain = (): AsyncIterable<string> => strictTexts(again(), planned.encoding);
   const plan = planned.plan.kind === "ldif" ? await planWholeLdif(textAgain(), planned.plan) : planned.plan;
-  return { ...planned, plan, rowsBefore: () => rowsOf(textAgain(), plan) };
+  return {
+    ...planned,
+    plan,
+    rowsBefore(this: PlannedBytes) {
+      // `compareFile` may have replaced the plan in a copy of this object.
+      return rowsOf(textAgain(), this.plan);
+    },
+  };
 };
 
 /**

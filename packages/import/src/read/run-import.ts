@@ -1,10 +1,18 @@
 import { randomUUID } from "node:crypto";
 import type { Uuid } from "@concordat/replica";
+import { compareFile } from "./compare-file.js";
 import { type Decision, decisionOf } from "./decision.js";
 import type { ImportTarget } from "./import-target.js";
 import type { OpenedImport } from "./open-import.js";
 import { rowsOf } from "./plan.js";
-import { doubtRefusal, dryRunFailure, expectDecided, importFailure, type MatchOptions } from "./refusals.js";
+import {
+  doubtRefusal,
+  dryRunFailure,
+  expectDecided,
+  importFailure,
+  type MatchOptions,
+  spellingWarnings,
+} from "./refusals.js";
 import { sendRows } from "./send.js";
 import type { SentRows } from "./sent-rows.js";
 
@@ -27,6 +35,7 @@ export interface ImportRun {
   readonly sent: SentRows;
   /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
   readonly missing: number;
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -34,11 +43,7 @@ export interface ImportRun {
  *
  * @throws CommandError if the file and the options leave something open, or if a row is rejected
  */
-export const runImport = async (
-  target: ImportTarget,
-  opened: OpenedImport,
-  options: RunOptions,
-): Promise<ImportRun> => {
+export const runImport = async (target: ImportTarget, first: OpenedImport, options: RunOptions): Promise<ImportRun> => {
   const { name, file, dryRun, restart, putsBack } = options;
   const imports = await target.imports();
   const last = imports.find((one) => one.file === file);
@@ -48,22 +53,27 @@ export const runImport = async (
   const id = isResumed ? last.id : attempt;
   const restarts = restart ? ("all" as const) : options.key === false ? ("new" as const) : undefined;
   const scope = { kind: options.kind || undefined, area: options.area || undefined };
-  const request = { ...opened.request, ...scope, id, attempt, file, restarts, replaces: options.replace };
-  const post = await target.sender(request);
+  const request = { ...first.request, ...scope, id, attempt, file, restarts, replaces: options.replace };
 
-  const plan = await sendRows(opened.rowsBefore(), { request: { ...request, isPlan: true }, post });
+  const { opened, sending, sent: plan } = await compareFile(target, first, { request });
   expectDecided(name, opened.plan, plan, options);
   const decision = decisionOf(plan, imports, file);
   if (decision.kind === "doubt") throw doubtRefusal(name, decision.doubt);
   const isNeedless = decision.kind === "nothing" || decision.kind === "imported-before";
   const replaces = request.replaces || (putsBack && decision.kind === "put-back");
-  const chosen = { ...request, replaces, isPlan: dryRun, isTrial: dryRun };
+  const chosen = { ...sending.request, replaces, isPlan: dryRun, isTrial: dryRun };
   const rows = dryRun ? opened.rowsBefore() : rowsOf(opened.text, opened.plan);
-  const sent = isNeedless ? plan : await sendRows(rows, { request: chosen, post });
+  const sent = isNeedless ? plan : await sendRows(rows, { ...sending, request: chosen });
   const failure = dryRun ? dryRunFailure(name, sent) : importFailure(name, sent, false);
   if (failure) throw failure;
 
   const isRecorded = !dryRun && (sent.written > 0 || isResumed);
   if (isRecorded) await target.end(id, sent.print);
-  return { id: isRecorded ? id : undefined, decision, sent, missing: plan.missing };
+  return {
+    id: isRecorded ? id : undefined,
+    decision,
+    sent,
+    missing: plan.missing,
+    warnings: spellingWarnings(opened.plan, plan),
+  };
 };

@@ -9,7 +9,7 @@ const ENTRIES_MAX = 10_000;
 /** The types of the values that each attribute has, as `typeof` names them. */
 type AttributeTypes = Map<string, Set<string>>;
 
-/** Compares the columns of a CSV file with the attributes that the schema declares and that existing entries have. */
+/** Compares the names in a file with the attributes that the schema declares and that existing entries have. */
 export class KnownColumns {
   /** The attributes of the sampled entries of each kind. The key `undefined` holds those of all entries. */
   #sampled: Promise<ReadonlyMap<Json | undefined, AttributeTypes>> | undefined;
@@ -17,7 +17,8 @@ export class KnownColumns {
   constructor(private readonly replica: Replica) {}
 
   /**
-   * Returns the columns that do not fit the attributes of their row's kind.
+   * Returns the columns that do not fit the attributes of their row's kind. Types are compared only for CSV, because the
+   * other formats state them.
    *
    * @param texts the attributes that the user wants as strings
    */
@@ -25,7 +26,6 @@ export class KnownColumns {
     const misfits = new Map<string, ColumnMisfit>();
     const byKind = new Map<Json | undefined, AttributeTypes>();
     for (const { attributes, isPart, base } of rows) {
-      if (!isPart) continue;
       const kind = typeof attributes.kind === "string" ? attributes.kind : undefined;
       const known = byKind.get(kind) ?? (await this.#attributesOf(kind));
       byKind.set(kind, known);
@@ -34,6 +34,7 @@ export class KnownColumns {
         const types = known.get(column);
         const spelling = types ? undefined : otherSpelling(column, known);
         if (spelling !== undefined) misfits.set(column, { column, spelling });
+        if (!isPart) continue;
         // An exported row has the types of its own entry, which the comparison with that entry checks.
         const [type = ""] = types?.size === 1 && base === undefined && !texts.includes(column) ? types : [];
         if (changesType(type, value)) misfits.set(column, { column, type, value });

@@ -1,0 +1,34 @@
+import { randomUUID } from "node:crypto";
+import type { ImportTarget } from "./import-target.js";
+import type { OpenedImport } from "./open-import.js";
+import { type SendOptions, sendRows } from "./send.js";
+import type { SentRows } from "./sent-rows.js";
+
+/** The result of a comparison, and how the file has to be read and sent from then on. */
+interface ComparedFile {
+  readonly opened: OpenedImport;
+  readonly sending: SendOptions;
+  readonly sent: SentRows;
+}
+
+/**
+ * Compares a file with the database, without writing anything.
+ *
+ * LDAP ignores the case of attribute names. An LDIF file therefore adopts the spellings that the database already has,
+ * and is then compared again as a new attempt.
+ *
+ * @internal
+ */
+export const compareFile = async (
+  target: Pick<ImportTarget, "sender">,
+  opened: OpenedImport,
+  { request, only }: Pick<SendOptions, "request" | "only">,
+): Promise<ComparedFile> => {
+  const sending = { request, only, post: await target.sender(request) };
+  const sent = await sendRows(opened.rowsBefore(), { ...sending, request: { ...request, isPlan: true } });
+  const spellings = [...sent.misfits.values()].flatMap((one) => ("spelling" in one ? one.spelling : []));
+  if (opened.plan.kind !== "ldif" || opened.plan.spellings || spellings.length === 0) return { opened, sending, sent };
+  const key = spellings.find((name) => name.toLowerCase() === request.key?.toLowerCase()) ?? request.key;
+  const respelled = { ...opened, plan: { ...opened.plan, spellings } };
+  return compareFile(target, respelled, { request: { ...request, key, attempt: randomUUID() }, only });
+};
