@@ -1,7 +1,8 @@
 // Versions, builds and publishes every package that has changed, including `concordat`.
 //
-//     npm run release [-- --registry URL]
+//     npm run release [-- --registry URL] [--trust OWNER/REPOSITORY]
 //
+// With `--trust`, the workflow of that GitHub repository is allowed to publish the packages that this release creates.
 // The script is safe to rerun after a failure, because it publishes only the versions that the registry lacks.
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -10,11 +11,14 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { npm } from "./lib/npm.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
+import { isPublished, newPackages, planTrust, trustWorkflow } from "./lib/trusted-publishing.mjs";
 import { addBundleToChangesets, copyBundleVersion, pendingChangesets, useRegistryInReadmes } from "./lib/versions.mjs";
 import { workspacePackages } from "./lib/workspace.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const { registry } = parseArgs({ options: { registry: { type: "string" } } }).values;
+const { registry, trust } = parseArgs({ options: { registry: { type: "string" }, trust: { type: "string" } } }).values;
+
+const { GITHUB_ACTIONS: inWorkflow, GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repositoryName } = process.env;
 
 const git = (...args) => execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
 const build = (...options) => pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only", ...options);
@@ -52,13 +56,12 @@ const manifestFiles = () =>
  * environment of GitHub Actions until the script exits, so that forks and mirrors need no edits.
  */
 const nameRepository = () => {
-  const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name } = process.env;
-  if (!server || !name) return;
+  if (!server || !repositoryName) return;
   for (const file of ["package.json", ...manifestFiles()]) {
     const path = join(root, file);
     const text = readFileSync(path, "utf8");
     const directory = file.replace(/\/?package\.json$/, "") || undefined;
-    const repository = { type: "git", url: `git+${server}/${name}.git`, directory };
+    const repository = { type: "git", url: `git+${server}/${repositoryName}.git`, directory };
     process.on("exit", () => writeFileSync(path, text));
     writeFileSync(path, `${JSON.stringify({ ...JSON.parse(text), repository }, undefined, 2)}\n`);
   }
@@ -67,26 +70,47 @@ const nameRepository = () => {
 /** Publishes the repository's root, which Changesets leaves out because it is not a workspace package. */
 const publishConcordat = () => {
   const release = `concordat@${rootVersion()}`;
-  const { status, stdout, stderr } = npm(["view", release, "version", "--prefer-online"]);
-  if (status !== 0 && !stderr.includes("E404")) fail(`Cannot look up ${release} in the registry.\n${stderr}`);
-  if (stdout.trim() !== "") return process.stdout.write(`${release} is already published.\n`);
-  if (npm(["publish", "--ignore-scripts", "--loglevel=warn"], "inherit").status !== 0)
+  if (isPublished(release)) return process.stdout.write(`${release} is already published.\n`);
+  // npm rejects provenance for a new package unless its access is stated, even if its name has no scope.
+  if (npm(["publish", "--access=public", "--ignore-scripts", "--loglevel=warn"], "inherit").status !== 0)
     fail(`Publishing ${release} failed. Fix the error above, and run npm run release again.`);
   git("tag", "--force", "--annotate", "--message", release, release);
 };
 
+/** Stops the workflow before it has changed anything, because it could publish only some of the packages. */
+const expectNoNewPackages = () => {
+  const names = newPackages();
+  if (names.length === 0) return;
+  fail(
+    `Trusted publishing cannot create a package, and the registry does not have ${names.join(", ")}.\n` +
+      `Make this release from a terminal: npm run release -- --trust ${repositoryName}`,
+  );
+};
+
 if (git("status", "--porcelain") !== "")
   fail("The working tree has uncommitted changes. Commit or discard them, and run npm run release again.");
+// Changesets looks for the commit that added each changeset, and never stops fetching if the origin is shallow too.
+if (git("rev-parse", "--is-shallow-repository") === "true")
+  fail("This clone is shallow, but a release needs the whole history. Run git fetch --unshallow first.");
+if (trust !== undefined && !/^[\w.-]+\/[\w.-]+$/.test(trust))
+  fail(`--trust must name a GitHub repository as OWNER/REPOSITORY, but got "${trust}".`);
 
 pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
+if (registry) process.env.npm_config_registry = registry;
+if (inWorkflow === "true") expectNoNewPackages();
 commitReadmes();
 if (pendingChangesets().length > 0) commitVersions();
 build("--filter=./packages/*");
 // The bundle embeds the commit hash, which the build cache does not track.
 build("--filter=@concordat/concordat", "--filter=@concordat/node", "--only", "--force");
 
-if (registry) process.env.npm_config_registry = registry;
+if (trust) planTrust(newPackages());
 nameRepository();
 pnpm("exec", "changeset", "publish");
 publishConcordat();
+const untrusted = trust && (await trustWorkflow(trust));
+if (untrusted)
+  fail(
+    `Everything is published, but ${untrusted} has no trusted publisher. Fix the error above, and run this command again.`,
+  );
 process.stdout.write("\nEverything is published. Push the release with: git push --follow-tags\n");

@@ -40,6 +40,8 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # The installation tests rehearse a release, which needs the whole history.
       - run: git config --system --add safe.directory '*'
       # The script installs the Debian packages that the tests use, such as PostgreSQL, Patroni and etcd.
       - run: .ci/run
@@ -52,24 +54,19 @@ jobs:
     concurrency: release
     permissions:
       contents: write # Pushes the version commit and the tags.
-      id-token: write # Signs the provenance statements.
+      id-token: write # Authenticates with npm as a trusted publisher, and signs the provenance statements.
     steps:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 24 # Trusted publishing needs npm 11.5.1 or later.
       - name: Publish
         run: |
           git config user.name "$GITHUB_ACTOR"
           git config user.email "$GITHUB_ACTOR_ID+$GITHUB_ACTOR@users.noreply.github.com"
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
           npm run release
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-          NPM_CONFIG_PROVENANCE: "true"
       # Push after a partial failure too, so that the repository records the versions that were published.
       - if: ${{ !cancelled() }}
         run: git push --follow-tags

@@ -1,8 +1,8 @@
 // Runs `npm run release` against a Verdaccio registry on the loopback interface, and installs what it published.
-import { deepEqual, equal, match } from "node:assert/strict";
+import { deepEqual, equal, match, rejects } from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -28,6 +28,14 @@ await b.close();
 await a.close();
 `;
 
+/** The variables with which GitHub runs the workflow. The loopback registry needs no OpenID Connect token. */
+const WORKFLOW_VARIABLES = [
+  "CI=true",
+  "GITHUB_ACTIONS=true",
+  "GITHUB_SERVER_URL=https://github.invalid",
+  "GITHUB_REPOSITORY=owner/concordat",
+];
+
 const STORAGE_FIX = '---\n"@concordat/storage": patch\n"@concordat/storage-lmdb": patch\n---\n\nFix the storage.\n';
 
 /**
@@ -41,7 +49,20 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
   const registry = await startRegistry(directory, follow, env);
   const clone = join(directory, "clone");
   const git = (...args) => follow(clone, "git", ...args);
-  const release = () => follow(clone, "npm", "run", "release", "--", "--registry", registry.url);
+  const release = (...variables) =>
+    follow(
+      clone,
+      "env",
+      "-u",
+      "GITHUB_ACTIONS",
+      ...variables,
+      "npm",
+      "run",
+      "release",
+      "--",
+      "--registry",
+      registry.url,
+    );
 
   const install = async (name, ...packages) => {
     const program = newProgram(`registry ${name}`);
@@ -60,8 +81,18 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
 
   try {
     await follow(directory, "git", "clone", "--quiet", repository, clone);
+    // A release needs a complete history, so a shallow checkout starts a new one.
+    const isShallow = (await git("rev-parse", "--is-shallow-repository")).trim() === "true";
+    if (isShallow) rmSync(join(clone, ".git"), { recursive: true });
+    await git("init", "--quiet", "--initial-branch=main");
     await git("config", "user.name", "Release test");
     await git("config", "user.email", "release@example.invalid");
+    if (isShallow) await git("add", "--all").then(() => git("commit", "--quiet", "--message", "Start"));
+
+    // The workflow cannot create packages, so the owner makes the first release.
+    const head = await git("rev-parse", "HEAD");
+    await rejects(release(...WORKFLOW_VARIABLES), /npm run release -- --trust owner\/concordat/);
+    equal(await git("rev-parse", "HEAD"), head);
     await release();
     equal(await git("status", "--porcelain"), "");
 
@@ -73,11 +104,14 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     equal(await follow(program, "npx", "--no", "--", "concordat", "--version"), `${version}+${commit}\n`);
     for (const name of STANDALONE) await runExample(name);
 
-    // A fix of two layers releases those layers and the two bundles, and nothing else.
+    // The workflow makes the later releases. A fix of two layers releases only those layers and the two bundles.
     writeFileSync(join(clone, ".changeset/storage-fix.md"), STORAGE_FIX);
     await git("add", "--all");
     await git("commit", "--quiet", "--message", "Fix the storage");
-    await release();
+    await release(...WORKFLOW_VARIABLES);
+    equal(await git("status", "--porcelain"), "");
+    const named = await follow(clone, "npm", "view", "concordat", "repository.url", "--registry", registry.url);
+    equal(named.trim(), "git+https://github.invalid/owner/concordat.git");
     const tags = (await git("tag", "--points-at", "HEAD")).trim().split("\n");
     deepEqual(tags.map((tag) => tag.replace(/@[\d.]+$/, "")).sort(), [
       "@concordat/node",
