@@ -1,4 +1,5 @@
 import type { Areas, AskedAreas } from "./areas.js";
+import { withoutHandover } from "./sites.js";
 
 /**
  * The only area that a retiring site reads. No entry belongs there, so the site's next copy is empty. Retirement is
@@ -18,4 +19,6 @@ export const RETIRED_RIGHTS: AskedAreas = { reads: [EMPTY_AREA], writes: [] };
  *
  * @internal
  */
-export const isRetiring = ({ reads }: Pick<Areas, "reads">): boolean => reads.length === 1 && reads[0] === EMPTY_AREA;
+export const isRetiring = ({ reads }: Pick<Areas, "reads">): boolean =>
+  // A full node of version 0.4 does not hide the handover area from its sites.
+  reads[0] === EMPTY_AREA && withoutHandover(reads).length === 1;

@@ -214,8 +214,8 @@ const MEMBERS = {
       "This node was removed, or another node joined under its origin. `/readyz` returns 503. If the node left " +
       "voluntarily, this is only a notice.",
     remedy:
-      "Join again with a new token. To run the node on its own, run `concordat members remove` on it with its own " +
-      "origin.",
+      "Join again with a new token. To run a full node on its own, run `concordat members remove` on it with its own " +
+      "origin. A site cannot run on its own, and rejects all writes.",
   },
   "administrator-missing": {
     cause: "All administrators were removed at the same time, or this node has not approved a recovery yet.",
@@ -370,8 +370,10 @@ const CONFIGURATION = {
       "that lost its disk, join again with a new token.",
   },
   "read-only": {
-    cause: "`read_only` or `CONCORDAT_READ_ONLY` is true.",
-    remedy: "To accept writes, set it to false and reload.",
+    cause: "`read_only` or `CONCORDAT_READ_ONLY` is true, or the node joined with a read-only invitation.",
+    remedy:
+      "To accept writes, set the option to false and reload. Remove a read-only member, and let it join again with " +
+      "an ordinary invitation.",
   },
   "log-level-verbose": {
     cause: "`log_level` is `debug` or `trace`.",
@@ -506,7 +508,7 @@ const DATABASE = {
     cause: "The file of discarded entries has not been imported or renamed yet.",
     remedy:
       "Run `concordat import FILE`, with `--uuid` if you want only some of the entries. If you want none, rename " +
-      "the file as `doctor` suggests.",
+      "the file as `doctor` suggests. Import the file of a site on a full node, with `--replace`.",
   },
 };
 

@@ -7,7 +7,7 @@ import { CLI } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
 import { createCaller, createNode, createPair } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
-import { shopToken, siteIs } from "../testing/sites.js";
+import { joinShop, shopToken, siteIs } from "../testing/sites.js";
 
 /** The first release has no membership. */
 const WITH_MEMBERS = [...EARLY_RELEASES.filter((release) => release !== "06b3216"), ...CLUSTER_RELEASES];
@@ -51,6 +51,19 @@ describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
     released.program = CLI;
     await released.start();
     await expect.poll(() => atReleased(created.token), { timeout: 30_000 }).toBe(200);
+  });
+
+  it.runIf(release === "700e82c")("lets a site retire, and the site then says so", async () => {
+    const { hq, released } = await startMixedCluster();
+    const shop = await joinShop(released, "shop-1");
+    await eventually(
+      () => hq.run("members", "retire", "shop-1"),
+      ({ exitCode }) => exitCode === 0,
+    );
+    await shop.start();
+    await shop.daemon.logged("site_retired");
+    expect((await shop.status()).site?.follows).toBe(released.origin);
+    expect((await shop.run("doctor")).stdout).not.toMatch(/x\.concordat|read_only|keeps its data|no-partners/);
   });
 
   it.runIf((CLUSTER_RELEASES as readonly string[]).includes(release))(

@@ -5,7 +5,7 @@ import type { Command } from "@commander-js/extra-typings";
 import type { RestoreLine } from "@concordat/daemon";
 import { beginUnfinished, endUnfinished, removeLeftoversOf } from "@concordat/daemon/files";
 import { type BackupSource, backupSource } from "@concordat/import";
-import type { RestoreOutcome } from "@concordat/replica";
+import type { BackupSummary, RestoreOutcome } from "@concordat/replica";
 import { CommandError, EXIT_CODE, type ExitCode, formatBytes, formatEntries } from "@concordat/system";
 import { type Answer, tell } from "../terminal/answer.js";
 import { confirm } from "../terminal/confirm.js";
@@ -14,6 +14,7 @@ import { reportProgress } from "../terminal/progress.js";
 import { sampleLines } from "../terminal/sample-lines.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
 import { restoreWithIdentity } from "./restore-identity.js";
+import { restoreWarnings } from "./restore-warnings.js";
 import { done, type JobControl, runJob } from "./run-job.js";
 
 type Outcome = Exclude<RestoreLine, { kind: "progress" }>;
@@ -48,11 +49,17 @@ export const addRestore = (program: Command): void => {
           },
           signal,
         );
-        await checkFile(context, source.path, signal);
+        const { createdAtMicros } = await checkFile(context, source.path, signal);
+        const warn = warningOnce(context, Date.now() - createdAtMicros / 1_000);
+        await warn();
         // Without a terminal, restore without asking. The user chose the file, and the replaced data is kept.
         const { path } = source;
         const restoreContent = () => restore(context, path, discardLocalChanges || !context.terminal.interactive);
-        return await (withIdentity ? restoreWithIdentity(context, path, restoreContent) : restoreContent());
+        if (!withIdentity) return await restoreContent();
+        const answer = await restoreWithIdentity(context, path, restoreContent);
+        // A new machine learns of the other members only from the backup.
+        await warn();
+        return answer;
       } catch (error) {
         throw signal.aborted ? new CommandError(CANCELLED, { code: "cancelled" }) : error;
       } finally {
@@ -72,10 +79,25 @@ const bytesOf = (file: string, signal: AbortSignal): AsyncIterable<Uint8Array> =
   createReadStream(file, { highWaterMark: 256 * 1024, signal });
 
 /** Verifies the whole backup file before the node is touched. */
-const checkFile = async ({ terminal }: CommandContext, file: string, signal: AbortSignal): Promise<void> => {
+const checkFile = async ({ terminal }: CommandContext, file: string, signal: AbortSignal): Promise<BackupSummary> => {
   const { checkBackup } = await import("@concordat/replica");
   const progress = reportProgress(terminal, "Checking");
-  await checkBackup(bytesOf(file, signal), { onProgress: progress.update }).finally(() => progress.finish());
+  return checkBackup(bytesOf(file, signal), { onProgress: progress.update }).finally(() => progress.finish());
+};
+
+/** Returns a function that prints those warnings about the other nodes that it has not printed yet. */
+const warningOnce = ({ loadConfig, terminal }: CommandContext, ageMs: number): (() => Promise<void>) => {
+  const said = new Set<string>();
+  return async () => {
+    const { partnersOfFiles } = await import("@concordat/daemon/partners-of-files");
+    const config = await loadConfig();
+    // A damaged membership file must not prevent a restore.
+    const known = await partnersOfFiles(config).catch(() => ({ config }));
+    for (const warning of restoreWarnings(known.config, ageMs)) {
+      if (!said.has(warning) && !terminal.json) terminal.say(warning);
+      said.add(warning);
+    }
+  };
 };
 
 const restore = async (

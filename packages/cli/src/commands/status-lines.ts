@@ -49,7 +49,7 @@ const nodeLines = (status: NodeStatus, nowMs: number): string[] => {
     ...(status.site ? [printable(`site replicating from ${status.site.follows} · ${areasText(status.site)}`)] : []),
     printable(historyText(status.history)),
     ...renewalLines(status, nowMs),
-    ...(status.discardedFiles ?? []).map((path) => `discarded entries (recover them with concordat import): ${path}`),
+    ...(status.discardedFiles ?? []).map((path) => `discarded entries (see concordat doctor): ${path}`),
   ];
 };
 

@@ -11,7 +11,7 @@ const REJOINED: Way = {
 };
 
 /** Returns findings for settings that are valid but are usually a mistake. */
-export const configFindings = ({ config, role }: PartnersOfFiles): Found[] => {
+export const configFindings = ({ config, isRemoved, role }: PartnersOfFiles): Found[] => {
   const { logLevel, storage, replication } = config;
   const all: Found[] = [];
   if (logLevel === "trace" || logLevel === "debug") {
@@ -31,7 +31,8 @@ export const configFindings = ({ config, role }: PartnersOfFiles): Found[] => {
   if (replication === undefined) return all;
 
   const { origin, bindAddress, partners } = replication;
-  if (partners.length === 0) {
+  // For an outbound-only node that was removed, `membership-ended` has the remedy, with the areas of a site.
+  if (partners.length === 0 && !(isRemoved && isCaller(origin))) {
     const words =
       'add a [replication."repl://host:port"] table for each partner, as shown in docs/guides/deployment.md';
     const added = [

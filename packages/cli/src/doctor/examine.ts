@@ -83,8 +83,8 @@ const examineAll = async (file: string): Promise<Examined> => {
     const notChecked = ["everything else, because the other checks need a valid configuration"];
     return { verdict: `${file} cannot be used.`, daemon: "unknown", findings: read.findings, notChecked };
   }
-  const { identity, findings } = await examineFiles(file, read.config);
   const { unusable, ...known } = await knownPartners(read.config);
+  const { identity, findings } = await examineFiles(file, read.config, known.isSite);
   const { replication } = known.config;
   const origins = replication ? await originFindings(replication) : [];
   const live = await examineDaemon(file, known, identity);

@@ -8,7 +8,7 @@ import {
   parseOrigin,
   type ReplicationConfig,
 } from "@concordat/config";
-import { type MembershipHost, MembershipService, type Renaming, type StoredExtras } from "@concordat/membership";
+import { isRetiring, type MembershipHost, MembershipService, type Renaming, type StoredExtras } from "@concordat/membership";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { type Meeting, meetTls } from "@concordat/protocol/tls";
 import { memberLinksOf, type Replica } from "@concordat/replica";
@@ -181,12 +181,21 @@ export class NodeMembership {
     return { ...config, readOnly: this.readOnlyBeside(config.readOnly), replication: { ...replication, partners } };
   }
 
-  /**
-   * Returns whether to reject local writes. No partner pulls from a reader, so its writes would never replicate. A site
-   * instead rejects writes by area.
-   */
+  /** Returns whether to reject local writes, given the node's own setting. */
   readOnlyBeside(readOnly: boolean): boolean {
-    return readOnly || (this.service.role === "reader" && this.service.site === undefined);
+    return readOnly || this.readOnlyBecause !== undefined;
+  }
+
+  /**
+   * Why this node's writes could never replicate, if that is so. No partner pulls from a reader or from a removed site.
+   * A site that only reads rejects writes by area instead.
+   */
+  get readOnlyBecause(): "reader" | "removed" | "retiring" | undefined {
+    const { removal, role, site } = this.service;
+    if (removal !== undefined && this.#effects?.replica.status().site !== undefined) return "removed";
+    // A full node of version 0.4 leaves a retiring site an area to write, which would keep the site from leaving.
+    if (site && isRetiring(site) && this.#effects?.replica.status().site?.writes.length) return "retiring";
+    return role === "reader" && site === undefined ? "reader" : undefined;
   }
 
   /** Connects the membership to the running node, and starts the periodic exchange with other members. */
@@ -346,9 +355,7 @@ export class NodeMembership {
     const { signal } = this.#stopping;
     if (this.#effects === undefined || signal.aborted) return;
     const { certificates, partners, replica } = this.#effects;
-    // A removed site becomes read-only, because its writes could never replicate.
-    const isCutOff = this.service.removal !== undefined && replica.status().site !== undefined;
-    const readOnly = this.readOnlyBeside(this.#isFileReadOnly) || isCutOff;
+    const readOnly = this.readOnlyBeside(this.#isFileReadOnly);
     const { areaAttribute: area, partnersRevision } = this.service;
     const text = JSON.stringify([readOnly, area, partnersRevision, this.origin]);
     if (text === this.#applied) return;

@@ -32,7 +32,7 @@ export interface NodeDescription {
   readonly topologyBackups?: NodeFacts["topologyBackups"] | undefined;
   /** Present only if `[replication]` is configured. */
   readonly certificates: NodeCertificates | undefined;
-  readonly membership?: Pick<NodeMembership, "memberOrigins" | "occasionalPartners" | "service"> | undefined;
+  readonly membership?: Pick<NodeMembership, "memberOrigins" | "occasionalPartners" | "readOnlyBecause" | "service"> | undefined;
   /** Present only if `bindaddress` is configured. */
   readonly clients: Pick<ApiListener, "certificate" | "tlsFiles" | "tokens"> | undefined;
   readonly watch: Pick<FileWatch, "issues"> | undefined;
@@ -74,7 +74,8 @@ const factsOf = (node: NodeDescription, refused: readonly RefusedConnection[]): 
   const { certificates, clients, file, membership, origin, room, startedAtMs, thresholds, version, watch } = node;
   const nowMs = Date.now();
   const { copiedCallers = [], isCopied = false, original, removal, succession } = membership?.service ?? {};
-  const { fleet = [], otherAdministrator } = membership?.service ?? {};
+  const { fleet = [], otherAdministrator, otherAdministrators } = membership?.service ?? {};
+  const readOnlyBecause = membership?.readOnlyBecause;
   const pinFacts = (one: string): PinFacts => {
     const isMember = membership?.memberOrigins.has(one) === true;
     const isOutdated = !isMember && certificates?.partners.isOutdated(one) === true;
@@ -92,6 +93,8 @@ const factsOf = (node: NodeDescription, refused: readonly RefusedConnection[]): 
     ...(membership && { occasional: membership.occasionalPartners }),
     ...(fleet.length > 0 && { sites: fleet.map(({ name, contact }) => ({ name, ...contact })) }),
     ...(otherAdministrator !== undefined && { administrator: otherAdministrator }),
+    ...(otherAdministrators && { administrators: otherAdministrators }),
+    ...(readOnlyBecause && { readOnlyBecause }),
     refused,
     isDiskFull: room.isFull,
     ...(node.backups && { backups: node.backups }),

@@ -10,6 +10,10 @@ export interface PartnersOfFiles {
   readonly memberOrigins: ReadonlySet<string>;
   /** The node's role. Absent if the node is not a member of a cluster. */
   readonly role?: Role;
+  /** Set if the node is a site. */
+  readonly isSite?: true;
+  /** Set if the node was a member, and has left its cluster or was removed. */
+  readonly isRemoved?: true;
 }
 
 /**
@@ -21,5 +25,5 @@ export const partnersOfFiles = async (config: Config): Promise<PartnersOfFiles> 
   if (replication === undefined) return { config, memberOrigins: new Set() };
   const membership = await NodeMembership.open(replication, dbPath, createLogger("fatal"));
   const { memberOrigins, service } = membership;
-  return { config: membership.configBeside(config), memberOrigins, ...(service.role && { role: service.role }) };
+  return { config: membership.configBeside(config), memberOrigins, ...(service.role && { role: service.role }), ...(service.site && { isSite: true }), ...(service.removal && { isRemoved: true }) };
 };

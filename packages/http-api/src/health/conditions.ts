@@ -1,15 +1,17 @@
 import type { ReplicaStatus } from "@concordat/replica";
+import { forItsRole } from "./administrator-steps.js";
 import { certificateConditions } from "./certificate-conditions.js";
 import { type Condition, conditionOf } from "./condition.js";
 import type { ConditionCode } from "./condition-kinds.js";
 import { exchangeConditions } from "./exchange-conditions.js";
-import type { HealthFacts } from "./health-facts.js";
+import type { HealthFacts, NodeFacts } from "./health-facts.js";
 import { isInTouch, isNew } from "./in-touch.js";
 import { FREE_DISK_SPACE, linkConditions } from "./link-conditions.js";
 import { forItsPartner } from "./member-remedies.js";
 import { membershipConditions } from "./membership-conditions.js";
+import { outdatedSiteConditions } from "./outdated-sites.js";
 import { refusalConditions } from "./refusal-conditions.js";
-import { doing, oneWay, run } from "./remedy.js";
+import { doing, oneWay, run, runAsAdministrator } from "./remedy.js";
 import { serviceConditions } from "./service-conditions.js";
 import { silentSiteConditions } from "./silent-sites.js";
 import { siteConditions, withAreas } from "./site-conditions.js";
@@ -28,7 +30,7 @@ export const healthOf = (facts: HealthFacts): Health => {
   const { status, node } = facts;
   const me = node?.origin ?? "this node's origin";
   const adapted = (all: readonly Condition[]): readonly Condition[] =>
-    node ? all.map((one) => withAreas(forItsPartner(one, node.pins, me), status)) : all;
+    node ? all.map((one) => withAreas(forItsRole(forItsPartner(one, node.pins, me), node), status)) : all;
   const links = adapted(linkConditions(facts, me));
   const causes = [
     ...nodeConditions(facts, links),
@@ -48,7 +50,8 @@ export const healthOf = (facts: HealthFacts): Health => {
   const isSaid = ({ code, partner }: Condition): boolean =>
     code === "pin-expired" && own.some((link) => link.partner === partner && link.code === "certificate-expired");
   const found = [...causes.filter((cause) => !isSaid(cause)), ...own, ...others];
-  const conditions = [...found, ...(node ? siteTroubleConditions(node, found) : [])];
+  const conditions = [
+...found, ...(node ? [...siteTroubleConditions(node, found), ...outdatedSiteConditions(status, node, found)] : [])];
   return { conditions: conditions.sort((one, other) => rankOf(one) - rankOf(other)), ofLinks };
 };
 
@@ -104,7 +107,7 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
   }
   if (node)
     found.push(
-      ...membershipConditions(node, status.partners).map((one) => withAreas(one, status)),
+      ...membershipConditions(node, status).map((one) => withAreas(forItsRole(one, node), status)),
       ...serviceConditions(node),
     );
   found.push(...siteConditions({ status, ...(node && { node }) }));
@@ -121,9 +124,24 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
     found.push(
       conditionOf("node", "indexes-missing", `The indexes are missing: ${status.indexProblem}`, FREE_DISK_SPACE),
     );
+  return [...found, ...(readOnly ? readOnlyConditions(node) : [])];
+};
+
+const readOnlyConditions = (node: NodeFacts | undefined): Condition[] => {
+  const { administrator, origin = "", readOnlyBecause } = node ?? {};
+  // `membership-ended` explains a removal, and ends every retirement.
+  if (readOnlyBecause === "removed" || readOnlyBecause === "retiring") return [];
+  if (readOnlyBecause === "reader") {
+    const steps = [
+      runAsAdministrator(administrator, "members", "remove", origin),
+      runAsAdministrator(administrator, "invite"),
+      run("join", "TOKEN"),
+    ];
+    const message = "This node joined its cluster with a read-only invitation.";
+    return [conditionOf("node", "read-only", message, [{ when: "to allow writes", steps }])];
+  }
   const writable = doing("edit-configuration", "to allow writes again, set read_only = false");
-  if (readOnly) found.push(conditionOf("node", "read-only", "read_only is set.", oneWay(writable, run("reload"))));
-  return found;
+  return [conditionOf("node", "read-only", "read_only is set.", oneWay(writable, run("reload")))];
 };
 
 const FIRST_PULL = oneWay(doing("wait", "wait for the first pull, which is about to start"));

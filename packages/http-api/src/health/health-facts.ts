@@ -24,6 +24,10 @@ export interface NodeFacts {
   readonly sites?: readonly SiteFacts[];
   /** The origin of an administrator on which to run commands. Absent if this node is one, or knows of none. */
   readonly administrator?: string;
+  /** The origins of the administrators. Present only on a member that is not an administrator itself. */
+  readonly administrators?: readonly string[];
+  /** Why the membership makes this node reject writes, whatever `read_only` says. */
+  readonly readOnlyBecause?: "reader" | "removed" | "retiring";
   /** The connections that the replication port refused most recently. */
   readonly refused: readonly RefusalFacts[];
   /** Whether the last commit failed for lack of disk space. */
@@ -68,6 +72,9 @@ export interface SiteFacts {
   readonly lastSeenAtMs: number | undefined;
   /** The origin of the full node to which the site is or was last connected. */
   readonly follows: string | undefined;
+  readonly version?: string | undefined;
+  /** The origins of the full nodes at which writes from the site are waiting for a decision. */
+  readonly writesWaitingAt?: readonly string[];
   readonly expectEveryMs: number | undefined;
   /** Whether the site has been offline for longer than `expectEveryMs`. */
   readonly isOverdue: boolean;

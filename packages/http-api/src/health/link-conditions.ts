@@ -56,7 +56,15 @@ const refreshHere = ({ partner }: Link): Step => run(REFRESH, "--from", partner.
  * instead.
  */
 const refreshThere = (link: Link): Step =>
-  link.partner.type === "pull" ? refreshHere(link) : runOn(link.partner.origin, REFRESH, "--from", link.me);
+  link.status.site
+    ? repairedHub(link)
+    : link.partner.type === "pull"
+      ? refreshHere(link)
+      : runOn(link.partner.origin, REFRESH, "--from", link.me);
+
+/** A site holds only a part of the data, so a full node cannot be refreshed from it. */
+const repairedHub = ({ partner: { origin } }: Link): Step =>
+  doing("replace-file", `restore a backup on ${origin}, or refresh it from another full node`, origin);
 
 /** The remedy for two databases of one domain that cannot supply each other. The operator has to choose one. */
 const decided = (link: Link): Remedy =>
@@ -77,7 +85,9 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
   critical: decided,
   "no-overlap": decided,
   /** The two databases belong to different domains. */
-  "domain-mismatch": ({ partner: { origin, type, peer }, me, status }) => {
+  "domain-mismatch": (link) => {
+    const { partner, me, status } = link;
+    const { origin, type, peer } = partner;
     if (isNew(status)) {
       // One refresh is enough for all partners of one domain.
       const first = status.partners.find(
@@ -85,6 +95,14 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
       );
       return oneWay(run(REFRESH, "--from", first?.origin ?? origin));
     }
+    if (status.site)
+      return [
+        { when: `if ${origin} has lost its database`, steps: [repairedHub(link)] },
+        {
+          when: `to start over with the data on ${origin} (this site's entries are saved to a file)`,
+          steps: [run(REFRESH, "--from", origin, "--discard-local-changes")],
+        },
+      ];
     const here = run(REFRESH, "--from", origin, "--keep-local-changes");
     if (type === "pull") return oneWay(here);
     return [

@@ -1,11 +1,12 @@
-import type { PartnerStatus } from "@concordat/replica";
+import type { ReplicaStatus } from "@concordat/replica";
 import { localTimeText } from "@concordat/replica/text";
 import { type Condition, conditionOf } from "./condition.js";
 import type { NodeFacts, RemovalFacts } from "./health-facts.js";
 import { doing, oneWay, run, runOn, type Step } from "./remedy.js";
+import { isRetiring } from "./site-conditions.js";
 
 /** Returns the problems with this node's membership in the cluster that it joined with a token. */
-export const membershipConditions = (node: NodeFacts, partners: readonly PartnerStatus[]): readonly Condition[] => {
+export const membershipConditions = (node: NodeFacts, { partners, site }: ReplicaStatus): readonly Condition[] => {
   const { copiedCallers = [], isCopied, isInUseElsewhere, origin = "", original, removal, succession } = node;
   return [
     ...copiedCallers.map((name) => copiedDisk(name, { origin: name }, [run("invite"), runOn(name, "join", "TOKEN")])),
@@ -14,7 +15,7 @@ export const membershipConditions = (node: NodeFacts, partners: readonly Partner
       : original !== undefined || isInUseElsewhere
         ? [copied(original)]
         : []),
-    ...(removal ? [ended(removal, origin)] : []),
+    ...(removal ? [ended(removal, origin, site)] : []),
     ...(succession ? [leaderless(succession.successor)] : []),
   ];
 };
@@ -40,17 +41,22 @@ const copied = (original: string | undefined): Condition => {
   return conditionOf("node", "membership-copied", message, remedy, "unready");
 };
 
-const ended = ({ atMs, by = "an administrator" }: RemovalFacts, origin: string): Condition => {
+const ended = ({ atMs, by = "an administrator" }: RemovalFacts, origin: string, site: ReplicaStatus["site"]): Condition => {
   const time = localTimeText(atMs * 1_000);
   const hasLeft = by === "itself";
-  const member = hasLeft || by === "an administrator" ? "a member" : by;
-  const message = hasLeft
-    ? `This node left its cluster at ${time}.`
-    : `This node was removed from the cluster by ${by} at ${time}.`;
-  const remedy = [
-    { when: "to rejoin the cluster", steps: joinAgain(member) },
-    { when: "to keep running it as a standalone node", steps: [run("members", "remove", origin)] },
-  ];
+  const member = hasLeft ? "an administrator" : by;
+  const isRetired = hasLeft && site !== undefined && isRetiring(site);
+  const fact = isRetired
+    ? `This site was retired at ${time}. It has handed in its writes and erased its data.`
+    : hasLeft
+      ? `This node left its cluster at ${time}.`
+      : `This node was removed from the cluster by ${by} at ${time}.`;
+  const message = site ? `${fact} It rejects all writes.` : fact;
+  // A site holds only a part of the data and may write only with the rights of a cluster, so it cannot stand alone.
+  const otherwise = site
+    ? { when: "if the site is no longer needed", steps: [run("stop")] }
+    : { when: "to keep running it as a standalone node", steps: [run("members", "remove", origin)] };
+  const remedy = [{ when: "to rejoin the cluster", steps: joinAgain(member) }, otherwise];
   return conditionOf("node", "membership-ended", message, remedy, hasLeft ? "note" : "unready");
 };
 

@@ -5,9 +5,13 @@ import { doing, oneWay, type Remedy, run, type Step, type Way } from "./remedy.j
 
 /** Formats a site's areas, as in `reads all, shop-7; writes shop-7`. */
 export const areasText = ({ gives, reads, writes }: Pick<SiteOptions, "gives" | "reads" | "writes">): string => {
+  if (isRetiring({ reads })) return "has no areas (retired)";
   const text = `reads ${reads.join(", ")}; writes ${writes.join(", ") || "nothing"}`;
   return gives === undefined ? text : `${text}; gives to ${gives.join(", ") || "no other area"}`;
 };
+
+/** Returns whether a site has been told to retire. Its rights then name only reserved areas, which hold nothing. */
+export const isRetiring = ({ reads }: Pick<SiteOptions, "reads">): boolean => reads.length > 0 && reads.every((area) => area.startsWith("x.concordat/"));
 
 /**
  * Returns the conditions of a site that has no full node, and of a full node at which writes from sites are waiting.
@@ -22,12 +26,17 @@ export const siteConditions = ({
     );
     return [conditionOf(site.follows, "unreachable", "No full node accepts this site as a member.", remedy)];
   }
-  return waitingWrites ? [waitingCondition(waitingWrites)] : [];
+  return waitingWrites ? [waitingCondition(waitingWrites, partners.some((one) => one.site === undefined))] : [];
 };
 
 const SITES_NAMED_MAX = 3;
 
-const waitingCondition = ({ entries, sites }: NonNullable<ReplicaStatus["waitingWrites"]>): Condition => {
+const RECONNECTED: Way = {
+  when: "if this node is out of sync with another full node",
+  steps: [doing("make-reachable", "reconnect the two nodes (the changes may then be applied automatically)")],
+};
+
+const waitingCondition = ({ entries, sites }: NonNullable<ReplicaStatus["waitingWrites"]>, hasFullPartner: boolean): Condition => {
   const from = sites.length > SITES_NAMED_MAX ? `${sites.length} sites` : sites.join(", ");
   const what = entries === 1 ? "1 entry" : `${entries.toLocaleString("en")} entries`;
   const review = run("conflicts", "list");
@@ -37,10 +46,7 @@ const waitingCondition = ({ entries, sites }: NonNullable<ReplicaStatus["waiting
     "writes-waiting",
     `Changes to ${what} from ${from} are waiting for a decision, because they are outside the site's rights.`,
     [
-      {
-        when: "if this node is out of sync with another full node",
-        steps: [doing("make-reachable", "reconnect the two nodes (the changes may then be applied automatically)")],
-      },
+      ...(hasFullPartner ? [RECONNECTED] : []),
       { when: "to accept the changes", steps: [review, resolve("loser")] },
       { when: "to reject the changes", steps: [review, resolve("winner")] },
     ],
@@ -59,13 +65,17 @@ export const heardBy = (fullNode: string): Remedy =>
     ),
   );
 
-/** Adds a site's areas to any `invite` command in the remedy, so that the site rejoins with the same areas. */
+/**
+ * Adds a site's areas to any `invite` command in the remedy, so that the site rejoins with the same areas. A
+ * retired site has none, so the operator has to fill them in.
+ */
 export const withAreas = (condition: Condition, { partners, site: own }: ReplicaStatus): Condition => {
   const invitingSite = (way: Way): Way => {
     const join = way.steps.find(({ argv }) => argv?.[1] === "join");
     const site = join && (join.on === undefined ? own : partners.find(({ origin }) => origin === join.on)?.site);
     if (site === undefined) return way;
-    const { attribute = "area", gives, reads, writes } = site;
+    const { attribute = "area" } = site;
+    const { gives, reads, writes } = isRetiring(site) ? { gives: undefined, reads: ["AREAS"], writes: ["AREAS"] } : site;
     const options = [
       ...["--reads", reads.join()],
       ...(writes.length > 0 ? ["--writes", writes.join()] : []),

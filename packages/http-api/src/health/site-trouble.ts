@@ -25,10 +25,12 @@ export const siteTroubleConditions = ({ sites = [] }: NodeFacts, known: readonly
   return troubled.length > SEPARATE_MAX ? [manyTroubled(troubled)] : troubled.map(oneTroubled);
 };
 
-const troubleOf = ({ name, health }: SiteFacts, said: ReadonlySet<string>): TroubledSite | undefined => {
-  // A site is `unwilling` when this node has paused it, which is already a condition here.
+const troubleOf = ({ name, health, writesWaitingAt = [] }: SiteFacts, said: ReadonlySet<string>): TroubledSite | undefined => {
   const isSaid = (code: string): boolean =>
-    said.has(`${name} ${code}`) || (code === "unwilling" && said.has(`${name} paused`));
+    said.has(`${name} ${code}`) ||
+    // These two are how a site sees a pause on this node, and its own writes while they wait for a decision here.
+    (code === "unwilling" && said.has(`${name} paused`)) ||
+    (code === "partner-behind" && writesWaitingAt.length > 0);
   const codes = (health?.conditions ?? []).flatMap(({ code, severity }) =>
     severity === "note" || isSaid(code) ? [] : [code],
   );

@@ -4,6 +4,7 @@ import { CONDITION_KINDS, type ConditionKind } from "../health/condition-kinds.j
 import type { NodeFacts } from "../health/health-facts.js";
 import { remedyText } from "../health/remedy.js";
 import { sitesOnlineElsewhere } from "../health/silent-sites.js";
+import { isRetiring } from "../health/site-conditions.js";
 
 /** Returns whether a condition requires the operator to act. */
 export const isTrouble = ({ code, severity }: Pick<Condition, "code" | "severity">): boolean =>
@@ -14,7 +15,7 @@ export const verdictOf = (
   conditions: readonly Condition[],
   node?: NodeFacts,
 ): string => {
-  const holding = `holding ${counted(totals.liveEntries, "entry", "entries")}${site ? inAreas(site.reads) : ""}`;
+  const holding = `holding ${counted(totals.liveEntries, "entry", "entries")}${site && !isRetiring(site) ? inAreas(site.reads) : ""}`;
   if (refresh) return `Refreshing from ${refresh.origin}, ${shareOf(refresh.entries, refresh.entriesEstimate)}.`;
 
   const [worst, ...others] = conditions.filter(isTrouble);

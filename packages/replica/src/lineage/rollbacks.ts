@@ -41,10 +41,10 @@ export class Rollbacks {
 
   constructor(private readonly context: RollbacksContext) {}
 
-  get status(): Rollback | undefined {
+  statusOf(database: Database): Rollback | undefined {
     if (this.#noticed === undefined) return undefined;
     const [lostUntilMicros, recoveredEntries] = [this.#lostUntilMicros, this.#recoveredEntries];
-    const message = `${this.#description(this.#noticed.origin)} Partners have returned lost writes to ${entriesText(recoveredEntries)}.`;
+    const message = `${this.#description(this.#noticed.origin)} ${this.#progress(database)}`;
     return { ...this.#noticed, lostUntilMicros, recoveredEntries, message };
   }
 
@@ -94,6 +94,14 @@ export class Rollbacks {
     this.#recoveredEntries += entries;
     const message = `Recovered writes to ${entriesText(entries)} from ${origin} after a rollback of this node's disk.`;
     this.context.log.info("rollback_recovered", message, { origin, entries });
+  }
+
+  /** Only a pull counts entries. Lost writes that arrive with a new copy, as on a site, show in the version vector. */
+  #progress(database: Database): string {
+    const isRecovering = this.isRecovering(database);
+    if (this.#recoveredEntries === 0)
+      return isRecovering ? "The lost writes have not returned yet." : "The lost writes have returned.";
+    return `Partners have returned lost writes to ${entriesText(this.#recoveredEntries)}${isRecovering ? " so far" : ""}.`;
   }
 
   #hasLostChange(state: EntryState | undefined): boolean {

@@ -51,13 +51,10 @@ export class RefreshService {
     origin: string,
     signal: AbortSignal,
   ): Promise<(RefusedRefresh & { isBusy: boolean }) | undefined> {
-    const { log, replacing } = this.context;
+    const { links, log, replacing } = this.context;
     if (replacing.isRunning) return { ...BUSY, origin, isBusy: true };
-    log.info(
-      "refresh_started",
-      `Replacing this node's data with a copy from ${origin}, because automatic_refresh is set.`,
-      { origin },
-    );
+    const reason = links.get(origin)?.record.copyReason ?? "automatic_refresh is set";
+    log.info("refresh_started", `Replacing this node's data with a copy from ${origin}, because ${reason}.`, { origin });
     const scope = new AbortScope([signal]);
     this.#attempt = { scope, hasAsked: false };
     const outcome = await this.#begin({ from: origin, isAutomatic: true, signal: scope.signal })

@@ -74,6 +74,16 @@ test("writes in other areas cause no message, and the site is not reported as la
   expect(streams()).toBe(1);
 });
 
+test("a site does not lag because its full node has shown it changes in other areas", async () => {
+  const { hq, north, pass } = await linkedShops();
+  await hq.replica.create({ area: "south" });
+  // Only the connection on which the full node pulls is new, and its first request has the whole version vector.
+  await hq.replica.reconnectPartner(north.origin);
+  await pass(1_000);
+  await pass(1_000);
+  expect(statusOf(north).lag).toMatchObject({ seconds: 0 });
+});
+
 test("heartbeats carry no version vector rows, and keep both links current", async () => {
   const { hq, north, messages, pass } = await linkedShops();
   for (let count = 0; count < 5; count += 1) {

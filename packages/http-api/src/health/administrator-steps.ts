@@ -1,0 +1,30 @@
+import type { Condition } from "./condition.js";
+import type { NodeFacts } from "./health-facts.js";
+import { doing, run, runOn, type Step, type Way } from "./remedy.js";
+
+/**
+ * Adapts a remedy for a node that is not an administrator, such as a site, on which `invite` and `members rename` fail.
+ * Those steps move to an administrator. The partner that the condition is about cannot stand in, because it may have
+ * lost its membership. If it is the only administrator, this node joins it again instead.
+ */
+export const forItsRole = (condition: Condition, { administrators }: NodeFacts): Condition => {
+  if (administrators === undefined || !condition.remedy.some(needsAdministrator)) return condition;
+  const { partner = "", remedy } = condition;
+  const other = administrators.find((origin) => origin !== partner);
+  const moved = (way: Way): Way[] => {
+    if (!needsAdministrator(way)) return [way];
+    if (other !== undefined)
+      return [{ ...way, steps: way.steps.map((step) => (isForAdministrator(step) ? { ...step, on: other } : step)) }];
+    if (!administrators.includes(partner)) return [{ ...way, steps: [NEEDS_ONE, ...way.steps] }];
+    const joins = remedy.some(({ steps }) => steps.some(({ argv, on }) => argv?.[1] === "join" && on === undefined));
+    return joins ? [] : [{ ...way, steps: [runOn(partner, "invite"), run("join", "TOKEN")] }];
+  };
+  return { ...condition, remedy: remedy.flatMap(moved) };
+};
+
+const NEEDS_ONE = doing("decide", "make a full node an administrator with `concordat members recover`");
+
+const needsAdministrator = ({ steps }: Way): boolean => steps.some(isForAdministrator);
+
+const isForAdministrator = ({ argv = [], on }: Step): boolean =>
+  on === undefined && (argv[1] === "invite" || (argv[1] === "members" && argv[2] === "rename"));
