@@ -60,12 +60,16 @@ const unpinnedPartner = async (): Promise<Situation> => {
 };
 
 /** Sets up a node whose data API has a four-year certificate that was created `daysAgo` days ago. */
-const servingWithCertificate = async (daysAgo: number, wrong?: "clock"): Promise<Situation> => {
-  const node = await createNode();
+export const servingWithCertificate = async (
+  daysAgo: number,
+  wrong?: "clock",
+  given?: TestNode,
+): Promise<Situation> => {
+  const node = given ?? (await createNode());
   const directory = join(node.directory, "tls");
   await mkdir(directory);
   // The file contains both the certificate and its key.
-  const write = (madeMs: number) => saveIdentity(directory, identityOf(node.origin, madeMs));
+  const write = (madeMs: number) => saveIdentity(directory, identityOf("repl://localhost:1", madeMs));
   await write(Date.now() - daysAgo * DAY_MS);
   const port = await freePort();
   const api = `[api]\ntls_cert = "tls/identity.pem"\ntls_key = "tls/identity.pem"\n`;

@@ -119,7 +119,11 @@ const skewedBy = async (seconds: number): Promise<Situation> => {
 /** Sets up a different program that listens on the partner's port. */
 const impostor = async (kind: "tls" | "plain"): Promise<Situation> => {
   const situation = await synced();
-  const [partner] = situation.others;
+  return { ...situation, acts: { "replace-program": await impersonate(situation.others[0], kind) } };
+};
+
+/** Replaces a node with a different program on its port. Returns a function that brings the node back. */
+export const impersonate = async (partner: TestNode, kind: "tls" | "plain"): Promise<() => Promise<void>> => {
   const pem = await readFile(join(partner.directory, "data/identity.pem"), "utf8");
   await partner.stop();
   const answer = (socket: Socket) =>
@@ -131,11 +135,10 @@ const impostor = async (kind: "tls" | "plain"): Promise<Situation> => {
   await new Promise<void>((done) => server.listen(partner.port, "127.0.0.1", done));
   const close = () => new Promise((done) => server.close(done));
   onTestFinished(() => void close());
-  const replace = async () => {
+  return async () => {
     await close();
     await partner.start();
   };
-  return { ...situation, acts: { "replace-program": replace } };
 };
 
 /** Sets up a node that pins a partner certificate created `yearsAgo` years ago. */

@@ -17,11 +17,12 @@ import type { Situation } from "./follow-remedy.js";
 import { LATE_MS, type OtherCode, QUICK, skewedBy, synced } from "./link-situations.js";
 import { joined } from "./member-situations.js";
 import type { Plants } from "./plant.js";
+import { startChain } from "./site-situation.js";
 
 const DAY_MS = 86_400_000;
 
-const onFullDisk = async (): Promise<Situation> => {
-  const node = await createNode();
+export const onFullDisk = async (given?: TestNode): Promise<Situation> => {
+  const node = given ?? (await createNode());
   const disk = await smallDisk(join(node.directory, "data"), 6);
   node.launcher = disk.launcher;
   node.isProcess = true;
@@ -35,6 +36,28 @@ const onFullDisk = async (): Promise<Situation> => {
     precious.push(JSON.parse(answer.body).uuid);
   }
   return { node, precious, acts: { "make-room": () => disk.freeSpace(node.process.pid ?? 0) }, release: disk.remove };
+};
+
+export const withoutSpaceForIndexes = async (given?: TestNode): Promise<Situation | undefined> => {
+  const node = given ?? (await createNode());
+  const data = join(node.directory, "data");
+  const disk = await smallDisk(data, 32);
+  if (disk.launcher.length > 0) return undefined;
+  node.isProcess = true;
+  await node.start();
+  const precious = [await node.put({ title: "precious" })];
+  const names = ["name", "mail", "street", "town", "note"];
+  const lines = Array.from({ length: 2_500 }, (_, index) =>
+    JSON.stringify({ attributes: Object.fromEntries(names.map((name) => [name, `${index} ${"x".repeat(200)}`])) }),
+  );
+  expect(await node.runWith(lines.join("\n"), "import", "--yes", "-")).toMatchObject({ exitCode: 0 });
+  await node.stop();
+  const { bavail, bsize } = await statfs(data);
+  await writeFile(join(data, "of-others"), Buffer.alloc(bavail * bsize - 1_500_000));
+  const tables = names.map((name) => `[attributes.${name}]\nindex = true\nordered = true\n`);
+  await node.editConfig((text) => `${text}\n${tables.join("")}`);
+  await node.start();
+  return { node, precious, acts: { "make-room": () => disk.freeSpace(0) }, release: disk.remove };
 };
 
 /** Sets up a shop that is expected every second, and is switched off. */
@@ -72,7 +95,7 @@ const removedMember = async (): Promise<Situation> => {
  * Returns an environment that patches the version in the bundle. It also hides the code cache, which would override the
  * patch.
  */
-const ofOtherVersion = (): Readonly<Record<string, string>> => {
+export const ofOtherVersion = (): Readonly<Record<string, string>> => {
   const patch = `import fs from "node:fs"; import { syncBuiltinESMExports } from "node:module"; const read = fs.readFileSync;
     fs.readFileSync = (path, ...how) => {
       if (/\\.cjs\\.v/.test(path)) throw new Error("not compiled");
@@ -84,8 +107,8 @@ const ofOtherVersion = (): Readonly<Record<string, string>> => {
 };
 
 /** Sets up a client that is still using a 30-day token after `days` days. */
-const usedToken = async (days: number): Promise<Situation> => {
-  const node = await createNode();
+export const usedToken = async (days: number, given?: TestNode): Promise<Situation> => {
+  const node = given ?? (await createNode());
   const port = await freePort();
   await node.editConfig((text) => `bindaddress = "127.0.0.1:${port}"\n${text}`);
   await node.start();
@@ -262,6 +285,13 @@ export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-ou
     },
   ],
   "site-silent": [silentShop, silentShop],
+  "site-trouble": [
+    async () => {
+      const { hub, shop } = await startChain();
+      await shop.pause(hub);
+      return { node: hub, acts: { decide: () => shop.resume(hub) } };
+    },
+  ],
   "writes-waiting": [
     async () => {
       const { a, b, parcel, shop } = await withWaitingWrite();
@@ -290,29 +320,7 @@ export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-ou
       return { node: others[0], ...(precious && { precious }) };
     },
   ],
-  "indexes-missing": [
-    async () => {
-      const node = await createNode();
-      const data = join(node.directory, "data");
-      const disk = await smallDisk(data, 32);
-      if (disk.launcher.length > 0) return undefined;
-      node.isProcess = true;
-      await node.start();
-      const precious = [await node.put({ title: "precious" })];
-      const names = ["name", "mail", "street", "town", "note"];
-      const lines = Array.from({ length: 2_500 }, (_, index) =>
-        JSON.stringify({ attributes: Object.fromEntries(names.map((name) => [name, `${index} ${"x".repeat(200)}`])) }),
-      );
-      expect(await node.runWith(lines.join("\n"), "import", "--yes", "-")).toMatchObject({ exitCode: 0 });
-      await node.stop();
-      const { bavail, bsize } = await statfs(data);
-      await writeFile(join(data, "of-others"), Buffer.alloc(bavail * bsize - 1_500_000));
-      const tables = names.map((name) => `[attributes.${name}]\nindex = true\nordered = true\n`);
-      await node.editConfig((text) => `${text}\n${tables.join("")}`);
-      await node.start();
-      return { node, precious, acts: { "make-room": () => disk.freeSpace(0) }, release: disk.remove };
-    },
-  ],
+  "indexes-missing": [withoutSpaceForIndexes],
   "backup-missing": [
     async () => {
       const situation = await joined();

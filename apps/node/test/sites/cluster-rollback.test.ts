@@ -25,7 +25,8 @@ const follow = async (node: TestNode, line: string, names: Readonly<Record<strin
 const setDatabaseAside = async ({ directory }: TestNode): Promise<void> => {
   await mkdir(join(directory, "before-rollback"));
   for (const name of await readdir(join(directory, "data")))
-    if (/^(CURRENT|db-)/.test(name)) await rename(join(directory, "data", name), join(directory, "before-rollback", name));
+    if (/^(CURRENT|db-)/.test(name))
+      await rename(join(directory, "data", name), join(directory, "before-rollback", name));
 };
 
 it("the guide's steps roll back a cluster with sites, and keep the sales", async () => {

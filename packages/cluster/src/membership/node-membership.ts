@@ -8,7 +8,13 @@ import {
   parseOrigin,
   type ReplicationConfig,
 } from "@concordat/config";
-import { isRetiring, type MembershipHost, MembershipService, type Renaming, type StoredExtras } from "@concordat/membership";
+import {
+  isRetiring,
+  type MembershipHost,
+  MembershipService,
+  type Renaming,
+  type StoredExtras,
+} from "@concordat/membership";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { type Meeting, meetTls } from "@concordat/protocol/tls";
 import { memberLinksOf, type Replica } from "@concordat/replica";

@@ -32,7 +32,9 @@ export interface NodeDescription {
   readonly topologyBackups?: NodeFacts["topologyBackups"] | undefined;
   /** Present only if `[replication]` is configured. */
   readonly certificates: NodeCertificates | undefined;
-  readonly membership?: Pick<NodeMembership, "memberOrigins" | "occasionalPartners" | "readOnlyBecause" | "service"> | undefined;
+  readonly membership?:
+    | Pick<NodeMembership, "memberOrigins" | "occasionalPartners" | "readOnlyBecause" | "service">
+    | undefined;
   /** Present only if `bindaddress` is configured. */
   readonly clients: Pick<ApiListener, "certificate" | "tlsFiles" | "tokens"> | undefined;
   readonly watch: Pick<FileWatch, "issues"> | undefined;

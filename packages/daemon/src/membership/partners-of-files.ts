@@ -25,5 +25,11 @@ export const partnersOfFiles = async (config: Config): Promise<PartnersOfFiles> 
   if (replication === undefined) return { config, memberOrigins: new Set() };
   const membership = await NodeMembership.open(replication, dbPath, createLogger("fatal"));
   const { memberOrigins, service } = membership;
-  return { config: membership.configBeside(config), memberOrigins, ...(service.role && { role: service.role }), ...(service.site && { isSite: true }), ...(service.removal && { isRemoved: true }) };
+  return {
+    config: membership.configBeside(config),
+    memberOrigins,
+    ...(service.role && { role: service.role }),
+    ...(service.site && { isSite: true }),
+    ...(service.removal && { isRemoved: true }),
+  };
 };

@@ -51,7 +51,9 @@ export const healthOf = (facts: HealthFacts): Health => {
     code === "pin-expired" && own.some((link) => link.partner === partner && link.code === "certificate-expired");
   const found = [...causes.filter((cause) => !isSaid(cause)), ...own, ...others];
   const conditions = [
-...found, ...(node ? [...siteTroubleConditions(node, found), ...outdatedSiteConditions(status, node, found)] : [])];
+    ...found,
+    ...(node ? [...siteTroubleConditions(node, found), ...outdatedSiteConditions(status, node, found)] : []),
+  ];
   return { conditions: conditions.sort((one, other) => rankOf(one) - rankOf(other)), ofLinks };
 };
 

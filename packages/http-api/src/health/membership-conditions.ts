@@ -41,7 +41,11 @@ const copied = (original: string | undefined): Condition => {
   return conditionOf("node", "membership-copied", message, remedy, "unready");
 };
 
-const ended = ({ atMs, by = "an administrator" }: RemovalFacts, origin: string, site: ReplicaStatus["site"]): Condition => {
+const ended = (
+  { atMs, by = "an administrator" }: RemovalFacts,
+  origin: string,
+  site: ReplicaStatus["site"],
+): Condition => {
   const time = localTimeText(atMs * 1_000);
   const hasLeft = by === "itself";
   const member = hasLeft ? "an administrator" : by;

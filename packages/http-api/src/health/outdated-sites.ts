@@ -28,7 +28,9 @@ export const outdatedSiteConditions = (
 ): readonly Condition[] => {
   if (!history?.enabled) return [];
   const said = new Set(known.flatMap(({ code, partner }) => (code === "history-unsupported" ? [partner] : [])));
-  const names = sites.flatMap(({ name, version = "" }) => (WITHOUT_HISTORY.test(version) && !said.has(name) ? [name] : []));
+  const names = sites.flatMap(({ name, version = "" }) =>
+    WITHOUT_HISTORY.test(version) && !said.has(name) ? [name] : [],
+  );
   if (names.length <= SEPARATE_MAX) return names.map(historyUnsupported);
   const examples = names.slice(0, SEPARATE_MAX).join(", ");
   const message = `${names.length.toLocaleString("en")} sites, including ${examples}, run a version without history, so their writes are not recorded and cannot be reverted.`;

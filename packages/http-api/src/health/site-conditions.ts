@@ -11,7 +11,8 @@ export const areasText = ({ gives, reads, writes }: Pick<SiteOptions, "gives" | 
 };
 
 /** Returns whether a site has been told to retire. Its rights then name only reserved areas, which hold nothing. */
-export const isRetiring = ({ reads }: Pick<SiteOptions, "reads">): boolean => reads.length > 0 && reads.every((area) => area.startsWith("x.concordat/"));
+export const isRetiring = ({ reads }: Pick<SiteOptions, "reads">): boolean =>
+  reads.length > 0 && reads.every((area) => area.startsWith("x.concordat/"));
 
 /**
  * Returns the conditions of a site that has no full node, and of a full node at which writes from sites are waiting.
@@ -26,7 +27,14 @@ export const siteConditions = ({
     );
     return [conditionOf(site.follows, "unreachable", "No full node accepts this site as a member.", remedy)];
   }
-  return waitingWrites ? [waitingCondition(waitingWrites, partners.some((one) => one.site === undefined))] : [];
+  return waitingWrites
+    ? [
+        waitingCondition(
+          waitingWrites,
+          partners.some((one) => one.site === undefined),
+        ),
+      ]
+    : [];
 };
 
 const SITES_NAMED_MAX = 3;
@@ -36,7 +44,10 @@ const RECONNECTED: Way = {
   steps: [doing("make-reachable", "reconnect the two nodes (the changes may then be applied automatically)")],
 };
 
-const waitingCondition = ({ entries, sites }: NonNullable<ReplicaStatus["waitingWrites"]>, hasFullPartner: boolean): Condition => {
+const waitingCondition = (
+  { entries, sites }: NonNullable<ReplicaStatus["waitingWrites"]>,
+  hasFullPartner: boolean,
+): Condition => {
   const from = sites.length > SITES_NAMED_MAX ? `${sites.length} sites` : sites.join(", ");
   const what = entries === 1 ? "1 entry" : `${entries.toLocaleString("en")} entries`;
   const review = run("conflicts", "list");
@@ -75,7 +86,9 @@ export const withAreas = (condition: Condition, { partners, site: own }: Replica
     const site = join && (join.on === undefined ? own : partners.find(({ origin }) => origin === join.on)?.site);
     if (site === undefined) return way;
     const { attribute = "area" } = site;
-    const { gives, reads, writes } = isRetiring(site) ? { gives: undefined, reads: ["AREAS"], writes: ["AREAS"] } : site;
+    const { gives, reads, writes } = isRetiring(site)
+      ? { gives: undefined, reads: ["AREAS"], writes: ["AREAS"] }
+      : site;
     const options = [
       ...["--reads", reads.join()],
       ...(writes.length > 0 ? ["--writes", writes.join()] : []),

@@ -42,10 +42,13 @@ describe("on a site", () => {
     expect(found?.remedy).toContain(steps);
   });
 
-  it.each(["domain-mismatch", "no-overlap"] as const)("the remedy for %s never copies a full node from the site", (state) => {
-    const [found] = reported(status([partner(state)], AT_SITE), { administrators: [HUB] });
-    expect(found?.remedy).not.toMatch(/--from shop|--keep-local-changes/);
-  });
+  it.each(["domain-mismatch", "no-overlap"] as const)(
+    "the remedy for %s never copies a full node from the site",
+    (state) => {
+      const [found] = reported(status([partner(state)], AT_SITE), { administrators: [HUB] });
+      expect(found?.remedy).not.toMatch(/--from shop|--keep-local-changes/);
+    },
+  );
 
   it("a retirement is one condition, which names neither the reserved area nor read_only", () => {
     const retired = { site: { ...AT_SITE.site, reads: ["x.concordat/retired"], writes: [] }, readOnly: true };
@@ -72,7 +75,10 @@ describe("on a full node", () => {
   });
 
   it("up to three sites with problems have a condition each, and more share one", () => {
-    const sites = [reporting("quiet", "clock-drift", "note"), ...["a", "b", "c"].map((one) => reporting(one, "disk-full"))];
+    const sites = [
+      reporting("quiet", "clock-drift", "note"),
+      ...["a", "b", "c"].map((one) => reporting(one, "disk-full")),
+    ];
     expect(reported(status([]), { sites }).map(({ remedy }) => remedy.split(",")[0])).toEqual(
       ["a", "b", "c"].map((name) => `concordat members show ${name}`),
     );

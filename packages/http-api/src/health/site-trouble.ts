@@ -25,7 +25,10 @@ export const siteTroubleConditions = ({ sites = [] }: NodeFacts, known: readonly
   return troubled.length > SEPARATE_MAX ? [manyTroubled(troubled)] : troubled.map(oneTroubled);
 };
 
-const troubleOf = ({ name, health, writesWaitingAt = [] }: SiteFacts, said: ReadonlySet<string>): TroubledSite | undefined => {
+const troubleOf = (
+  { name, health, writesWaitingAt = [] }: SiteFacts,
+  said: ReadonlySet<string>,
+): TroubledSite | undefined => {
   const isSaid = (code: string): boolean =>
     said.has(`${name} ${code}`) ||
     // These two are how a site sees a pause on this node, and its own writes while they wait for a decision here.

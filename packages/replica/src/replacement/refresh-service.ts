@@ -54,7 +54,9 @@ export class RefreshService {
     const { links, log, replacing } = this.context;
     if (replacing.isRunning) return { ...BUSY, origin, isBusy: true };
     const reason = links.get(origin)?.record.copyReason ?? "automatic_refresh is set";
-    log.info("refresh_started", `Replacing this node's data with a copy from ${origin}, because ${reason}.`, { origin });
+    log.info("refresh_started", `Replacing this node's data with a copy from ${origin}, because ${reason}.`, {
+      origin,
+    });
     const scope = new AbortScope([signal]);
     this.#attempt = { scope, hasAsked: false };
     const outcome = await this.#begin({ from: origin, isAutomatic: true, signal: scope.signal })

@@ -7,13 +7,19 @@ import { isSameRights } from "../../database/site-state.js";
  * Returns why a site needs a new copy from the full node at `origin`, as a clause for the log. Returns `undefined` if
  * this node is no site, or if the pull that ended with `outcome` does not call for a copy.
  */
-export const copyReason = ({ site }: Database, hello: Hello, origin: string, outcome: PullOutcome): string | undefined => {
+export const copyReason = (
+  { site }: Database,
+  hello: Hello,
+  origin: string,
+  outcome: PullOutcome,
+): string | undefined => {
   if (hello.site === undefined) return undefined;
   if (outcome.kind === "domain-mismatch") return "this site has no data of that cluster yet";
   if (outcome.kind !== "refresh-required") return undefined;
   if (site === undefined) return "this node has become a site";
   if (site.follows !== origin) return `this site is switching over from ${site.follows}`;
   if (!isSameRights(site.rights, hello.site)) return "the areas of this site have changed";
-  if (outcome.lags.length > 0) return `this site has missed deletions that ${origin} has purged, or has withdrawn changes`;
+  if (outcome.lags.length > 0)
+    return `this site has missed deletions that ${origin} has purged, or has withdrawn changes`;
   return `the database of ${origin} or of this site was restored, replaced or rolled back`;
 };

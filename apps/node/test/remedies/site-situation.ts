@@ -1,0 +1,61 @@
+import { expect } from "vitest";
+import { eventually } from "../testing/eventually.js";
+import type { TestNode } from "../testing/node.js";
+import { createCaller, createNode } from "../testing/nodes.js";
+import { shopToken } from "../testing/sites.js";
+import type { Situation } from "./follow-remedy.js";
+import { QUICK } from "./link-situations.js";
+
+/** A shop, the hub that it follows, and the full node at which the operator sits. That may be the hub. */
+export interface Chain {
+  readonly shop: TestNode;
+  readonly hub: TestNode;
+  readonly headquarters: TestNode;
+}
+
+/** A shop with a problem, together with the manual steps that its remedy may require. */
+export interface SiteSituation extends Chain, Pick<Situation, "acts" | "release" | "words"> {
+  /** The index of the remedy to follow, if the site offers several. */
+  readonly way?: number;
+  /** Set if the site cannot report the condition, and headquarters finds it itself. */
+  readonly isFoundAtHeadquarters?: true;
+}
+
+export interface ChainOptions {
+  /** Adds a second full node, which receives the shop's reports while the hub cannot. */
+  readonly hasTwoHubs?: true;
+  /** Prepares the hub before its first start. */
+  readonly beforeHub?: (hub: TestNode) => Promise<unknown>;
+  /** Prepares the shop after it has joined, and before its first start. */
+  readonly beforeShop?: (shop: TestNode) => Promise<unknown>;
+}
+
+const REPLICATION = `${QUICK}certificate_renew_before = "never"\n`;
+
+/** Joins a shop to a running hub, without starting it. The shop never switches to another hub. */
+export const joinedShop = async (hub: TestNode): Promise<TestNode> => {
+  const shop = await createCaller("shop-1");
+  expect(await shop.run("join", await shopToken(hub, shop.origin))).toMatchObject({ exitCode: 0 });
+  await shop.addReplicationLines(`${REPLICATION}switch_after = "30d"\n`);
+  return shop;
+};
+
+/** Starts a hub and a shop that has sent its first sale. */
+export const startChain = async ({ hasTwoHubs, beforeHub, beforeShop }: ChainOptions = {}): Promise<Chain> => {
+  const hub = await createNode();
+  await hub.addReplicationLines(REPLICATION);
+  await beforeHub?.(hub);
+  await hub.start();
+  const headquarters = hasTwoHubs ? await createNode() : hub;
+  if (hasTwoHubs) {
+    await headquarters.addReplicationLines(REPLICATION);
+    await headquarters.start();
+    await headquarters.json("join", (await hub.json<{ token: string }>("invite")).token);
+  }
+  const shop = await joinedShop(hub);
+  await beforeShop?.(shop);
+  await shop.start();
+  const sale = await shop.put({ title: "precious" });
+  await eventually(() => headquarters.has(sale), Boolean);
+  return { shop, hub, headquarters };
+};
