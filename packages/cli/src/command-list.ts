@@ -141,7 +141,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Lis
       load: async () => (await import("./commands/verify.js")).addVerify,
     },
   },
-  // These long names are Kanidm's. In a group of their own, they do not widen the name column of the others.
+  // Most of these long names are Kanidm's. In a group of their own, they do not widen the name column of the others.
   "Replication commands": {
     "show-replication-certificate": {
       summary: "Print this node's certificate",
@@ -154,6 +154,10 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Lis
     "renew-replication-certificate": {
       summary: "Renew this node's certificate",
       load: async () => (await import("./commands/renew-replication-certificate.js")).addRenewCertificate,
+    },
+    "raise-server-limit": {
+      summary: "Allow a larger version vector",
+      load: async () => (await import("./commands/raise-server-limit.js")).addRaiseServerLimit,
     },
     "refresh-replication-consumer": {
       summary: "Copy all data from a partner",

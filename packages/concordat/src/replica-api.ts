@@ -123,6 +123,7 @@ export type {
   QueryOptions,
   QueryPage,
   QueryPlan,
+  RaiseServerLimitOptions,
   Random,
   ReconnectOptions,
   RecordedChange,

@@ -16,6 +16,7 @@ export const TYPE = {
   digest: 5,
   follow: 8,
   wake: 10,
+  vectorRanges: 11,
   pong: 16,
   domainMismatch: 17,
   noChanges: 18,
@@ -25,6 +26,8 @@ export const TYPE = {
   chunk: 22,
   end: 23,
   changed: 24,
+  rangeVerdicts: 28,
+  rowPage: 29,
   error: 31,
 } as const;
 
@@ -36,6 +39,7 @@ export const FEATURE = {
   follow: "follow",
   quiet: "quiet",
   site: "site",
+  vectorPages: "vector-pages",
 } as const;
 
 export interface ReceivedMessage {

@@ -10,6 +10,7 @@ import { membershipRequirements } from "./supplier/membership-requirements.js";
 import { messageRequirements } from "./supplier/message-requirements.js";
 import { streamRequirements } from "./supplier/stream-requirements.js";
 import { transportRequirements } from "./supplier/transport-requirements.js";
+import { vectorRequirements } from "./supplier/vector-requirements.js";
 
 /** All requirements in test order. Those that inspect the peer's entries come after those that supply entries to it. */
 export const requirements: readonly Requirement[] = [
@@ -23,5 +24,6 @@ export const requirements: readonly Requirement[] = [
   ...relayRequirements,
   ...answerRequirements,
   ...streamRequirements,
+  ...vectorRequirements,
   ...membershipRequirements,
 ];

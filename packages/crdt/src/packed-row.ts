@@ -96,6 +96,9 @@ export const packServer = (server: string, row: Int32Array): boolean => {
   return true;
 };
 
+/** Returns the last word of the UUIDs that end with `suffix`, which must have at least eight digits. */
+export const lastWordOfSuffix = (suffix: string): number => Number.parseInt(suffix.slice(-8), 16) | 0;
+
 const UUID = new Uint8Array(UUID_BYTES);
 
 /** Returns the UUID whose words start at `at`. */

@@ -11,7 +11,7 @@ export const ROWS_DIGEST_BYTES = 16;
  * The count, the extreme times and the digest of a set of version vector rows. Rows that cover nothing are left out.
  *
  * The digest is the sum of the rows' hashes. It does not depend on their order, and the summaries of two disjoint sets
- * add up to the summary of their union. See section 13.3 of the protocol.
+ * add up to the summary of their union. See section 13.10 of the protocol.
  *
  * @internal
  */

@@ -1,5 +1,5 @@
-import { type PackedRow, seenOf, unpackRow } from "./packed-row.js";
-import { entryAt, PartedRuv, packedRowsOf, treesOf } from "./parted-ruv.js";
+import { lastWordOfSuffix, type PackedRow, seenOf, UUID_WORDS, unpackRow } from "./packed-row.js";
+import { differingPackedRows, entryAt, PartedRuv, packedRowsOf, treesOf } from "./parted-ruv.js";
 import { RowSummary } from "./row-summary.js";
 import type { Ruv, RuvRow } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
@@ -131,4 +131,17 @@ export function* rowsEndingWith(ruv: Ruv, suffix: string): Generator<[ServerUuid
   const { known, foreign } = treesOf(PartedRuv.of(ruv));
   for (const tree of [foreign, known])
     for (const index of tree.table.indexesEndingWith(suffix)) if (tree.has(index)) yield entryAt(tree, index);
+}
+
+/**
+ * Like `differingRows`, for the servers whose UUIDs end with `suffix`, which must have at least eight digits.
+ *
+ * @internal
+ */
+export function* differingRowsEndingWith(ruv: Ruv, other: Ruv, suffix: string): Generator<[ServerUuid, RuvRow]> {
+  const lastWord = lastWordOfSuffix(suffix);
+  for (const row of differingPackedRows(PartedRuv.of(ruv), PartedRuv.of(other))) {
+    const unpacked = row[UUID_WORDS - 1] === lastWord ? unpackRow(row) : undefined;
+    if (unpacked?.[0].endsWith(suffix)) yield unpacked;
+  }
 }

@@ -1,4 +1,4 @@
-import { packServer, UUID_WORDS, unpackServer } from "./packed-row.js";
+import { lastWordOfSuffix, packServer, UUID_WORDS, unpackServer } from "./packed-row.js";
 import { avalanche } from "./row-summary.js";
 import type { ServerUuid } from "./uuid.js";
 
@@ -130,7 +130,7 @@ export class ServerTable implements ServerList {
 
   /** Yields the indexes of the servers whose UUIDs end with `suffix`, last first. It needs at least eight digits. */
   *indexesEndingWith(suffix: string): Generator<number> {
-    const lastWord = Number.parseInt(suffix.slice(-8), 16) | 0;
+    const lastWord = lastWordOfSuffix(suffix);
     const chains = this.#length > SCANNED_MAX ? this.#currentChains() : undefined;
     let index = chains ? (chains.last[lastWord & (CHAINS - 1)] as number) : this.#length - 1;
     for (; index !== NONE; index = chains ? (chains.previous[index] as number) : index - 1)

@@ -1,8 +1,27 @@
 import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import { conflictUuid, extendLineage, NO_LINEAGE, PartedRuv, type ServerUuid, type Uuid } from "@concordat/crdt";
+import {
+  conflictUuid,
+  extendLineage,
+  NO_LINEAGE,
+  PartedRuv,
+  packedRowsOf,
+  type ServerUuid,
+  type Uuid,
+} from "@concordat/crdt";
 import { describe, expect, test } from "vitest";
-import { partedRuvDigest, ruvDigest, ruvPartDigests, ruvWireBytes, type WireRuvRow } from "./index.js";
+import {
+  DEFAULT_LIMITS,
+  PAGE_ROWS_MAX,
+  partedRuvDigest,
+  RememberedRuv,
+  ruvDigest,
+  ruvOfRows,
+  ruvPartDigests,
+  ruvWireBytes,
+  type WireRuvRow,
+} from "./index.js";
+import { rowPages } from "./stream/row-pages.js";
 import { bytesOf, hexOf, vectorFile } from "./testing/vector-file.js";
 
 interface RowNotation {
@@ -18,6 +37,13 @@ type DigestVector = { readonly name: string; readonly meaning: string } & (
       readonly of: "parted-vector";
       readonly rows: readonly RowNotation[];
       readonly parts: Readonly<Record<string, string>>;
+      readonly digest: string;
+    }
+  | {
+      readonly of: "paged-vector";
+      readonly rows: readonly RowNotation[];
+      readonly bytes: string;
+      readonly sum: string;
       readonly digest: string;
     }
   | { readonly of: "stream" | "stream-crc32"; readonly records: readonly string[]; readonly digest: string }
@@ -53,6 +79,15 @@ describe("digests", () => {
           const expected = digests.map((_, index) => vector.parts[index] ?? "00".repeat(8));
           expect(digests).toEqual(expected);
           expect(hexOf(partedRuvDigest(ruv, sha256))).toBe(vector.digest);
+          break;
+        }
+        case "paged-vector": {
+          const ruv = ruvOfRows(vector.rows.map(rowOf));
+          const [page] = rowPages(packedRowsOf(ruv), ruv, PAGE_ROWS_MAX);
+          expect([page?.rows, page?.digest]).toEqual([bytesOf(vector.bytes), bytesOf(vector.sum)]);
+          const remembered = new RememberedRuv(sha256, DEFAULT_LIMITS, { features: ["vector-pages"], software: "" });
+          remembered.rememberSupplier(ruv);
+          expect(remembered.requestFor(ruv)).toEqual({ rows: [], frozenDigest: Buffer.from(vector.digest, "hex") });
           break;
         }
         case "stream":

@@ -9,12 +9,15 @@ export {
   DEFAULT_LIMITS,
   FOLLOW_FEATURE,
   mergedEntryBytesMax,
+  PAGED_SERVERS_MAX,
   PARTED_SERVERS_MAX,
   type ProtocolLimits,
+  ROWS_WHOLE_MAX,
   recordsBytesMax,
   serversMaxFor,
   supplierLimits,
   VECTOR_PARTS_FEATURE,
+  vectorRowsMaxFor,
 } from "./limits.js";
 export { joinedBytes } from "./messagepack/joined-bytes.js";
 export { VALUE_CONTAINERS_MAX } from "./messagepack/scan-value.js";
@@ -43,21 +46,26 @@ export {
   type Hello,
   type HelloCertificates,
   type Incremental,
+  type LimitingNode,
   type Message,
   type MovedRows,
   type NoChanges,
   type Ping,
   type Pong,
+  type RangeVerdicts,
   type Refresh,
   type RefreshRequired,
   type Reply,
   type Request,
+  type RowPage,
+  type ServerNames,
   type SiteRights,
   type Subscribe,
   UNWILLING_REASONS,
   type Unwilling,
   type UnwillingReason,
   type VectorParts,
+  type VectorRanges,
   type VectorRows,
   type Wake,
   type WireRuvRow,
@@ -66,6 +74,7 @@ export {
   DIGEST_ATTRIBUTES_MAX,
   DIGEST_ENTRIES_MAX,
   DIGEST_RANGES_MAX,
+  PAGE_ROWS_MAX,
 } from "./messages/message-bounds.js";
 export { type Direction, MESSAGE_TYPES } from "./messages/message-type.js";
 export { DOMAIN_RULES_BYTES_MAX } from "./messages/rules-bytes.js";
@@ -98,7 +107,12 @@ export type { AttributeName } from "./record/recurring-attributes.js";
 export { type NoUnseenRecord, unseenRecord } from "./record/unseen-record.js";
 export { validateEntries } from "./record/validate-entries.js";
 export { type ValidatedEntry, validateEntry } from "./record/validate-entry.js";
-export { type ExpectedStream, refuseFalseBegin, refuseFalsePlace } from "./stream/false-claims.js";
+export {
+  type ExpectedStream,
+  refuseFalseBegin,
+  refuseFalsePlace,
+  refuseTooManyServers,
+} from "./stream/false-claims.js";
 export { FEATURES, hasFeature } from "./stream/features.js";
 export {
   beforeScan,
@@ -110,6 +124,8 @@ export {
   placeAfter,
   placeOfCursor,
 } from "./stream/feed-place.js";
+export { answerRanges, compareVectors, receiveVectorPages, sendVectorPages } from "./stream/paged-exchange.js";
 export { readStream, type StreamSource, type StreamStep } from "./stream/read-stream.js";
 export { RecordsDigest, type StreamHashes } from "./stream/records-digest.js";
 export { RememberedRuv, ruvOfRows } from "./stream/remembered-ruv.js";
+export { ReceivedServers, SentServers, type StreamServers, serverIndexesIn } from "./stream/stream-servers.js";

@@ -15,6 +15,15 @@ export interface ProtocolLimits {
    * new servers takes about 25 MB of memory.
    */
   readonly partedServersMax?: number | undefined;
+  /**
+   * Replaces `partedServersMax` once an administrator has raised the cluster's limit. Defaults to 10 million, which take
+   * about 600 MB of memory.
+   */
+  readonly pagedServersMax?: number | undefined;
+  /** Up to this many rows, a version vector and a server table are sent whole. Defaults to 64. */
+  readonly wholeRowsMax?: number | undefined;
+  /** The most version vector rows in one message or one commit of a copy. Defaults to 16,384, which is the maximum. */
+  readonly pageRowsMax?: number | undefined;
   readonly handshakeTimeoutMs: number;
   /** The time allowed for receiving a complete frame once it is expected. Partial data does not extend the deadline. */
   readonly frameTimeoutMs: number;
@@ -24,6 +33,9 @@ export interface ProtocolLimits {
 
 /** The `Hello` feature for exchanging version vectors in parts, with up to `partedServersMax` servers. */
 export const VECTOR_PARTS_FEATURE = "vector-parts";
+
+/** The `Hello` feature for comparing version vectors by time and sending them in pages. */
+export const VECTOR_PAGES_FEATURE = "vector-pages";
 
 /** The `Hello` feature of a supplier that supports `Follow` requests. */
 export const FOLLOW_FEATURE = "follow";
@@ -39,6 +51,35 @@ export const serversMaxFor = (
   { serversMax, partedServersMax = PARTED_SERVERS_MAX }: Pick<ProtocolLimits, "serversMax" | "partedServersMax">,
   features: readonly string[],
 ): number => (features.includes(VECTOR_PARTS_FEATURE) ? Math.max(serversMax, partedServersMax) : serversMax);
+
+/**
+ * The default for `pagedServersMax`. A thousand nodes that reboot daily need 3.65 million rows in ten years.
+ *
+ * @internal
+ */
+export const PAGED_SERVERS_MAX = 10_000_000;
+
+/**
+ * The default for `wholeRowsMax`. Up to this many rows, comparing two vectors saves few bytes.
+ *
+ * @internal
+ */
+export const ROWS_WHOLE_MAX = 64;
+
+/**
+ * Returns the maximum number of rows in the version vector of a node with these features. Unlike `serversMaxFor`, it
+ * counts vectors that need more than one message.
+ *
+ * @internal
+ */
+export const vectorRowsMaxFor = (
+  limits: Pick<ProtocolLimits, "serversMax" | "partedServersMax" | "pagedServersMax">,
+  features: readonly string[],
+): number =>
+  Math.max(
+    serversMaxFor(limits, features),
+    features.includes(VECTOR_PAGES_FEATURE) ? (limits.pagedServersMax ?? PAGED_SERVERS_MAX) : 0,
+  );
 
 /** The protocol limits that a node uses unless it is configured otherwise. */
 export const DEFAULT_LIMITS: ProtocolLimits = {

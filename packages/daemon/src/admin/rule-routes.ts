@@ -2,6 +2,7 @@ import { isUnfitForAreas, whyUnfit } from "@concordat/cluster/node";
 import { Problem } from "@concordat/http-api";
 import { isoMicros } from "@concordat/http-api/json";
 import type { MembershipService } from "@concordat/membership";
+import { PAGED_SERVERS_MAX } from "@concordat/protocol";
 import { domainRules, type HistoryStatus, type Replica, ReplicaError } from "@concordat/replica";
 import { Hono } from "hono";
 import * as v from "valibot";
@@ -43,7 +44,20 @@ export interface HistoryAnswer {
 }
 
 /**
- * Creates the routes that read and change the shared schema, and the history settings that replicate with it.
+ * The response to a request to raise the server limit.
+ *
+ * @internal
+ */
+export interface ServerLimitAnswer {
+  /** The number of rows in the version vector. */
+  readonly servers: number;
+  readonly serversMax: number;
+}
+
+const SERVER_LIMIT = v.strictObject({ force: v.optional(v.boolean()) });
+
+/**
+ * Creates the routes that read and change the shared schema, and the settings that replicate with it.
  * `membership` is absent without `[replication]`.
  */
 export const ruleRoutes = (replica: Replica, membership: MembershipService | undefined): Hono => {
@@ -81,11 +95,18 @@ export const ruleRoutes = (replica: Replica, membership: MembershipService | und
     await replica.setHistory(settings).catch(rejectInvalidChange);
     return c.json({ history: replica.status().history } satisfies HistoryAnswer);
   });
+  app.post("/server-limit", async (c) => {
+    const options = await readBody(c.req.raw, SERVER_LIMIT, '{"force": false}');
+    expectChangeIsShared("The server limit", replica, membership);
+    await replica.raiseServerLimit(options).catch(rejectInvalidChange);
+    return c.json({ servers: replica.ruv().size, serversMax: PAGED_SERVERS_MAX } satisfies ServerLimitAnswer);
+  });
   return app;
 };
 
 const rejectInvalidChange = (cause: unknown): never => {
-  if (!(cause instanceof ReplicaError && ["invalid_schema", "invalid_argument"].includes(cause.code))) throw cause;
+  if (!(cause instanceof ReplicaError && ["invalid_schema", "invalid_argument", "invalid_change"].includes(cause.code)))
+    throw cause;
   throw new Problem("invalid_change", cause.message, { cause });
 };
 

@@ -25,6 +25,14 @@ export const DIGEST_ATTRIBUTES_MAX = 256;
 /** The size of the part digests of a version vector, which has 256 parts with an 8-byte digest each. */
 export const VECTOR_PARTS_BYTES = 256 * 8;
 export const VECTOR_PARTS_BITS_BYTES = 256 / 8;
+/** The maximum number of ranges in one `VectorRanges` request. */
+export const VECTOR_RANGES_MAX = 1_024;
+/**
+ * The maximum number of rows in one `RowPage`, and of servers in one `ServerNames`.
+ *
+ * @internal
+ */
+export const PAGE_ROWS_MAX = 16_384;
 export const DIGEST_BYTES = 32;
 /** The size of a stream's checksum if both sides support `crc32`. */
 export const CRC32_BYTES = 4;

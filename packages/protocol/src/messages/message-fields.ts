@@ -1,4 +1,11 @@
-import type { DomainUuid, ServerLag, ServerUuid, Uuid } from "@concordat/crdt";
+import {
+  type DomainUuid,
+  PACKED_ROW_BYTES,
+  ROWS_DIGEST_BYTES,
+  type ServerLag,
+  type ServerUuid,
+  type Uuid,
+} from "@concordat/crdt";
 import { malformed } from "../messagepack/malformed.js";
 import {
   type ArrayField,
@@ -20,6 +27,7 @@ import {
   text,
   uuid,
 } from "./field.js";
+import { LIMITING_NODE_BYTES_MAX, limitingNodeBytes, limitingNodeIn } from "./limiting-node-bytes.js";
 import {
   type AnnouncedLimits,
   type AnnouncedSuccessor,
@@ -31,7 +39,10 @@ import {
   type DigestRange,
   type HelloCertificates,
   type Message,
+  RANGE_VERDICTS,
+  type ServerNames,
   UNWILLING_REASONS,
+  type VectorRange,
   type WireRuvRow,
 } from "./message.js";
 import {
@@ -47,12 +58,14 @@ import {
   ERROR_MESSAGE_BYTES_MAX,
   FEATURE_BYTES_MAX,
   FEATURES_MAX,
+  PAGE_ROWS_MAX,
   RANGE_DIGEST_BYTES,
   SIGNATURE_BYTES,
   SOFTWARE_BYTES_MAX,
   SUCCESSOR_BYTES_MAX,
   VECTOR_PARTS_BITS_BYTES,
   VECTOR_PARTS_BYTES,
+  VECTOR_RANGES_MAX,
 } from "./message-bounds.js";
 import { DOMAIN_RULES_BYTES_MAX, RULES_BYTES_MAX, rulesBytes, rulesIn } from "./rules-bytes.js";
 import { SITE_BYTES_MAX, siteBytes, siteIn } from "./site-bytes.js";
@@ -110,6 +123,51 @@ const certificates = array<HelloCertificates>({
 const rules = mapped(binaryOrAbsent(RULES_BYTES_MAX), (bytes) => bytes && rulesIn(bytes), rulesBytes);
 
 const site = mapped(binaryOrAbsent(SITE_BYTES_MAX), (bytes) => bytes && siteIn(bytes), siteBytes);
+
+const limitedBy = mapped(
+  binaryOrAbsent(LIMITING_NODE_BYTES_MAX),
+  (bytes) => bytes && limitingNodeIn(bytes),
+  limitingNodeBytes,
+);
+
+const rowsDigest = binary(ROWS_DIGEST_BYTES);
+
+const vectorRanges = checked(
+  list(
+    VECTOR_RANGES_MAX,
+    "ranges",
+    array<VectorRange>({ from: integer, to: integer, digest: rowsDigest, isFinal: boolean }),
+  ),
+  (ranges) => {
+    if (ranges.some(({ from, to }, at) => from >= to || from < (ranges[at - 1]?.to ?? 1)))
+      malformed("the ranges must start after 0, and must ascend without being empty or overlapping");
+  },
+);
+
+const rangeVerdict = mapped(
+  integer,
+  (number) => RANGE_VERDICTS[number] ?? malformed(`expected a verdict from 0 to 2, but got ${number}`),
+  (verdict) => RANGE_VERDICTS.indexOf(verdict),
+);
+
+const rowPage = checked(
+  array<Omit<Extract<Message, { type: "row-page" }>, "type">>({
+    rows: binaryUpTo(PAGE_ROWS_MAX * PACKED_ROW_BYTES),
+    digest: optional(rowsDigest),
+  }),
+  ({ digest: last, rows: { length } }) => {
+    if (length % PACKED_ROW_BYTES !== 0)
+      malformed(`the rows have ${length} bytes, which is not a multiple of ${PACKED_ROW_BYTES}`);
+    if (length === 0 && last === undefined) malformed("only the last page may be empty");
+  },
+);
+
+const serverNames = checked(
+  list(PAGE_ROWS_MAX, "servers", array<ServerNames["names"][number]>({ index: integer, server: serverUuid })),
+  ({ length }) => {
+    if (length === 0) malformed("no server is listed");
+  },
+);
 
 const domainRules = binaryOrAbsent(DOMAIN_RULES_BYTES_MAX);
 
@@ -173,6 +231,7 @@ export const MESSAGE_FIELDS: {
       rules,
       domainRules,
       site,
+      limitedBy,
     },
     7,
   ),
@@ -185,6 +244,7 @@ export const MESSAGE_FIELDS: {
   "moved-rows": array({ rows }),
   follow: array({ ...pullFields, isQuiet: flag }, 4),
   wake: array({}),
+  "vector-ranges": array({ ranges: vectorRanges }),
   pong,
   "domain-mismatch": array({ domainUuid }),
   "no-changes": array({}),
@@ -208,5 +268,8 @@ export const MESSAGE_FIELDS: {
     more: boolean,
   }),
   "vector-rows": array({ digest, wholeParts: binary(VECTOR_PARTS_BITS_BYTES), rows }),
+  "range-verdicts": array({ verdicts: list(VECTOR_RANGES_MAX, "verdicts", rangeVerdict) }),
+  "row-page": rowPage,
+  "server-names": array({ names: serverNames }),
   error: array({ code: text(ERROR_CODE_BYTES_MAX), message: cutText(ERROR_MESSAGE_BYTES_MAX), retryable: boolean }),
 };

@@ -16,6 +16,7 @@ export const MESSAGE_TYPES = {
   follow: 8,
   // The released test vectors use 9 as an unknown type.
   wake: 10,
+  "vector-ranges": 11,
   pong: 16,
   "domain-mismatch": 17,
   "no-changes": 18,
@@ -27,6 +28,10 @@ export const MESSAGE_TYPES = {
   changed: 24,
   digests: 25,
   "vector-rows": 26,
+  // 27 marks a compressed payload.
+  "range-verdicts": 28,
+  "row-page": 29,
+  "server-names": 30,
   error: 31,
 } as const satisfies Record<Message["type"], number>;
 

@@ -60,12 +60,13 @@ export class ChangeIdReader {
 
   /** Reads the timestamp of a change by the last server read. Throws `clock_skew` if it is too far in the future. */
   takeMicros(): void {
-    const { changeMicrosMax, ownIndex, claimedMicros } = this.limits;
+    const { changeMicrosMax, ownIndex, claimedMicros, claimedMicrosAt } = this.limits;
     const micros = this.reader.integer();
     this.micros = micros;
     if (micros > this.newestMicros) this.newestMicros = micros;
     if (this.#index === ownIndex && micros > this.newestOwnMicros) this.newestOwnMicros = micros;
-    if (claimedMicros && micros > (claimedMicros[this.#index] ?? 0)) this.isEarly = true;
+    const claimed = claimedMicros ? (claimedMicros[this.#index] ?? 0) : claimedMicrosAt?.(this.#index);
+    if (claimed !== undefined && micros > claimed) this.isEarly = true;
     if (changeMicrosMax === undefined || micros <= changeMicrosMax) return;
     throw new ProtocolError(
       "clock_skew",

@@ -40,6 +40,8 @@ export interface EntryLimits extends Pick<ProtocolLimits, "entryBytesMax" | "dep
    * used to report later changes.
    */
   readonly claimedMicros?: readonly number[] | undefined;
+  /** Replaces `claimedMicros` with a function of the server's index, for a table that is too large to copy. */
+  readonly claimedMicrosAt?: ((index: number) => number) | undefined;
 }
 
 /** Returns whether `byte` can start a record, which is an array of 4 or 5 elements. */

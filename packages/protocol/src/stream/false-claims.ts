@@ -25,7 +25,17 @@ export const refuseFalseBegin = (begin: Begin, { kind, domainUuid, known, server
   for (const row of begin.rows) refuseFalseRow(row);
   const named = [...begin.servers, ...begin.rows.map(({ server }) => server)];
   const added = new Set<ServerUuid>(named.filter((server) => !known.has(server))).size;
-  const count = known.servers.length + added;
+  refuseTooManyServers(known.servers.length, added, serversMax);
+};
+
+/**
+ * Rejects a stream that would add servers to the `known` ones beyond the limit.
+ *
+ * @throws ProtocolError `false_claim`.
+ * @internal
+ */
+export const refuseTooManyServers = (known: number, added: number, serversMax: number): void => {
+  const count = known + added;
   if (added === 0 || count <= serversMax) return;
   throw falseClaim(
     `listed so many new servers that this node would know ${count}, but the limit for a version vector is ${serversMax}`,
@@ -33,7 +43,7 @@ export const refuseFalseBegin = (begin: Begin, { kind, domainUuid, known, server
 };
 
 /** Rejects a version vector row whose `purged` or lineage timestamp is later than `seen`. */
-const refuseFalseRow = ({ server, seen, purged, lineage }: WireRuvRow): void => {
+export const refuseFalseRow = ({ server, seen, purged, lineage }: WireRuvRow): void => {
   if (purged > seen)
     throw falseClaim(
       `claims to have purged changes of server ${server} up to ${purged}, but has only seen them up to ${seen}`,

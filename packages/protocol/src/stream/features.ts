@@ -1,4 +1,4 @@
-import { FOLLOW_FEATURE, VECTOR_PARTS_FEATURE } from "../limits.js";
+import { FOLLOW_FEATURE, VECTOR_PAGES_FEATURE, VECTOR_PARTS_FEATURE } from "../limits.js";
 import type { Hello } from "../messages/message.js";
 
 /** The features that this version announces in `Hello`. See section 13 of the protocol. */
@@ -26,6 +26,9 @@ export const FEATURES = [
    * connection.
    */
   "quiet",
+  /** The node accepts a server table in `ServerNames` messages, with only the servers that the records name. */
+  "server-names",
+  VECTOR_PAGES_FEATURE,
   VECTOR_PARTS_FEATURE,
   FOLLOW_FEATURE,
 ] as const;

@@ -1,6 +1,6 @@
 import { sameBytes, UUID_BYTES } from "@concordat/crdt";
 import type { Conversation } from "../channel/conversation.js";
-import type { Begin, Chunk, Cursor, End, Hello } from "../messages/message.js";
+import type { Begin, Chunk, Cursor, End, Hello, ServerNames } from "../messages/message.js";
 import { ProtocolError } from "../protocol-error.js";
 import { ENTRY_UUID_OFFSET } from "../record/entry-record.js";
 import type { PackedRecords } from "../record/packed-records.js";
@@ -11,8 +11,10 @@ import { RecordsDigest, type StreamHashes } from "./records-digest.js";
 export interface StreamSource {
   readonly conversation: Conversation<"consumer">;
   readonly supplier: Hello;
-  readonly begin: Begin;
+  readonly begin: Pick<Begin, "head">;
   readonly hashes: StreamHashes;
+  /** Receives each `ServerNames` message before the chunk that needs it. Without it, such a message is an error. */
+  readonly onServerNames?: ((message: ServerNames) => void) | undefined;
 }
 
 /** One step of a stream. `end` is set together with the last chunk. */
@@ -31,12 +33,12 @@ export interface StreamStep {
  * belongs to another server or would make later pulls skip entries.
  */
 export async function* readStream(source: StreamSource): AsyncGenerator<StreamStep> {
-  const { conversation, supplier, begin, hashes } = source;
+  const { supplier, begin, hashes } = source;
   const digest = new RecordsDigest(hashes, supplier);
   let reached: FeedPlace = { sequence: 0, scanned: undefined };
   let pending: Chunk | undefined;
   for (;;) {
-    const message = await nextOf(conversation);
+    const message = await nextOf(source);
     if (message.cursor.server !== supplier.serverUuid) throw badCursor(message.cursor, "belongs to a different server");
     if (message.type === "end") {
       checkEnd(message, begin, digest);
@@ -62,8 +64,10 @@ const isContinued = (records: PackedRecords, next: PackedRecords): boolean => {
   return sameBytes(records.bytes.subarray(last, last + UUID_BYTES), next.bytes.subarray(first, first + UUID_BYTES));
 };
 
-const nextOf = async (conversation: Conversation<"consumer">): Promise<Chunk | End> => {
-  const message = await conversation.receive();
+const nextOf = async ({ conversation, onServerNames }: StreamSource): Promise<Chunk | End> => {
+  let message = await conversation.receive();
+  for (; onServerNames && message?.type === "server-names"; message = await conversation.receive())
+    onServerNames(message);
   if (message === undefined) {
     throw new ProtocolError("connection_lost", "The partner closed the connection in the middle of a stream.", {
       blame: "network",
@@ -79,7 +83,7 @@ const nextOf = async (conversation: Conversation<"consumer">): Promise<Chunk | E
   );
 };
 
-const checkEnd = (end: End, begin: Begin, digest: RecordsDigest): void => {
+const checkEnd = (end: End, begin: StreamSource["begin"], digest: RecordsDigest): void => {
   const isAtHead = end.cursor.sequence === begin.head && end.cursor.scan === undefined;
   if (end.count === digest.count && sameBytes(end.digest, digest.digest()) && isAtHead) return;
   throw new ProtocolError(

@@ -1,17 +1,24 @@
 import {
   alignedRuv,
-  differingRows,
-  NO_LINEAGE,
+  PACKED_ROW_BYTES,
   PartedRuv,
   packedRowsOf,
   RUV_PARTS,
   type Ruv,
   RuvDraft,
-  type RuvRow,
+  ruvSummary,
   sameBytes,
+  unpackRow,
 } from "@concordat/crdt";
-import { type ProtocolLimits, serversMaxFor } from "../limits.js";
+import {
+  type ProtocolLimits,
+  ROWS_WHOLE_MAX,
+  recordsBytesMax,
+  VECTOR_PAGES_FEATURE,
+  vectorRowsMaxFor,
+} from "../limits.js";
 import type { Hello, Incremental, VectorParts, VectorRows, WireRuvRow } from "../messages/message.js";
+import { PAGE_ROWS_MAX } from "../messages/message-bounds.js";
 import {
   partDigestsNear,
   partOfRow,
@@ -22,61 +29,94 @@ import {
   wireRows,
 } from "../messages/ruv-digest.js";
 import { ProtocolError } from "../protocol-error.js";
+import { rowsTurning, tooManyRows, wrongDigest } from "./row-pages.js";
 
 /** Builds a version vector from the rows in a message. */
 export const ruvOfRows = (rows: readonly WireRuvRow[]): PartedRuv =>
   PartedRuv.EMPTY.with(rows.map(({ server, ...row }) => [server, row] as const));
 
-/** Up to this many rows, sending the whole vector takes fewer bytes than sending the digests of its parts. */
-const ROWS_WHOLE_MAX = 64;
-
-const NO_ROW: RuvRow = { seen: 0, purged: 0, lineage: NO_LINEAGE };
+type VectorLimits = Pick<
+  ProtocolLimits,
+  "pagedServersMax" | "pageRowsMax" | "partedServersMax" | "serversMax" | "wholeRowsMax"
+>;
 
 /**
  * Tracks the version vectors sent over one connection. After the first request, only changed rows are sent, with a
- * digest of the whole vector. If vectors are exchanged in parts, this also applies to the first request and to the
- * supplier's vector. See section 13.3 of the protocol.
+ * digest of the whole vector. If vectors are exchanged in parts or in pages, this also applies to the first request and
+ * to the supplier's vector. See sections 13.3 and 13.10 of the protocol.
  */
 export class RememberedRuv {
   /** The consumer's vector in the last request. */
   #consumer: PartedRuv | undefined;
-  /** The supplier's latest vector. It is `undefined` unless vectors are exchanged in parts. */
+  /** The supplier's latest vector. It is `undefined` unless vectors are exchanged in parts or in pages. */
   #supplier: PartedRuv | undefined;
+  /** Whether the supplier's vector has been sent in parts, which then determine the digests. */
+  #isInParts = false;
   /** On the consumer, the supplier's rows that have not been checked yet. */
   #unchecked: WireRuvRow[] = [];
   /** On the supplier, the rows that arrived in `MovedRows` before their request. */
-  #ahead: WireRuvRow[] = [];
+  #ahead = PartedRuv.EMPTY;
+  #aheadCount = 0;
 
   /** The maximum number of rows in a vector, across all messages. */
-  readonly #serversMax: number;
+  readonly serversMax: number;
+  /** Whether the partner compares vectors by time and takes them in pages, instead of in parts. */
+  readonly isPaged: boolean;
+  /** The most rows that one message to the partner may have. */
+  readonly pageRowsMax: number;
+  readonly #wholeRowsMax: number;
 
   /** @param peer The partner's `Hello`. */
   constructor(
     private readonly sha256: Sha256,
-    limits: Pick<ProtocolLimits, "partedServersMax" | "serversMax">,
-    private readonly peer: Pick<Hello, "features" | "software">,
+    limits: VectorLimits,
+    private readonly peer: Pick<Hello, "features" | "software"> & Partial<Pick<Hello, "limits">>,
   ) {
-    this.#serversMax = serversMaxFor(limits, peer.features);
+    this.serversMax = vectorRowsMaxFor(limits, peer.features);
+    this.isPaged = peer.features.includes(VECTOR_PAGES_FEATURE);
+    this.#wholeRowsMax = limits.wholeRowsMax ?? ROWS_WHOLE_MAX;
+    const fitting = peer.limits ? Math.floor(recordsBytesMax(peer.limits) / PACKED_ROW_BYTES) : PAGE_ROWS_MAX;
+    this.pageRowsMax = Math.max(1, Math.min(limits.pageRowsMax ?? PAGE_ROWS_MAX, PAGE_ROWS_MAX, fitting));
   }
 
-  /** Returns whether the consumer should request the supplier's vector in parts before it sends `ruv`. */
+  get supplierRuv(): PartedRuv | undefined {
+    return this.#supplier;
+  }
+
+  /** The vector from which the supplier's next pages differ, or `undefined` if no vector has been exchanged. */
+  get baseRuv(): PartedRuv | undefined {
+    return this.#supplier ?? this.#consumer;
+  }
+
+  /** Remembers a vector that the supplier has sent in pages. The first one is also the base of the next request. */
+  rememberSupplier(ruv: PartedRuv): void {
+    if (this.#supplier === undefined) this.#consumer = ruv;
+    this.#supplier = ruv;
+  }
+
+  /** Returns whether the supplier sends its vector `ruv` in pages. */
+  isDueInPages(ruv: Ruv): boolean {
+    return this.isPaged && !this.#isInParts && (this.#supplier !== undefined || ruv.size > this.#wholeRowsMax);
+  }
+
+  /** Returns whether the consumer should compare its vector with the supplier's before it sends `ruv`. */
   isDueByParts(ruv: Ruv): boolean {
-    return this.#supplier === undefined && ruv.size > ROWS_WHOLE_MAX;
+    return this.#supplier === undefined && ruv.size > this.#wholeRowsMax;
   }
 
   /** Builds the consumer's `VectorParts` request. */
   partsOf(ruv: PartedRuv): VectorParts {
+    this.expectFitting(ruv);
     return { type: "vector-parts", digests: this.#partDigests(ruv) };
   }
 
   /**
    * Returns the changed rows of `ruv` for the consumer's next request.
    *
-   * @throws ProtocolError `shape` if vectors are not exchanged in parts and `ruv` has more rows than the partner
-   * supports.
+   * @throws ProtocolError `shape` if `ruv` has more rows than the partner supports.
    */
   requestFor(ruv: PartedRuv): Pick<Incremental, "rows" | "frozenDigest"> {
-    if (this.#supplier === undefined) this.expectFitting(ruv);
+    this.expectFitting(ruv);
     const known = this.#consumer;
     const frozenDigest = known && this.#digest(ruv);
     this.#consumer = ruv;
@@ -85,28 +125,31 @@ export class RememberedRuv {
 
   /** Throws a `shape` error if the vector has more rows than the partner supports. */
   expectFitting({ size }: Ruv): void {
-    if (size <= this.#serversMax) return;
+    if (size <= this.serversMax) return;
     throw new ProtocolError(
       "shape",
-      `The domain's history includes ${size} servers, but ${this.peer.software} supports only ${this.#serversMax}. Upgrade the node that runs that version.`,
+      `The domain's history includes ${size} servers, but ${this.peer.software} supports only ${this.serversMax}. Upgrade the node that runs that version. It keeps its writes, and delivers them after the upgrade.`,
       { blame: "peer" },
     );
   }
 
   /** Builds the supplier's reply to `VectorParts`, with the rows of every part that differs from the consumer's. */
   rowsOfParts({ digests }: VectorParts, ours: PartedRuv): VectorRows {
+    this.expectFitting(ours);
     const own = this.#partDigests(ours);
     const differing = Array.from({ length: RUV_PARTS }, (_, index) => !samePartDigest(own, digests, index));
     this.#consumer = ours;
     this.#supplier = ours;
+    this.#isInParts = true;
     const rows = [...rowsOfParts(ours, differing).values()].flat();
     return { type: "vector-rows", digest: this.#digest(ours), wholeParts: bitsOf(differing), rows };
   }
 
   /** Stores rows that the supplier receives before their request. Throws a `shape` error if there are too many. */
   addAhead(rows: readonly WireRuvRow[]): void {
-    this.#ahead = this.#ahead.concat(rows);
-    if (this.#ahead.length > this.#serversMax) throw tooManyRows(this.#ahead.length, this.#serversMax);
+    this.#aheadCount += rows.length;
+    if (this.#aheadCount > this.serversMax) throw tooManyRows(this.#aheadCount, this.serversMax);
+    this.#ahead = this.#ahead.with(rows.map(({ server, ...row }) => [server, row] as const));
   }
 
   /**
@@ -116,9 +159,12 @@ export class RememberedRuv {
    */
   ruvOf(request: Pick<Incremental, "rows" | "frozenDigest">, ours: PartedRuv): PartedRuv {
     const known = (request.frozenDigest && this.#consumer) || PartedRuv.EMPTY;
-    const rows = [...this.#ahead, ...request.rows].map(({ server, ...row }) => [server, row] as const);
-    this.#ahead = [];
-    this.#consumer = this.#checked(alignedRuv(known.with(rows), ours), request.frozenDigest);
+    const draft = new RuvDraft(known);
+    for (const row of packedRowsOf(this.#ahead)) draft.set(row);
+    this.#ahead = PartedRuv.EMPTY;
+    this.#aheadCount = 0;
+    const rows = request.rows.map(({ server, ...row }) => [server, row] as const);
+    this.#consumer = this.#checked(alignedRuv(draft.finish().with(rows), ours), request.frozenDigest);
     return this.#consumer;
   }
 
@@ -143,7 +189,8 @@ export class RememberedRuv {
   takeRows({ digest, wholeParts, rows }: VectorRows, ours: PartedRuv, isAnswer: boolean): void {
     const base = isAnswer ? ours : (this.#supplier ?? PartedRuv.EMPTY);
     const whole = withoutParts(base, wholeParts).with(rows.map(({ server, ...row }) => [server, row] as const));
-    // Set this before the check, because it makes `#digest` use part digests from now on.
+    // Set these before the check, because they make `#digest` use part digests from now on.
+    this.#isInParts = true;
     this.#supplier = base;
     this.#supplier = this.#checked(alignedRuv(whole, ours), digest);
     if (isAnswer) this.#consumer = this.#supplier;
@@ -157,21 +204,20 @@ export class RememberedRuv {
     return { ruv: this.#supplier ?? PartedRuv.EMPTY, rows };
   }
 
+  /** Throws a `shape` error if a vector from the partner has too many rows. */
+  expectWithinLimit({ size }: Ruv): void {
+    if (size > this.serversMax) throw tooManyRows(size, this.serversMax);
+  }
+
   #checked(ruv: PartedRuv, digest: Uint8Array | undefined): PartedRuv {
-    if (ruv.size > this.#serversMax) throw tooManyRows(ruv.size, this.#serversMax);
+    this.expectWithinLimit(ruv);
     if (digest === undefined || sameBytes(digest, this.#digest(ruv))) return ruv;
-    throw new ProtocolError(
-      "shape",
-      "The version vector's digest does not match the rows that were sent on this connection.",
-      {
-        blame: "peer",
-        retryable: true,
-      },
-    );
+    throw wrongDigest();
   }
 
   #digest(ruv: PartedRuv): Uint8Array {
-    return this.#supplier ? this.sha256(this.#partDigests(ruv)) : ruvDigest(wireRows(ruv), this.sha256);
+    if (this.#supplier === undefined) return ruvDigest(wireRows(ruv), this.sha256);
+    return this.sha256(this.#isInParts ? this.#partDigests(ruv) : ruvSummary(ruv).digest);
   }
 
   #partDigests(ruv: PartedRuv): Uint8Array {
@@ -190,18 +236,10 @@ const withoutParts = (ruv: PartedRuv, bits: Uint8Array): PartedRuv => {
 };
 
 /** Returns the rows that turn `known` into `ruv`. An all-zero row removes a server. */
-const rowsOver = (known: PartedRuv, ruv: PartedRuv): WireRuvRow[] => {
-  const moved = [...differingRows(ruv, known)].filter(([server, row]) => !sameRow(row, known.get(server) ?? NO_ROW));
-  const gone = [...differingRows(known, ruv)].filter(([server, row]) => !ruv.has(server) && !sameRow(row, NO_ROW));
-  return [...moved.map(([server, row]) => ({ server, ...row })), ...gone.map(([server]) => ({ server, ...NO_ROW }))];
-};
-
-const sameRow = (one: RuvRow, other: RuvRow): boolean =>
-  one === other ||
-  (one.seen === other.seen &&
-    one.purged === other.purged &&
-    one.lineage.at === other.lineage.at &&
-    one.lineage.hash === other.lineage.hash);
+const rowsOver = (known: PartedRuv, ruv: PartedRuv): WireRuvRow[] =>
+  Array.from(rowsTurning(known, ruv), unpackRow)
+    .filter(([server, { purged, seen }]) => seen > 0 || purged > 0 || known.has(server))
+    .map(([server, row]) => ({ server, ...row }));
 
 const bitsOf = (flags: readonly boolean[]): Uint8Array => {
   const bits = new Uint8Array(flags.length / 8);
@@ -213,6 +251,3 @@ const bitsOf = (flags: readonly boolean[]): Uint8Array => {
 
 const hasBit = (bits: Uint8Array, index: number): boolean =>
   ((bits[index >> 3] as number) & (0x80 >> (index & 7))) !== 0;
-
-const tooManyRows = (count: number, rowsMax: number): ProtocolError =>
-  new ProtocolError("shape", `The version vector has ${count} rows, but the limit is ${rowsMax}.`, { blame: "peer" });

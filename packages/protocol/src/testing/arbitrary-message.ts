@@ -1,7 +1,7 @@
 import { type DomainUuid, type ServerLag, type ServerUuid, type Uuid, uuidFromBytes } from "@concordat/crdt";
 import fc from "fast-check";
 import { anyCharacter } from "../../../../scripts/testing/any-character.js";
-import { type Cursor, type Message, UNWILLING_REASONS, type WireRuvRow } from "../messages/message.js";
+import { type Cursor, type Message, RANGE_VERDICTS, UNWILLING_REASONS, type WireRuvRow } from "../messages/message.js";
 import { encodeEntry } from "../record/encode-entry.js";
 import { PackedRecords } from "../record/packed-records.js";
 import { arbitraryEntry, indexOfServer } from "./arbitrary-entry.js";
@@ -57,10 +57,25 @@ const type = <T extends Message["type"]>(name: T) => fc.constant(name);
 
 const pull = { domainUuid: uuid<DomainUuid>(), frozenDigest: optional(bytesOf(32)), rows, cursor: optional(cursor) };
 
+const ranges = fc
+  .tuple(
+    fc.uniqueArray(
+      count.filter((bound) => bound > 0),
+      { maxLength: 5 },
+    ),
+    bytesOf(16),
+    fc.boolean(),
+  )
+  .map(([bounds, digest, isFinal]) => {
+    const sorted = bounds.toSorted((one, other) => one - other);
+    return sorted.slice(1).map((to, at) => ({ from: sorted[at] as number, to, digest, isFinal }));
+  });
+
 export const arbitraryRequest: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: type("ping") }),
   fc.record({ type: type("subscribe") }),
   fc.record({ type: type("wake") }),
+  fc.record({ type: type("vector-ranges"), ranges }),
   fc.record({ type: type("refresh"), cursor: optional(cursor) }),
   fc.record({ type: type("incremental"), ...pull }),
   fc.record({ type: type("follow"), ...pull, isQuiet: optional(fc.constant(true as const)) }),
@@ -75,6 +90,12 @@ export const arbitraryRequest: fc.Arbitrary<Message> = fc.oneof(
 export const arbitraryReply: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: type("pong"), membership: bytesOf(16) }, { requiredKeys: ["type"] }),
   fc.record({ type: type("no-changes") }),
+  fc.record({ type: type("range-verdicts"), verdicts: fc.array(fc.constantFrom(...RANGE_VERDICTS), { maxLength: 4 }) }),
+  fc.record({ type: type("row-page"), rows: fc.oneof(bytesOf(48), bytesOf(96)), digest: optional(bytesOf(16)) }),
+  fc.record({
+    type: type("server-names"),
+    names: fc.array(fc.record({ index: count, server: uuid<ServerUuid>() }), { minLength: 1, maxLength: 4 }),
+  }),
   fc.record({ type: type("changed"), domainRules: optional(bytesOf(5)) }),
   fc.record({ type: type("domain-mismatch"), domainUuid: uuid<DomainUuid>() }),
   fc.record({ type: type("refresh-required"), lags }),
@@ -117,6 +138,9 @@ export const arbitraryEitherWay: fc.Arbitrary<Message> = fc.oneof(
     ),
     rules: optional(fc.dictionary(text, fc.array(text, { maxLength: 3 }), { maxKeys: 3, noNullPrototype: true })),
     domainRules: optional(bytesOf(5)),
+    limitedBy: optional(
+      fc.record({ origin: text, serversMax: fc.integer({ min: 1 }), via: fc.array(text, { maxLength: 3 }) }),
+    ),
     site: optional(
       fc.record({
         tag: fc.stringMatching(/^[0-9a-f]{12}$/),

@@ -55,7 +55,7 @@ export interface Rollback {
 export interface ServerLimit {
   /** The number of rows. */
   readonly servers: number;
-  /** The number of rows that this node and all of its partners support. */
+  /** The number of rows that the cluster allows, and that all known nodes support. */
   readonly serversMax: number;
   /** Whether this node has stopped taking new writer UUIDs. Replication continues, without rollback protection. */
   readonly isReached: boolean;

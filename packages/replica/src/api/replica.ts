@@ -11,6 +11,7 @@ import type {
   CompactOptions,
   CompactOutcome,
   PurgeOutcome,
+  RaiseServerLimitOptions,
   VerifyOptions,
   VerifyReport,
 } from "./maintenance.js";
@@ -520,6 +521,26 @@ export interface Replica<
    * by other means. Partners then supply the changes that are newer than the backup.
    */
   renewServerUuid(): Promise<ServerUuid>;
+
+  /**
+   * Lets the version vector of the whole cluster grow to 10 million rows instead of 100,000. Every reboot after which a
+   * node writes adds a row, and the protection against rollbacks ends near the limit.
+   *
+   * This cannot be undone. Once the vector has more than 100,000 rows, version 0.5 and earlier cannot replicate with the
+   * cluster. Such a node keeps its writes, and delivers them after its upgrade.
+   *
+   * @throws ReplicaError `invalid_change` if a known node runs such a version, or a partner has not connected yet.
+   * Throws `read_only` on a site or a read-only node.
+   *
+   * @example
+   * ```ts
+   * import { memoryStorage, openReplica } from "concordat";
+   *
+   * const replica = await openReplica({ storage: memoryStorage() });
+   * await replica.raiseServerLimit();
+   * ```
+   */
+  raiseServerLimit(options?: RaiseServerLimitOptions): Promise<void>;
 
   /**
    * Purges the tombstones of entries and elements that are older than `changelogMaxAgeMs`. The replica also does this

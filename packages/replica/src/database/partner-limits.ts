@@ -1,42 +1,77 @@
-import type { Operation } from "@concordat/storage";
+import type { LimitingNode } from "@concordat/protocol";
+import type { Operation, Snapshot } from "@concordat/storage";
 import { jsonRow } from "./meta.js";
 
-export const PARTNER_LIMITS = jsonRow<readonly (readonly [origin: string, serversMax: number])[]>("partner-limits");
+/** The partners that support fewer servers than this node. Earlier versions read this row too. */
+const LOWER_LIMITS = jsonRow<readonly (readonly [origin: string, serversMax: number])[]>("partner-limits");
+
+/** The other partners, each with the node that it has reported as having a lower limit, if there is one. */
+const PARTNER_REPORTS = jsonRow<readonly (readonly [origin: string, report?: LimitingNode])[]>("partner-reports");
+
+/** What a partner's last hello said about the size of version vectors. */
+export interface PartnerLimit {
+  /** The partner's limit, if it is lower than this node's. */
+  readonly serversMax?: number | undefined;
+  readonly report?: LimitingNode | undefined;
+}
 
 /**
- * Remembers the partners that support fewer servers in a version vector than this node does. The limits are stored,
- * because a node chooses its writer UUID at startup, before any partner has connected.
+ * Remembers how many servers the partners, and the nodes behind them, support in a version vector. The limits are
+ * stored, because a node chooses its writer UUID at startup, before any partner has connected.
  */
 export class PartnerLimits {
-  readonly #serversMax: Map<string, number>;
+  readonly #byOrigin = new Map<string, PartnerLimit>();
+  #limiting: readonly LimitingNode[] | undefined;
   #isStored = true;
 
-  constructor(stored: readonly (readonly [origin: string, serversMax: number])[] = []) {
-    this.#serversMax = new Map(stored);
+  static async read(snapshot: Snapshot): Promise<PartnerLimits> {
+    const limits = new PartnerLimits();
+    for (const [origin, report] of (await PARTNER_REPORTS.read(snapshot)) ?? [])
+      limits.#byOrigin.set(origin, { report });
+    for (const [origin, serversMax] of (await LOWER_LIMITS.read(snapshot)) ?? [])
+      limits.#byOrigin.set(origin, { serversMax });
+    return limits;
   }
 
-  /** Returns the lowest limit and the partner that has it, or `undefined` if no partner has a lower limit. */
-  get lowest(): { readonly origin: string; readonly serversMax: number } | undefined {
-    const [first] = [...this.#serversMax].sort(([, one], [, other]) => one - other);
-    return first && { origin: first[0], serversMax: first[1] };
+  /** The known nodes with lower limits than this node's. The lowest come first, and the nearest among those. */
+  get limiting(): readonly LimitingNode[] {
+    this.#limiting ??= [...this.#byOrigin]
+      .flatMap(([origin, { report, serversMax }]) => (serversMax ? { origin, serversMax, via: [] } : (report ?? [])))
+      .sort((one, other) => one.serversMax - other.serversMax || one.via.length - other.via.length);
+    return this.#limiting;
   }
 
-  /** Records the limit of a partner. `undefined` means that the partner supports as many servers as this node. */
-  observe(origin: string, serversMax: number | undefined): void {
-    if (this.#serversMax.get(origin) === serversMax) return;
-    if (serversMax === undefined) this.#serversMax.delete(origin);
-    else this.#serversMax.set(origin, serversMax);
+  /** Returns whether the partner at `origin` has sent a hello since this node has known about raised limits. */
+  has(origin: string): boolean {
+    return this.#byOrigin.has(origin);
+  }
+
+  /** Records a partner's hello. `undefined` forgets the partner. */
+  observe(origin: string, limit: PartnerLimit | undefined): void {
+    if (JSON.stringify(this.#byOrigin.get(origin)) === JSON.stringify(limit)) return;
+    if (limit === undefined) this.#byOrigin.delete(origin);
+    else this.#byOrigin.set(origin, limit);
+    this.#limiting = undefined;
     this.#isStored = false;
   }
 
   /** Forgets the limit of every origin for which `isKept` returns false. */
   forget(isKept: (origin: string) => boolean): void {
-    for (const origin of this.#serversMax.keys()) if (!isKept(origin)) this.observe(origin, undefined);
+    for (const origin of this.#byOrigin.keys()) if (!isKept(origin)) this.observe(origin, undefined);
   }
 
   takeOperations(): Operation[] {
     if (this.#isStored) return [];
     this.#isStored = true;
-    return [PARTNER_LIMITS.write(this.#serversMax.size === 0 ? undefined : [...this.#serversMax])];
+    const lower: [string, number][] = [];
+    const reports: [string, LimitingNode?][] = [];
+    for (const [origin, { report, serversMax }] of this.#byOrigin) {
+      if (serversMax) lower.push([origin, serversMax]);
+      else reports.push(report ? [origin, report] : [origin]);
+    }
+    return [
+      LOWER_LIMITS.write(lower.length === 0 ? undefined : lower),
+      PARTNER_REPORTS.write(reports.length === 0 ? undefined : reports),
+    ];
   }
 }

@@ -21,6 +21,11 @@ export const nameOfRule = (kind: string, attribute: string): string => `${kind}\
 /** The key of the history settings. Released nodes pass them on as the unknown rules of an attribute. */
 export const HISTORY_RULE = nameOfRule("", "x.concordat/history");
 
+/** The key of the statement that lets the version vector grow beyond the limit of version 0.5. */
+export const SERVER_LIMIT_RULE = nameOfRule("", "x.concordat/server-limit");
+
+export const isServerLimitRaised = (rules: RuleList): boolean => rules[SERVER_LIMIT_RULE]?.[2].raised === true;
+
 const valueRow = <T>(name: string): MetaRow<T> =>
   new MetaRow<T>(
     name,
@@ -96,18 +101,19 @@ export interface RulesSource {
  * get the time 0, so that the other domain's rules win.
  *
  * The supplier's history settings are adopted at once, so that the first writes after a refresh are recorded. A node
- * brings its own settings into another domain only if its application asks for them in the option `history`.
+ * brings its own settings into another domain only if its application asks for them in the option `history`. A
+ * raised server limit is adopted at once too, and is never brought into another domain.
  */
 export const carryRules = async (from: RuledDatabase, source: RulesSource): Promise<Operation[]> => {
   const { domainUuid, rules, store } = from;
   const option = await DECLARED_HISTORY.read(store);
-  const brought = Object.entries(rules).filter(([name]) => name !== HISTORY_RULE || (option && !source.isSite));
+  const brought = Object.entries(rules).filter(([name]) =>
+    name === HISTORY_RULE ? option && !source.isSite : name !== SERVER_LIMIT_RULE,
+  );
   const yielding = Object.fromEntries(brought.map(([name, [, ...rest]]) => [name, [0, ...rest] as const]));
-  const history = source.rules[HISTORY_RULE];
+  const adopted = Object.entries(source.rules).filter(([name]) => name === HISTORY_RULE || name === SERVER_LIMIT_RULE);
   return [
-    RULES.write(
-      withLaterRules(source.domainUuid === domainUuid ? rules : yielding, history ? { [HISTORY_RULE]: history } : {}),
-    ),
+    RULES.write(withLaterRules(source.domainUuid === domainUuid ? rules : yielding, Object.fromEntries(adopted))),
     DECLARED_HISTORY.write(option),
     ...(await Promise.all(Object.values(DECLARED).map(async (row) => row.write(await row.read(store))))),
   ];

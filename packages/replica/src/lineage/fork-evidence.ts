@@ -1,7 +1,7 @@
-import { type ChangeId, differingRows, type Ruv, type RuvRow, type ServerUuid } from "@concordat/crdt";
+import type { ChangeId, Ruv, RuvRow, ServerUuid } from "@concordat/crdt";
 import type { ForkEvidence } from "../api/pull-outcome.js";
 import type { Database } from "../database/database.js";
-import { isWriterOf } from "../database/writer-uuid.js";
+import { differingRowsOfNode } from "../database/writer-uuid.js";
 import { ownHistoryOf } from "./own-history.js";
 
 /*
@@ -31,8 +31,8 @@ export const compareHistories = async (database: Database, theirs: Ruv): Promise
   const { latestWriter, serverUuid, state, withdrawn } = database;
   // Equal rows cannot show a fork. The latest writer is compared anyway, to learn how far the partner agrees.
   const writers = new Set([latestWriter]);
-  for (const [server] of differingRows(theirs, state.ruv))
-    if (isWriterOf(serverUuid, server) && !withdrawn.has(server)) writers.add(server);
+  for (const [server] of differingRowsOfNode(theirs, state.ruv, serverUuid))
+    if (!withdrawn.has(server)) writers.add(server);
   const forked: [ServerUuid, RuvRow][] = [];
   let agreedMicros = 0;
   for (const writer of writers) {

@@ -1,16 +1,9 @@
-import {
-  differingRows,
-  type EntryState,
-  newestChangesByServer,
-  type Ruv,
-  type ServerUuid,
-  seenIn,
-} from "@concordat/crdt";
+import { type EntryState, newestChangesByServer, type Ruv, type ServerUuid, seenIn } from "@concordat/crdt";
 import type { Rollback } from "../api/replica-status.js";
 import type { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
 import type { ReplicaContext } from "../database/replica-context.js";
-import { isWriterOf } from "../database/writer-uuid.js";
+import { differingRowsOfNode } from "../database/writer-uuid.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { localTimeText } from "../runtime/local-time.js";
 import { KEEPABLE_WRITER } from "./writer-budget.js";
@@ -53,8 +46,8 @@ export class Rollbacks {
     const { serverUuid, state, withdrawn, writerUuid } = database;
     const ours = seenIn(state.ruv);
     const isFirst = this.#noticed === undefined;
-    for (const [writer, { seen }] of differingRows(theirs, state.ruv)) {
-      const isFormerWriter = writer !== writerUuid && isWriterOf(serverUuid, writer) && !withdrawn.has(writer);
+    for (const [writer, { seen }] of differingRowsOfNode(theirs, state.ruv, serverUuid)) {
+      const isFormerWriter = writer !== writerUuid && !withdrawn.has(writer);
       if (isFormerWriter && seen > ours(writer))
         this.observeLost(origin, writer, { afterMicros: ours(writer), throughMicros: seen });
     }

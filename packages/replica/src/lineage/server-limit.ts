@@ -1,7 +1,16 @@
-import { FEATURES, type ProtocolLimits, serversMaxFor } from "@concordat/protocol";
+import {
+  FEATURES,
+  type Hello,
+  type LimitingNode,
+  type ProtocolLimits,
+  serversMaxFor,
+  vectorRowsMaxFor,
+} from "@concordat/protocol";
+import { ReplicaError } from "../api/replica-error.js";
 import type { ServerLimit } from "../api/replica-status.js";
 import type { Database } from "../database/database.js";
 import type { ReplicaContext } from "../database/replica-context.js";
+import { isServerLimitRaised, type RuleList } from "../database/rule-list.js";
 
 /**
  * Thresholds, as fractions of the number of servers that a version vector can hold.
@@ -14,35 +23,119 @@ const WARNING_FRACTION = 0.25;
 const SITE_FRACTION = 0.5;
 const FULL_NODE_FRACTION = 0.8;
 
+/** A report that has passed this many nodes is not passed on, so that it always fits into a hello. */
+const REPORT_HOPS_MAX = 64;
+/** The number of nodes that an error lists by name. */
+const NODES_NAMED_MAX = 5;
+
+/** Whether a remedy names a command of the daemon or a method of the library. */
+type RemedyStyle = "commands" | "calls";
+
+/**
+ * Returns how many servers a database with these `rules` may know after a stream from a partner with these `features`.
+ * Until an administrator raises the limit, it is the one that version 0.5 supports.
+ */
+export const adoptedServersMax = (rules: RuleList, limits: ProtocolLimits, features: readonly string[]): number =>
+  isServerLimitRaised(rules) ? vectorRowsMaxFor(limits, features) : serversMaxFor(limits, features);
+
 /** Returns how close the version vector is to its size limit, or `undefined` while the limit is far away. */
-export const serverLimitOf = (database: Database, limits: ProtocolLimits): ServerLimit | undefined => {
-  const partner = database.partnerLimits.lowest;
-  const serversMax = partner?.serversMax ?? serversMaxFor(limits, FEATURES);
+export const serverLimitOf = (
+  database: Database,
+  limits: ProtocolLimits,
+  style: RemedyStyle = "calls",
+): ServerLimit | undefined => {
   const servers = database.state.ruv.size;
+  const isRaised = isServerLimitRaised(database.rules);
+  const ownMax = adoptedServersMax(database.rules, limits, FEATURES);
+  // Once a raised vector has outgrown a node, that node is rejected until its upgrade, so holding back helps nobody.
+  const limiting = database.partnerLimits.limiting.find(({ serversMax }) => !isRaised || serversMax >= servers);
+  const serversMax = Math.min(limiting?.serversMax ?? ownMax, ownMax);
   if (servers < serversMax * WARNING_FRACTION) return undefined;
   const protectedUntil = Math.floor(serversMax * (database.site ? SITE_FRACTION : FULL_NODE_FRACTION));
   const isReached = servers >= protectedUntil;
-  const supporter = partner ? `${partner.origin} supports` : "Concordat supports";
+  const supporter = limiting ? `${limiting.origin} supports` : isRaised ? "Concordat supports" : "this cluster allows";
   const size = `The version vector has ${servers} of the ${serversMax} rows that ${supporter}.`;
   const consequence = isReached
     ? "This node no longer takes a new writer UUID after a reboot, so a rollback of its disk can lose writes."
     : `At ${protectedUntil} rows, this node stops taking a new writer UUID after a reboot, and a rollback of its disk can then lose writes.`;
-  const remedy = partner
-    ? `Upgrade Concordat on ${partner.origin}.`
-    : isReached
-      ? "Do not roll back or copy this node's disk. Restore a Concordat backup instead."
-      : "Each node adds a row when it writes after a reboot, and in some deployments after every restart. Restart the nodes less often.";
+  const raise = `${style === "commands" ? "run `concordat raise-server-limit`" : "call raiseServerLimit()"} on a full node`;
+  const upgrade = limiting && `Upgrade Concordat on ${limiting.origin}.`;
+  const remedy = isRaised
+    ? (upgrade ?? (isReached ? AVOID_ROLLBACKS : RESTART_LESS))
+    : upgrade
+      ? `${upgrade} Then ${raise}.`
+      : `To allow ${vectorRowsMaxFor(limits, FEATURES)} rows, ${raise}.`;
   return { servers, serversMax, isReached, message: `${size} ${consequence}`, remedy };
+};
+
+const AVOID_ROLLBACKS = "Do not roll back or copy this node's disk. Restore a Concordat backup instead.";
+const RESTART_LESS =
+  "Each node adds a row when it writes after a reboot, and in some deployments after every restart. Restart the nodes less often.";
+
+/**
+ * Records what a partner's hello says about the limits of the partner and of the nodes behind it. Returns whether that
+ * changes what this node reports in its own hellos.
+ *
+ * @param isSite whether the partner is a site. A site only repeats what its full nodes have told it.
+ */
+export const observePartnerLimit = (
+  database: Database,
+  limits: ProtocolLimits,
+  { hello, isSite, origin }: { readonly hello: Hello; readonly isSite: boolean; readonly origin: string },
+): boolean => {
+  const before = JSON.stringify(limitToReport(database));
+  const serversMax = vectorRowsMaxFor(limits, hello.features);
+  const isReported =
+    !isSite && hello.domainUuid === database.domainUuid && !hello.limitedBy?.via.includes(database.serverUuid);
+  const report = isReported ? hello.limitedBy : undefined;
+  database.partnerLimits.observe(origin, serversMax < vectorRowsMaxFor(limits, FEATURES) ? { serversMax } : { report });
+  return JSON.stringify(limitToReport(database)) !== before;
+};
+
+/** Returns the node with the lowest limit that a full node knows of, for its hellos. */
+export const limitToReport = ({ partnerLimits, serverUuid, site }: Database): LimitingNode | undefined => {
+  const [lowest] = partnerLimits.limiting;
+  if (site || lowest === undefined || lowest.via.length >= REPORT_HOPS_MAX) return undefined;
+  return { ...lowest, via: [...lowest.via, serverUuid] };
+};
+
+/**
+ * Checks that every known node could follow a version vector beyond the limit of version 0.5.
+ *
+ * @param partners the origins of this node's partners.
+ * @throws ReplicaError `invalid_change`.
+ */
+export const expectRaisable = ({ partnerLimits }: Database, partners: readonly string[], style: RemedyStyle): void => {
+  const older = [...new Set(partnerLimits.limiting.map(({ origin }) => origin))];
+  const unknown = partners.filter((origin) => !partnerLimits.has(origin));
+  if (older.length + unknown.length === 0) return;
+  const reasons = [
+    older.length > 0 && `Upgrade Concordat on these nodes first: ${namesOf(older)}.`,
+    unknown.length > 0 &&
+      `Wait until these partners have connected, because their versions are unknown: ${namesOf(unknown)}.`,
+  ];
+  const force = style === "commands" ? "add --force" : "pass force: true";
+  throw new ReplicaError(
+    "invalid_change",
+    `The server limit was not raised, because some nodes might then be unable to replicate. ${reasons.filter(Boolean).join(" ")} To raise the limit anyway, ${force}.`,
+  );
+};
+
+const namesOf = (origins: readonly string[]): string => {
+  const more = origins.length - NODES_NAMED_MAX;
+  return `${origins.slice(0, NODES_NAMED_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 };
 
 /** Logs one warning when the version vector approaches its size limit, and another when protection ends. */
 export class ServerLimitWarnings {
   #logged: ServerLimit | undefined;
 
-  constructor(private readonly context: Pick<ReplicaContext, "limits" | "log">) {}
+  constructor(
+    private readonly context: Pick<ReplicaContext, "limits" | "log"> & { readonly remedies?: RemedyStyle | undefined },
+  ) {}
 
   check(database: Database): void {
-    const limit = serverLimitOf(database, this.context.limits);
+    const limit = serverLimitOf(database, this.context.limits, this.context.remedies);
     const isNews = limit?.isReached !== this.#logged?.isReached;
     this.#logged = limit;
     if (limit === undefined || !isNews) return;

@@ -16,10 +16,12 @@ import {
   type Declared,
   HISTORY_RULE,
   isSameRules,
+  isServerLimitRaised,
   lengthProblem,
   nameOfRule,
   type RuleList,
   receivedRules,
+  SERVER_LIMIT_RULE,
   withLaterRules,
 } from "../database/rule-list.js";
 import { retryDelayMs } from "../runtime/retry-delay.js";
@@ -165,6 +167,14 @@ export class SchemaInForce {
       const problem = lengthProblem(stated, database.rules);
       if (problem) throw new ReplicaError("invalid_argument", `Cannot change the history settings. ${problem}`);
       return this.#keep(database, stated);
+    });
+  }
+
+  /** Publishes to the domain that its version vector may grow beyond the limit of version 0.5. */
+  stateRaisedServerLimit(): Promise<void> {
+    return this.#change(async (database) => {
+      if (isServerLimitRaised(database.rules)) return;
+      await this.#keep(database, this.#withStatement(database, SERVER_LIMIT_RULE, { raised: true }));
     });
   }
 

@@ -1,8 +1,9 @@
 import {
   newestChangesByServer,
-  type Ruv,
+  newestSeen,
+  PACKED_ROW_BYTES,
+  type PartedRuv,
   type ServerUuid,
-  seenIn,
   UUID_BYTES,
   type Uuid,
   uuidToBytes,
@@ -12,10 +13,12 @@ import {
   type Cursor,
   ENTRY_UUID_OFFSET,
   type EntryLimits,
+  encodeEntry,
   mergedEntryBytesMax,
-  type PackedRecords,
+  PAGE_ROWS_MAX,
+  PackedRecords,
   ProtocolError,
-  readStream,
+  readEntry,
   refuseFalsePlace,
   type ValidatedEntry,
   validateEntries,
@@ -33,12 +36,14 @@ import type { BulkRows } from "../reindex/bulk-rows.js";
 import type { SchemaInForce } from "../reindex/schema-in-force.js";
 import { mergedParts, mergeStates } from "../replication/consumer/apply-entries.js";
 import type { BegunStream } from "../replication/consumer/pull-request.js";
+import { claimedByIndex, streamSteps } from "../replication/consumer/received-stream.js";
 import { ReceivedEntry } from "../replication/consumer/step-group.js";
 import type { LinkedContext } from "../replication/link/partner-links.js";
 import type { Session } from "../replication/session/session.js";
 import { PauseForReaders } from "../runtime/pause-for-readers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { purgeOperations } from "../view/derived-rows.js";
+import { appendRows, canResume, serversFrom, stageFinalRows } from "./copied-rows.js";
 import type { ReplacingContext } from "./replacement-lock.js";
 
 export interface RefreshCopyContext extends ReplacingContext, LinkedContext {
@@ -73,30 +78,40 @@ export class RefreshCopy {
   readonly #pause: PauseForReaders;
 
   /**
-   * Starts a copy of `supplier`, or resumes an unfinished one. Resuming requires that the copy's server table is a
-   * prefix of the supplier's. The supplier must also have purged nothing since, because the stream would not say what
-   * to remove.
+   * Starts a copy of `supplier`, or resumes an unfinished one, and stores the supplier's version vector.
+   *
+   * @param isTranslated whether the stream lacks the supplier's whole server table. The copy then has a table of its
+   * own, and cannot be resumed.
    */
   static async open(
     context: RefreshCopyContext,
     begin: BegunStream,
-    supplier: ServerUuid,
+    { isTranslated, supplier }: { readonly isTranslated: boolean; readonly supplier: ServerUuid },
     unfinished: Database | undefined,
   ): Promise<RefreshCopy> {
-    if (unfinished === undefined) return new RefreshCopy(context, begin, await context.staging.begin(begin, supplier));
+    const rowsMax = context.limits.pageRowsMax ?? PAGE_ROWS_MAX;
+    if (unfinished === undefined) {
+      const servers = isTranslated ? begin.ruv.keys() : serversFrom(begin.servers, 0);
+      const first = await appendRows(
+        await context.staging.begin(begin.domainUuid, supplier),
+        servers,
+        begin.ruv,
+        rowsMax,
+      );
+      return new RefreshCopy(context, begin, first, isTranslated);
+    }
     const { state, store, table } = unfinished;
-    const isSamePurged = begin.rows.every(({ server, purged }) => purged === (state.ruv.get(server)?.purged ?? 0));
-    if (!isSamePurged || table.slice().some((server, index) => begin.servers[index] !== server)) {
+    if (!canResume({ table, ruv: state.ruv }, begin)) {
       await context.staging.discard();
       const message =
         "The partner's database has changed since the interrupted copy began. The next attempt starts a new copy.";
       throw new ProtocolError("stream_digest", message, { blame: "peer", retryable: true });
     }
-    for (const server of begin.servers) table.indexOf(server);
-    const first = new CommitBuilder(unfinished);
+    const added = serversFrom(begin.servers, table.length);
+    const first = await appendRows(new CommitBuilder(unfinished), added, begin.ruv, rowsMax);
     // The index rows may be marked as complete, but they will not cover the entries that arrive now.
     first.addOperations([ROWS_DESCRIPTION.write(undefined)]);
-    return new RefreshCopy(context, begin, first, await lastEntryOf(store));
+    return new RefreshCopy(context, begin, first, isTranslated, await lastEntryOf(store));
   }
 
   /** @param lastUuid the greatest UUID that an earlier attempt has stored. It may lie beyond the cursor. */
@@ -104,6 +119,7 @@ export class RefreshCopy {
     private readonly context: RefreshCopyContext,
     private readonly begin: BegunStream,
     first: CommitBuilder,
+    private readonly isTranslated: boolean,
     lastUuid?: Uuid,
   ) {
     this.database = first.database;
@@ -123,13 +139,13 @@ export class RefreshCopy {
     const { begin, context } = this;
     const { entryLimits, onProgress, partner, schema, signal } = context;
     const estimates = { entriesEstimate: begin.estimate.entries, bytesEstimate: begin.estimate.bytes };
-    const claimedMicros = begin.servers.map(seenIn(begin.ruv));
+    const claimedMicrosAt = claimedByIndex(begin, begin.ruv);
     let [entries, bytes] = [0, 0];
     let cursor: Cursor | undefined;
     onProgress({ origin: partner.origin, entries, bytes, ...estimates }, true);
-    for await (const { chunk, end } of readStream({ ...session, begin, hashes: context })) {
+    for await (const { chunk, end } of streamSteps(session, begin, context)) {
       if (chunk) {
-        await this.#write(chunk, { ...entryLimits(), claimedMicros });
+        await this.#write(chunk, { ...entryLimits(), claimedMicrosAt });
         bytes += chunk.records.bytes.length;
         entries += chunk.records.length;
         session.conversation.release(chunk);
@@ -152,19 +168,25 @@ export class RefreshCopy {
    * @throws ProtocolError if the chunk is invalid, in which case nothing of it is stored.
    * @throws StorageError if an earlier commit has failed.
    */
-  async #write({ records, cursor }: Chunk, limits: EntryLimits): Promise<void> {
+  async #write({ records: received, cursor }: Chunk, limits: EntryLimits): Promise<void> {
     const headers: ValidatedEntry[] = [];
-    while (headers.length < records.length) {
+    const translated: Uint8Array[] = [];
+    while (headers.length < received.length) {
       if (headers.length > 0) await this.#pause.take(this.context.clock, this.context.signal);
-      const some = records.slice(headers.length, headers.length + REPLICA_LIMITS.entriesCheckedTogether);
+      const some = received.slice(headers.length, headers.length + REPLICA_LIMITS.entriesCheckedTogether);
       const validated = validateEntries(some, this.begin.servers, limits);
       headers.push(...validated);
-      this.#index?.addRecords(this.database, some, validated);
+      const stored = this.isTranslated ? this.#translate(some) : some;
+      if (this.isTranslated) translated.push(...stored);
+      this.#index?.addRecords(this.database, stored, validated);
     }
+    const records = this.isTranslated ? PackedRecords.of(translated) : received;
     this.#hasEarly ||= headers.some(({ isEarly }) => isEarly);
     if (!this.#isBeyondStored(records)) return this.#merge(records, cursor);
     if (this.#chunks >= chunksMax(this.#pause)) await this.#committing;
-    if (this.#bytes >= REPLICA_LIMITS.copiedBytesOpenMax) await this.#reopen();
+    // Reopening reads the version vector again, which must not take longer than copying the entries in between.
+    const rowBytes = this.database.state.ruv.size * PACKED_ROW_BYTES;
+    if (this.#bytes >= Math.max(REPLICA_LIMITS.copiedBytesOpenMax, rowBytes)) await this.#reopen();
     const derived = this.#derivedOf(records, headers);
     // Nothing may await or throw until the cursor is staged, because a finishing commit starts the next one with
     // whatever is staged.
@@ -185,6 +207,14 @@ export class RefreshCopy {
     await this.#index?.flushIfFull(this.database.store);
   }
 
+  /** Encodes validated records again, with the indexes of the copy's own server table. */
+  #translate(records: PackedRecords): PackedRecords {
+    const { indexOf } = this.database.table;
+    return PackedRecords.of(
+      Array.from(records, (record) => encodeEntry(readEntry(record, this.begin.servers), indexOf)),
+    );
+  }
+
   #isBeyondStored(records: PackedRecords): boolean {
     let isBeyond = true;
     for (const record of records) {
@@ -202,7 +232,7 @@ export class RefreshCopy {
     await this.#index?.settled();
     this.#index = undefined;
     const batch = new WriteBatch(this.database, mergedEntryBytesMax(this.context.limits));
-    const states = mergedParts(Array.from(records, (record) => new ReceivedEntry(record, this.begin.servers, 0)));
+    const states = mergedParts(Array.from(records, (record) => new ReceivedEntry(record, this.database.table, 0)));
     for (const state of states) {
       refuseFalsePlace(state);
       for (const [server, ts] of newestChangesByServer(state)) batch.builder.trackUncovered(server, ts);
@@ -239,13 +269,11 @@ export class RefreshCopy {
     this.#committing?.catch(() => undefined);
   }
 
-  /** Makes the last commit, which stores the version vector, and then switches the replica to the copy. */
-  async finish(rows: Ruv, cursor: Cursor, identity: readonly Operation[]): Promise<void> {
+  /** Makes the last commit, which completes the version vector, and then switches the replica to the copy. */
+  async finish(rows: PartedRuv, cursor: Cursor, identity: readonly Operation[]): Promise<void> {
     const builder = new CommitBuilder(this.database);
-    for (const [server, row] of rows) {
-      builder.setRow(server, row);
-      builder.raiseClock(row.seen);
-    }
+    stageFinalRows(builder, rows);
+    builder.raiseClock(newestSeen(rows));
     // An empty copy keeps an empty feed, so that it looks like a new node and cannot replace another node's data.
     if (this.database.storedEntries > 0) builder.beginFeed();
     if (this.#hasEarly) builder.setUnclaimed(new Set([cursor.server]));

@@ -1,5 +1,5 @@
 // A site costs its full node nothing unless something in its areas changes. See section 13.9 of the protocol.
-import type { Uuid } from "@concordat/crdt";
+import { PACKED_ROW_BYTES, type Uuid } from "@concordat/crdt";
 import {
   type Channel,
   type Conversation,
@@ -18,7 +18,7 @@ import { Gate } from "../testing/gate.js";
 import { becomes, eventually, statusOf } from "../testing/links.js";
 import { openShops } from "../testing/shops.js";
 import { give, rightsOf } from "../testing/sites.js";
-import { dial, partner, refreshFrom, type TestNode } from "../testing/test-topology.js";
+import { dial, originOf, partner, refreshFrom, type TestNode } from "../testing/test-topology.js";
 import { held, observed, withoutFeatures, wrapped } from "../testing/wire.js";
 import { domainRules, memberLinksOf } from "../tool-calls.js";
 
@@ -78,7 +78,7 @@ test("a site does not lag because its full node has shown it changes in other ar
   const { hq, north, pass } = await linkedShops();
   await hq.replica.create({ area: "south" });
   // Only the connection on which the full node pulls is new, and its first request has the whole version vector.
-  await hq.replica.reconnectPartner(north.origin);
+  hq.replica.reconnectPartner(originOf(north));
   await pass(1_000);
   await pass(1_000);
   expect(statusOf(north).lag).toMatchObject({ seconds: 0 });
@@ -91,7 +91,7 @@ test("heartbeats carry no version vector rows, and keep both links current", asy
     await pass(REPLICA_LIMITS.subscribeHeartbeatMs);
   }
   expect(new Set(messages.map(({ type }) => type))).toEqual(new Set(["pong", "follow", "subscribe"]));
-  expect(messages.flatMap((message) => ("rows" in message ? message.rows : []))).toEqual([]);
+  expect(messages.filter((message) => "rows" in message && message.rows.length > 0)).toEqual([]);
   for (const node of [hq, north])
     expect(statusOf(node)).toMatchObject({ state: "in-sync", lastPullAtMicros: node.clock.micros });
 
@@ -191,6 +191,11 @@ test("a resting site needs no new copy when a late deletion in another area is p
   expect(north.replica.serverUuid).toBe(serverUuid);
 });
 
+const rowsIn = (message: Message): number => {
+  if (message.type === "row-page") return message.rows.length / PACKED_ROW_BYTES;
+  return "rows" in message ? message.rows.length : 0;
+};
+
 /** Links the shops, and then lets 70 other writers write in an area that `north` does not read. */
 const busyShops = async () => {
   const shops = await linkedShops();
@@ -212,7 +217,7 @@ const busyShops = async () => {
   for (let count = 0; count < 2; count += 1) await sell();
   await writeElsewhere();
   messages.length = 0;
-  const rowsSent = (): number => messages.flatMap((message) => ("rows" in message ? message.rows : [])).length;
+  const rowsSent = (): number => messages.reduce((count, message) => count + rowsIn(message), 0);
   return { ...shops, rowsSent, sell };
 };
 

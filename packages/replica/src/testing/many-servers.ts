@@ -5,14 +5,19 @@ import { ruvRowBytes } from "../database/rows.js";
 import { rawRows } from "./raw-rows.js";
 import { restart, type TestNode } from "./test-topology.js";
 
-/** Adds `count` former servers to a database's version vector, without any entries. */
-export const addGoneServers = async (node: TestNode, count: number): Promise<void> => {
+/** Adds `count` former servers to a database's version vector, without any entries. They wrote `everyMicros` apart. */
+export const addGoneServers = async (node: TestNode, count: number, everyMicros = 1): Promise<void> => {
   await node.replica.close();
-  await writeRows(node.options.storage, count, node.clock.micros - 1_000_000_000);
+  await writeRows(
+    node.options.storage,
+    count,
+    node.clock.micros - 1_000_000_000 - (everyMicros - 1) * count,
+    everyMicros,
+  );
   await restart(node);
 };
 
-const writeRows = async (storage: Storage, count: number, sinceMicros: number): Promise<void> => {
+const writeRows = async (storage: Storage, count: number, sinceMicros: number, everyMicros: number): Promise<void> => {
   const store = await storage.openStore((await storage.open()) ?? "");
   const last = (await rawRows(store)).r.at(-1);
   const first = last ? numberOfKey(last.key) + 1 : 0;
@@ -20,7 +25,7 @@ const writeRows = async (storage: Storage, count: number, sinceMicros: number): 
     const bytes = new Uint8Array(16);
     new DataView(bytes.buffer).setUint32(0, Math.imul(first + index, 0x9e3779b1));
     new DataView(bytes.buffer).setUint32(12, first + index);
-    const row = { seen: sinceMicros + index, purged: 0, lineage: NO_LINEAGE };
+    const row = { seen: sinceMicros + index * everyMicros, purged: 0, lineage: NO_LINEAGE };
     return { key: ruvKey(first + index), value: ruvRowBytes(randomUuid<ServerUuid>(bytes), row) };
   });
   await store.commit({ operations });

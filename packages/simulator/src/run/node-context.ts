@@ -6,6 +6,9 @@ import { restartSoon } from "./disk-failures.js";
 import { SETTINGS } from "./settings.js";
 import type { World } from "./world.js";
 
+/** `partedServersMax` only decides the format of backups here, because `serversMax` still allows 1,000 rows. */
+const PAGING_LIMITS = { wholeRowsMax: 1, pageRowsMax: 3, partedServersMax: 2 };
+
 /** Returns the context through which a node reads the settings of its world, and reports what happens to it. */
 export const nodeContext = (world: World): NodeContext => ({
   seed: world.plan.seed,
@@ -25,7 +28,11 @@ export const nodeContext = (world: World): NodeContext => ({
     writerBudget: world.plan.writerBudget,
     clockSkewMaxMs: world.clockSkewMaxMs,
     changelogMaxAgeMs: world.plan.changelogMaxAgeMs,
-    limits: { ...DEFAULT_LIMITS, entryBytesMax: world.plan.entryBytesMax ?? DEFAULT_LIMITS.entryBytesMax },
+    limits: {
+      ...DEFAULT_LIMITS,
+      entryBytesMax: world.plan.entryBytesMax ?? DEFAULT_LIMITS.entryBytesMax,
+      ...(world.plan.pagesVectors && PAGING_LIMITS),
+    },
     chunk: { entriesMax: world.plan.chunkEntriesMax, bytesMax: SETTINGS.chunkBytesMax },
   }),
   onStarted: (started) => {

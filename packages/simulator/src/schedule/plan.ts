@@ -33,6 +33,8 @@ export interface Plan {
   readonly memorySnapshots?: boolean;
   /** A budget of writers that is small enough for nodes to use it up. If it is absent, the replica's default applies. */
   readonly writerBudget?: number;
+  /** Whether even the smallest version vectors are compared by time, sent in pages and summarized in backups. */
+  readonly pagesVectors?: boolean;
   /** Whether the nodes record history. */
   readonly history?: boolean;
 }
@@ -68,6 +70,10 @@ const MEMORY_SNAPSHOTS_SHARE = 0.2;
 
 /** A node uses up this budget with its first write after a reboot. */
 const SMALL_WRITER_BUDGET = 2;
+/** The share of seeds that treat their few version vector rows as a large cluster treats millions. */
+const PAGED_VECTORS_SHARE = 0.6;
+/** Larger clusters reach the default thresholds, and would need too many of the tiny pages. */
+const PAGING_NODES_MAX = 40;
 
 /** The values of `changelog_max_age` that are short enough for a purge to happen within a run. */
 const SHORT_AGES_MS = [10_000, 30_000, 120_000] as const;
@@ -89,6 +95,7 @@ export const drawPlan = (options: PlanOptions, random: SeededRandom): Plan => {
     ...topology,
     memorySnapshots,
     ...(SeededRandom.of(seed, 41).chance(memorySnapshots ? 0.3 : 0.1) && { writerBudget: SMALL_WRITER_BUDGET }),
+    pagesVectors: nodes <= PAGING_NODES_MAX && SeededRandom.of(seed, 31).chance(PAGED_VECTORS_SHARE),
     callers: faults === "none" ? [] : drawCallers(nodes, topology.edges, SeededRandom.of(seed, 8)),
     // The faults are drawn from a separate generator, so that adding a fault class leaves the rest of a plan unchanged.
     faults: drawnFaults,

@@ -1,4 +1,4 @@
-import { type EntryState, type Uuid, withoutMarks } from "@concordat/crdt";
+import { type EntryState, type PartedRuv, type Uuid, withoutMarks } from "@concordat/crdt";
 import {
   DIGEST_ENTRIES_MAX,
   DIGEST_RANGES_MAX,
@@ -6,7 +6,6 @@ import {
   type DigestEntry,
   type DigestRange,
   type Digests,
-  wireRows,
 } from "@concordat/protocol";
 import type { Snapshot } from "@concordat/storage";
 import type { CreateHash, Hash } from "../../api/ports.js";
@@ -18,6 +17,12 @@ import { stateOf } from "../../database/stored-state.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { digestEntryOf, entryDigest, truncatedDigest } from "./entry-digest.js";
 
+interface DigestAnswer {
+  readonly answer: Omit<Digests, "rows">;
+  /** The version vector at the time when the entries were read. It is absent if the answer has ranges. */
+  readonly ruv?: PartedRuv;
+}
+
 /**
  * Answers a `Digest` request from one snapshot, with a bounded amount of work. See section 13.6 of the protocol.
  *
@@ -28,23 +33,23 @@ export const answerDigest = (
   request: Digest,
   createHash: CreateHash,
   isLasting: boolean,
-): Promise<Digests> =>
+): Promise<DigestAnswer> =>
   withStatedSnapshot(database, async ({ snapshot, ruv }) => {
     if (request.entriesPerRange > 0) {
       const states = statesBetween(database, snapshot, request, isLasting);
       const { ranges, more } = await digestRanges(states, request.entriesPerRange, createHash, BOUND);
-      return { type: "digests", ranges, entries: [], rows: [], more };
+      return { answer: { type: "digests", ranges, entries: [], more } };
     }
     const entries: DigestEntry[] = [];
-    const answer = { type: "digests", ranges: [], entries, rows: wireRows(ruv) } as const;
+    const answer = { type: "digests", ranges: [], entries } as const;
     let total = 0;
     for await (const { state, bytes } of statesBetween(database, snapshot, request, false)) {
       if (entries.length >= DIGEST_ENTRIES_MAX || total >= REPLICA_LIMITS.pageBytesMax)
-        return { ...answer, more: true };
+        return { answer: { ...answer, more: true }, ruv };
       entries.push(digestEntryOf(state, createHash, isLasting));
       total += bytes;
     }
-    return { ...answer, more: false };
+    return { answer: { ...answer, more: false }, ruv };
   });
 
 const BOUND = {

@@ -1,10 +1,13 @@
-import { type EntryState, sameBytes, UUID_BYTES, type Uuid, uuidFromBytes } from "@concordat/crdt";
+import { type EntryState, type Ruv, sameBytes, UUID_BYTES, type Uuid, uuidFromBytes } from "@concordat/crdt";
 import {
   type Conversation,
+  compareVectors,
   type Digest,
   type DigestRange,
   type Digests,
   ProtocolError,
+  type RememberedRuv,
+  receiveVectorPages,
   ruvOfRows,
   unexpectedReply,
 } from "@concordat/protocol";
@@ -19,6 +22,7 @@ import { explainDifference, sameDigest } from "./explain-difference.js";
 
 interface CompareContext extends ReplicaContext {
   readonly conversation: Conversation<"consumer">;
+  readonly remembered: RememberedRuv;
   /** Whether both sides hash only the data that a purge would leave. */
   readonly isLasting: boolean;
   readonly differencesMax: number;
@@ -106,10 +110,12 @@ export class EntryComparison {
   }
 
   async #lookAt(uuid: Uuid): Promise<Difference | undefined> {
-    const { createHash, isLasting } = this.context;
+    const { conversation, createHash, isLasting, remembered } = this.context;
     const range = { after: uuidBefore(uuid), through: uuid };
-    const { entries, rows } = await this.#ask({ ...range, entriesPerRange: 0 });
-    const there = { entry: entries.find((entry) => entry.uuid === uuid), ruv: ruvOfRows(rows) };
+    const ours = this.context.database().state.ruv;
+    if (remembered.isPaged && remembered.isDueByParts(ours)) await compareVectors(conversation, remembered, ours);
+    const { entries, ruv: theirs } = await this.#ask({ ...range, entriesPerRange: 0 });
+    const there = { entry: entries.find((entry) => entry.uuid === uuid), ruv: theirs };
     const database = this.context.database();
     return withStatedSnapshot(database, async ({ snapshot, ruv }) => {
       let state: EntryState | undefined;
@@ -136,11 +142,16 @@ export class EntryComparison {
     if (!isAtEnd) yield { after, through: range.through, count: 0, digest: new Uint8Array(0) };
   }
 
-  async #ask(request: Omit<Digest, "type">): Promise<Digests> {
-    const { conversation } = this.context;
+  async #ask(request: Omit<Digest, "type">): Promise<Digests & { readonly ruv: Ruv }> {
+    const { conversation, database, remembered } = this.context;
     await conversation.send({ type: "digest", ...request });
-    const reply = await conversation.receive();
-    if (reply?.type === "digests") return reply;
+    const first = await conversation.receive();
+    const paged =
+      first?.type === "row-page"
+        ? await receiveVectorPages(conversation, remembered, first, database().state.ruv)
+        : undefined;
+    const reply = paged ? await conversation.receive() : first;
+    if (reply?.type === "digests") return { ...reply, ruv: paged?.ruv ?? ruvOfRows(reply.rows) };
     throw unexpectedReply(reply?.type, "a digest request");
   }
 }

@@ -18,12 +18,18 @@ export const compareWith = (
   { differencesMax = DIFFERENCES_MAX_DEFAULT, onProgress, signal }: CompareOptions,
 ): Promise<ComparisonOutcome> => {
   const scope = new AbortScope([signal, context.closing]);
-  return converse<ComparisonOutcome>(context, partner, scope.signal, async ({ conversation, supplier }) => {
+  return converse<ComparisonOutcome>(context, partner, scope.signal, async ({ conversation, remembered, supplier }) => {
     const { partner: origin } = conversation;
     const { domainUuid, software } = supplier;
     if (domainUuid !== context.database().domainUuid) return { kind: "domain-mismatch", origin, domainUuid };
     if (!hasFeature(supplier, "digest")) return { kind: "unsupported", origin, software };
-    const how = { conversation, isLasting: hasFeature(supplier, "lasting-digest"), differencesMax, onProgress };
+    const how = {
+      conversation,
+      remembered,
+      isLasting: hasFeature(supplier, "lasting-digest"),
+      differencesMax,
+      onProgress,
+    };
     const comparison = await new EntryComparison({ ...context, ...how }).run();
     const { bytesSent, bytesReceived } = conversation.traffic;
     return { kind: "compared", origin, ...comparison, bytesSent, bytesReceived };

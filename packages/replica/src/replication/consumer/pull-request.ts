@@ -1,23 +1,31 @@
-import type { PartedRuv } from "@concordat/crdt";
+import { alignedRuv, differingRows, newestRows, PartedRuv, ServerTable } from "@concordat/crdt";
 import {
   type Begin,
   type Cursor,
+  compareVectors,
   hasFeature,
   type Incremental,
   type Reply,
+  type RowPage,
+  receiveVectorPages,
   ruvOfRows,
+  type StreamServers,
   type Unwilling,
   unexpectedReply,
   VECTOR_PARTS_FEATURE,
   type WireRuvRow,
+  wireRows,
 } from "@concordat/protocol";
 import type { NewsDemand } from "../../runtime/news-demand.js";
 import type { Session } from "../session/session.js";
 
-export interface BegunStream extends Begin {
+/** The start of a stream, with the supplier's version vector and the server table, however they were sent. */
+export interface BegunStream extends Omit<Begin, "servers" | "rows"> {
   readonly ruv: PartedRuv;
-  /** The version vector rows that are new in this stream, and still have to be validated. */
-  readonly news: readonly WireRuvRow[];
+  /** The table that the records refer to. It grows during the stream if it is the session's `named` table. */
+  readonly servers: StreamServers;
+  /** The servers and the version vector rows that still have to be validated. */
+  readonly unchecked: Pick<Begin, "servers" | "rows">;
 }
 
 /** Describes a request to which the supplier replies only once it has changes. */
@@ -38,11 +46,13 @@ const ROWS_EACH_MAX = 1_000;
  * @throws ProtocolError
  */
 export const askIncremental = async (
-  { conversation, supplier, remembered }: Session,
+  session: Session,
   request: Pick<Incremental, "domainUuid" | "cursor">,
   ruv: PartedRuv,
   wait?: Wait,
 ): Promise<Exclude<Reply, Begin> | BegunStream | undefined> => {
+  const { conversation, remembered, supplier } = session;
+  if (remembered.isPaged && remembered.isDueByParts(ruv)) await compareVectors(conversation, remembered, ruv);
   if (hasFeature(supplier, VECTOR_PARTS_FEATURE) && remembered.isDueByParts(ruv)) {
     await conversation.send(remembered.partsOf(ruv));
     const answer = await conversation.receive();
@@ -55,13 +65,13 @@ export const askIncremental = async (
     await conversation.send({ type: "moved-rows", rows: rows.slice(start, Math.min(last, start + ROWS_EACH_MAX)) });
   const fields = { ...request, frozenDigest, rows: rows.slice(last) };
   const reply = await (wait ? askToFollow(conversation, fields, wait) : askNow(conversation, fields));
-  if (reply?.type === "begin") return begunStream(reply);
+  if (reply?.type === "begin") return streamWithRows(session, reply, ruv);
+  if (reply?.type === "row-page") return streamAfterPages(session, reply, ruv);
   if (reply?.type !== "vector-rows") return reply;
   remembered.takeRows(reply, ruv, false);
-  const begin = await conversation.receive();
-  if (begin?.type !== "begin") throw unexpectedReply(begin?.type, "a pull");
+  const begin = await receiveBegin(conversation);
   const { ruv: theirs, rows: news } = remembered.takeSupplier();
-  return { ...begin, ruv: theirs, news };
+  return begunStream(session, { ...begin, rows: news }, theirs);
 };
 
 type RequestFields = Omit<Incremental, "type">;
@@ -107,15 +117,58 @@ const receiveQuietly = async (
 /**
  * Requests a full copy, or the rest of one after `cursor`, and returns the start of the reply.
  *
+ * The copy has the supplier's whole server table, unless a version vector has been exchanged on this connection.
+ *
+ * @param ours this node's version vector, if the copy is merged into the current database.
  * @throws ProtocolError
  */
-export const askCopy = async ({ conversation }: Session, cursor?: Cursor): Promise<BegunStream | Unwilling> => {
-  await conversation.send({ type: "refresh", cursor });
-  const reply = await conversation.receive();
+export const askCopy = async (
+  session: Session,
+  cursor?: Cursor,
+  ours = PartedRuv.EMPTY,
+): Promise<BegunStream | Unwilling> => {
+  await session.conversation.send({ type: "refresh", cursor });
+  const reply = await session.conversation.receive();
   if (reply?.type === "unwilling") return reply;
-  if (reply?.type === "begin") return begunStream(reply);
+  if (reply?.type === "begin") return streamWithRows(session, reply, ours);
+  if (reply?.type === "row-page") return streamAfterPages(session, reply, ours);
   throw unexpectedReply(reply?.type, "a refresh");
 };
 
-/** Wraps a `Begin` message whose rows are the supplier's complete version vector. */
-const begunStream = (begin: Begin): BegunStream => ({ ...begin, ruv: ruvOfRows(begin.rows), news: begin.rows });
+/** Starts a stream whose `Begin` has the supplier's complete version vector. */
+const streamWithRows = (session: Session, begin: Begin, ours: PartedRuv): BegunStream =>
+  begunStream(session, begin, alignedRuv(ruvOfRows(begin.rows), ours));
+
+/** Starts a stream whose version vector arrives in pages, of which `first` has been received. */
+const streamAfterPages = async (session: Session, first: RowPage, ours: PartedRuv): Promise<BegunStream> => {
+  const { conversation, remembered } = session;
+  const before = remembered.baseRuv;
+  const { ruv, table } = await receiveVectorPages(conversation, remembered, first, ours);
+  const begin = await receiveBegin(conversation);
+  const stream = begunStream(session, { ...begin, rows: newestUnknown(ruv, before && ours) }, ruv);
+  return table && begin.servers.length === 0 ? { ...stream, servers: table } : stream;
+};
+
+/**
+ * Returns the newest row that differs from this node's vector `ours`, if there is one. Pages are checked for
+ * consistency as they arrive, so only that row's time remains to be checked.
+ */
+const newestUnknown = (theirs: PartedRuv, ours: PartedRuv | undefined): WireRuvRow[] => {
+  let [newest] = ours ? [] : newestRows(theirs, 1);
+  for (const [server, row] of ours ? differingRows(theirs, ours) : [])
+    if (row.seen > (newest?.[1].seen ?? 0)) newest = [server, row];
+  return wireRows(newest ? [newest] : []);
+};
+
+const receiveBegin = async (conversation: Session["conversation"]): Promise<Begin> => {
+  const begin = await conversation.receive();
+  if (begin?.type === "begin") return begin;
+  throw unexpectedReply(begin?.type, "a pull");
+};
+
+const begunStream = ({ named }: Session, { rows, servers, ...begin }: Begin, ruv: PartedRuv): BegunStream => ({
+  ...begin,
+  ruv,
+  servers: servers.length > 0 ? new ServerTable(servers) : named,
+  unchecked: { rows, servers },
+});

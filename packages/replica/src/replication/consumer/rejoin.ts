@@ -6,11 +6,12 @@ import {
   missedRemovals,
   type Ruv,
   type Seen,
+  type ServerList,
   type ServerUuid,
   seenIn,
   type Uuid,
 } from "@concordat/crdt";
-import { type Cursor, NOTHING_SCANNED, placeOfCursor } from "@concordat/protocol";
+import { type Cursor, NOTHING_SCANNED, PackedRecords, placeOfCursor, serverIndexesIn } from "@concordat/protocol";
 import type { Creation } from "../../batch/batch-entries.js";
 import type { WriteBatch } from "../../batch/write-batch.js";
 import type { CommitBuilder } from "../../database/commit-builder.js";
@@ -172,19 +173,19 @@ export class Rejoin {
  * Returns the received entries that are byte for byte identical to the stored ones, as most are after a short time
  * offline. Later creations of a UUID are excluded, because they may have moved after the stream passed them.
  */
-const sameEntries = (
-  batch: WriteBatch,
-  entries: readonly ReceivedEntry[],
-  servers: readonly ServerUuid[],
-): ReadonlySet<Uuid> => {
-  const own = batch.database.table;
-  if (!servers.every((server, index) => own.at(index) === server)) return new Set();
+const sameEntries = (batch: WriteBatch, entries: readonly ReceivedEntry[], servers: ServerList): ReadonlySet<Uuid> => {
+  const { limits, table } = batch.database;
+  // Equal bytes mean equal entries only if both tables agree on the servers that the record names.
+  const hasSameServers = ({ record }: ReceivedEntry): boolean =>
+    [...serverIndexesIn(PackedRecords.of([record]), servers, limits)].every(
+      (index) => table.at(index) === servers.at(index),
+    );
   // An entry that arrives in several parts is never skipped, because the stored record could equal just one part.
   const isWhole = ({ uuid }: ReceivedEntry, index: number): boolean =>
     entries[index - 1]?.uuid !== uuid && entries[index + 1]?.uuid !== uuid;
   return new Set(
     entries
-      .filter((entry, index) => isWhole(entry, index) && batch.holds(entry.uuid, entry.record))
+      .filter((entry, index) => isWhole(entry, index) && batch.holds(entry.uuid, entry.record) && hasSameServers(entry))
       .map(({ uuid }) => uuid)
       .filter((uuid) => batch.nameOf(uuid) === uuid),
   );

@@ -1,10 +1,11 @@
-import { type EntryState, newestChangesByServer, type ServerUuid, type Uuid } from "@concordat/crdt";
+import { type EntryState, newestChangesByServer, type ServerList, type ServerUuid, type Uuid } from "@concordat/crdt";
 import {
   type Cursor,
   type EntryLimits,
   readEntry,
   readEntryUuid,
   refuseFalsePlace,
+  type StreamServers,
   type StreamStep,
   type ValidatedEntry,
   validateEntries,
@@ -17,7 +18,7 @@ export class ReceivedEntry {
 
   constructor(
     readonly record: Uint8Array,
-    private readonly servers: readonly ServerUuid[],
+    private readonly servers: ServerList,
     readonly newestMicros: number,
   ) {
     this.uuid = readEntryUuid(record);
@@ -48,7 +49,6 @@ export interface AppliedGroup {
  * ones.
  */
 export class StepGroup {
-  readonly #ownIndex: number;
   #entries: ReceivedEntry[] = [];
   /** The number of complete entries at the start of `#entries`. The rest are parts of one large entry. */
   #wholeCount = 0;
@@ -61,17 +61,15 @@ export class StepGroup {
 
   /**
    * @param own the writer UUID of the node that pulls.
-   * @param claimedMicros up to when that node will have seen each of `servers` after the stream.
+   * @param claimedMicrosAt up to when that node will have seen each of `servers` after the stream.
    * @param partedBytesMax how many bytes of a multi-part entry may be buffered until it is complete.
    */
   constructor(
-    private readonly servers: readonly ServerUuid[],
-    own: ServerUuid,
-    private readonly claimedMicros: readonly number[],
+    private readonly servers: StreamServers,
+    private readonly own: ServerUuid,
+    private readonly claimedMicrosAt: (index: number) => number,
     private readonly partedBytesMax: number,
-  ) {
-    this.#ownIndex = servers.indexOf(own);
-  }
+  ) {}
 
   /**
    * Validates one step of the stream, and adds it to the group. Nothing is added if it is invalid.
@@ -79,7 +77,7 @@ export class StepGroup {
    * @throws ProtocolError `false_claim`, or any error of `validateEntry`.
    */
   add({ chunk, end, isParted }: StreamStep, limits: EntryLimits): void {
-    const held = { ...limits, ownIndex: this.#ownIndex, claimedMicros: this.claimedMicros };
+    const held = { ...limits, ownIndex: this.servers.find(this.own), claimedMicrosAt: this.claimedMicrosAt };
     if (chunk) {
       const validated = validateEntries(chunk.records, this.servers, held);
       const entries = validated.map((one, index) => this.#received(chunk.records.at(index), one));
@@ -128,7 +126,7 @@ export class StepGroup {
     if (!isPlain) refuseFalsePlace(entry.state());
     if (newestOwnMicros > this.#newestOwnMicros) this.#newestOwnMicros = newestOwnMicros;
     for (const [server, ts] of isEarly ? newestChangesByServer(entry.state()) : [])
-      if (ts > (this.claimedMicros[this.servers.indexOf(server)] ?? 0))
+      if (ts > this.claimedMicrosAt(this.servers.find(server)))
         this.#early.set(server, Math.max(ts, this.#early.get(server) ?? 0));
     return entry;
   }

@@ -6,6 +6,7 @@ import {
   type Hello,
   openConversation,
   ProtocolError,
+  ReceivedServers,
   RememberedRuv,
 } from "@concordat/protocol";
 import type { ConnectionPeer } from "../../api/certificate-exchange.js";
@@ -32,6 +33,8 @@ export interface Session {
   readonly conversation: Conversation<"consumer">;
   readonly supplier: Hello;
   readonly remembered: RememberedRuv;
+  /** The servers that the supplier has named on this connection. */
+  readonly named: ReceivedServers;
   readonly clocks: MetClocks;
 }
 
@@ -76,7 +79,13 @@ export const converseOver = async <T>(
     context.onHello(channel, supplier, true);
     const remembered = new RememberedRuv((bytes) => sha256Of(createHash, bytes), limits, supplier);
     const clocks = { oursMicros: hello.clockMicros, theirsMicros: supplier.clockMicros };
-    return await work({ conversation, supplier, remembered, clocks });
+    return await work({
+      conversation,
+      supplier,
+      remembered,
+      named: new ReceivedServers(remembered.serversMax),
+      clocks,
+    });
   } catch (error) {
     await conversation.close(error instanceof Error ? error : undefined);
     throw error;

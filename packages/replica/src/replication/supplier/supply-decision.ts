@@ -11,6 +11,9 @@ import {
 import type { DomainMismatch, Incremental, NoChanges, RefreshRequired, Unwilling } from "@concordat/protocol";
 import type { Database } from "../../database/database.js";
 
+/** This many lags fit into one reply. Any one of them is reason enough for the refusal. */
+const LAGS_MAX = 100_000;
+
 /**
  * Chooses the reply to an `Incremental` request. Returns `undefined` if the reply should be a stream. See section 4 of
  * the data model.
@@ -33,10 +36,10 @@ export const decideIncremental = (
       return difference.ranges.length === 0 && !isOwedStream ? { type: "no-changes" } : undefined;
     case "consumer-lags":
       if (difference.lags.every(({ server, purged }) => purged <= seenIn(held)(server))) return undefined;
-      return { type: "refresh-required", lags: difference.lags };
+      return { type: "refresh-required", lags: difference.lags.slice(0, LAGS_MAX) };
     case "supplier-lags":
     case "critical":
-      return { type: "unwilling", reason: difference.kind, lags: difference.lags };
+      return { type: "unwilling", reason: difference.kind, lags: difference.lags.slice(0, LAGS_MAX) };
     case "no-overlap":
       return { type: "unwilling", reason: "no-overlap", lags: [] };
   }

@@ -1,0 +1,150 @@
+import { rm } from "node:fs/promises";
+import { PACKED_ROW_BYTES } from "@concordat/crdt";
+import * as protocol from "@concordat/protocol";
+import * as replica from "@concordat/replica";
+import * as storage from "@concordat/storage";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { RELEASES } from "../released/releases.js";
+import { dialBetween } from "../testing/dial-between.js";
+import { libraryOf, type ReleasedLibrary, unpackProgram } from "../testing/released-program.js";
+
+/*
+ * Released nodes replicate with a cluster whose version vector is too large to be sent whole, before and after its limit
+ * is raised. Once the vector has outgrown them, they are rejected, and deliver their writes after an upgrade.
+ */
+
+const CURRENT: ReleasedLibrary = { protocol, replica, storage };
+
+interface Node {
+  readonly name: string;
+  readonly disk: storage.Storage;
+  library: ReleasedLibrary;
+  replica: replica.Replica;
+}
+
+let nodes: Node[] = [];
+
+afterEach(async () => {
+  for (const node of nodes) await node.replica.close();
+  nodes = [];
+});
+
+const open = async (name: string, library: ReleasedLibrary): Promise<Node> => {
+  const disk = storage.memoryStorage();
+  nodes.push({ name, library, disk, replica: await library.replica.openReplica({ storage: disk }) });
+  return nodes.at(-1) as Node;
+};
+
+const restart = async (node: Node, library: ReleasedLibrary, whileClosed?: () => Promise<void>): Promise<void> => {
+  await node.replica.close();
+  await whileClosed?.();
+  node.library = library;
+  node.replica = await library.replica.openReplica({ storage: node.disk });
+};
+
+const pull = (consumer: Node, supplier: Node): Promise<replica.PullOutcome> =>
+  consumer.replica.pullFrom(dialBetween(consumer, supplier));
+
+const copyOf = async (supplier: Node, name: string, library: ReleasedLibrary): Promise<Node> => {
+  const node = await open(name, library);
+  const origin = `repl://${supplier.name}`;
+  const connect = async (): Promise<protocol.Channel> => dialBetween(node, supplier);
+  node.replica.setPartners([{ origin, type: "pull", automaticRefresh: false, connect }]);
+  expect(await node.replica.refresh({ from: origin, discardLocalChanges: true })).toMatchObject({ kind: "refreshed" });
+  node.replica.setPartners([]);
+  return node;
+};
+
+/** Stores the rows of `count` former writers in the database of a current node. */
+const addWriters = (node: Node, count: number): Promise<void> => {
+  const first = node.replica.ruv().size;
+  const operations = Array.from({ length: count }, (_, at) => {
+    const [key, value] = [Buffer.alloc(9, 0), Buffer.alloc(PACKED_ROW_BYTES)];
+    key.write("r");
+    key.writeUInt32BE(first + at, 5);
+    value.writeInt32BE(Math.imul(first + at, 0x9e3779b1), 0);
+    value.writeUInt32BE(first + at, 12);
+    value.writeUInt32BE(first + at, 20);
+    return { key, value };
+  });
+  return restart(node, CURRENT, async () => {
+    await (await node.disk.openStore((await node.disk.open()) ?? "")).commit({ operations });
+    await node.disk.close();
+  });
+};
+
+let released: ReleasedLibrary;
+
+/** Makes `released` the library of a release for the tests of the enclosing block. */
+const useRelease = (release: string): void => {
+  let directory: string;
+
+  beforeAll(async () => {
+    directory = await unpackProgram(release);
+    released = await libraryOf(directory);
+  });
+
+  afterAll(() => rm(directory, { recursive: true, force: true }));
+};
+
+describe.each(RELEASES)("release %s", (release) => {
+  useRelease(release);
+
+  it("relays the writes and the rows of a large vector, even after the limit has been raised", async () => {
+    const a = await open("a", CURRENT);
+    await addWriters(a, 150);
+    const relay = await copyOf(a, "relay", released);
+    const b = await copyOf(relay, "b", CURRENT);
+    await expect(a.replica.raiseServerLimit()).rejects.toThrow("repl://relay");
+    await a.replica.raiseServerLimit({ force: true });
+    await addWriters(a, 30);
+    for (const node of [a, relay, b]) await node.replica.create({ from: node.name });
+    for (const [consumer, supplier] of [
+      [relay, a],
+      [b, relay],
+      [relay, b],
+      [a, relay],
+    ] as const)
+      await pull(consumer, supplier);
+    for (const node of [a, relay, b]) {
+      expect((await node.replica.list()).entries).toHaveLength(3);
+      expect(new Map(node.replica.ruv())).toEqual(new Map(a.replica.ruv()));
+    }
+  });
+});
+
+describe("version 0.5", () => {
+  useRelease("8500a0a");
+
+  it("opens the database while the vector is within its limit", async () => {
+    const a = await open("a", CURRENT);
+    await addWriters(a, 150);
+    const b = await copyOf(a, "b", CURRENT);
+    await a.replica.raiseServerLimit();
+    await pull(b, a);
+    await restart(b, released);
+    await b.replica.create({});
+    expect(await pull(a, b)).toEqual({ kind: "applied", entries: 1 });
+    expect((await b.replica.verify()).problems).toEqual([]);
+  });
+
+  it(
+    "is rejected beyond 100,000 rows, and delivers its writes after an upgrade",
+    async () => {
+      const a = await open("a", CURRENT);
+      const old = await copyOf(a, "old", released);
+      await a.replica.raiseServerLimit({ force: true });
+      await addWriters(a, protocol.PARTED_SERVERS_MAX);
+      const uuid = await old.replica.create({ from: "old" });
+      const rejection = /supports only 100000\. Upgrade the node/;
+      await expect(pull(old, a)).rejects.toThrow(rejection);
+      await expect(pull(a, old)).rejects.toThrow(rejection);
+
+      await restart(old, CURRENT);
+      await pull(a, old);
+      await pull(old, a);
+      expect((await a.replica.get(uuid))?.attributes).toEqual({ from: "old" });
+      expect(old.replica.ruv().size).toBe(a.replica.ruv().size);
+    },
+  );
+});

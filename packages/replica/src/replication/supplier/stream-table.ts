@@ -1,0 +1,62 @@
+import { ServerTable, type ServerUuid } from "@concordat/crdt";
+import {
+  encodeEntry,
+  PackedRecords,
+  readEntry,
+  type SentServers,
+  type ServerNames,
+  serverIndexesIn,
+} from "@concordat/protocol";
+import type { Database } from "../../database/database.js";
+import type { FeedChunk } from "./feed-stream.js";
+
+/** The chunks of a stream, and the way in which the consumer learns the servers that their records refer to. */
+export interface TabledChunks {
+  readonly chunks: AsyncIterable<FeedChunk> | readonly FeedChunk[];
+  /** The table for `Begin`. */
+  readonly servers: readonly ServerUuid[];
+  /** All servers that the records name, if the stream is short enough to know them in advance. */
+  readonly named?: readonly ServerUuid[];
+  /** Returns the messages that must precede a chunk. */
+  readonly namesBefore?: (records: PackedRecords) => readonly ServerNames[];
+}
+
+/** Re-encoding one record is worthwhile if it saves at least this many rows of the server table. */
+const SERVERS_PER_RECORD = 16;
+
+/**
+ * Chooses the server table of an incremental stream, or of a copy that follows an exchange of version vectors.
+ *
+ * In an old domain, most servers no longer write. With `sent`, the stream therefore names only the servers in its
+ * records. Without it, that is possible only if the stream has one short chunk, which is then encoded again.
+ *
+ * @param tableLength the number of servers in the stream's snapshot.
+ */
+export const withStreamTable = async (
+  { limits, table }: Database,
+  feed: AsyncGenerator<FeedChunk>,
+  tableLength: number,
+  sent: SentServers | undefined,
+): Promise<TabledChunks> => {
+  const first = [await feed.next(), await feed.next()].flatMap(({ done, value }) => (done ? [] : [value]));
+  const [only] = first;
+  if (only === undefined) return { chunks: [], servers: [], named: [] };
+  if (sent && first.length > 1)
+    return { chunks: withFirst(first, feed), servers: [], namesBefore: (records) => sent.namesBefore(records) };
+  if (sent) {
+    const indexes = serverIndexesIn(only.records, table, limits);
+    const named = Array.from(indexes, (index) => table.at(index) as ServerUuid);
+    return { chunks: first, servers: [], named, namesBefore: (records) => sent.namesBefore(records, indexes) };
+  }
+  if (first.length > 1 || only.records.length * SERVERS_PER_RECORD >= tableLength)
+    return { chunks: withFirst(first, feed), servers: table.slice(0, tableLength) };
+  const own = new ServerTable();
+  const records = Array.from(only.records, (record) => encodeEntry(readEntry(record, table), own.indexOf));
+  const servers = own.slice();
+  return { chunks: [{ ...only, records: PackedRecords.of(records) }], servers, named: servers };
+};
+
+async function* withFirst(first: readonly FeedChunk[], others: AsyncIterable<FeedChunk>): AsyncGenerator<FeedChunk> {
+  yield* first;
+  yield* others;
+}

@@ -1,0 +1,230 @@
+import type { Uuid } from "@concordat/crdt";
+import { type Channel, DEFAULT_LIMITS } from "@concordat/protocol";
+import { afterEach, describe, expect, test } from "vitest";
+import { isBackupCovered, type PartnerOptions, type ReplicaOptions, readBackupHeader } from "../index.js";
+import { becomes, eventually } from "../testing/links.js";
+import { addGoneServers } from "../testing/many-servers.js";
+import { admit, follow, give } from "../testing/sites.js";
+import {
+  closeAll,
+  createEntries,
+  dial,
+  expectConverged,
+  expectSound,
+  originOf,
+  partner,
+  pullOnce,
+  refreshFrom,
+  type TestNode,
+  testNode,
+} from "../testing/test-topology.js";
+import { withoutFeatures } from "../testing/wire.js";
+
+/*
+ * These tests scale the limits of a version vector down. A limit of 1,000 rows stands for the 100,000 that version 0.5
+ * supports, and 20,000 rows stand for 10 million. Messages with a list of rows or servers hold at most 1,000 of them.
+ */
+const limits = { ...DEFAULT_LIMITS, partedServersMax: 1_000, pagedServersMax: 20_000, pageRowsMax: 500 };
+const ROWS = 4_000;
+const HOUR_MICROS = 3_600_000_000;
+
+let nodes: TestNode[] = [];
+
+afterEach(async () => {
+  await closeAll(nodes);
+  nodes = [];
+});
+
+const open = async (name: string, options: Partial<ReplicaOptions> = {}): Promise<TestNode> => {
+  const node = await testNode(name, { limits, ...options });
+  nodes.push(node);
+  return node;
+};
+
+const copyOf = async (supplier: TestNode, name: string): Promise<TestNode> => {
+  const node = await open(name);
+  expect(await refreshFrom(node, supplier)).toMatchObject({ kind: "refreshed" });
+  return node;
+};
+
+/** Opens a node of a cluster that has raised its limit, and has had `ROWS` writers over half a year. */
+const oldNode = async (options: Partial<ReplicaOptions> = {}): Promise<TestNode> => {
+  const node = await open("a", options);
+  await node.replica.raiseServerLimit();
+  await addGoneServers(node, ROWS, HOUR_MICROS);
+  await createEntries(node, 5);
+  return node;
+};
+
+const bytesOf = ({ traffic }: Channel): number => traffic.bytesSent + traffic.bytesReceived;
+
+/** Opens a connection whose hellos both have only the features of version 0.5. */
+const dialAsReleased = (consumer: TestNode, supplier: TestNode): Channel =>
+  withoutFeatures(withoutFeatures(dial(consumer, supplier), "vector-pages"), "server-names");
+
+describe("a version vector that needs several messages", () => {
+  test("reaches a new node, which then replicates and compares with its supplier", async () => {
+    const a = await oldNode();
+    const b = await copyOf(a, "b");
+    expect(new Map(b.replica.ruv())).toEqual(new Map(a.replica.ruv()));
+    await createEntries(b, 3);
+    b.replica.setPartners([partner(b, a, { type: "pull" })]);
+    await becomes(b, a, "in-sync");
+    const { differences } = (await b.replica.compareWith(originOf(a))) as { differences: readonly unknown[] };
+    expect(differences).toHaveLength(3);
+    await pullOnce(a, b);
+    await expectConverged([a, b]);
+  });
+
+  test("costs a reconnection only its new rows, and a long stream only the servers that it names", async () => {
+    const a = await oldNode();
+    const b = await copyOf(a, "b");
+    await addGoneServers(a, 100);
+    await createEntries(a, 20);
+    const channel = dial(b, a);
+    expect(await b.replica.pullFrom(channel)).toEqual({ kind: "applied", entries: 20 });
+    expect(bytesOf(channel)).toBeLessThan(100 * 48 + 10_000);
+    expect(b.replica.ruv().size).toBe(a.replica.ruv().size);
+    await expectConverged([a, b]);
+  });
+
+  test("is not downloaded again by a site that changes its full node", async () => {
+    const a = await oldNode();
+    const [b, site] = [await copyOf(a, "b"), await open("s1")];
+    // The two full nodes get different indexes for the writers of the entries.
+    const fromB = await b.replica.create({ area: "all", from: "b" });
+    await addGoneServers(a, 10);
+    const fromA = await a.replica.create({ area: "s1", from: "a" });
+    await pullOnce(a, b);
+    await pullOnce(b, a);
+    for (const hub of [a, b]) admit(hub, [site]);
+    expect(await follow(site, a)).toBe("refreshed");
+    const own = await site.replica.create({ area: "s1" });
+    const over = dial(site, b);
+    expect(await refreshFrom(site, b, { over })).toMatchObject({ kind: "refreshed", discarded: 0 });
+    expect(bytesOf(over)).toBeLessThan(6_000);
+    expect(await give(site, b)).toBe("applied");
+    expect(await site.replica.getMany([fromA, fromB, own])).toEqual(await b.replica.getMany([fromA, fromB, own]));
+    expect(site.replica.ruv().size).toBe(b.replica.ruv().size);
+    await expectSound([site]);
+  });
+
+  test("lets a node rejoin after it has missed a purged deletion", async () => {
+    const a = await oldNode({ changelogMaxAgeMs: 1_000 });
+    const [deleted] = await createEntries(a, 1);
+    const b = await copyOf(a, "b");
+    await createEntries(b, 1);
+    await a.replica.delete(deleted as Uuid);
+    for (const { clock } of [a, b]) clock.micros += HOUR_MICROS;
+    await a.replica.purge();
+    const channel = dial(b, a);
+    await b.replica.pullFrom(channel);
+    expect(await b.replica.get(deleted as Uuid)).toBeUndefined();
+    expect(bytesOf(channel)).toBeLessThan(6_000);
+    await pullOnce(a, b);
+    await expectConverged([a, b]);
+  });
+
+  test("is summarized in the header of a backup, whose restore still notices what it would discard", async () => {
+    const a = await oldNode();
+    const before = a.replica.ruv();
+    const pieces: Uint8Array[] = [];
+    for await (const piece of a.replica.backup()) pieces.push(piece);
+    const backup = async function* () {
+      yield* pieces;
+    };
+    expect(await readBackupHeader(backup())).toMatchObject({ seen: new Map(), vector: { servers: ROWS + 1 } });
+    expect([
+      await isBackupCovered(backup(), before),
+      await isBackupCovered(backup(), new Map([...before].slice(0, -1))),
+    ]).toEqual([true, false]);
+    await createEntries(a, 2);
+    expect(await a.replica.restore({ backup: backup() })).toMatchObject({ kind: "would-discard", entries: 2 });
+    expect(await a.replica.restore({ backup: backup(), discardLocalChanges: true })).toMatchObject({
+      entries: 5,
+      discarded: 2,
+    });
+    expect(a.replica.ruv().size).toBeGreaterThan(ROWS);
+    await expectSound([a]);
+  });
+});
+
+describe("the server limit", () => {
+  const releasedPartner = (from: TestNode, to: TestNode): PartnerOptions =>
+    partner(from, to, { connect: async () => dialAsReleased(from, to) });
+
+  test("holds until it is raised, and its warning says how to raise it", async () => {
+    const a = await open("a", { remedies: "commands" });
+    await addGoneServers(a, 900);
+    const b = await copyOf(a, "b");
+    expect(a.replica.status().serverLimit).toMatchObject({
+      serversMax: 1_000,
+      isReached: true,
+      remedy: expect.stringContaining("concordat raise-server-limit"),
+    });
+    expect(b.replica.status().serverLimit?.remedy).toContain("raiseServerLimit()");
+    await addGoneServers(a, 200);
+    await expect(pullOnce(b, a)).rejects.toMatchObject({ code: "false_claim" });
+
+    await a.replica.raiseServerLimit();
+    await pullOnce(b, a);
+    expect([a, b].map(({ replica }) => [replica.ruv().size, replica.status().serverLimit])).toEqual([
+      [1_101, undefined],
+      [1_101, undefined],
+    ]);
+  });
+
+  test("is not raised while a partner has never connected, or on a site", async () => {
+    const [a, site] = [await open("a"), await open("s1")];
+    admit(a, [site]);
+    await expect(a.replica.raiseServerLimit()).rejects.toMatchObject({
+      code: "invalid_change",
+      message: expect.stringContaining("repl://s1"),
+    });
+    await follow(site, a);
+    await expect(site.replica.raiseServerLimit()).rejects.toMatchObject({ code: "read_only" });
+    await a.replica.raiseServerLimit();
+  });
+
+  test("is not raised while an older node is behind a ring of partners, and is raised after its upgrade", async () => {
+    const a = await open("a");
+    await addGoneServers(a, 300);
+    const [b, c, old] = [await copyOf(a, "b"), await copyOf(a, "c"), await copyOf(a, "old")];
+    a.replica.setPartners([partner(a, b), partner(a, c)]);
+    b.replica.setPartners([partner(b, a), partner(b, c)]);
+    const ring = [partner(c, a), partner(c, b)];
+    c.replica.setPartners(ring);
+    await becomes(a, c, "in-sync");
+    const expectRemedy = (start: string): Promise<void> =>
+      eventually(async () => {
+        for (const { clock } of [a, b, c]) clock.advance(100);
+        for (const { replica } of [a, b]) expect(replica.status().serverLimit?.remedy.startsWith(start)).toBe(true);
+      });
+
+    c.replica.setPartners([...ring, releasedPartner(c, old)]);
+    await expectRemedy("Upgrade Concordat on repl://old.");
+    await expect(a.replica.raiseServerLimit()).rejects.toThrow("repl://old");
+
+    // The first hello still comes from a node that took `c` for the older one.
+    for (let hello = 0; hello < 2; hello += 1) await pullOnce(c, old);
+    await expectRemedy("To allow");
+    await a.replica.raiseServerLimit();
+  });
+
+  test("rejects an older node once the vector has outgrown it, and takes its writes after its upgrade", async () => {
+    const a = await open("a");
+    await addGoneServers(a, 100);
+    const old = await copyOf(a, "old");
+    await a.replica.raiseServerLimit();
+    await addGoneServers(a, 1_000);
+    await createEntries(old, 2);
+    const rejection = /1101 servers, but .* supports only 1000\. Upgrade/;
+    await expect(old.replica.pullFrom(dialAsReleased(old, a))).rejects.toThrow(rejection);
+    await expect(a.replica.pullFrom(dialAsReleased(a, old))).rejects.toThrow(rejection);
+    expect(a.replica.status().serverLimit).toBeUndefined();
+
+    expect(await pullOnce(a, old)).toEqual({ kind: "applied", entries: 2 });
+    await pullOnce(old, a);
+    await expectConverged([a, old]);
+  });
+});
