@@ -1,5 +1,7 @@
-import { differingRows } from "./parted-ruv.js";
-import type { Ruv } from "./ruv.js";
+import { purgedOf, unpackRow } from "./packed-row.js";
+import { differingPackedRows, differingRows, PartedRuv } from "./parted-ruv.js";
+import { ruvSummary } from "./ruv-queries.js";
+import type { Ruv, RuvRow } from "./ruv.js";
 import { isEmptyRuv } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
@@ -48,19 +50,36 @@ export const diffRuv = (consumer: Ruv, supplier: Ruv): RuvDifference => {
   if (consumerLags.length > 0) return { kind: "consumer-lags", lags: consumerLags };
   if (supplierLags.length > 0) return { kind: "supplier-lags", lags: supplierLags };
   if (!overlaps(consumer, supplier)) return { kind: "no-overlap" };
-  return { kind: "supply", ranges: rangesBeyond(consumer, supplier) };
+  if (!(consumer instanceof PartedRuv && supplier instanceof PartedRuv))
+    return { kind: "supply", ranges: rangesBeyond(consumer, supplier) };
+  // Most callers need only the kind, and a resting site is behind by a row for every other site.
+  let ranges: ChangeRange[] | undefined;
+  return {
+    kind: "supply",
+    get ranges() {
+      ranges ??= rangesBeyond(consumer, supplier);
+      return ranges;
+    },
+  };
 };
 
 /** Returns the servers for which `purger` has purged changes that `reader` has never seen. */
 export const lagsBehind = (reader: Ruv, purger: Ruv): ServerLag[] => {
   const lags: ServerLag[] = [];
   // A replica purges only changes that it has seen, so rows that both vectors share cannot lag.
-  for (const [server, { purged }] of differingRows(purger, reader)) {
+  for (const [server, { purged }] of purgedRows(purger, reader)) {
     const seen = reader.get(server)?.seen ?? 0;
     if (seen < purged) lags.push({ server, seen, purged });
   }
   return lags;
 };
+
+/** Like `differingRows`, but may leave out the rows in which nothing has been purged. */
+function* purgedRows(ruv: Ruv, other: Ruv): Generator<readonly [ServerUuid, RuvRow]> {
+  if (!(ruv instanceof PartedRuv && other instanceof PartedRuv)) yield* ruv;
+  else if (ruvSummary(ruv).newestPurged > 0)
+    for (const row of differingPackedRows(ruv, other)) if (purgedOf(row) > 0) yield unpackRow(row);
+}
 
 const overlaps = (consumer: Ruv, supplier: Ruv): boolean => {
   if (isEmptyRuv(consumer) || isEmptyRuv(supplier)) return true;

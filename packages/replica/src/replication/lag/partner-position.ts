@@ -30,6 +30,9 @@ export class PartnerPosition {
   #has: Ruv | undefined;
   #missingThere: Backlog = NO_BACKLOG;
 
+  /** @param isSite whether the partner is a site, whose backlog is tracked by `SiteBacklog` instead. */
+  constructor(private readonly isSite = false) {}
+
   #received(theirs: Ruv, ours: Ruv): void {
     this.#theirs = theirs;
     this.#lastReceived = theirs;
@@ -98,7 +101,7 @@ export class PartnerPosition {
   }
 
   committed({ ruv }: Pick<DatabaseState, "ruv">): void {
-    if (this.#has) this.#missingThere = nextBacklog(this.#missingThere, this.#has, ruv);
+    if (this.#has && !this.isSite) this.#missingThere = nextBacklog(this.#missingThere, this.#has, ruv);
   }
 
   /** The version vector that the partner has acknowledged, or `undefined` before its first request. */

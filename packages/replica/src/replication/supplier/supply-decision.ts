@@ -33,7 +33,7 @@ export const decideIncremental = (
   const difference = diffRuv(consumer, ruv);
   switch (difference.kind) {
     case "supply":
-      return difference.ranges.length === 0 && !isOwedStream ? { type: "no-changes" } : undefined;
+      return isOwedStream || isAhead(ruv, consumer) ? undefined : { type: "no-changes" };
     case "consumer-lags":
       if (difference.lags.every(({ server, purged }) => purged <= seenIn(held)(server))) return undefined;
       return { type: "refresh-required", lags: difference.lags.slice(0, LAGS_MAX) };
@@ -49,9 +49,11 @@ export const decideIncremental = (
  * Returns whether `consumer` lacks changes from any server other than `except`, including changes in the running
  * commit.
  */
-export const hasNews = ({ pendingRuv }: Database, consumer: PartedRuv, except?: ServerUuid): boolean => {
+export const hasNews = ({ pendingRuv }: Database, consumer: PartedRuv, except?: ServerUuid): boolean => isAhead(pendingRuv, consumer, except);
+
+const isAhead = (ruv: Ruv, consumer: Ruv, except?: ServerUuid): boolean => {
   const seen = seenIn(consumer);
-  for (const [server, row] of differingRows(pendingRuv, consumer))
+  for (const [server, row] of differingRows(ruv, consumer))
     if (server !== except && row.seen > seen(server)) return true;
   return false;
 };
