@@ -75,7 +75,7 @@ export class CommitQueue {
   constructor(options: CommitQueueOptions) {
     const { environment, file, bytesMax, memtable } = options;
     this.#options = options;
-    this.#transactions = new TransactionWriter(environment, file);
+    this.#transactions = new TransactionWriter(environment, file, () => !options.isCurrent());
     this.#capacity = new Capacity(environment, bytesMax);
     this.#memtable = memtable;
   }

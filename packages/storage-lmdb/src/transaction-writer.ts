@@ -2,6 +2,7 @@ import { open } from "node:fs/promises";
 import { BOUNDS_PER_OPERATION, DELETION, StorageError } from "@concordat/storage";
 import { syncFile } from "@concordat/storage/durable-files";
 import { systemAbilities } from "@concordat/storage/operating-system";
+import { inAppendingOrder } from "./appending-order.js";
 import { hasDiskSpace, lacksDiskSpace } from "./disk-space.js";
 import { type Environment, freePageBytes } from "./environment.js";
 import { isBadTransaction, isPartialWrite } from "./medium-error.js";
@@ -13,9 +14,11 @@ const GROWTH_BYTES_MIN = 256 << 10;
 
 /** Writes one transaction at a time, so that a failure affects no other. */
 export class TransactionWriter {
+  /** @param isCopy Returns `true` while a refresh, restore or compaction is filling the database in key order. */
   constructor(
     private readonly environment: Environment,
     private readonly file: string,
+    private readonly isCopy: () => boolean = () => false,
   ) {}
 
   /**
@@ -54,9 +57,10 @@ export class TransactionWriter {
   async #write(batches: readonly PackedBatch[]): Promise<void> {
     const { environment } = this;
     if (batches.every(({ bounds }) => bounds.length === 0)) return;
+    const ordered = this.isCopy() ? inAppendingOrder(environment, batches) : batches;
     try {
       await environment.batch(() => {
-        for (const batch of batches) putAll(environment, batch);
+        for (const batch of ordered) putAll(environment, batch);
       });
       // Without overlappingSync the first promise would suffice, but only this one is documented to mean that the data
       // is on disk.

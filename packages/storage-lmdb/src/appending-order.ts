@@ -1,0 +1,85 @@
+import { BOUNDS_PER_OPERATION, DELETION, type Row } from "@concordat/storage";
+import type { Environment } from "./environment.js";
+import { type PackedBatch, packBatch } from "./packed-batch.js";
+
+/*
+ * LMDB leaves a page full only if the row that splits it is the last one on that page. A copy adds its rows in key
+ * order, but a few rows with later keys, such as its metadata, share the page. They move along with every split, and
+ * each page is left half empty. So a transaction takes those rows out, appends, and puts them back. The transaction is
+ * atomic, and its result is the same.
+ */
+
+/** Fewer bytes with the same first key byte fill too few pages to pay for moving other rows. */
+const RUN_BYTES_MIN = 32 << 10;
+
+/** At most a page of rows can share the page at which a run is appended. */
+const MOVED_BYTES_MAX = 4 << 10;
+
+/** The operations of one batch whose keys have the same first byte. */
+interface Run {
+  readonly bytes: Uint8Array;
+  readonly bounds: number[];
+}
+
+/**
+ * Returns batches with the same effect as `batches`, in an order that fills LMDB's pages. No other transaction may run
+ * until they are written.
+ */
+export const inAppendingOrder = (environment: Environment, batches: readonly PackedBatch[]): readonly PackedBatch[] => {
+  if (batches.reduce((sum, { bytes }) => sum + bytes.length, 0) < RUN_BYTES_MIN) return batches;
+  // Operations on different first bytes are independent. In ascending order, the rows after a run are still unchanged.
+  return [...runsByFirstByte(batches)]
+    .sort(([one], [other]) => one - other)
+    .flatMap(([firstByte, runs]) => {
+      const written = runs.map(({ bytes, bounds }) => ({
+        bytes,
+        bounds: Float64Array.from(bounds),
+        growthBytesMax: 0,
+      }));
+      const moved = putBytesOf(runs) < RUN_BYTES_MIN ? [] : rowsAfter(environment, firstByte);
+      if (moved.length === 0) return written;
+      const removals = moved.map(({ key }) => ({ key, value: undefined }));
+      return [packBatch({ operations: removals }), ...written, packBatch({ operations: moved })];
+    });
+};
+
+const runsByFirstByte = (batches: readonly PackedBatch[]): Map<number, Run[]> => {
+  const byFirstByte = new Map<number, Run[]>();
+  for (const { bytes, bounds } of batches) {
+    const runs: (Run | undefined)[] = [];
+    for (let at = 0; at < bounds.length; at += BOUNDS_PER_OPERATION) {
+      const firstByte = bytes[bounds[at] as number] as number;
+      let run = runs[firstByte];
+      if (run === undefined) {
+        run = { bytes, bounds: [] };
+        runs[firstByte] = run;
+        byFirstByte.set(firstByte, [...(byFirstByte.get(firstByte) ?? []), run]);
+      }
+      run.bounds.push(bounds[at] as number, bounds[at + 1] as number, bounds[at + 2] as number);
+    }
+  }
+  return byFirstByte;
+};
+
+const putBytesOf = (runs: readonly Run[]): number => {
+  let bytes = 0;
+  for (const { bounds } of runs)
+    for (let at = 0; at < bounds.length; at += BOUNDS_PER_OPERATION)
+      if (bounds[at + 2] !== DELETION) bytes += (bounds[at + 2] as number) - (bounds[at] as number);
+  return bytes;
+};
+
+/** Returns the first stored rows whose keys begin with a greater byte than `firstByte`. */
+const rowsAfter = (environment: Environment, firstByte: number): Row[] => {
+  const rows: Row[] = [];
+  if (firstByte === 0xff) return rows;
+  let bytes = 0;
+  // The shared read transaction may be older than the last commit.
+  environment.resetReadTxn();
+  for (const { key, value } of environment.getRange({ start: Uint8Array.of(firstByte + 1) })) {
+    rows.push({ key, value });
+    bytes += key.length + value.length;
+    if (bytes >= MOVED_BYTES_MAX) break;
+  }
+  return rows;
+};
