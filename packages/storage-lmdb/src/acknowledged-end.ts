@@ -9,8 +9,14 @@ export interface AcknowledgedEnd {
   readonly bytes: number;
 }
 
-/** All commits within this delay share one write, which costs the main thread as much as writing a small record. */
+/**
+ * The file is written after this long without a commit. Its write costs as much as that of a small record, and is of
+ * little use while commits follow each other, because recovery recognises a corrupt record by the next one.
+ */
 const DELAY_MS = 10;
+
+/** While commits keep arriving, the delay is extended only for this long. */
+const EXTENDED_MS_MAX = 100;
 
 const END_BYTES = 24;
 const AFTER_AT = 8;
@@ -39,8 +45,11 @@ const decodeEnd = (end: Buffer): AcknowledgedEnd | undefined => {
 export class AcknowledgedEndFile {
   #handle: Promise<FileHandle> | undefined;
   #latest: AcknowledgedEnd | undefined;
+  #unwrittenSinceMs = 0;
   readonly #timer = new IdleTimer(DELAY_MS, () => void this.#flush());
   #writing: Promise<void> | undefined;
+  /** Whether the delay has ended since the last write began. Otherwise a busy writer would keep the file being written. */
+  #isDue = false;
 
   constructor(private readonly path: string) {}
 
@@ -50,7 +59,9 @@ export class AcknowledgedEndFile {
 
   /** Schedules a write and returns immediately. Write errors are ignored. */
   write(end: AcknowledgedEnd): void {
-    if (this.#latest === undefined) this.#timer.restart();
+    const nowMs = performance.now();
+    if (this.#latest === undefined) this.#unwrittenSinceMs = nowMs;
+    if (nowMs - this.#unwrittenSinceMs < EXTENDED_MS_MAX) this.#timer.restart();
     this.#latest = end;
   }
 
@@ -68,6 +79,7 @@ export class AcknowledgedEndFile {
   }
 
   #flush(): Promise<void> {
+    this.#isDue = true;
     this.#writing ??= this.#writeLatest().finally(() => {
       this.#writing = undefined;
     });
@@ -79,9 +91,10 @@ export class AcknowledgedEndFile {
     try {
       this.#handle ??= open(this.path, constants.O_CREAT | constants.O_WRONLY, 0o600);
       const handle = await this.#handle;
-      while (this.#latest !== undefined) {
+      while (this.#latest !== undefined && this.#isDue) {
         const end = encodeEnd(this.#latest);
         this.#latest = undefined;
+        this.#isDue = false;
         await handle.write(end, 0, END_BYTES, 0);
       }
     } catch {

@@ -33,6 +33,9 @@ interface StoredAcknowledgements {
 
 export const ACKNOWLEDGEMENTS = jsonRow<StoredAcknowledgements>("acknowledged");
 
+/** Each write is acknowledged, so the row would otherwise enlarge every small commit by a third. */
+const STORED_EVERY_MICROS = 1_000_000;
+
 const NOTHING_SENT: SentPosition = { sequence: 0, serverCount: 0, sentMicros: {} };
 
 /** The parts of a database that determine which changes are its own. */
@@ -73,8 +76,8 @@ export const advanceSent = (position: SentPosition, own: OwnChanges, theirs: Ruv
 /**
  * Remembers across restarts what full nodes have acknowledged. Sites do not count, because they hold only their areas.
  *
- * The data is stored with the next commit, or when the replica closes. A crash can lose the latest acknowledgements,
- * which makes sent changes look unsent and never the reverse.
+ * The data is stored with a commit at most once a second, and when the replica closes. A crash can lose the latest
+ * acknowledgements, which makes sent changes look unsent and never the reverse.
  */
 export class Acknowledgements {
   /** Notifies when `sent` advances. */
@@ -82,6 +85,7 @@ export class Acknowledgements {
   #sent: SentPosition;
   readonly #partners: Map<string, PartnerProgress>;
   #isStored = true;
+  #storedAtMicros = Number.NEGATIVE_INFINITY;
 
   constructor(stored?: StoredAcknowledgements) {
     this.#sent = stored?.sent ?? NOTHING_SENT;
@@ -121,9 +125,11 @@ export class Acknowledgements {
     }
   }
 
-  takeOperations(): Operation[] {
-    if (this.#isStored) return [];
+  /** Returns the operation that stores the data, if that is due in a commit at `clockMicros`. With `last`, it always is. */
+  takeOperations({ last = false, clockMicros = 0 } = {}): Operation[] {
+    if (this.#isStored || (!last && Math.abs(clockMicros - this.#storedAtMicros) < STORED_EVERY_MICROS)) return [];
     this.#isStored = true;
+    this.#storedAtMicros = clockMicros;
     return [ACKNOWLEDGEMENTS.write({ sent: this.#sent, partners: [...this.#partners] })];
   }
 }

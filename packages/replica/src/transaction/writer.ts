@@ -6,7 +6,6 @@ import { transactionIdOf } from "../database/record-uuid.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { APPLICATION } from "../history/record/actor.js";
 import { isTokenLong } from "../read/ruv-token.js";
-import { AbortScope } from "../runtime/abort-scope.js";
 import { TRANSACTION_FRAME } from "../runtime/mutex.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { TransactionContext } from "./entry-transaction.js";
@@ -40,6 +39,7 @@ interface Job {
 export class Writer {
   #queue: Job[] = [];
   #scheduled = false;
+  #isWatching = false;
   /** Checks whether the running transaction has been idle for too long. */
   #look: (() => void) | undefined;
 
@@ -71,11 +71,8 @@ export class Writer {
     this.#scheduled = false;
     if (this.#queue.length > 0) this.#schedule();
     const batch = new WriteBatch(this.context.database());
-    const watching = new AbortScope([]);
-    void this.#watch(watching.signal);
     const done: (() => void)[] = [];
     for (const job of jobs) await this.#run(job, batch, done);
-    watching.abort();
     try {
       await keepAreas(batch, this.context.area());
       if (done.length > 0) this.#shortenToken(batch);
@@ -109,11 +106,14 @@ export class Writer {
     return next === -1 ? limit : Math.min(next, limit);
   }
 
-  async #watch(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
+  /** One timer serves all transactions, until it finds none running. A timer for each would slow single writes down. */
+  async #watch(): Promise<void> {
+    this.#isWatching = true;
+    do {
+      await this.context.clock.sleep(REPLICA_LIMITS.idleTransactionMsMax / LOOKS, undefined, true);
       this.#look?.();
-      await this.context.clock.sleep(REPLICA_LIMITS.idleTransactionMsMax / LOOKS, signal, true);
-    }
+    } while (this.#look);
+    this.#isWatching = false;
   }
 
   /**
@@ -129,6 +129,7 @@ export class Writer {
     try {
       const result = await new Promise((resolve, reject) => {
         this.#look = () => transaction.calls.look(reject);
+        if (!this.#isWatching) void this.#watch();
         this[TRANSACTION_FRAME](job, transaction).then(resolve, reject);
       });
       transaction.calls.end();
