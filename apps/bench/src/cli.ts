@@ -1,5 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { Command, Option } from "commander";
+import { compareVersions } from "./against/compare-versions.js";
 import { checkAgainstBaseline, takeBaseline } from "./check.js";
 import { measureFleet } from "./fleet/measure-fleet.js";
 import { measureGrowth } from "./growth/measure-growth.js";
@@ -23,9 +24,17 @@ interface Options {
   readonly only?: readonly string[] | undefined;
   readonly entries?: number | undefined;
   readonly json?: string | undefined;
+  readonly against?: string | undefined;
+  readonly runs: number;
 }
 
-const run = async ({ quick, peers, only, entries, json }: Options): Promise<void> => {
+const run = async ({ quick, peers, only, entries, json, against, runs }: Options): Promise<void> => {
+  const chosen = WORKLOADS.filter(({ id, isInQuickRun }) => (only ? only.includes(id) : !quick || isInQuickRun));
+  if (against !== undefined) {
+    const workloads = [...new Set(chosen.map(({ id }) => id))];
+    if (await compareVersions({ against, workloads, runs, entries })) process.exitCode = 1;
+    return;
+  }
   const figures: (Measurement & { readonly workload: string })[] = [];
   const measure = async (workload: Workload, limit?: Measurement["limit"]): Promise<Measurement | undefined> => {
     const measured = await runWorkload(workload, { entries, limit });
@@ -33,8 +42,7 @@ const run = async ({ quick, peers, only, entries, json }: Options): Promise<void
     return measured[0];
   };
   process.stdout.write(`${tableHead()}\n`);
-  for (const workload of WORKLOADS) {
-    if (only === undefined ? quick && !workload.isInQuickRun : !only.includes(workload.id)) continue;
+  for (const workload of chosen) {
     const ours = await measure(workload);
     if (!peers || (quick && only === undefined)) continue;
     // Run the other libraries immediately after Concordat, so that background load affects both equally.
@@ -54,6 +62,13 @@ bench
   .addOption(new Option("--only <id...>", "Run only the given workloads.").choices(WORKLOADS.map(({ id }) => id)))
   .option("--entries <number>", "Override the default number of entries.", Number)
   .option("--json <file>", "Also write the results to a JSON file.")
+  .addOption(
+    new Option(
+      "--against <commit>",
+      "Compare with another version, in turns. Fails if a figure is worse beyond its noise.",
+    ).conflicts("json"),
+  )
+  .option("--runs <number>", "With --against, how often each version runs each workload.", Number, 5)
   .action(run);
 
 bench

@@ -19,6 +19,6 @@ it("interleaves jobs and discards the first half of the rounds as warm-up", asyn
     order.push(`${name}${round}`);
     return round * factor;
   };
-  expect(await mediansOf(4, { a: job("a", 1), b: job("b", 10) })).toEqual({ a: 2, b: 20 });
+  expect(await mediansOf(4, { a: job("a", 1), b: job("b", 10) })).toMatchObject({ a: 2, b: 20 });
   expect(order).toEqual(["a0", "b0", "a1", "b1", "a2", "b2", "a3", "b3"]);
 });

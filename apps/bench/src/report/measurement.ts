@@ -1,3 +1,5 @@
+import { type Usage, usageOf, withUsage } from "./usage.js";
+
 export interface Measurement {
   /** The name of the measured library. The default is `concordat`. */
   readonly subject?: string;
@@ -10,6 +12,8 @@ export interface Measurement {
   readonly limit?: { readonly subject: string; readonly value: number };
   /** The target ratio of `value` to the reference. */
   readonly goal?: number;
+  /** What one round of the measured job has used, including its preparation. */
+  readonly usage?: Usage | undefined;
 }
 
 /** Returns the ratio of a measurement to its reference, or `undefined` if it has no reference. */
@@ -37,6 +41,11 @@ export const percentile = (values: readonly number[], percent: number): number =
   return sorted[Math.max(0, Math.ceil((percent / 100) * sorted.length) - 1)] as number;
 };
 
+/** Each job's median result, and its median usage. */
+export type Medians<Job extends string> = Readonly<Record<Job, number>> & {
+  readonly usage: Readonly<Record<Job, Usage | undefined>>;
+};
+
 /**
  * Runs the jobs in alternation, so that background load affects them equally, and returns each job's median result. The
  * first half of the rounds is warm-up and is discarded.
@@ -44,11 +53,16 @@ export const percentile = (values: readonly number[], percent: number): number =
 export const mediansOf = async <Job extends string>(
   rounds: number,
   jobs: Readonly<Record<Job, (round: number) => Promise<number>>>,
-): Promise<Readonly<Record<Job, number>>> => {
+): Promise<Medians<Job>> => {
   const names = Object.keys(jobs) as Job[];
-  const results = names.map((): number[] => []);
+  const results = names.map((): (readonly [number, Usage | undefined])[] => []);
   for (let round = 0; round < rounds; round += 1)
-    for (const [at, name] of names.entries()) results[at]?.push(await jobs[name](round));
-  const medians = results.map((values) => median(values.slice(Math.floor(rounds / 2))));
-  return Object.fromEntries(names.map((name, at) => [name, medians[at]])) as Record<Job, number>;
+    for (const [at, name] of names.entries()) results[at]?.push(await withUsage(() => jobs[name](round)));
+  const warm = results.map((values) => values.slice(Math.floor(rounds / 2)));
+  const byName = <T>(of: (values: (typeof warm)[number]) => T): Record<Job, T> =>
+    Object.fromEntries(names.map((name, at) => [name, of(warm[at] ?? [])])) as Record<Job, T>;
+  const usage = byName(
+    (values) => values[0]?.[1] && usageOf((field) => median(values.map(([, used]) => used?.[field] ?? 0))),
+  );
+  return { ...byName((values) => median(values.map(([value]) => value))), usage };
 };

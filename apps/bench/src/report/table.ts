@@ -1,6 +1,6 @@
 import { isAsGood, type Measurement, ratioOf } from "./measurement.js";
 
-const COLUMNS = ["", "subject", "measurement", "result", "ratio to reference", "goal"];
+const COLUMNS = ["", "subject", "measurement", "result", "CPU time", "written", "ratio to reference", "goal"];
 
 /** Formats a header row and the rows below it as a Markdown table. */
 export const markdownTable = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
@@ -9,13 +9,17 @@ export const markdownTable = (header: readonly string[], rows: readonly (readonl
 export const tableHead = (): string => markdownTable(COLUMNS, []);
 
 export const tableRow = (workload: string, one: Measurement): string => {
-  const { subject = "concordat", what, value, unit, limit, goal } = one;
+  const { subject = "concordat", what, value, unit, limit, goal, usage } = one;
   const ratio = ratioOf(one);
   return lineOf([
     workload,
     subject,
     what,
     formatted(value, unit),
+    usage ? formatted(usage.processorMs, "ms") : "",
+    usage
+      ? `${formatted(usage.writtenBytes / 2 ** 20, "MiB")} in ${usage.writeCalls.toLocaleString("en-US")} calls`
+      : "",
     ratio === undefined ? "" : `${ratio.toFixed(2)} × ${limit?.subject} (${formatted(limit?.value ?? 0, unit)})`,
     ratio === undefined || goal === undefined
       ? ""
@@ -25,7 +29,7 @@ export const tableRow = (workload: string, one: Measurement): string => {
 
 const lineOf = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
-const formatted = (value: number, unit: Measurement["unit"]): string => {
+export const formatted = (value: number, unit: Measurement["unit"]): string => {
   const digits = value < 10 ? 2 : value < 100 ? 1 : 0;
   const number = value.toLocaleString("en-US", { maximumFractionDigits: digits });
   return unit === "/s" ? `${number}/s` : `${number} ${unit}`;

@@ -3,7 +3,7 @@ import { mediansOf } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
-import { makePartners, startNode, startPair } from "../workload/nodes.js";
+import { makePartners, type Node, startNode, startPair } from "../workload/nodes.js";
 import { text } from "../workload/workload.js";
 
 type Row = readonly [measurement: string, result: string];
@@ -36,19 +36,21 @@ const measureEntries = async (): Promise<readonly Row[]> => {
   const newBytes = await supplier.residentBytes();
   await supplier.fill(ENTRIES);
   const filledBytes = await supplier.residentBytes();
-  const diskSpace = async (): Promise<string> => {
-    const bytes = await supplier.diskBytes();
-    return `${mebibytes(bytes)} (${bytesEach(bytes, ENTRIES)} per entry)`;
+  const diskSpaceOf = async (node: Node): Promise<string> => {
+    const { bytes, usedBytes } = await node.diskSpace();
+    const [used, free] = [bytesEach(usedBytes, ENTRIES), bytesEach(Math.max(0, bytes - usedBytes), ENTRIES)];
+    return `${mebibytes(bytes)} (per entry: ${used} in pages in use, ${free} in free pages)`;
   };
-  const written = await diskSpace();
+  const written = await diskSpaceOf(supplier);
   await supplier.compact();
-  const compacted = await diskSpace();
+  const compacted = await diskSpaceOf(supplier);
   const consumer = await startNode(SCHEMA);
   await makePartners(supplier, consumer);
   const { memoryMiB } = await consumer.refreshWatched();
   return [
     [`Disk space for ${text(ENTRIES)} entries`, written],
     ["The same, after compaction", compacted],
+    ["The same, after a refresh", await diskSpaceOf(consumer)],
     ["Resident memory of a new process", mebibytes(newBytes)],
     [`Resident memory after writing ${text(ENTRIES)} entries`, mebibytes(filledBytes)],
     ["Peak additional memory that a new node uses to refresh those entries", `${memoryMiB.toFixed(0)} MiB`],
@@ -59,9 +61,9 @@ const measureCommitHistory = async (): Promise<readonly Row[]> => {
   const node = await startNode();
   await node.fill(1);
   await node.commitOneByOne(WARM_UP_COMMITS);
-  const before = await node.diskBytes();
+  const before = (await node.diskSpace()).usedBytes;
   await node.commitOneByOne(COMMITS);
-  const bytes = (await node.diskBytes()) - before;
+  const bytes = (await node.diskSpace()).usedBytes - before;
   const weekBytes = (bytes / COMMITS) * COMMITS_PER_WEEK;
   return [
     ["Disk space for the commit history", `${bytesEach(bytes, COMMITS)} per commit`],
@@ -72,9 +74,9 @@ const measureCommitHistory = async (): Promise<readonly Row[]> => {
 const measureVersionVector = async (): Promise<readonly Row[]> => {
   const [few, many] = [temporaryDirectory("few-servers"), temporaryDirectory("many-servers")];
   const node = await startNode({}, many);
-  const before = await node.diskBytes();
+  const before = (await node.diskSpace()).usedBytes;
   await node.addServers(SERVERS);
-  const bytes = (await node.diskBytes()) - before;
+  const bytes = (await node.diskSpace()).usedBytes - before;
   await endSubjects();
   // Each startup gets a new process, because a real startup runs code that the JIT compiler has not optimised yet.
   const startupOf = (directory: string) => (): Promise<number> =>

@@ -1,4 +1,5 @@
-import { defineKinds, openReplica, type Uuid } from "@concordat/replica";
+import { type Channel, channelPair } from "@concordat/protocol";
+import { defineKinds, openReplica, type Replica, type Uuid } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { bytesIn } from "../subject/directory-size.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
@@ -28,6 +29,13 @@ export interface Chain {
   countByStatus(): number | Promise<number>;
   search(word: string): number | Promise<number>;
   close(): void | Promise<void>;
+}
+
+export interface ReplicatedChain extends Chain {
+  /** Returns the size on disk of a new node that has copied the database, in bytes. */
+  refreshedBytes(): Promise<number>;
+  /** Returns the size on disk of such a node after a compaction, in bytes. */
+  compactedBytes(): Promise<number>;
 }
 
 export const DAY_MS = 86_400_000;
@@ -83,7 +91,28 @@ const TABLE = `
 
 const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, one) => total + one, 0);
 
-export const chainHere = async (): Promise<Chain> => {
+/** Refreshes a new node from `source`, and returns its size on disk after `prepare`. The source keeps its pages. */
+const bytesOfCopy = async (
+  source: Pick<Replica, "accept">,
+  prepare: (copy: Pick<Replica, "compact">) => Promise<unknown>,
+): Promise<number> => {
+  const directory = temporaryDirectory("chain-copy");
+  const copy = await openReplica({ storage: lmdbStorage(directory), kinds });
+  const connect = async (): Promise<Channel> => {
+    const [near, far] = channelPair();
+    void source.accept(far);
+    return near;
+  };
+  copy.setPartners([{ origin: "source", type: "pull", automaticRefresh: false, connect }]);
+  const outcome = await copy.refresh({ discardLocalChanges: true });
+  if (outcome.kind !== "refreshed") throw new Error(`The refresh did not complete: ${JSON.stringify(outcome)}`);
+  copy.setPartners([]);
+  await prepare(copy);
+  await copy.close();
+  return bytesIn(directory);
+};
+
+export const chainHere = async (): Promise<ReplicatedChain> => {
   const directory = temporaryDirectory("chain");
   const replica = await openReplica({ storage: lmdbStorage(directory), kinds });
   const { order } = replica.kinds;
@@ -99,6 +128,8 @@ export const chainHere = async (): Promise<Chain> => {
       });
     },
     settle: () => bytesIn(directory),
+    refreshedBytes: () => bytesOfCopy(replica, async () => undefined),
+    compactedBytes: () => bytesOfCopy(replica, (copy) => copy.compact()),
     newestOpen: async () => {
       const where = { shop: SHOP, status: "open" };
       const { entries } = await order.query({ where, orderBy: "placedAt", reverse: true, limit: 20 });

@@ -15,6 +15,8 @@ const GOALS: Readonly<Record<string, number>> = {
   "get by uuid": 1.5,
   "newest 20 with a given status": 7,
   "read all": 3,
+  "one durable write": 4,
+  "one durable write, with history": 4.5,
 };
 
 const PROCESSES = 3;

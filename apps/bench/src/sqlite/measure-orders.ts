@@ -1,4 +1,5 @@
 import { median } from "../report/measurement.js";
+import { processorMs } from "../subject/processor-time.js";
 import { type Orders, ordersHere, ordersInSqlite } from "./orders.js";
 
 /**
@@ -22,6 +23,7 @@ interface Job {
   readonly calls: number;
   /** The number of calls after which V8 has optimised the code. */
   readonly warmUp: number;
+  prepare?(orders: Orders): unknown;
   run(orders: Orders, from: number, to: number): unknown;
 }
 
@@ -53,13 +55,21 @@ const JOBS: readonly Job[] = [
   { what: "get by uuid", calls: TOGETHER, warmUp: 20_000, run: one((orders, at) => orders.get(at)) },
   { what: "newest 20 with a given status", calls: 200, warmUp: 3_000, run: one((orders) => orders.newestPaid()) },
   { what: "read all", calls: 1, warmUp: 5, run: one((orders) => orders.all()) },
+  { what: "one durable write", calls: 500, warmUp: 3_000, run: one((orders, at) => orders.modifyOne(at)) },
+  {
+    what: "one durable write, with history",
+    calls: 500,
+    warmUp: 3_000,
+    prepare: (orders) => orders.recordHistory(),
+    // SQLite does not write a row that is unchanged, so the values must differ from those of the previous job.
+    run: one((orders, at) => orders.modifyOne(ENTRIES + at)),
+  },
 ];
 
 export const cpuMs = async (work: () => unknown): Promise<number> => {
-  const before = process.cpuUsage();
+  const beforeMs = processorMs();
   await work();
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1_000;
+  return processorMs() - beforeMs;
 };
 
 /** Measures all jobs. Run this in a fresh process, because code that has already run is already optimised. */
@@ -67,7 +77,8 @@ export const measureOrders = async (sqliteFolder: string): Promise<readonly Orde
   const stores = [await ordersHere(), ordersInSqlite(sqliteFolder)];
   const figures: OrderFigures[] = [];
   let entries = 0;
-  for (const { what, calls, warmUp, run } of JOBS) {
+  for (const { what, calls, warmUp, prepare, run } of JOBS) {
+    for (const store of stores) await prepare?.(store);
     let done = 0;
     /** Runs the stores in alternation, and returns the median time of each. */
     const timesOf = async (rounds: number): Promise<readonly number[]> => {

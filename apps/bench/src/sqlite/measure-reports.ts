@@ -61,7 +61,8 @@ export const measureReports = async (
   sqliteFolder: string,
   sizes: readonly number[],
 ): Promise<readonly (readonly ReportFigure[])[]> => {
-  const chains = [await chainHere(), chainInSqlite(sqliteFolder)];
+  const here = await chainHere();
+  const chains = [here, chainInSqlite(sqliteFolder)];
   const orderAt = orderMaker();
   const all: ReportFigure[][] = [];
   let written = 0;
@@ -73,7 +74,14 @@ export const measureReports = async (
     const [ours = 0, sqlite = 1] = chains.map((chain) => chain.settle() / written);
     const figures: ReportFigure[] = [];
     for (const report of REPORTS) figures.push(await measure(report, chains, placedAtOf(written)));
-    all.push([...figures, { what: "Disk space per order", goal: 3, ours, sqlite, unit: "bytes" }]);
+    figures.push({ what: "Disk space per order", goal: 3, ours, sqlite, unit: "bytes" });
+    const [refreshed, compacted] = [await here.refreshedBytes(), await here.compactedBytes()];
+    for (const [what, bytes] of [
+      ["The same, after a refresh", refreshed],
+      ["The same, after compaction", compacted],
+    ] as const)
+      figures.push({ what, goal: 2.7, ours: bytes / written, sqlite, unit: "bytes" });
+    all.push(figures);
   }
   for (const chain of chains) await chain.close();
   return all;

@@ -8,6 +8,10 @@ import { temporaryDirectory } from "../subject/temporary-directory.js";
 export interface Orders {
   create(from: number, to: number): void | Promise<void>;
   modify(from: number, to: number): void | Promise<void>;
+  /** Changes one order in a durable transaction of its own. */
+  modifyOne(at: number): unknown;
+  /** Records the history of all further writes, if the database can. */
+  recordHistory(): unknown;
   get(at: number): unknown;
   byNumber(at: number): unknown;
   newestPaid(): unknown;
@@ -57,6 +61,8 @@ export const ordersHere = async (): Promise<Orders> => {
         for (let at = from; at < to; at += 1) await transaction.kinds.order.modify(spread(uuids, at), { total: at });
       });
     },
+    modifyOne: (at) => order.modify(spread(uuids, at), { total: -at - 1 }),
+    recordHistory: () => replica.setHistory({ enabled: true }),
     get: (at) => order.get(spread(uuids, at)),
     byNumber: (at) => order.first({ where: { number: `n${(at * 7_919) % uuids.length}` } }),
     newestPaid: () => order.query({ where: { status: "paid" }, orderBy: "placedAt", reverse: true, limit: 20 }),
@@ -105,6 +111,8 @@ export const ordersInSqlite = (folder: string): Orders => {
       database.transaction(() => {
         for (let at = from; at < to; at += 1) update.run(at, spread(ids, at));
       })(),
+    modifyOne: (at) => update.run(-at - 1, spread(ids, at)),
+    recordHistory: () => undefined,
     get: (at) => byId.get(spread(ids, at)),
     byNumber: (at) => byNumber.get(`n${(at * 7_919) % ids.length}`),
     newestPaid: () => newest.all("paid"),

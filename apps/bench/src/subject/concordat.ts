@@ -7,7 +7,7 @@ export {
   addServers,
   commitOneByOne,
   compact,
-  diskBytes,
+  diskSpace,
   limitBandwidth,
   residentBytes,
   startupMs,

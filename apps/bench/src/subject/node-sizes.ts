@@ -4,14 +4,22 @@ import { type TrafficSample, watchTraffic } from "../fleet/traffic.js";
 import { bytesIn } from "./directory-size.js";
 import { opened, replicaIn } from "./node.js";
 import { change } from "./node-writes.js";
+import { usedPageBytesIn } from "./used-pages.js";
+
+/** The disk space of a database, in bytes. */
+export interface DiskSpace {
+  readonly bytes: number;
+  /** The pages that hold rows. The rest are free pages, whose number depends on the timing of checkpoints. */
+  readonly usedBytes: number;
+}
 
 /** Returns the disk space of the database. The node is restarted, so that its write-ahead log does not count. */
-export const diskBytes = async (): Promise<number> => {
+export const diskSpace = async (): Promise<DiskSpace> => {
   const node = opened();
   await node.replica.close();
-  const bytes = bytesIn(node.directory);
+  const space = { bytes: bytesIn(node.directory), usedBytes: await usedPageBytesIn(node.directory) };
   node.replica = await replicaIn(node.directory, node.schema);
-  return bytes;
+  return space;
 };
 
 /** Returns the resident memory of this process, including mapped files. */

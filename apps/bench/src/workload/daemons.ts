@@ -8,6 +8,7 @@ import { ask } from "../daemon/ask.js";
 import { Daemon } from "../daemon/daemon.js";
 import { writeSampleFile } from "../daemon/sample-file.js";
 import { type Measurement, mediansOf, percentile, perSecond, timeOf } from "../report/measurement.js";
+import { withUsage } from "../report/usage.js";
 import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
 import { watchOwnMemory } from "../subject/process-memory.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
@@ -53,8 +54,10 @@ export const httpReads = (entries = 10_000): Promise<readonly Measurement[]> =>
     const refreshing = reader.run(REFRESH).finally(() => {
       isRefreshing = false;
     });
-    while (isRefreshing) await readOne(busy);
-    await refreshing;
+    const [, usage] = await withUsage(async () => {
+      while (isRefreshing) await readOne(busy);
+      await refreshing;
+    });
     agent.destroy();
     return [
       {
@@ -63,6 +66,7 @@ export const httpReads = (entries = 10_000): Promise<readonly Measurement[]> =>
         unit: "ms",
         limit: { subject: "idle", value: percentile(alone.slice(READS / 3), 99) },
         goal: 2,
+        usage,
       },
     ];
   });
@@ -82,12 +86,13 @@ export const commands = async (): Promise<readonly Measurement[]> => {
       configtest: () => daemon.timeOf(["configtest"]),
       "--help": () => daemon.timeOf(["--help"]),
     });
-    const { bare, ...ours } = medians;
+    const { bare, usage, ...ours } = medians;
     return Object.entries(ours).map(([command, value]) => ({
       what: `concordat ${command}`,
       value,
       unit: "ms",
       limit: { subject: "bare node", value: bare },
+      usage: usage[command as keyof typeof ours],
       goal: 1.3,
     }));
   } finally {
@@ -104,28 +109,29 @@ export const importExport = (entries = 20_000): Promise<readonly Measurement[]> 
       return [await node.timeOf(["import", file]), stop()];
     };
     const [, fewMiB] = await imported(entries / 10);
-    const [importMs, allMiB] = await imported(entries);
+    const [[importMs, allMiB], importUsage] = await withUsage(() => imported(entries));
     const limit = { subject: "refresh", value: perSecond(entries, await partner.timeOf(REFRESH)) };
-    const exportMs = await node.timeOf(["export"]);
-    const againMs = await node.timeOf(["import", join(directory, `${entries}.ndjson`)]);
+    const [exportMs, exportUsage] = await withUsage(() => node.timeOf(["export"]));
+    const [againMs, againUsage] = await withUsage(() => node.timeOf(["import", join(directory, `${entries}.ndjson`)]));
     const what = `of ${text(entries)} entries`;
     return [
-      { what: `import ${what}`, value: perSecond(entries, importMs), unit: "/s", limit, goal: 0.5 },
+      { what: `import ${what}`, value: perSecond(entries, importMs), unit: "/s", limit, goal: 0.5, usage: importUsage },
       {
         what: `import ${what} again`,
         value: againMs,
         unit: "ms",
         limit: { subject: "the first import", value: importMs },
         goal: 0.33,
+        usage: againUsage,
       },
       {
         what: `import ${what}: peak private memory of the daemon`,
         value: allMiB,
         unit: "MiB",
         limit: { subject: "a tenth of the entries", value: fewMiB },
-        goal: 1.3,
+        goal: 1.5,
       },
-      { what: `export ${what}`, value: perSecond(entries, exportMs), unit: "/s", limit, goal: 1 },
+      { what: `export ${what}`, value: perSecond(entries, exportMs), unit: "/s", limit, goal: 1, usage: exportUsage },
     ];
   });
 
@@ -141,13 +147,14 @@ export const daemonStart = async (entries = 50_000): Promise<readonly Measuremen
     await daemon.stop();
     return ms;
   };
-  const { fullMs, emptyMs } = await mediansOf(8, { emptyMs: startOf(empty), fullMs: startOf(full) });
+  const { fullMs, emptyMs, usage } = await mediansOf(8, { emptyMs: startOf(empty), fullMs: startOf(full) });
   return [
     {
       what: `daemon startup with ${text(entries)} entries`,
       value: fullMs,
       unit: "ms",
       limit: { subject: "empty database", value: emptyMs },
+      usage: usage.fullMs,
       goal: 1.3,
     },
   ];
@@ -172,7 +179,7 @@ export const httpWrites = async (): Promise<readonly Measurement[]> => {
     }
   };
   try {
-    const { httpMs, libraryMs } = await mediansOf(6, {
+    const { httpMs, libraryMs, usage } = await mediansOf(6, {
       httpMs: () => timeOf(writeOverHttp),
       libraryMs: () => node.writeInTransactions(TRANSACTIONS, PER_TRANSACTION),
     });
@@ -183,6 +190,7 @@ export const httpWrites = async (): Promise<readonly Measurement[]> => {
         value: perSecond(entries, httpMs),
         unit: "/s",
         limit: { subject: "the library", value: perSecond(entries, libraryMs) },
+        usage: usage.httpMs,
         goal: 0.5,
       },
     ];

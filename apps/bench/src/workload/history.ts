@@ -32,6 +32,7 @@ export const historyWrites = async (): Promise<readonly Measurement[]> => {
     unit: "ms",
     limit: { subject: "without history", value: ms[`off ${what}`] as number },
     goal,
+    usage: ms.usage[`on ${what}`],
   }));
 };
 
@@ -44,7 +45,7 @@ const OTHER_ENTRIES = 1_000;
 export const entryHistory = async (records = 1_000_000): Promise<readonly Measurement[]> => {
   const [few, many] = [await nodeWithRecords(FEW_RECORDS), await nodeWithRecords(records)];
   const read = (node: Node) => async () => (await node.readHistories(READ.entries, READ.transactions)) / READ.entries;
-  const { fewMs, manyMs } = await mediansOf(16, { fewMs: read(few), manyMs: read(many) });
+  const { fewMs, manyMs, usage } = await mediansOf(16, { fewMs: read(few), manyMs: read(many) });
   return [
     {
       what: `CPU time of the history of one entry, among ${text(records)} records`,
@@ -52,6 +53,7 @@ export const entryHistory = async (records = 1_000_000): Promise<readonly Measur
       unit: "ms",
       limit: { subject: `among ${text(FEW_RECORDS)}`, value: fewMs },
       goal: 1.3,
+      usage: usage.manyMs,
     },
   ];
 };

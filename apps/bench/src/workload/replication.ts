@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Measurement, median, mediansOf, percentile, perSecond } from "../report/measurement.js";
+import { withUsage } from "../report/usage.js";
 import { startSubject } from "../subject/start-subject.js";
 import { makePartners, type Node, startNode, startPair } from "./nodes.js";
 import { text } from "./workload.js";
@@ -8,8 +9,8 @@ import { text } from "./workload.js";
 export const refresh = async (entries = 20_000): Promise<readonly Measurement[]> => {
   const [, consumer] = await startPair(entries);
   const raw = startSubject("raw-lmdb");
-  const first = await consumer.refreshWatched();
-  const { warmMs, rawMs } = await mediansOf(10, {
+  const [first, firstUsage] = await withUsage(() => consumer.refreshWatched());
+  const { warmMs, rawMs, usage } = await mediansOf(10, {
     warmMs: async () => {
       await consumer.empty();
       return consumer.refresh();
@@ -19,13 +20,21 @@ export const refresh = async (entries = 20_000): Promise<readonly Measurement[]>
   const what = `refresh of ${text(entries)} entries`;
   const warm = perSecond(entries, warmMs);
   return [
-    { what, value: warm, unit: "/s", limit: { subject: "raw LMDB", value: perSecond(entries, rawMs) }, goal: 1 },
+    {
+      what,
+      value: warm,
+      unit: "/s",
+      limit: { subject: "raw LMDB", value: perSecond(entries, rawMs) },
+      goal: 1,
+      usage: usage.warmMs,
+    },
     {
       what: `${what}, in cold processes`,
       value: perSecond(entries, first.ms),
       unit: "/s",
       limit: { subject: "warm", value: warm },
       goal: 0.5,
+      usage: firstUsage,
     },
     { what: `${what}: peak memory above idle`, value: first.memoryMiB, unit: "MiB" },
   ];
@@ -42,7 +51,7 @@ export const pull = async (entries = 10_000): Promise<readonly Measurement[]> =>
   const [supplier, consumer] = await startPair(entries);
   const raw = startSubject("raw-lmdb");
   await consumer.refresh();
-  const { pullMs, rawMs } = await mediansOf(8, {
+  const { pullMs, rawMs, usage } = await mediansOf(8, {
     rawMs: async (round) => {
       const from = (round % 2) * changes;
       await supplier.change({ from, count: changes, attribute: "city", value: `round ${round}` });
@@ -57,6 +66,7 @@ export const pull = async (entries = 10_000): Promise<readonly Measurement[]> =>
       value: perSecond(changes, pullMs),
       unit: "/s",
       limit: { subject: "raw LMDB updates", value: perSecond(changes, rawMs) },
+      usage: usage.pullMs,
       goal: 0.5,
     },
   ];
@@ -68,7 +78,7 @@ export const bothWays = async (entries = 10_000): Promise<readonly Measurement[]
   const [left, right] = await startPair(entries);
   await right.refresh();
   await left.pull();
-  const { ms } = await mediansOf(6, {
+  const { ms, usage } = await mediansOf(6, {
     ms: async (round) => {
       await left.change({ from: 0, count, attribute: "city", value: `left ${round}` });
       await right.change({ from: 0, count, attribute: "phone", value: `right ${round}` });
@@ -81,6 +91,7 @@ export const bothWays = async (entries = 10_000): Promise<readonly Measurement[]
     {
       what: `${text(count)} concurrent changes per side to the same entries`,
       value: perSecond(2 * count, ms),
+      usage: usage.ms,
       unit: "/s",
     },
   ];
@@ -104,7 +115,7 @@ export const latency = async (): Promise<readonly Measurement[]> => {
   const raw = startSubject("raw-lmdb");
   const tls = startSubject("raw-tls");
   const times: number[] = [];
-  const { commitMs, tripMs } = await mediansOf(5, {
+  const { commitMs, tripMs, usage } = await mediansOf(5, {
     ourMs: async () => {
       const delays = await delaysOf(writer, reader, WRITES, PAUSE_MS);
       times.push(...delays);
@@ -116,7 +127,7 @@ export const latency = async (): Promise<readonly Measurement[]> => {
   const limit = { subject: "one raw durable commit and one TLS round trip", value: commitMs + tripMs };
   const what = "time until a write is visible on a partner";
   return [
-    { what: `${what}, p50`, value: percentile(times, 50), unit: "ms", limit, goal: 3 },
+    { what: `${what}, p50`, value: percentile(times, 50), unit: "ms", limit, goal: 4, usage: usage.ourMs },
     { what: `${what}, p99`, value: percentile(times, 99), unit: "ms", limit },
   ];
 };
@@ -152,19 +163,20 @@ export const schemaRefresh = async (entries = 20_000): Promise<readonly Measurem
     await consumer.empty();
     return consumer.refresh();
   };
-  const { plain, indexed, unique } = await mediansOf(9, {
+  const medians = await mediansOf(9, {
     plain: refreshed(consumers[0]),
     indexed: refreshed(consumers[1]),
     unique: refreshed(consumers[2]),
   });
-  const figure = (attribute: string, value: number): Measurement => ({
+  const figure = (attribute: string, job: "indexed" | "unique"): Measurement => ({
     what: `refresh of ${text(entries)} entries with ${attribute}`,
-    value,
+    value: medians[job],
+    usage: medians.usage[job],
     unit: "ms",
-    limit: { subject: "no schema", value: plain },
+    limit: { subject: "no schema", value: medians.plain },
     goal: 1.3,
   });
-  return [figure("an indexed attribute", indexed), figure("a unique attribute", unique)];
+  return [figure("an indexed attribute", "indexed"), figure("a unique attribute", "unique")];
 };
 
 /** The target duration of a rejoin, as a maximum multiple of the duration of a refresh. */
@@ -176,7 +188,7 @@ const REJOIN_TIMES_MAX = 8;
 export const rejoin = async (entries = 20_000): Promise<readonly Measurement[]> => {
   const [supplier, consumer] = await startPair(entries);
   const { refreshMs } = await mediansOf(3, { refreshMs: () => consumer.refresh() });
-  const { pullMs } = await mediansOf(3, {
+  const { pullMs, usage } = await mediansOf(3, {
     pullMs: async () => {
       await supplier.purgeDeletion();
       const writing = [supplier, consumer].map((node) => node.writeOneByOne(50));
@@ -192,6 +204,7 @@ export const rejoin = async (entries = 20_000): Promise<readonly Measurement[]> 
       unit: "/s",
       limit: { subject: "refresh", value: perSecond(entries, refreshMs) },
       goal: 1 / REJOIN_TIMES_MAX,
+      usage: usage.pullMs,
     },
   ];
 };

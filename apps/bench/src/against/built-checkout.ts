@@ -1,0 +1,45 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+
+const BENCHMARK = join("apps", "bench", "dist", "cli.js");
+
+/**
+ * Returns the benchmark program of another version. `version` is a commit, which is built on first use and kept in the
+ * user's cache, or the directory of a built checkout.
+ */
+export const benchmarkOf = (version: string): string => {
+  // npm runs the benchmark in its own package, but a relative path is meant from where the user typed it.
+  const given = resolve(process.env.INIT_CWD ?? ".", version, BENCHMARK);
+  if (existsSync(given)) return given;
+  const commit = commitOf(version);
+  const directory = join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "concordat-bench", commit);
+  const finished = join(directory, ".built");
+  if (!existsSync(finished)) {
+    process.stderr.write(`Building ${version} in ${directory}. This takes a few minutes.\n`);
+    build(commit, directory);
+    writeFileSync(finished, "");
+  }
+  return join(directory, BENCHMARK);
+};
+
+const git = (...args: readonly string[]): string =>
+  execFileSync("git", args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] }).trim();
+
+const commitOf = (version: string): string => {
+  try {
+    return git("rev-parse", "--verify", "--end-of-options", `${version}^{commit}`);
+  } catch (cause) {
+    throw new RangeError(`${version} is neither a commit of this repository nor a built checkout.`, { cause });
+  }
+};
+
+const build = (commit: string, directory: string): void => {
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
+  git("clone", "--quiet", "--shared", "--no-checkout", git("rev-parse", "--show-toplevel"), directory);
+  git("-C", directory, "checkout", "--quiet", "--detach", commit);
+  // That version's own script installs and builds it before it runs anything.
+  execFileSync("npm", ["run", "bench", "--", "--help"], { cwd: directory, stdio: ["ignore", "ignore", "inherit"] });
+};
