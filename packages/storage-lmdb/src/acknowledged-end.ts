@@ -15,8 +15,8 @@ export interface AcknowledgedEnd {
  */
 const DELAY_MS = 10;
 
-/** While commits keep arriving, the delay is extended only for this long. */
-const EXTENDED_MS_MAX = 100;
+/** At most this many consecutive commits extend the delay, so that the file is also written under constant load. */
+const EXTENSIONS_MAX = 100;
 
 const END_BYTES = 24;
 const AFTER_AT = 8;
@@ -45,10 +45,10 @@ const decodeEnd = (end: Buffer): AcknowledgedEnd | undefined => {
 export class AcknowledgedEndFile {
   #handle: Promise<FileHandle> | undefined;
   #latest: AcknowledgedEnd | undefined;
-  #unwrittenSinceMs = 0;
+  #extensions = 0;
   readonly #timer = new IdleTimer(DELAY_MS, () => void this.#flush());
   #writing: Promise<void> | undefined;
-  /** Whether the delay has ended since the last write began. Otherwise a busy writer would keep the file being written. */
+  /** Whether the delay has ended since the last write began. Without it, each commit would cause another write. */
   #isDue = false;
 
   constructor(private readonly path: string) {}
@@ -59,9 +59,8 @@ export class AcknowledgedEndFile {
 
   /** Schedules a write and returns immediately. Write errors are ignored. */
   write(end: AcknowledgedEnd): void {
-    const nowMs = performance.now();
-    if (this.#latest === undefined) this.#unwrittenSinceMs = nowMs;
-    if (nowMs - this.#unwrittenSinceMs < EXTENDED_MS_MAX) this.#timer.restart();
+    this.#extensions = this.#latest === undefined ? 0 : this.#extensions + 1;
+    if (this.#extensions <= EXTENSIONS_MAX) this.#timer.restart();
     this.#latest = end;
   }
 
