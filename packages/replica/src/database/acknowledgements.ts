@@ -125,7 +125,7 @@ export class Acknowledgements {
     }
   }
 
-  /** Returns the operation that stores the data, if that is due in a commit at `clockMicros`. With `last`, it always is. */
+  /** Returns the operation that stores new data, if that is due at `clockMicros`. With `last`, it is always due. */
   takeOperations({ last = false, clockMicros = 0 } = {}): Operation[] {
     if (this.#isStored || (!last && Math.abs(clockMicros - this.#storedAtMicros) < STORED_EVERY_MICROS)) return [];
     this.#isStored = true;

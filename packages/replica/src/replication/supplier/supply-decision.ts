@@ -49,7 +49,8 @@ export const decideIncremental = (
  * Returns whether `consumer` lacks changes from any server other than `except`, including changes in the running
  * commit.
  */
-export const hasNews = ({ pendingRuv }: Database, consumer: PartedRuv, except?: ServerUuid): boolean => isAhead(pendingRuv, consumer, except);
+export const hasNews = ({ pendingRuv }: Database, consumer: PartedRuv, except?: ServerUuid): boolean =>
+  isAhead(pendingRuv, consumer, except);
 
 const isAhead = (ruv: Ruv, consumer: Ruv, except?: ServerUuid): boolean => {
   const seen = seenIn(consumer);
