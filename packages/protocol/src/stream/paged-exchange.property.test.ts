@@ -98,10 +98,12 @@ test("a comparison costs about the changed rows, even if one of them is years ol
   const booted = Array.from({ length: 100 }, (_, at) => [serverOf(count + at), rowAt(NOW_MICROS + at)] as const);
   const purged = [serverOf(5_000), { ...(ours.get(serverOf(5_000)) as RuvRow), purged: 1 }] as const;
   const theirs = storedRuv([...rows, ...booted, purged, [serverOf(9_000), rowAt(NOW_MICROS)]]);
-  const { bytes, compare } = connection();
+  const { asking, bytes, compare } = connection();
   const learned = await compare(ours, theirs);
   expect([learned.size, learned.get(purged[0])]).toEqual([count + 100, purged[1]]);
   expect(bytes()).toBeLessThan(100 * 48 + 6_000);
+  // The request does not have to list the new rows as missing.
+  expect(asking.requestFor(ours).rows.length).toBeLessThan(20);
 });
 
 describe("a consumer rejects", () => {

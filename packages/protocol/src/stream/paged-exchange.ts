@@ -2,6 +2,7 @@ import {
   alignedRuv,
   type PackedRow,
   PartedRuv,
+  packedRowsIn,
   packedRowsOf,
   RuvDraft,
   RuvLoader,
@@ -32,19 +33,24 @@ export const compareVectors = async (
   ours: PartedRuv,
 ): Promise<void> => {
   const comparison = new RangeComparison(ours);
+  const received = new RuvDraft(PartedRuv.EMPTY);
   let digest: Uint8Array = new Uint8Array(0);
   for (let request = comparison.nextRequest(); request; request = comparison.nextRequest()) {
     await conversation.send(request);
     const reply = await conversation.receive();
     if (reply?.type !== "range-verdicts") throw unexpectedReply(reply?.type, "a comparison of version vectors");
     await comparison.apply(request, reply.verdicts, async (take) => {
-      digest = await receiveRowPages(conversation, await conversation.receive(), remembered.serversMax, take);
+      digest = await receiveRowPages(conversation, await conversation.receive(), remembered.serversMax, (row) => {
+        received.set(row);
+        take(row);
+      });
     });
     remembered.expectWithinLimit(comparison.ruv);
   }
   const theirs = alignedRuv(comparison.ruv, ours);
   expectRowsDigest(theirs, digest);
   remembered.rememberSupplier(theirs);
+  remembered.excludeFromRequestBase(packedRowsOf(received.finish()));
 };
 
 /**
@@ -60,9 +66,10 @@ export const answerRanges = async (
 ): Promise<void> => {
   const ours = remembered.supplierRuv ?? current;
   remembered.rememberSupplier(ours);
-  const { rows, verdicts } = judgeRanges(request, ours);
+  const { sent, verdicts } = judgeRanges(request, ours);
+  remembered.excludeFromRequestBase(packedRowsIn(ours, sent));
   await conversation.send({ type: "range-verdicts", verdicts });
-  for (const page of rowPages(rows, ours, remembered.pageRowsMax)) await conversation.send(page);
+  for (const page of rowPages(packedRowsIn(ours, sent), ours, remembered.pageRowsMax)) await conversation.send(page);
 };
 
 /**

@@ -100,11 +100,11 @@ const splitAt = ({ from, to }: SeenRange, bounds: readonly number[]): SeenRange[
   return starts.map((start, at) => ({ from: start, to: starts[at + 1] ?? to }));
 };
 
-/** The supplier's side of a comparison. Returns the verdict on each range, and the rows of the ranges that are sent. */
+/** The supplier's side of a comparison. Returns the verdict on each range, and the ranges whose rows are sent. */
 export const judgeRanges = (
   { ranges }: VectorRanges,
   ours: PartedRuv,
-): { readonly verdicts: RangeVerdict[]; readonly rows: Iterable<PackedRow> } => {
+): { readonly verdicts: RangeVerdict[]; readonly sent: readonly SeenRange[] } => {
   const summaries = rangeSummaries(ours, ranges);
   const verdicts = ranges.map(({ digest, isFinal }, at): RangeVerdict => {
     const own = summaries[at] as RowSummary;
@@ -112,5 +112,5 @@ export const judgeRanges = (
     return isFinal || own.count <= FINAL_ROWS_MAX ? "sent" : "differs";
   });
   const sent = ranges.filter((_, at) => verdicts[at] === "sent");
-  return { verdicts, rows: packedRowsIn(ours, sent) };
+  return { verdicts, sent };
 };

@@ -1,6 +1,7 @@
 import {
   alignedRuv,
   PACKED_ROW_BYTES,
+  type PackedRow,
   PartedRuv,
   packedRowsOf,
   RUV_PARTS,
@@ -92,6 +93,16 @@ export class RememberedRuv {
   rememberSupplier(ruv: PartedRuv): void {
     if (this.#supplier === undefined) this.#consumer = ruv;
     this.#supplier = ruv;
+  }
+
+  /**
+   * Removes the rows that the supplier has sent in a comparison from the base of the next request. Most of them are new
+   * to the consumer, which would otherwise have to list each one as missing.
+   */
+  excludeFromRequestBase(rows: Iterable<PackedRow>): void {
+    const draft = new RuvDraft(this.#consumer ?? PartedRuv.EMPTY);
+    for (const row of rows) draft.delete(row);
+    this.#consumer = draft.finish();
   }
 
   /** Returns whether the supplier sends its vector `ruv` in pages. */

@@ -83,7 +83,7 @@ describe("a version vector that needs several messages", () => {
     await createEntries(a, 20);
     const channel = dial(b, a);
     expect(await b.replica.pullFrom(channel)).toEqual({ kind: "applied", entries: 20 });
-    expect(bytesOf(channel)).toBeLessThan(100 * 48 + 10_000);
+    expect(bytesOf(channel)).toBeLessThan(100 * 48 + 6_000);
     expect(b.replica.ruv().size).toBe(a.replica.ruv().size);
     await expectConverged([a, b]);
   });
