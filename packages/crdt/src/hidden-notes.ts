@@ -115,6 +115,10 @@ const inEachRow =
   (rows, timeOf) =>
     (rows as readonly Value[]).map((row) => restamp(row, timeOf));
 
+/** Restamps the rows `[key, step, amount]` whose step is a time. A step from the future would beat all later rows. */
+const stepsWhere = (isTime: RegExp): Restamp =>
+  inEachRow((row, timeOf) => (isTime.test((row as readonly string[])[0] ?? "") ? timesAt(1)(row, timeOf) : row));
+
 /** Another node may have written the parent's area. Its time then stays, and a later one would block the next move. */
 const restampedParent: Restamp = (cells, timeOf) => timesAt(1)(cells, (micros) => Math.min(micros, timeOf(micros)));
 
@@ -125,8 +129,8 @@ const restampedParent: Restamp = (cells, timeOf) => timesAt(1)(cells, (micros) =
  */
 export const HIDDEN_NOTES: ReadonlyMap<NamedKind, HiddenNote> = new Map<NamedKind, HiddenNote>([
   [JOINT, { restamped: timesAt(0), combined: "applied", copied: "rebuilt", rewritten: "duplicated" }],
-  [COUNTED, { restamped: unchanged, combined: "merged", copied: "rebuilt", rewritten: "replaced" }],
-  [ASSIGNED, { restamped: unchanged, combined: "merged", copied: "dropped", rewritten: "replaced" }],
+  [COUNTED, { restamped: stepsWhere(/^$/), combined: "merged", copied: "rebuilt", rewritten: "replaced" }],
+  [ASSIGNED, { restamped: stepsWhere(/^$/), combined: "merged", copied: "dropped", rewritten: "replaced" }],
   [STANDING, { restamped: inEachRow(timesAt(1, 2)), combined: "applied", copied: "dropped", rewritten: "replaced" }],
   [COMBINED_STANDING, { restamped: unchanged, combined: "applied", copied: "dropped", rewritten: "replaced" }],
   [MEANT, { restamped: inEachRow(timesAt(1, 2)), combined: "applied", copied: "dropped", rewritten: "replaced" }],

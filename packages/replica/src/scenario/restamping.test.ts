@@ -419,3 +419,20 @@ test("a detected fork is healed before timestamps are corrected, so that the nod
   await heal([a, b, c]);
   for (const node of [a, b, c]) expect(await shown(node, forgotten)).toEqual({ title: "forgotten" });
 });
+
+test("a number that was set while the clock was ahead does not distort a later number of the same counter", async () => {
+  const uuid = await a.replica.create({ hits: 1 }, { again: true });
+  /** Sends one step of a client to two nodes, so that the next number has to cancel the duplicate. */
+  const countTwice = async (step: number): Promise<void> => {
+    await heal([a, b, c]);
+    for (const { replica } of [a, b]) await replica.modify(uuid, { hits: { by: "till", step, total: 5 * step } });
+    await heal([a, b, c]);
+  };
+  await countTwice(1);
+  await whileAhead(a, () => a.replica.modify(uuid, { hits: 100 }));
+  await countTwice(2);
+  await a.replica.modify(uuid, { hits: 200 });
+  await b.replica.modify(uuid, { hits: { by: "web", step: 1, total: 1 } });
+  await heal([a, b, c]);
+  expect((await c.replica.get(uuid))?.attributes.hits).toBe(201);
+});

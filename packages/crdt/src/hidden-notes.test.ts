@@ -1,0 +1,14 @@
+import { expect, it } from "vitest";
+import { ASSIGNED, COUNTED, HIDDEN_NOTES } from "./hidden-notes.js";
+
+it.each([ASSIGNED, COUNTED])(
+  "restamping corrects the time in the row of a plain number in %s, and no other step",
+  (type) => {
+    const rows = [
+      ["", 900, 5],
+      ["+till", 900, 7],
+    ];
+    const restamped = HIDDEN_NOTES.get(type)?.restamped(rows, () => 100);
+    expect(restamped).toEqual([["", 100, 5], rows[1]]);
+  },
+);
