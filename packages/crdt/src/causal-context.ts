@@ -22,6 +22,8 @@ export interface CausalChange {
 /**
  * Returns a function that gives, for each server, the latest timestamp that a change's writer had seen, including the
  * change itself.
+ *
+ * @internal
  */
 export const knownTo =
   ({ changeId, context }: CausalChange): Seen =>

@@ -51,6 +51,8 @@ export const filteredAttribute = (
 /**
  * Returns the part of `state` that a consumer with `seen` lacks, or `undefined` if there is none. Every change ID is
  * checked.
+ *
+ * @internal
  */
 export const unseenAttribute = (state: AttributeState, seen: Seen): AttributeState | undefined => {
   const unseen = filteredAttribute(state, {

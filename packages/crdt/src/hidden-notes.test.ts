@@ -8,7 +8,7 @@ it.each([ASSIGNED, COUNTED])(
       ["", 900, 5],
       ["+till", 900, 7],
     ];
-    const restamped = HIDDEN_NOTES.get(type)?.restamped(rows, () => 100);
+    const restamped = HIDDEN_NOTES.get(type)?.restamped(rows, { timeOf: () => 100, changeOf: (changeId) => changeId });
     expect(restamped).toEqual([["", 100, 5], rows[1]]);
   },
 );

@@ -1,4 +1,6 @@
+import type { ChangeId } from "./change-id.js";
 import type { NamedKind } from "./named-kind.js";
+import type { ServerUuid } from "./uuid.js";
 import type { Value } from "./value.js";
 
 /*
@@ -76,24 +78,43 @@ export const FOLLOWS: NamedKind = "x.concordat/follows";
 export const APART: NamedKind = "x.concordat/apart";
 
 /**
+ * Names the creations that a restored entry continues. Its value is `[role, is deleted, [[time, server, role], ...]]`.
+ * See section 11 of the data model.
+ *
+ * @internal
+ */
+export const LINE: NamedKind = "x.concordat/line";
+
+/**
+ * Describes how the changes of a writer are reissued, after a fork or because their timestamps were in the future.
+ *
+ * @internal
+ */
+export interface Restamping {
+  /** Returns the new time for each timestamp, which may be unchanged. */
+  readonly timeOf: (micros: number) => number;
+  /** Returns the new ID of a change, which may be unchanged. */
+  readonly changeOf: (changeId: ChangeId) => ChangeId;
+}
+
+/**
  * Says what happens to one type of hidden note in each operation that handles whole attributes.
  *
  * @internal
  */
 export interface HiddenNote {
-  /**
-   * Returns the value of the note after the timestamps of its writer were corrected.
-   *
-   * @param timeOf returns the new time for each timestamp, which may be unchanged.
-   */
-  readonly restamped: (value: Value, timeOf: (micros: number) => number) => Value;
+  /** Returns the value of the note after the changes of its writer were reissued. */
+  readonly restamped: (value: Value, how: Restamping) => Value;
   /**
    * What happens when several creations are combined into one entry. An `applied` note takes effect within its own
    * creation. The `merged` notes of all creations take effect together.
    */
   readonly combined: "applied" | "merged";
-  /** What happens when a deleted entry is restored. A `rebuilt` note is derived again for the new creation. */
-  readonly copied: "dropped" | "rebuilt";
+  /**
+   * What happens when a deleted entry is restored. A `kept` note goes into the new creation with its change ID, and a
+   * `rebuilt` note is derived again from the notes of all former creations.
+   */
+  readonly copied: "kept" | "rebuilt" | "dropped";
   /**
    * What happens when a rejoin rewrites a late value with a new change ID. A note that is valid only with its original
    * change ID is `duplicated`, so that the original stays as a concurrent version.
@@ -107,20 +128,30 @@ const unchanged: Restamp = (value) => value;
 
 const timesAt =
   (...positions: number[]): Restamp =>
-  (cells, timeOf) =>
+  (cells, { timeOf }) =>
     (cells as readonly Value[]).map((cell, at) => (positions.includes(at) ? timeOf(cell as number) : cell));
 
 const inEachRow =
   (restamp: Restamp): Restamp =>
-  (rows, timeOf) =>
-    (rows as readonly Value[]).map((row) => restamp(row, timeOf));
+  (rows, how) =>
+    (rows as readonly Value[]).map((row) => restamp(row, how));
 
 /** Restamps the rows `[key, step, amount]` whose step is a time. A step from the future would beat all later rows. */
 const stepsWhere = (isTime: RegExp): Restamp =>
-  inEachRow((row, timeOf) => (isTime.test((row as readonly string[])[0] ?? "") ? timesAt(1)(row, timeOf) : row));
+  inEachRow((row, how) => (isTime.test((row as readonly string[])[0] ?? "") ? timesAt(1)(row, how) : row));
 
 /** Another node may have written the parent's area. Its time then stays, and a later one would block the next move. */
-const restampedParent: Restamp = (cells, timeOf) => timesAt(1)(cells, (micros) => Math.min(micros, timeOf(micros)));
+const restampedParent: Restamp = (cells, how) =>
+  timesAt(1)(cells, { ...how, timeOf: (micros) => Math.min(micros, how.timeOf(micros)) });
+
+const restampedLine: Restamp = (cells, { changeOf }) => {
+  const [role, isDeleted, sources] = cells as unknown as readonly [number, boolean, [number, ServerUuid, number][]];
+  const moved = sources.map(([ts, server, sourceRole]) => {
+    const changeId = changeOf({ ts, server });
+    return [changeId.ts, changeId.server, sourceRole];
+  });
+  return [role, isDeleted, moved];
+};
 
 /**
  * All types of hidden notes.
@@ -128,14 +159,15 @@ const restampedParent: Restamp = (cells, timeOf) => timesAt(1)(cells, (micros) =
  * @internal
  */
 export const HIDDEN_NOTES: ReadonlyMap<NamedKind, HiddenNote> = new Map<NamedKind, HiddenNote>([
-  [JOINT, { restamped: timesAt(0), combined: "applied", copied: "rebuilt", rewritten: "duplicated" }],
-  [COUNTED, { restamped: stepsWhere(/^$/), combined: "merged", copied: "rebuilt", rewritten: "replaced" }],
-  [ASSIGNED, { restamped: stepsWhere(/^$/), combined: "merged", copied: "dropped", rewritten: "replaced" }],
-  [STANDING, { restamped: inEachRow(timesAt(1, 2)), combined: "applied", copied: "dropped", rewritten: "replaced" }],
+  [JOINT, { restamped: timesAt(0), combined: "applied", copied: "kept", rewritten: "duplicated" }],
+  [COUNTED, { restamped: stepsWhere(/^($|~$|=)/), combined: "merged", copied: "rebuilt", rewritten: "replaced" }],
+  [ASSIGNED, { restamped: stepsWhere(/^$/), combined: "merged", copied: "kept", rewritten: "replaced" }],
+  [STANDING, { restamped: inEachRow(timesAt(1, 2)), combined: "applied", copied: "kept", rewritten: "replaced" }],
   [COMBINED_STANDING, { restamped: unchanged, combined: "applied", copied: "dropped", rewritten: "replaced" }],
-  [MEANT, { restamped: inEachRow(timesAt(1, 2)), combined: "applied", copied: "dropped", rewritten: "replaced" }],
-  [FOLLOWS, { restamped: restampedParent, combined: "applied", copied: "dropped", rewritten: "replaced" }],
+  [MEANT, { restamped: inEachRow(timesAt(1, 2)), combined: "applied", copied: "kept", rewritten: "replaced" }],
+  [FOLLOWS, { restamped: restampedParent, combined: "applied", copied: "kept", rewritten: "replaced" }],
   [APART, { restamped: unchanged, combined: "applied", copied: "dropped", rewritten: "replaced" }],
+  [LINE, { restamped: restampedLine, combined: "applied", copied: "rebuilt", rewritten: "replaced" }],
 ]);
 
 /**

@@ -82,6 +82,39 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
 
   afterAll(() => rm(program, { recursive: true }));
 
+  it("converge on an entry that was restored twice, and that the released replica has written to meanwhile", async () => {
+    nowMicros = Date.parse("2026-01-01") * 1_000;
+    const [a, between, b] = [await open("a", CURRENT), await open("between", released), await open("b", CURRENT)];
+    await refresh(between, a);
+    await refresh(b, between);
+    for (const node of [a, b]) await node.replica.setHistory({ enabled: true });
+    const uuid = await a.replica.create({ class: "note", title: "open", tags: ["admin", "staff"], hits: 10 });
+    await expectEqual(a, between, b);
+    await a.replica.transact((transaction) => transaction.delete(uuid), { by: "job" });
+    await pull(b, a);
+    for (const node of [a, b]) await node.replica.revert({ by: "app job" });
+    await a.replica.modify(uuid, { tags: { remove: ["admin"] } });
+    await b.replica.modify(uuid, { hits: { increment: 100 } });
+    await between.replica.modify(uuid, { title: "paid", hits: { increment: -3 } });
+    // Everything passes through the released replica.
+    for (let round = 0; round < 3; round += 1)
+      for (const node of [a, b]) {
+        await pull(between, node);
+        await pull(node, between);
+      }
+    const attributes = { class: "note", title: "paid", tags: ["staff"], hits: 107 };
+    for (const { name, replica } of [a, between, b]) {
+      expect(
+        (await replica.list()).entries.map((entry) => entry.attributes),
+        name,
+      ).toEqual([attributes]);
+      expect((await replica.conflicts()).conflicts, name).toEqual([]);
+      expect((await replica.verify()).problems, name).toEqual([]);
+      expect(await replica.digest(), name).toEqual(await a.replica.digest());
+    }
+    for (const { replica } of [a, between, b]) await replica.close();
+  });
+
   it.each(["the release", "this version"])(
     "both versions refresh, write, conflict, delete and purge in the same way in a domain created by %s",
     async (founder) => {

@@ -228,6 +228,11 @@ export interface RevertOutcome<A = Attributes> {
   readonly revert: TransactionName | undefined;
   /** The transactions that the filter selected, oldest first. */
   readonly transactions: readonly TransactionName[];
+  /**
+   * Set if the selection reaches further back than the records. The history is complete only from this time on, so
+   * earlier transactions may be missing from `transactions`, and are then not reverted.
+   */
+  readonly recordsSince?: { readonly ts: number };
   /** The number of deleted entries that returned. */
   readonly returned: number;
   /** The number of entries that got earlier values. */
@@ -254,8 +259,18 @@ export interface SkippedEntry {
    * - `rejected`: the schema or a site's rights reject the earlier values, for example because one must be unique.
    * - `not-revertible`: an attribute has a custom merge type, whose values only grow.
    * - `ambiguous`: disconnected nodes created its UUID more than once, and the revert cannot separate those creations.
+   * - `unrecorded`: this node lacks the records that an exact revert needs.
+   * - `family`: it is deleted or restored only together with its parent, which the revert had to leave alone.
    */
-  readonly reason: "changed-since" | "deleted-since" | "referenced" | "rejected" | "not-revertible" | "ambiguous";
+  readonly reason:
+    | "changed-since"
+    | "deleted-since"
+    | "referenced"
+    | "rejected"
+    | "not-revertible"
+    | "ambiguous"
+    | "unrecorded"
+    | "family";
   /** The stored names of the attributes that were left alone. It is empty if the whole entry was left alone. */
   readonly attributes: readonly string[];
   /** A human-readable explanation. */

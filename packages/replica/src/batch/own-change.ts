@@ -1,4 +1,6 @@
-import { type ChangeId, nextTimestamp } from "@concordat/crdt";
+import { type ChangeId, type EntryState, newestChangeOfEntry, nextTimestamp, type ServerUuid } from "@concordat/crdt";
+import type { Database } from "../database/database.js";
+import { newServerUuid } from "../database/site-state.js";
 import type { WriteBatch } from "./write-batch.js";
 
 /**
@@ -16,4 +18,20 @@ export const ownChangeIn = ({ builder, database }: WriteBatch): (() => ChangeId)
     }
     return last;
   };
+};
+
+/** The temporary server of each open database. */
+const ANONYMOUS_SERVERS = new WeakMap<Database, ServerUuid>();
+
+/**
+ * Adds a change by a temporary server to the batch, and returns its ID, which is later than every change in `entry`. A
+ * change by a real server would imply that it has seen all of that server's earlier writes.
+ */
+export const anonymousChangeIn = ({ builder, database }: WriteBatch, entry: EntryState): ChangeId => {
+  const server = ANONYMOUS_SERVERS.get(database) ?? newServerUuid(database.random);
+  ANONYMOUS_SERVERS.set(database, server);
+  builder.raiseClock(newestChangeOfEntry(entry).ts);
+  const ts = nextTimestamp(0, builder.clockMicros);
+  builder.addChange(server, ts);
+  return { ts, server };
 };

@@ -155,7 +155,7 @@ export class WriteBatch extends BatchEntries {
    */
   async commit(): Promise<number> {
     const { builder, claims, database } = this;
-    const combined = await this.#combinedWrites();
+    const combined = await this.combinedWrites();
     for (const name of combined) this.#order(name);
     const rows = new RowChanges(database.index);
     let written = 0;
@@ -214,7 +214,7 @@ export class WriteBatch extends BatchEntries {
   }
 
   /** Returns the UUIDs that have several creations, at least one of which this batch writes. */
-  async #combinedWrites(): Promise<ReadonlySet<Uuid>> {
+  async combinedWrites(): Promise<ReadonlySet<Uuid>> {
     const names = new Set<Uuid>();
     if (!this.database.hasCombined) return names;
     for (const [uuid, slot] of this.slots) {

@@ -1,5 +1,6 @@
 import {
   ASSIGNED,
+  type AttributeState,
   type ChangeId,
   creationsApart,
   deletedAtOf,
@@ -9,6 +10,7 @@ import {
   lostUpdates,
   newestChangeOfEntry,
   type OverwriteConflict,
+  sameValue,
   type Tombstone,
   undeletedEntry,
   type Version,
@@ -25,6 +27,7 @@ import type { ConstraintIndex, Constraints, DeclaredMerges, RowRules } from "../
 import type { Database } from "../database/database.js";
 import { uuidAtEnd } from "../database/key-space.js";
 import { creationsOf, readStates } from "../database/stored-state.js";
+import { assignmentWithoutReverts } from "../merge-type/counter-assignments.js";
 import { partedType, takesValue, visibleEntry } from "../merge-type/visible-state.js";
 import { kindOfEntry, visibleValue } from "../merge-type/visible-value.js";
 import { contentView } from "../view/entry-view.js";
@@ -144,21 +147,32 @@ const overwriteView = (state: LiveEntry, conflict: OverwriteConflict, index: Row
   const kind = partedType(constraints.merges.get(attribute)) ?? "register";
   const isFitting = losers.every(({ value }) => key !== undefined || !value || takesValue(kind, readValue(value)));
   const stored = state.attributes.get(attribute) ?? {};
-  const isAssigned =
-    stored.named?.has(ASSIGNED) && winner.value && readValue(winner.value) !== visibleValue(stored, "counter");
   const forLoser = isOneOnly ? (["keep-loser"] as const) : (["keep-loser", "restore"] as const);
   return {
     ...conflictNames("overwrite", [uuid, attribute, key ?? []].flat(), wonBy(winner.changeId)),
     uuid,
     attribute,
     key,
-    message: isAssigned
-      ? `The counter ${JSON.stringify(attribute)} was set on several nodes at once, and its value includes all of those changes. Resolve the conflict, or set the counter again, to correct it.`
-      : `${subject} was written concurrently on different nodes. The latest write won.`,
+    message:
+      counterMessage(attribute, stored, conflict) ??
+      `${subject} was written concurrently on different nodes. The latest write won.`,
     winner: side(winner),
     losers: losers.map(side),
     resolutions: isFitting ? ["keep-winner", ...forLoser] : ["keep-winner"],
   };
+};
+
+/** Describes a conflict in which a counter has a value that nobody wanted. Returns `undefined` for any other conflict. */
+const counterMessage = (attribute: string, state: AttributeState, { winner, losers }: OverwriteConflict) => {
+  if (!state.named?.has(ASSIGNED) || winner.value === undefined) return undefined;
+  const [counter, visible] = [`The counter ${JSON.stringify(attribute)}`, visibleValue(state, "counter")];
+  const remedy = "Resolve the conflict, or set the counter again, to correct it.";
+  if (readValue(winner.value) !== visible)
+    return `${counter} was set on several nodes at once, and its value includes all of those changes. ${remedy}`;
+  const assigned = assignmentWithoutReverts(state, Number(visible));
+  return assigned && sameValue(assigned.value, losers[0]?.value)
+    ? `${counter} was set on one node while another node reverted an earlier change, so that change was undone twice. ${remedy}`
+    : undefined;
 };
 
 /** Builds the ID and the cause of a conflict. `id` must start with the parts of the key of the conflict's row. */

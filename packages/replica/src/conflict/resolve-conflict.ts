@@ -19,6 +19,7 @@ import { visibleCopy } from "../batch/write-attribute.js";
 import { ruledAttribute } from "../constraint/constraints.js";
 import { uniqueValuesOf } from "../constraint/ruled-values.js";
 import { readUniqueRows } from "../constraint/unique-index.js";
+import { isHistoryOn } from "../database/history-settings.js";
 import { readStates } from "../database/stored-state.js";
 import { withElements, withPlainValue, writeKey } from "../merge-type/merge-type-writes.js";
 import { hasOtherTypes, visibleState } from "../merge-type/visible-state.js";
@@ -27,6 +28,7 @@ import type { EntryTransaction } from "../transaction/entry-transaction.js";
 import { withAssignment, withStandings } from "../transaction/write-notes.js";
 import { findConflict, listConflicts } from "./conflicts.js";
 import { deletedEntryOf } from "./entry-conflicts.js";
+import { deletedDescendantsOf, linesToRestore, restoredEntry } from "./restore-deleted.js";
 import { resolveWaiting } from "./waiting-conflicts.js";
 
 type Action = ConflictResolution["action"];
@@ -106,8 +108,8 @@ const notResolvedBy = ({ id, resolutions, losers }: Conflict, action: string, lo
 };
 
 /**
- * Confirms a deletion, or brings the entry back under its UUID. Optional unique values that other entries have taken
- * since are dropped.
+ * Confirms a deletion, or brings the entry back under its UUID, with the children that were deleted together with it.
+ * Optional unique values that other entries have taken since are dropped.
  */
 const resolveDeletion = async (
   transaction: EntryTransaction,
@@ -116,6 +118,16 @@ const resolveDeletion = async (
 ): Promise<Uuid | undefined> => {
   const { changeId, database } = transaction;
   const { deleted, entry } = await deletedEntryOf(database, database.store, tombstone as Tombstone);
+  await transaction.batch.load([entry.uuid]);
+  const lines = action === "keep-winner" ? undefined : linesToRestore(transaction, entry.uuid, deleted);
+  if (lines) {
+    for (const own of [lines, ...(await deletedDescendantsOf(transaction, entry.uuid, lines))]) {
+      const copy = await restoredEntry(transaction, own);
+      const attributes = await withoutTakenValues(transaction, copy, copy.uuid);
+      await transaction.rewrite(copy.uuid, () => ({ ...copy, attributes }));
+    }
+    return entry.uuid;
+  }
   for (const one of deleted) await transaction.setCreation(deletedEntry(one, changeId));
   return action === "keep-winner" ? undefined : restore(transaction, entry, entry.uuid);
 };
@@ -135,7 +147,12 @@ const resolveOverwrite = async (
     const bytes = side?.value === undefined ? undefined : encodeValue(side.value);
     const written = key === undefined ? withPlainValue(state, bytes, changeId) : writeKey(state, key, bytes, changeId);
     const isCounter = key === undefined && state.named?.has(ASSIGNED);
-    return withResolved(transaction, entry, attribute, isCounter ? withAssignment(state, written, changeId) : written);
+    return withResolved(
+      transaction,
+      entry,
+      attribute,
+      isCounter ? withAssignment(state, written, changeId, isHistoryOn(database.rules)) : written,
+    );
   };
   const before = (await transaction.stateOf(uuid)) as EntryState;
   await transaction.rewrite(uuid, (entry) => withValue(entry, kept));
@@ -146,27 +163,40 @@ const resolveOverwrite = async (
   return restore(transaction, withValue(before, restored), copy, attribute);
 };
 
-/**
- * Creates a copy of `entry` under `uuid`. Unique values that other entries have are dropped, unless they are required
- * or belong to the attribute `restored`. Those are kept, and become conflicts.
- */
+/** Creates an independent entry with the visible values of `entry` under `uuid`. */
 const restore = async (
   transaction: EntryTransaction,
   entry: EntryState,
   uuid: Uuid,
   restored?: string,
 ): Promise<Uuid> => {
-  const { changeId, constraints, database } = transaction;
+  const { changeId, constraints } = transaction;
+  const attributes = await withoutTakenValues(transaction, entry, uuid, restored);
+  return transaction.createCopy(visibleCopy(attributes, changeId, constraints.merges), uuid);
+};
+
+/**
+ * Returns the attributes of `entry` for an entry `uuid`. Unique values that other entries have are dropped, unless they
+ * are required or belong to the attribute `restored`. Those are kept, and become conflicts.
+ */
+const withoutTakenValues = async (
+  transaction: EntryTransaction,
+  entry: EntryState,
+  uuid: Uuid,
+  restored?: string,
+): Promise<Map<string, AttributeState>> => {
+  const { constraints, database } = transaction;
   const claims = uniqueValuesOf(entry, database.index);
   const claimants = await readUniqueRows(database.store, [...claims.keys()]);
   const attributes = new Map(entry.attributes);
   for (const [key, { attribute, bytes }] of claims) {
     const { name, isKept } = ruledAttribute(attribute, constraints);
     const isTaken = [...(claimants.get(key)?.keys() ?? [])].some((other) => other !== uuid);
-    if (isTaken && !isKept && name !== restored)
-      attributes.set(name, resolvedValue(transaction, { attributes }, name, bytes, false));
+    // A value that is kept is written again, so that its original age does not take it from the other entry.
+    if (isTaken && name !== restored)
+      attributes.set(name, resolvedValue(transaction, { attributes }, name, bytes, isKept));
   }
-  return transaction.createCopy(visibleCopy(attributes, changeId, constraints.merges), uuid);
+  return attributes;
 };
 
 /**

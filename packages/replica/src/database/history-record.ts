@@ -26,13 +26,14 @@ import { isRecordUuid, microsOfRecord, recordUuidAt, recordUuidFrom } from "./re
  *
  *     record  [1, position, actor, flags, stamp, revert, marks, created, written, pieces, details]
  *     piece   [0, bytes]
+ *     notice  [2, time]
  *
  * Sites write records too, so nothing about the content can be trusted. A malformed record is ignored.
  */
 
 const ATTRIBUTE = "h";
 const HISTORY: NamedKind = "x.concordat/history";
-const [PIECE_FORMAT, RECORD_FORMAT] = [0, 1];
+const [PIECE_FORMAT, RECORD_FORMAT, NOTICE_FORMAT] = [0, 1, 2];
 const [IS_LAST, RESOLVES_CONFLICT] = [1, 2];
 
 /** The highest turn that a site can give a transaction, so that a full node can always exceed it. */
@@ -82,7 +83,7 @@ export interface HistoryRecord extends RecordContent {
   readonly area: RecordArea | undefined;
 }
 
-/** Returns whether `state` is a record or a piece. No reader can have seen such an entry, because it was never live. */
+/** Returns whether `state` is a record, a piece or a notice. No reader can have seen such an entry, because it was never live. */
 export const isHistoryRecord = (state: EntryState): boolean => {
   const uuid = state.conflictOf ?? state.uuid;
   if (state.kind !== "tombstone" || !isRecordUuid(uuid)) return false;
@@ -95,6 +96,25 @@ export const recordState = (uuid: Uuid, changeId: ChangeId, area: RecordArea | u
 
 export const pieceState = (uuid: Uuid, changeId: ChangeId, area: RecordArea | undefined, bytes: Uint8Array) =>
   stateWith(uuid, changeId, area, [PIECE_FORMAT, bytes]);
+
+/** Says that a node has removed records of its own transactions before any partner had them. */
+export interface GapNotice {
+  readonly area: RecordArea | undefined;
+  /** The time of the newest of those records, in microseconds. */
+  readonly untilMicros: number;
+}
+
+export const gapNoticeState = (uuid: Uuid, changeId: ChangeId, { area, untilMicros }: GapNotice) =>
+  stateWith(uuid, changeId, area, [NOTICE_FORMAT, untilMicros]);
+
+/** Decodes a gap notice. Returns `undefined` for any other entry. */
+export const parseGapNotice = (state: EntryState): GapNotice | undefined => {
+  const { cells: [format, micros] = [], area } = envelopeOf(state) ?? {};
+  // The time is later than the notice itself if its timestamp has been corrected.
+  return format === NOTICE_FORMAT && isCount(micros)
+    ? { area, untilMicros: Math.min(micros, state.createdAt.ts) }
+    : undefined;
+};
 
 const stateWith = (uuid: Uuid, changeId: ChangeId, area: RecordArea | undefined, content: Value): Tombstone => {
   const registerOf = (value: Value): RegisterState => writtenRegister(undefined, changeId, encodeValue(value));

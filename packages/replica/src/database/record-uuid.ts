@@ -36,6 +36,15 @@ export const transactionIdOf = ({ ts, server }: ChangeId): Uuid =>
 export const recordUuidFrom = (uuid: Uuid, distance: number): Uuid =>
   distance === 0 ? uuid : uuidAt(microsOfRecord(uuid), (numberOf(uuid) + distance) >>> 0);
 
+/** The numbers from here on belong to gap notices. No transaction has enough records to reach them. */
+const FIRST_NOTICE_NUMBER = 0xc000_0000;
+
+/** Returns the UUID of the gap notice at `position` among those that one change writes. */
+export const noticeUuidOf = (changeId: ChangeId, position: number): Uuid =>
+  uuidAt(changeId.ts, FIRST_NOTICE_NUMBER + (numberOf(transactionIdOf(changeId)) >>> 2) + position);
+
+export const isNoticeUuid = (uuid: Uuid): boolean => numberOf(uuid) >= FIRST_NOTICE_NUMBER;
+
 export const recordUuidAt = (uuid: Uuid, micros: number): Uuid => uuidAt(micros, numberOf(uuid));
 
 export const isRecordUuid = (uuid: string): boolean => uuid.startsWith(PREFIX) && RECORD_UUID.test(uuid);

@@ -1,4 +1,5 @@
 import {
+  type ChangeId,
   type CounterTotal,
   type EntryState,
   extendLineage,
@@ -10,6 +11,7 @@ import {
   reannouncedEntry,
   rowsAfter,
   type ServerUuid,
+  type Uuid,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import type { Operation } from "@concordat/storage";
@@ -25,6 +27,8 @@ import { newServerUuid } from "../database/site-state.js";
 import { feedPagesBetween, removalsOf, withSnapshot } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
 import { withStream } from "../database/uncovered-changes.js";
+import { isCopy } from "../restored/line-note.js";
+import { withReannouncedCounters } from "../restored/reannounced-lines.js";
 import { foundingOf, otherHistoryTimes, ownCommitBefore } from "./own-history.js";
 
 export interface Renewal {
@@ -115,10 +119,15 @@ const reannounce = async (
   const forkCommit = await ownCommitBefore(database, first, how.after + 1);
   const namedValueOf: Reannouncement["namedValueOf"] = (type, value) => {
     const note = HIDDEN_NOTES.get(type);
-    return note ? encodeValue(note.restamped(readValue(value), how.timeOf)) : value;
+    return note ? encodeValue(note.restamped(readValue(value), { timeOf: how.timeOf, changeOf })) : value;
   };
   const otherTimes = new Map<ServerUuid, (ts: number) => boolean>();
   for (const from of isFork ? writers : []) otherTimes.set(from, await otherHistoryTimes(database, from, how.after));
+  const changeOf = ({ ts, server }: ChangeId): ChangeId =>
+    ts > how.after && writers.includes(server) && !otherTimes.get(server)?.(ts)
+      ? { ts: how.timeOf(ts), server: how.to }
+      : { ts, server };
+  const restored = new Set<Uuid>();
   const records = new RecordRestamping();
   let moved = 0;
   let knownUntil = how.after;
@@ -155,9 +164,14 @@ const reannounce = async (
           if (otherTimes.has(server) && ts > how.after) batch.builder.trackUncovered(server, ts);
         await batch.restage(before.uuid, records.restamped(before, state));
         moved += 1;
+        if (isCopy(state)) restored.add(state.conflictOf ?? state.uuid);
       }
     }
   });
+  await batch.load([...restored]);
+  for (const uuid of restored)
+    for (const copy of withReannouncedCounters(batch.creationsOf(uuid), { ...how, writers, changeOf }))
+      batch.stage(copy);
   return { moved, knownUntil };
 };
 

@@ -1,6 +1,7 @@
 import { type AttributeState, type ChangeId, COUNTED, counterValue, type ValueBytes, valuesIn } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import type { ClientCount } from "../api/entry.js";
+import { newestCopyIn } from "./copy-rows.js";
 import { rememberedByContent } from "./remembered-by-content.js";
 
 /**
@@ -46,17 +47,10 @@ export const newInCounts = (state: AttributeState, counts: readonly ClientCount[
     rows.set(`+${by}`, [step, total]);
   }
   if (amount === undefined) return undefined;
-  const [serverStep, added] = rows.get(`-${server}`) ?? [0, 0];
-  return { amount, value: encodeRows(rows.set(`-${server}`, [serverStep + 1, added - amount])) };
-};
-
-/**
- * Returns the note for a copy of a counter that starts at its current value, so that the clients' totals are not
- * counted again there. Returns `undefined` if no client has sent a total.
- */
-export const carriedCounts = (state: AttributeState, { ts }: ChangeId) => {
-  const rows: Rows = new Map([...countedRowsOf(state)].filter(([key]) => key.startsWith("+")));
-  return rows.size === 0 ? undefined : encodeRows(rows.set("", [ts, -sumOfRows(rows)]));
+  // A copy may lack this server's last row in the former creation, so the server starts another row there.
+  const key = `-${server}${newestCopyIn(rows.keys())}`;
+  const [serverStep, added] = rows.get(key) ?? [0, 0];
+  return { amount, value: encodeRows(rows.set(key, [serverStep + 1, added - amount])) };
 };
 
 /**

@@ -2,6 +2,8 @@ import {
   ASSIGNED,
   type AttributeState,
   type ChangeId,
+  COUNTED,
+  compareChangeIds,
   NO_CONTEXT,
   type ValueBytes,
   type Version,
@@ -9,6 +11,7 @@ import {
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js";
+import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
 
 /*
  * This file reads and writes the hidden note `ASSIGNED`. Its rows hold, for each server, the sum of the differences that
@@ -22,18 +25,23 @@ const notesOf = ({ named }: AttributeState): readonly Version[] => {
 
 const rowsIn = (notes: readonly Version[]): Rows => mergedRows(notes.map(({ value }) => value as ValueBytes));
 
-/**
- * Returns the note for a write that changes the counter in `state` by `difference`.
- *
- * @param isPlain whether the write stores a plain number instead of changing the writer's total.
- */
+export interface Assignment {
+  readonly changeId: ChangeId;
+  readonly difference: number;
+  /** Whether the write stores a plain number instead of changing the writer's total. */
+  readonly isPlain: boolean;
+  /** Whether the note says what the writer has seen, which only a concurrent revert needs. */
+  readonly tracksReverts: boolean;
+}
+
+/** Returns the note for an assignment to the counter in `state`. */
 export const assignmentNote = (
   state: AttributeState,
-  difference: number,
-  { server, ts }: ChangeId,
-  isPlain: boolean,
+  { changeId, difference, isPlain, tracksReverts }: Assignment,
 ): ValueBytes => {
-  const rows = rowsIn(notesOf(state));
+  const { server, ts } = changeId;
+  const earlier = [...rowsIn(notesOf(state))].filter(([key]) => !isSeenRow(key));
+  const rows: Rows = new Map([...earlier, ...(tracksReverts ? seenRowsOf(state, changeId) : [])]);
   const key = isPlain ? "" : server;
   const [step, amount] = rows.get(key) ?? [0, 0];
   return encodeRows(rows.set(key, [isPlain ? Math.max(ts, step + 1) : step + 1, amount + difference]));
@@ -41,15 +49,34 @@ export const assignmentNote = (
 
 /**
  * Returns, for each of several concurrent assignments, the value that the counter would have without the others. The
- * newest comes first. Returns an empty list if the assignments have not distorted the value `shown`.
+ * newest comes first. Returns an empty list if the assignments have not distorted the value `visible`.
  */
 export const concurrentAssignments = (state: AttributeState, visible: number): readonly Version[] => {
   const notes = notesOf(state);
-  if (notes.length < 2) return [];
+  if (notes.length < 2 || notes.every((note) => isTrackedNumber(state, note))) return [];
   const incremented = visible - sumOfRows(rowsIn(notes));
   const values = notes.map((note) => incremented + sumOfRows(rowsIn([note])));
   if (values.every((value) => value === visible)) return [];
   return notes.map(({ changeId }, at) => ({ changeId, context: NO_CONTEXT, value: encodeValue(values[at] as number) }));
+};
+
+/** Plain numbers in one register are an ordinary conflict, even if they have notes for the sake of reverts. */
+const isTrackedNumber = ({ register }: AttributeState, note: Version): boolean =>
+  register !== undefined &&
+  versionsOf(register).some(({ changeId }) => compareChangeIds(changeId, note.changeId) === 0) &&
+  [...rowsIn([note]).keys()].some(isSeenRow);
+
+/**
+ * Returns the value that a counter would have without the reverts that were concurrent with its assignment, or
+ * `undefined` if no revert has distorted the value `visible`.
+ */
+export const assignmentWithoutReverts = (state: AttributeState, visible: number): Version | undefined => {
+  if (!state.named?.has(COUNTED)) return undefined;
+  for (const note of notesOf(state)) {
+    const missed = missedCompensations(state, note.value as ValueBytes);
+    if (missed !== 0) return { changeId: note.changeId, context: NO_CONTEXT, value: encodeValue(visible - missed) };
+  }
+  return undefined;
 };
 
 /** Returns `state` without the note, or `state` itself if it has none. */

@@ -13,6 +13,7 @@ import {
 import { WriteBatch } from "../batch/write-batch.js";
 import { CommitBuilder } from "../database/commit-builder.js";
 import type { Database } from "../database/database.js";
+import { raisedFloor } from "../database/history-floor.js";
 import { isHistoryRecord } from "../database/history-record.js";
 import { behind, purgeRowsThrough, uuidAtEnd } from "../database/key-space.js";
 import { localNotesAfterPurge } from "../database/local-notes.js";
@@ -113,12 +114,14 @@ const purgeEntries = async (
   const batch = new WriteBatch(database);
   await batch.load(uuids);
   const removed: Uuid[] = [];
+  let floorMicros = 0;
   for (const uuid of uuids) {
     const entry = batch.current(uuid);
     if (entry === undefined) continue;
     // A record was never live, so no partner can miss its deletion, and it does no harm if it arrives again.
     if (isHistoryRecord(entry)) {
       batch.remove(uuid);
+      floorMicros = Math.max(floorMicros, entry.createdAt.ts);
       continue;
     }
     const left = purgeEntry(entry, isDue);
@@ -131,5 +134,6 @@ const purgeEntries = async (
     for (const [server, ts] of left.purged) batch.builder.raisePurged(server, ts);
   }
   for (const [name, text] of await localNotesAfterPurge(database.store, removed)) batch.localNotes.set(name, text);
+  batch.builder.addOperations(await raisedFloor(database.store, floorMicros));
   return batch.commit();
 };

@@ -1,15 +1,25 @@
-import type { Uuid } from "@concordat/crdt";
+import type { ChangeId, Uuid } from "@concordat/crdt";
+import { encodeText } from "@concordat/protocol";
+import { ownChangeIn } from "../batch/own-change.js";
 import { WriteBatch } from "../batch/write-batch.js";
 import type { Database } from "../database/database.js";
-import { isHistoryRecord } from "../database/history-record.js";
+import { raisedFloor } from "../database/history-floor.js";
+import { type GapNotice, gapNoticeState, isHistoryRecord, parseHistoryRecord } from "../database/history-record.js";
 import { historySettingsOf } from "../database/history-settings.js";
 import { behind } from "../database/key-space.js";
-import { RECORD_RANGE } from "../database/record-uuid.js";
+import { noticeUuidOf, RECORD_RANGE } from "../database/record-uuid.js";
+import type { ReplicaContext } from "../database/replica-context.js";
 import { storedEntryOf } from "../database/rows.js";
 import { firstPageOf } from "../database/snapshot-reads.js";
 import { stateOfRecord } from "../database/stored-state.js";
+import { isWriterOf } from "../database/writer-uuid.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { PurgeContext } from "./purge.js";
+
+type TrimContext = PurgeContext & Pick<ReplicaContext, "live">;
+
+/** An upper bound for the size of a gap notice without the names in its area. */
+const NOTICE_BYTES = 128;
 
 /** Returns the number of bytes by which the records exceed their size limit. It is not positive if they fit. */
 export const excessOfHistory = ({ rules, state }: Database): number =>
@@ -17,15 +27,16 @@ export const excessOfHistory = ({ rules, state }: Database): number =>
 
 /**
  * Removes the oldest transactions from the history until it fits into its size limit. Each page is a separate commit,
- * so other writers can run in between.
+ * so other writers can run in between. If no partner has a removed record yet, a gap notice tells them that it is missing.
  */
-export const trimHistory = async (context: PurgeContext, signal: AbortSignal): Promise<void> => {
+export const trimHistory = async (context: TrimContext, signal: AbortSignal): Promise<void> => {
   let reached: Uint8Array | undefined;
   let removedMicros: number | undefined;
   const trimPage = async (): Promise<boolean> => {
     const database = context.database();
     const page = await firstPageOf(database.store, behind(RECORD_RANGE, reached), REPLICA_LIMITS.purgedEntriesMax);
     const removed: Uuid[] = [];
+    const notices = new Map<string | undefined, GapNotice>();
     let excess = excessOfHistory(database);
     let hasMore = page.more;
     for (const { key, value } of page.rows) {
@@ -41,13 +52,32 @@ export const trimHistory = async (context: PurgeContext, signal: AbortSignal): P
       removed.push(state.uuid);
       removedMicros = state.createdAt.ts;
       excess -= record.length;
+      const unsent = !context.live().readOnly && isUnsent(database, state.createdAt) && parseHistoryRecord(state);
+      if (!unsent) continue;
+      const { area } = unsent;
+      if (!notices.has(area?.name)) excess += NOTICE_BYTES + encodeText(`${area?.attribute}${area?.name}`).length;
+      notices.set(area?.name, { area, untilMicros: removedMicros });
     }
     const batch = new WriteBatch(database);
     await batch.load(removed);
     for (const uuid of removed) batch.remove(uuid);
+    batch.builder.addOperations(await raisedFloor(database.store, removedMicros ?? 0));
+    await addNotices(batch, [...notices.values()]);
     await batch.commit();
     return hasMore;
   };
   let hasMore = true;
   while (hasMore && !signal.aborted) hasMore = await context.writeLock.run(trimPage);
+};
+
+/** Returns whether this node has made a change that its partners expect, and that none of them has confirmed. */
+const isUnsent = (database: Database, { server, ts }: ChangeId): boolean =>
+  isWriterOf(database.serverUuid, server) && ts > database.agreements.untilMicros() && database.hasReplicated;
+
+const addNotices = async (batch: WriteBatch, notices: readonly GapNotice[]): Promise<void> => {
+  if (notices.length === 0) return;
+  const changeId = ownChangeIn(batch)();
+  const states = notices.map((notice, at) => gapNoticeState(noticeUuidOf(changeId, at), changeId, notice));
+  await batch.loadFor(states);
+  for (const state of states) batch.add(state);
 };

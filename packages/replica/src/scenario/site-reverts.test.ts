@@ -3,9 +3,9 @@
 import type { Uuid } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { describe, expect, it } from "vitest";
+import { creationKeyOf } from "../database/creation-key.js";
 import { type RevertMark, recordState } from "../database/history-record.js";
 import { transactionIdOf } from "../database/record-uuid.js";
-import { creationKeyOf } from "../history/record/creation-key.js";
 import type { EntryDiff } from "../history/record/entry-diff.js";
 import { packRecords } from "../history/record/pack-records.js";
 import { defineKinds } from "../index.js";
@@ -280,7 +280,10 @@ describe("parents and children", () => {
     const { hq, order } = await family();
     const added = await hq.replica.create({ kind: "line", order });
     const outcome = await hq.replica.revert({ by: "app import" });
-    expect(outcome).toMatchObject({ deleted: 1, skippedEntries: [{ uuid: order, reason: "referenced" }] });
+    expect(outcome).toMatchObject({
+      deleted: 0,
+      skippedEntries: [{ uuid: order, reason: "referenced" }, { reason: "family" }],
+    });
     expect(await shown(hq, added)).toBeDefined();
   });
 

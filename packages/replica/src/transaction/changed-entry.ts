@@ -48,6 +48,7 @@ export interface Modification {
   readonly hidden: Mask;
   /** Whether the entry is new and no other node can create it with counters that add to these. */
   readonly isExclusive?: boolean | undefined;
+  readonly hasHistory: boolean;
 }
 
 /**
@@ -123,7 +124,7 @@ const writeBySchema = (
   schema: Schema,
   context: Modification,
 ): AttributeState | undefined => {
-  const { changeId, constraints, isExclusive } = context;
+  const { changeId, constraints, hasHistory, isExclusive } = context;
   const before = entry.attributes.get(name);
   // Write without the assignment note, which must not affect how the counter is written.
   const bare = before && withoutAssignments(before);
@@ -132,7 +133,8 @@ const writeBySchema = (
   const note = before?.named?.get(ASSIGNED);
   const after = note ? { ...written, named: new Map(written.named).set(ASSIGNED, note) } : written;
   const { merge, unique } = rulesOf(schema, name) ?? {};
-  if (merge === "counter" && !isRecord(change) && !isExclusive) return withAssignment(before ?? {}, after, changeId);
+  if (merge === "counter" && !isRecord(change) && !isExclusive)
+    return withAssignment(before ?? {}, after, changeId, hasHistory);
   // After a change of merge type, a value that stays is stored again in the new form.
   const isConverted = unique && before && !isAlone(after, undefined);
   return isConverted ? withStandings(entry, name, after, { changeId, merges: constraints.merges }) : after;

@@ -31,6 +31,7 @@ import { type Mask, masksOf, NO_MASK } from "../constraint/mask.js";
 import { type ValueKey, valueKeyOf } from "../constraint/ruled-values.js";
 import type { Database } from "../database/database.js";
 import type { RevertMark } from "../database/history-record.js";
+import { isHistoryOn } from "../database/history-settings.js";
 import { countedIn } from "../merge-type/client-counts.js";
 import { withKeptTombstones, withPlainValue } from "../merge-type/merge-type-writes.js";
 import type { MatchPage } from "../query/match-page.js";
@@ -367,7 +368,18 @@ export class EntryTransaction extends QuerySource implements Transaction {
     const { context, constraints } = this;
     this.writers.set(entry.uuid, rules.kind);
     const { limits } = context;
-    return changedEntry(entry, { changes, write, rules, hidden, changeId, constraints, limits, isExclusive });
+    const hasHistory = isHistoryOn(this.database.rules);
+    return changedEntry(entry, {
+      changes,
+      write,
+      rules,
+      hidden,
+      changeId,
+      constraints,
+      limits,
+      isExclusive,
+      hasHistory,
+    });
   }
 
   get #rules(): SchemaRules {
@@ -404,7 +416,7 @@ const unnamed = (mask: Mask, written: AttributeChanges): Mask =>
  * Stores counters as plain starting numbers, of which only the newest counts. If two nodes stored increments instead,
  * those would add up.
  */
-export const countedOnce = (entry: LiveEntry, changeId = entry.createdAt, isCopy = false): LiveEntry => {
+const countedOnce = (entry: LiveEntry, changeId = entry.createdAt, isCopy = false): LiveEntry => {
   const attributes = new Map(entry.attributes);
   // A client's running total in a new entry is already idempotent, and stays as it is.
   for (const [name, state] of attributes)

@@ -1,10 +1,13 @@
 import { type EntryState, sameCreation, type Tombstone, type Uuid } from "@concordat/crdt";
+import { parentOf } from "../areas/parents.js";
 import { placementOf } from "../database/area.js";
 import { CONFIRMATION, type EntryDiff, entryDiffOf } from "../history/record/entry-diff.js";
 import { fieldKey, type HeldContent, heldContentOf } from "../history/record/fields.js";
 import { type AreaChanges, packRecords } from "../history/record/pack-records.js";
 import { RecordRules } from "../history/record/record-rules.js";
 import { visibleEntry } from "../merge-type/visible-state.js";
+import { isNewCopy } from "../restored/line-note.js";
+import { statesOfLines } from "../restored/line-state.js";
 import { inTurns } from "../runtime/in-turns.js";
 import type { EntryTransaction } from "./entry-transaction.js";
 
@@ -51,7 +54,27 @@ export const changesOf = async (transaction: EntryTransaction): Promise<WrittenC
   };
   await inTurns(batch.database.store, written, add);
   if (creations.size > 0) await inTurns(batch.database.store, entriesOfCreations(transaction), add);
-  return changes;
+  return withUnrecordedChildren(transaction, changes, rules);
+};
+
+/** Marks each deletion that a cascade has extended to children which the history does not record. */
+const withUnrecordedChildren = (
+  { batch, database, written }: EntryTransaction,
+  changes: WrittenChange[],
+  rules: RecordRules,
+): WrittenChange[] => {
+  if (!rules.settings?.excludedKinds.length) return changes;
+  const parents = new Set<Uuid>();
+  for (const [uuid, state] of written) {
+    const isUnrecorded = state.kind === "tombstone" && rules.forEntry(state).isExcluded;
+    const parent = isUnrecorded ? parentOf(database, batch.visible(uuid)) : undefined;
+    if (parent?.cascades) parents.add(parent.uuid);
+  }
+  return changes.map((one) =>
+    one.change.action === "deleted" && parents.has(one.uuid)
+      ? { ...one, change: { ...one.change, hasUnrecordedChildren: true } }
+      : one,
+  );
 };
 
 const changeOf = (
@@ -64,7 +87,8 @@ const changeOf = (
   const attribute = batch.database.site?.rights.attribute;
   const areaOf = (state: EntryState): string | undefined =>
     attribute === undefined ? undefined : placementOf(state, attribute).area;
-  const held = heldContentOf(batch.creationsOf(uuid), constraints.merges);
+  const creations = batch.creationsOf(uuid);
+  const held = heldContentOf(isNewCopy(after, changeId) ? statesOfLines(creations) : creations, constraints.merges);
   // Other sites receive the record, so it must not contain the values of a tombstone from another area.
   const before = held?.visible.kind === "tombstone" && areaOf(held.visible) !== areaOf(after) ? undefined : held;
   const area = areaOf(before?.visible ?? after);

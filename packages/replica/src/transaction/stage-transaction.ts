@@ -1,4 +1,4 @@
-import { compareChangeIds, type EntryState, type Uuid } from "@concordat/crdt";
+import { compareChangeIds, type EntryState, type Uuid, undeletedEntry } from "@concordat/crdt";
 import { ProtocolError } from "@concordat/protocol";
 import { pairOfColumn } from "../api/column.js";
 import type { Violation } from "../api/conflict.js";
@@ -12,12 +12,14 @@ import { otherSpellingsOf } from "../constraint/unique-index.js";
 import { violationsOf, violationText } from "../constraint/violations.js";
 import { isHistoryOn } from "../database/history-settings.js";
 import { kindOfEntry } from "../merge-type/visible-value.js";
+import { isCopy } from "../restored/line-note.js";
 import { inTurns } from "../runtime/in-turns.js";
 import { sizeProblem } from "./entry-size.js";
 import { type EntryTransaction, ownTransaction } from "./entry-transaction.js";
 import { completeFamilies } from "./family-writes.js";
 import { sayWhoIsMeant } from "./meant-references.js";
 import { recordsOf } from "./record-transaction.js";
+import { markDeletedCopies } from "./restored-writes.js";
 
 /**
  * Validates a transaction's writes against the schema, and adds them to the batch. This runs at the end of the
@@ -37,6 +39,7 @@ export const stageTransaction = async (transaction: EntryTransaction): Promise<b
   await checkUnique(transaction, throwProblem);
   await inTurns(store, encoded, ({ state, record }) => batch.stageCombined(state, record, changeId));
   for (const state of creations.values()) batch.stage(state);
+  markDeletedCopies(transaction);
   if (area) await inTurns(store, written, ([uuid]) => completeMove(batch, uuid, area, changeId));
   for (const record of records) batch.add(record);
   return records.length > 0;
@@ -133,7 +136,9 @@ const recordOf = ({ batch, context: { limits }, adopted }: EntryTransaction, sta
 
 const checkValues = (transaction: EntryTransaction, uuid: Uuid, state: EntryState): void => {
   const { batch, constraints } = transaction;
-  const before = batch.visible(uuid);
+  const held = batch.visible(uuid);
+  // A restored entry is the same entry, so it may keep the violations that it had.
+  const before = held?.kind === "tombstone" && isCopy(state) ? undeletedEntry(held) : held;
   const found = violationsOf(state, constraints, before);
   if (found.length === 0) return;
   const known = new Set(violationsOf(before, constraints).map(({ attribute }) => attribute));
@@ -186,19 +191,28 @@ const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem):
     for (const { uuid, value, keys } of claimed) {
       let other: Uuid | undefined;
       for (const key of keys) other ??= claims.otherClaimant(key, uuid);
-      if (other === undefined) continue;
-      const { name, uniqueWith } = ruledAttribute(value.attribute, index.constraints);
-      const subject = describeAttribute(transaction, uuid, name);
-      const others = uniqueWith?.map((part) => JSON.stringify(part)).join(" and ");
-      const message = others
-        ? `The ${subject} must be unique together with ${others}, but entry ${other} already has the same values. Use other values, or change that entry first.`
-        : `The ${subject} must be unique, but entry ${other} already has the same value. Use another value, or change that entry first.`;
-      onProblem(uuid, new ReplicaError("unique_violation", message, { entry: uuid }), other);
+      if (other) onProblem(uuid, uniqueViolation(transaction, uuid, value, other), other);
     }
   } catch (error) {
     releaseClaims(transaction);
     throw error;
   }
+};
+
+/** Returns the error for an entry that gets a unique value which the entry `other` has. */
+export const uniqueViolation = (
+  transaction: EntryTransaction,
+  uuid: Uuid,
+  { attribute }: VisibleValue,
+  other: Uuid,
+): ReplicaError => {
+  const { name, uniqueWith } = ruledAttribute(attribute, transaction.constraints);
+  const subject = describeAttribute(transaction, uuid, name);
+  const others = uniqueWith?.map((part) => JSON.stringify(part)).join(" and ");
+  const message = others
+    ? `The ${subject} must be unique together with ${others}, but entry ${other} already has the same values. Use other values, or change that entry first.`
+    : `The ${subject} must be unique, but entry ${other} already has the same value. Use another value, or change that entry first.`;
+  return new ReplicaError("unique_violation", message, { entry: uuid });
 };
 
 /** Describes an attribute for an error message, using the name that the entry's last writer used. */

@@ -10,6 +10,8 @@ import {
 import { encodeValue, readValue } from "@concordat/protocol";
 import { visibleValues } from "../constraint/ruled-values.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
+import { countedRowsOf } from "../merge-type/client-counts.js";
+import { newestCopyIn } from "../merge-type/copy-rows.js";
 import { assignmentNote } from "../merge-type/counter-assignments.js";
 import { writeNamed } from "../merge-type/merge-type-writes.js";
 import { type Standing, standingsOf } from "../merge-type/visible-state.js";
@@ -47,12 +49,29 @@ export const withStandings = (
 
 const keyOf = (value: Value): string => elementKey(encodeValue(value));
 
-/** Returns `after`, in which a counter was set to a number, with the note that reveals a concurrent assignment. */
-export const withAssignment = (before: AttributeState, after: AttributeState, changeId: ChangeId): AttributeState => {
+/**
+ * Returns `after`, in which a counter was set to a number, with the note that reveals a concurrent assignment.
+ *
+ * @param hasHistory whether history is on, so that another node may revert an increment concurrently.
+ */
+export const withAssignment = (
+  before: AttributeState,
+  after: AttributeState,
+  changeId: ChangeId,
+  hasHistory: boolean,
+): AttributeState => {
   const numberIn = (state: AttributeState): number => Number(visibleValue(state, "counter") ?? 0);
   const difference = numberIn(after) - numberIn(before);
   const isPlain = after.register !== before.register;
+  // The next copy of a restored entry replaces its plain numbers, so only the notes can reveal that they conflict.
+  const isRestored = newestCopyIn(countedRowsOf(before).keys()) !== "";
+  const tracksReverts = before.counter !== undefined && (hasHistory || isRestored);
   // Concurrent plain numbers are an ordinary conflict, which needs no note.
-  if (!before.named?.has(ASSIGNED) && (isPlain || difference === 0)) return after;
-  return writeNamed(after, ASSIGNED, assignmentNote(before, difference, changeId, isPlain), changeId);
+  if (!before.named?.has(ASSIGNED) && !tracksReverts && (isPlain || difference === 0)) return after;
+  return writeNamed(
+    after,
+    ASSIGNED,
+    assignmentNote(before, { changeId, difference, isPlain, tracksReverts }),
+    changeId,
+  );
 };

@@ -18,7 +18,7 @@ import {
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
 import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
-import { concurrentAssignments } from "../merge-type/counter-assignments.js";
+import { assignmentWithoutReverts, concurrentAssignments } from "../merge-type/counter-assignments.js";
 import {
   type AttributeParts,
   isAlone,
@@ -74,8 +74,11 @@ const overwritesAmong = (attribute: string, state: AttributeState, declared: Dec
     .sort((one, other) => compareChangeIds(other.changeId, one.changeId));
   const keys = kind === "map" ? overwritesIn(new Map([[attribute, visible]])) : [];
   if (losers.length > 0) return [{ kind: "overwrite", attribute, key: undefined, winner, losers }, ...keys];
-  const [latest, ...earlier] = kind === "counter" ? concurrentAssignments(state, Number(value ?? 0)) : [];
-  return latest ? [{ kind: "overwrite", attribute, key: undefined, winner: latest, losers: earlier }] : keys;
+  if (kind !== "counter") return keys;
+  const [latest, ...earlier] = concurrentAssignments(state, Number(value ?? 0));
+  if (latest) return [{ kind: "overwrite", attribute, key: undefined, winner: latest, losers: earlier }];
+  const assigned = assignmentWithoutReverts(state, Number(value ?? 0));
+  return assigned ? [{ kind: "overwrite", attribute, key: undefined, winner, losers: [assigned] }] : [];
 };
 
 const versionAt = (changeId: ChangeId, value: Value | undefined): Version => ({

@@ -13,8 +13,10 @@ import {
 } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { placementOf } from "../../database/area.js";
+import { type CreationKey, creationKeyFrom, creationKeyOf, numbersOfKey } from "../../database/creation-key.js";
+import type { SiteSince } from "../../database/database.js";
 import type { HistoryRecord, RecordArea } from "../../database/history-record.js";
-import { type CreationKey, creationKeyFrom, creationKeyOf, numbersOfKey } from "../record/creation-key.js";
+import type { Line } from "../../restored/entry-line.js";
 import { CONFIRMATION, type EntryDiff } from "../record/entry-diff.js";
 import type { HeldContent } from "../record/fields.js";
 import { lifetimesOf } from "./lifetimes.js";
@@ -24,15 +26,24 @@ export interface LoggedChange extends EntryDiff {
   readonly record: HistoryRecord;
   /** Those of its `creations` that were deleted and created again without this change. */
   readonly lostIn?: readonly CreationKey[];
+  /** Whether the change made a copy, which continues the entry and does not replace its values. */
+  readonly isRestore?: boolean;
+  /** Whether the record of a site has a move that does not count, because nothing confirms it. */
+  readonly isMoveOmitted?: boolean;
 }
 
 export const microsOf = ({ record }: LoggedChange): number => record.changeId.ts;
 
 export const isRevert = ({ record }: LoggedChange): boolean => record.revert !== undefined;
 
+/** Returns whether the record of a site moves an entry to another area. Such a record has only the move. */
+export const isMove = ({ fields, record: { area } }: LoggedChange): boolean =>
+  fields.some(({ attribute, before, after }) => attribute === area?.attribute && !sameValue(before, after));
+
 interface Held {
   readonly creations: readonly EntryState[];
   readonly content: HeldContent | undefined;
+  readonly lines?: ReadonlyMap<CreationKey, Line>;
 }
 
 /**
@@ -41,7 +52,12 @@ interface Held {
  * @param changes all recorded changes of the entry, oldest first.
  * @param seen what the version vector of this node covers.
  */
-export const countedChanges = (changes: readonly LoggedChange[], entry: Held, seen: Seen): LoggedChange[] => {
+export const countedChanges = (
+  changes: readonly LoggedChange[],
+  entry: Held,
+  seen: Seen,
+  siteSinceMicros: SiteSince,
+): LoggedChange[] => {
   const known = knownIn(entry.creations);
   // A record can arrive before its changes, and the changes of a site may be waiting or may never be applied.
   const inForce = changes.filter(({ record }) => !isUnseen(record.changeId, seen) || !isUnseen(record.changeId, known));
@@ -54,12 +70,20 @@ export const countedChanges = (changes: readonly LoggedChange[], entry: Held, se
   const { content } = entry;
   // Creations in different areas are different entries, and the record of a full node does not say which one it means.
   const isAmbiguous = entry.creations.some(apartBy);
-  const counted = arrived.filter(({ record }) =>
-    record.area
-      ? content === undefined || wasInArea(record, record.area, content.visible, isAmbiguous ? [] : ofFullNodes)
-      : !isAmbiguous,
-  );
-  return withoutLostWrites(withCorrectedTimes(counted, entry), entry);
+  const counted = arrived.flatMap((change): LoggedChange | [] => {
+    const { record, fields } = change;
+    const { area, changeId } = record;
+    if (area === undefined) return isAmbiguous ? [] : change;
+    if (content === undefined || wasInArea(record, area, content.visible, isAmbiguous ? [] : ofFullNodes))
+      return change;
+    // A site may write to an entry that has moved since the site joined. Its record for such an entry gives it no more
+    // power than that, unless the record claims an earlier area.
+    const { movedMicros } = placementOf(content.visible, area.attribute);
+    if (isAmbiguous || movedMicros <= (siteSinceMicros(changeId.server) ?? changeId.ts)) return [];
+    const others = fields.filter(({ attribute }) => attribute !== area.attribute);
+    return { ...change, fields: others, isMoveOmitted: isMove(change) };
+  });
+  return withoutLostWrites(inLines(withCorrectedTimes(counted, entry), entry), entry);
 };
 
 /** Returns, for each server, the time of its newest change that the creations hold or have replaced. */
@@ -95,6 +119,22 @@ const wasInArea = (
       microsOf(move) > changeId.ts &&
       move.fields.some((field) => field.attribute === attribute && sameValue(field.before, value)),
   );
+};
+
+/** Makes the changes refer to lines instead of their members. */
+const inLines = (changes: LoggedChange[], { lines }: Held): LoggedChange[] => {
+  if (!lines?.size) return changes;
+  const members = new Map<CreationKey, { readonly root: CreationKey; readonly isCopy: boolean }>();
+  for (const [root, { names }] of lines)
+    for (const { createdAt, role } of names)
+      members.set(creationKeyOf(createdAt), { root, isCopy: role !== "original" });
+  return changes.map((change) => {
+    const creations = [...new Set(change.creations.map((key) => members.get(key)?.root ?? key))];
+    const isFewer = creations.length < change.creations.length;
+    const fields = isFewer ? change.fields.map((field) => ({ ...field, beforeByCreation: undefined })) : change.fields;
+    const isRestore = members.get(creationKeyOf(change.record.changeId))?.isCopy === true;
+    return { ...change, creations, fields, isRestore };
+  });
 };
 
 /**
@@ -138,8 +178,9 @@ const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held
  * Converts the times inside records whose timestamps were corrected, which still refer to the former timestamps. No time
  * inside a record can be as late as the record itself.
  */
-const withCorrectedTimes = (changes: readonly LoggedChange[], { creations }: Held): LoggedChange[] => {
-  const held = creations.map(({ createdAt }) => createdAt);
+const withCorrectedTimes = (changes: readonly LoggedChange[], { creations, lines }: Held): LoggedChange[] => {
+  const members = [...(lines?.values() ?? [])].flatMap(({ names }) => names.slice(1));
+  const held = [...creations, ...members].map(({ createdAt }) => createdAt);
   const corrected = new Map(changes.map(({ record }) => [record.stampMicros, record.changeId.ts]));
   corrected.delete(0);
   return changes.map((change) => {

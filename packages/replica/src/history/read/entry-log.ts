@@ -1,6 +1,10 @@
-import { compareChangeIds, type EntryState, seenIn, type Uuid } from "@concordat/crdt";
+import { type ChangeId, compareChangeIds, type EntryState, seenIn, type Uuid } from "@concordat/crdt";
+import { type CreationKey, creationKeyOf } from "../../database/creation-key.js";
 import type { HistoryRecord } from "../../database/history-record.js";
 import { creationsOf } from "../../database/stored-state.js";
+import { isRestored, type Line, linesOf, rootOf } from "../../restored/entry-line.js";
+import { isCopy, type MemberRole } from "../../restored/line-note.js";
+import { stateOfLine } from "../../restored/line-state.js";
 import type { EntryDiff } from "../record/entry-diff.js";
 import { everVisible, type HeldContent, heldContentOf } from "../record/fields.js";
 import type { EntryRules } from "../record/record-rules.js";
@@ -10,11 +14,13 @@ import type { HistoryLog } from "./history-log.js";
 /** One entry as this node holds it. */
 export interface HeldEntry {
   readonly uuid: Uuid;
-  /** All creations of the UUID that have ever been visible, whether live or deleted. */
+  /** All creations of the UUID that have ever been visible, whether live or deleted. A line counts as one creation. */
   readonly creations: readonly EntryState[];
   /** It is `undefined` if the entry is unknown, has been purged, or has left the areas of this site. */
   readonly content: HeldContent | undefined;
   readonly rules: EntryRules;
+  /** The lines in `creations` that have been restored, by the key of their first creation. */
+  readonly lines?: ReadonlyMap<CreationKey, Line>;
 }
 
 /** An entry, with everything that the records say about it. */
@@ -26,9 +32,12 @@ export interface EntryLog<C extends LoggedChange = LoggedChange> extends HeldEnt
 }
 
 export const heldEntryOf = (log: HistoryLog, uuid: Uuid, held: readonly EntryState[]): HeldEntry => {
-  const creations = everVisible(held);
+  const visible = everVisible(held);
+  const all = visible.some(isCopy) ? linesOf(visible) : undefined;
+  const creations = all?.map(stateOfLine) ?? visible;
+  const lines = new Map(all?.filter(isRestored).map((line) => [creationKeyOf(rootOf(line)), line]));
   const content = heldContentOf(creations, log.database.index.constraints.merges);
-  return { uuid, creations, content, rules: log.rules.forEntry(content) };
+  return { uuid, creations, content, rules: log.rules.forEntry(content), lines };
 };
 
 /** Reads an entry. The derived UUID of a later creation stands for the entry's real UUID. */
@@ -49,13 +58,36 @@ export const readEntryLog = async (log: HistoryLog, entry: HeldEntry): Promise<E
     if (change) all.push({ ...recordedPart(change, entry.rules), record });
   }
   all.sort((left, right) => compareChangeIds(left.record.changeId, right.record.changeId));
-  const changes = entry.rules.isExcluded ? [] : countedChanges(all, entry, seenIn(log.ruv));
+  const changes = entry.rules.isExcluded
+    ? []
+    : countedChanges(all, entry, seenIn(log.ruv), log.database.siteSinceMicros);
   return { ...entry, changes, oldestMicros: await log.oldestMicros() };
 };
 
-export const creationRecordsOf = async (log: HistoryLog, { uuid, creations }: HeldEntry): Promise<HistoryRecord[]> => {
+/** Returns the members that the restored lines of an entry have had in one role. */
+export const membersIn = ({ lines }: { readonly lines?: HeldEntry["lines"] }, role: MemberRole): ChangeId[] =>
+  [...(lines?.values() ?? [])].flatMap(({ names }) =>
+    names.flatMap((name) => (name.role === role ? name.createdAt : [])),
+  );
+
+/** Returns when independent creations were restored as one line, or 0 if that has never happened to the entry. */
+export const joinedMicros = ({ lines }: HeldEntry): number => {
+  let micros = 0;
+  for (const { names } of lines?.values() ?? []) {
+    const [, ...others] = names.filter(({ role }) => role === "original");
+    const lastMicros = others.at(-1)?.createdAt.ts ?? Number.POSITIVE_INFINITY;
+    const copy = names.find(({ role, createdAt }) => role !== "original" && createdAt.ts > lastMicros);
+    micros = Math.max(micros, copy?.createdAt.ts ?? 0);
+  }
+  return micros;
+};
+
+export const creationRecordsOf = async (
+  log: HistoryLog,
+  { uuid, creations, lines }: HeldEntry,
+): Promise<HistoryRecord[]> => {
   const records: HistoryRecord[] = [];
-  for (const { createdAt } of creations) {
+  for (const createdAt of [...creations.map((one) => one.createdAt), ...membersIn({ lines }, "original")]) {
     const record = await log.creationRecord(uuid, createdAt);
     if (record && !records.some((known) => known.uuid === record.uuid)) records.push(record);
   }
@@ -63,9 +95,8 @@ export const creationRecordsOf = async (log: HistoryLog, { uuid, creations }: He
 };
 
 /** Leaves out the attributes with the rule `history: false`, which the writing node may not have known yet. */
-export const recordedPart = ({ action, creations, fields, counts }: EntryDiff, rules: EntryRules): EntryDiff => ({
-  action,
-  creations,
+export const recordedPart = ({ fields, counts, ...others }: EntryDiff, rules: EntryRules): EntryDiff => ({
+  ...others,
   fields: fields.filter(({ attribute }) => rules.isRecorded(attribute)),
   counts: counts.filter(({ attribute }) => rules.isRecorded(attribute)),
 });

@@ -1,5 +1,5 @@
 import { deletedAtOf, type EntryState, versionsOf } from "@concordat/crdt";
-import { creationKeyOf } from "../record/creation-key.js";
+import { creationKeyOf } from "../../database/creation-key.js";
 import type { EntryDiff } from "../record/entry-diff.js";
 
 /** When one creation of a UUID was live, in microseconds. `untilMicros` is infinite if it still is. */

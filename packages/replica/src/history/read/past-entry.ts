@@ -13,14 +13,16 @@ import { readValue } from "@concordat/protocol";
 import type { Attributes } from "../../api/entry.js";
 import { withDates } from "../../api/given-value.js";
 import type { PastLookup } from "../../api/history.js";
+import { creationKeyOf } from "../../database/creation-key.js";
 import { setOwn } from "../../merge-type/visible-value.js";
-import type { AttributeType, Field, HeldContent } from "../record/fields.js";
+import { type AttributeType, counterIn, type Field, type HeldContent } from "../record/fields.js";
 import type { EntryRules } from "../record/record-rules.js";
-import { microsOf } from "./counted-changes.js";
-import { type EntryLog, readEntryLog, readHeldEntry } from "./entry-log.js";
+import { type LoggedChange, microsOf } from "./counted-changes.js";
+import { type EntryLog, joinedMicros, membersIn, readEntryLog, readHeldEntry } from "./entry-log.js";
 import type { HistoryLog } from "./history-log.js";
 import { lifetimesOf, wereCombined } from "./lifetimes.js";
 import { type FieldTimeline, timelineOf } from "./timeline.js";
+import { omittedBy } from "./unrecorded-writes.js";
 
 /** Reads an entry with all changes up to the time `micros` that this node has now. */
 export const readPastEntry = async (log: HistoryLog, given: Uuid, micros: number): Promise<PastLookup> => {
@@ -28,10 +30,12 @@ export const readPastEntry = async (log: HistoryLog, given: Uuid, micros: number
   const { uuid, content, creations } = entry;
   const lifetimes = lifetimesOf(creations, entry.changes);
   const isAmbiguous =
-    wereCombined(lifetimes, entry.changes) && entry.changes.some((change) => microsOf(change) > micros);
+    micros < joinedMicros(entry) ||
+    (wereCombined(lifetimes, entry.changes) && entry.changes.some((change) => microsOf(change) > micros));
   const isComplete = !isAmbiguous && isRecordedAfter(entry, micros, log.ruv);
   if (
     content === undefined ||
+    isAwaitingRestore(entry, micros) ||
     !lifetimes.some(({ sinceMicros, untilMicros }) => sinceMicros <= micros && micros < untilMicros)
   )
     return { kind: "absent", isComplete };
@@ -95,8 +99,32 @@ export const attributesOf = (
   return attributes;
 };
 
+/** A restored entry has a single lifetime. Returns whether its records say that it was deleted at the time `micros`. */
+const isAwaitingRestore = ({ changes }: EntryLog, micros: number): boolean => {
+  const events = changes.filter(({ action }) => action !== "changed");
+  const last = events.findLast((change) => microsOf(change) <= micros);
+  const next = events.find((change) => microsOf(change) > micros && change.action !== "deleted");
+  return last?.action === "deleted" && next?.isRestore === true;
+};
+
+/** Returns whether the records have the restore at `micros`, and directly before it the deletion that it has undone. */
+const isExplainedRestore = (changes: readonly LoggedChange[], micros: number): boolean => {
+  const [deletion, restore] = changes.filter((one) => one.action !== "changed" && microsOf(one) <= micros).slice(-2);
+  return deletion?.action === "deleted" && restore !== undefined && microsOf(restore) === micros;
+};
+
+/** Returns whether a change replaced a creation whose counter has another value than the one that the change saw. */
+const hasMissedCounts = ({ counts, creations: [former], record }: LoggedChange, { creations }: EntryLog): boolean => {
+  if (!creations.some(({ createdAt }) => createdAt.ts === record.changeId.ts)) return false;
+  const replaced = creations.find(({ createdAt }) => creationKeyOf(createdAt) === former);
+  return [...(replaced?.attributes ?? [])].some(
+    ([name, state]) => state.counter && counts.find(({ attribute }) => attribute === name)?.before !== counterIn(state),
+  );
+};
+
 /** Returns whether every change to the entry after `micros` has a record, as far as this node can tell. */
-const isRecordedAfter = ({ changes, creations, oldestMicros, rules }: EntryLog, micros: number, ruv: Ruv): boolean => {
+const isRecordedAfter = (entry: EntryLog, micros: number, ruv: Ruv): boolean => {
+  const { changes, creations, oldestMicros, rules } = entry;
   const recorded = new Set(changes.map(microsOf));
   const isUnrecorded = (ts: number): boolean => ts > micros && !recorded.has(ts);
   for (const creation of creations) {
@@ -105,6 +133,10 @@ const isRecordedAfter = ({ changes, creations, oldestMicros, rules }: EntryLog, 
       if (isUnrecorded(changeId.ts)) return false;
   }
   if (changes.some(({ fields }) => fields.some(({ beforeMicros }) => isUnrecorded(beforeMicros)))) return false;
+  if (membersIn(entry, "restore").some(({ ts }) => ts > micros && !isExplainedRestore(changes, ts))) return false;
+  const later = changes.filter((change) => microsOf(change) > micros);
+  if (later.some((change) => omittedBy(change, entry).some(rules.isRecorded) || hasMissedCounts(change, entry)))
+    return false;
   if (changes[0]?.action === "created") return true;
   // The entry is older than its records. An increment leaves no trace in it, and neither does a purged removal.
   if (micros < oldestMicros - 1 && changes.some(({ counts }) => counts.length > 0)) return false;

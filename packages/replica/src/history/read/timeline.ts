@@ -13,8 +13,9 @@ import {
   typeOf,
 } from "../record/fields.js";
 import { isRevert, type LoggedChange, microsOf } from "./counted-changes.js";
-import type { EntryLog } from "./entry-log.js";
+import { type EntryLog, joinedMicros } from "./entry-log.js";
 import { haveOverlapped, lifetimesOf } from "./lifetimes.js";
+import { isHandover } from "./unrecorded-writes.js";
 
 /** A value that a field is known to have had, or its removal. */
 export interface KnownValue<C> {
@@ -63,16 +64,19 @@ export interface Timeline<C> {
  * counter by a plain value, the attribute is read as that type.
  */
 export const timelineOf = <C extends LoggedChange>(
-  { changes, creations, oldestMicros, rules }: EntryLog<C>,
+  entry: EntryLog<C>,
   content: HeldContent,
   isRelevant: (change: C) => boolean,
 ): Timeline<C> => {
+  const { changes, creations, oldestMicros, rules } = entry;
   const writes = new Map<string, Write<C>[]>();
   for (const name of content.creations.flatMap(({ attributes }) => [...attributes.keys()]))
     if (rules.isRecorded(name)) writes.set(name, []);
   for (const change of changes)
     for (const row of [...change.fields, ...change.counts]) append(writes, row.attribute, { change, row });
-  const hasOverlap = haveOverlapped(lifetimesOf(creations, changes));
+  const hasOverlap = haveOverlapped(lifetimesOf(creations, changes)) || joinedMicros(entry) > 0;
+  const complete = changes.filter((change) => change.action === "changed" && !isHandover(change));
+  const changesByTime = new Map(complete.map((change) => [microsOf(change), change]));
   const types = new Map<string, AttributeType>();
   const fields: FieldTimeline<C>[] = [];
   const counters: CounterTimeline<C>[] = [];
@@ -95,7 +99,7 @@ export const timelineOf = <C extends LoggedChange>(
       for (const one of fieldsAs(row, type)) append(byPart, one.part, { change, row: one });
     for (const [part, written] of byPart) {
       const versions = held.get(part) ?? [];
-      const known = knownValues(versions, written, oldestMicros);
+      const known = knownValues(versions, written, oldestMicros).map((one) => withWriter(one, changesByTime));
       const values = [...(hasPartialRemovals ? unhiddenValues(known, written, versions[0]) : []), ...known].sort(
         newestFirst,
       );
@@ -116,6 +120,15 @@ const append = <K, V>(lists: Map<K, V[]>, key: K, value: V): void => {
   const list = lists.get(key);
   if (list) list.push(value);
   else lists.set(key, [value]);
+};
+
+/**
+ * Attributes a removal to the transaction that made it. A record has no row for a value that its transaction has both
+ * written and removed, but the entry keeps that removal.
+ */
+const withWriter = <C>(known: KnownValue<C>, changesByTime: ReadonlyMap<number, C>): KnownValue<C> => {
+  const change = known.change || known.value ? undefined : changesByTime.get(known.micros);
+  return change ? { ...known, change } : known;
 };
 
 /** Collects the values of one field from the entry, and from the records before and after each write. */

@@ -10,8 +10,9 @@ import {
   sameValue,
   type ValueBytes,
 } from "@concordat/crdt";
+import { type CreationKey, creationKeyOf } from "../../database/creation-key.js";
 import { countedRowsOf } from "../../merge-type/client-counts.js";
-import { type CreationKey, creationKeyOf } from "./creation-key.js";
+import { isNewCopy } from "../../restored/line-note.js";
 import { counterIn, type Field, type HeldContent, heldVersions, typeOf, versionsByPart } from "./fields.js";
 import type { EntryRules } from "./record-rules.js";
 
@@ -28,6 +29,8 @@ export interface EntryDiff {
   readonly creations: readonly CreationKey[];
   readonly fields: readonly FieldChange[];
   readonly counts: readonly CountChange[];
+  /** Set for a deletion that has also deleted children of a kind without history. */
+  readonly hasUnrecordedChildren?: boolean | undefined;
 }
 
 export interface FieldChange extends Field {
@@ -86,7 +89,8 @@ export const entryDiffOf = (
     other !== undefined && compareChangeIds(other, changeId) === 0;
   const action = actionOf(before?.visible, after, isOwn);
   if (action === undefined || before === undefined) return action && CREATION;
-  const isReplaced = !sameCreation(before.visible, after) && isOwn(after.createdAt);
+  const isCopied = isNewCopy(after, changeId);
+  const isReplaced = !sameCreation(before.visible, after) && isOwn(after.createdAt) && !isCopied;
   // No reader has seen the values of a creation that this transaction has also deleted.
   const names = isReplaced
     ? new Set(action === "deleted" ? [] : [...before.attributes.keys(), ...after.attributes.keys()])
@@ -106,7 +110,8 @@ export const entryDiffOf = (
     const type = typeOf(declared, [had, has]);
     if (type === "counter") {
       const isAssignment = isReplaced || isOwn(has?.register?.changeId) || isOwn(has?.named?.get(ASSIGNED)?.changeId);
-      counts.push(...countChanges(attribute, had, has, isAssignment));
+      // The starting number of a copy only repeats the value that the counter had.
+      counts.push(...countChanges(attribute, had, has, isAssignment).filter(({ client }) => client || !isCopied));
       continue;
     }
     const [old, now] = [heldVersions(before, { attribute, type }, declared), versionsByPart(has, type, declared)];

@@ -1,7 +1,7 @@
 import { elementBytes, elementKey, sameValue, type Value, type ValueBytes } from "@concordat/crdt";
 import { decodeValue, type EntryLimits, encodeText, encodeValue } from "@concordat/protocol";
+import { type CreationKey, creationKeyFrom, numbersOfKey } from "../../database/creation-key.js";
 import { isCount } from "../../database/history-record.js";
-import { type CreationKey, creationKeyFrom, numbersOfKey } from "./creation-key.js";
 import type { CountChange, EntryAction, EntryDiff, FieldChange, FormerValue } from "./entry-diff.js";
 import type { AttributeType } from "./fields.js";
 
@@ -24,6 +24,9 @@ import type { AttributeType } from "./fields.js";
 const ACTIONS: readonly EntryAction[] = ["changed", "created", "returned", "deleted"];
 const TYPES: readonly AttributeType[] = ["register", "set", "map", "counter", "custom"];
 const [FIELD_CELLS, COUNT_CELLS] = [8, 9];
+
+/** The attribute of a row without values, which stands for `hasUnrecordedChildren`. Version 0.5 ignores such a row. */
+const UNRECORDED_CHILDREN = "x.concordat/children";
 
 export interface RecordDetails {
   /** The number of items with the action `created` or `returned`. */
@@ -49,13 +52,17 @@ export const parseDetails = (bytes: Uint8Array): RecordDetails => {
   return isValid ? { created, deleted, attributes, items } : NO_DETAILS;
 };
 
-export const encodeItem = ({ action, creations, fields, counts }: EntryDiff): Uint8Array => {
+export const encodeItem = ({ action, creations, fields, counts, hasUnrecordedChildren }: EntryDiff): Uint8Array => {
   const cells: Value[] = [ACTIONS.indexOf(action), creations.map(numbersOfKey)];
   for (const { type, attribute, part, before, beforeMicros, beforeByCreation = [], after, originMicros } of fields) {
     const afterCell = after === undefined ? false : sameValue(before, after) || after;
     const partCell = type === "set" ? elementBytes(part) : part;
     cells.push(TYPES.indexOf(type), attribute, partCell, before ?? false, beforeMicros, afterCell, originMicros);
     cells.push(beforeByCreation.map(({ value, micros }) => [value ?? false, micros]));
+  }
+  if (hasUnrecordedChildren) {
+    const formerValues = creations.length > 1 ? creations.map(() => [false, 0]) : [];
+    cells.push(TYPES.indexOf("register"), UNRECORDED_CHILDREN, "", false, 0, false, 0, formerValues);
   }
   for (const { attribute, before, amount, isAssignment, client } of counts) {
     cells.push(TYPES.indexOf("counter"), attribute, before, amount, isAssignment);
@@ -88,7 +95,16 @@ export const parseItem = (bytes: Uint8Array, limits: EntryLimits): EntryDiff | u
     else return undefined;
     at = end;
   }
-  return action && { action, creations, fields, counts };
+  const named = fields.filter(({ attribute }) => attribute !== UNRECORDED_CHILDREN);
+  return (
+    action && {
+      action,
+      creations,
+      fields: named,
+      counts,
+      ...(named.length < fields.length && { hasUnrecordedChildren: true }),
+    }
+  );
 };
 
 const creationsIn = (cell: Value | undefined): CreationKey[] | undefined => {

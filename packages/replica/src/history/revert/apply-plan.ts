@@ -1,46 +1,15 @@
-import {
-  type AttributeState,
-  type ChangeId,
-  COUNTED,
-  deletedEntry,
-  type ElementKey,
-  type EntryState,
-  type LiveEntry,
-} from "@concordat/crdt";
-import { visibleCopy } from "../../batch/write-attribute.js";
-import type { DeclaredMerges } from "../../database/constraint-index.js";
-import { carriedCounts } from "../../merge-type/client-counts.js";
-import {
-  changeElements,
-  withPlainValue,
-  writeCounts,
-  writeKey,
-  writeNamed,
-} from "../../merge-type/merge-type-writes.js";
-import { countedOnce } from "../../transaction/entry-transaction.js";
-import type { HeldContent } from "../record/fields.js";
+import type { AttributeState, ChangeId, ElementKey, LiveEntry } from "@concordat/crdt";
+import { changeElements, withPlainValue, writeCounts, writeKey } from "../../merge-type/merge-type-writes.js";
 import type { EntryPlan } from "./plan-entry.js";
 
 /**
- * Returns the state of an entry after a plan that does not keep it. Values are written as they were stored, without the
+ * Returns a live entry with the fields and the counts of a plan. Values are written as they were stored, without the
  * transforms of the schema, which have already been applied to them.
  *
- * @throws ReplicaError `invalid_change` or `unknown_merge_kind`.
+ * @throws ReplicaError `invalid_change`.
  */
-export const plannedState = (
-  plan: EntryPlan,
-  content: HeldContent,
-  changeId: ChangeId,
-  merges: DeclaredMerges,
-): EntryState => {
-  const { visible } = content;
-  if (plan.action === "delete") return deletedEntry(visible, changeId);
-  const changed = withFields(content.attributes, plan, changeId);
-  const entry =
-    visible.kind === "live"
-      ? { ...visible, attributes: changed }
-      : returnedEntry(visible, changed, plan, changeId, merges);
-  const attributes = new Map(entry.attributes);
+export const plannedState = (plan: EntryPlan, entry: LiveEntry, changeId: ChangeId): LiveEntry => {
+  const attributes = withFields(entry.attributes, plan, changeId);
   for (const [name, totals] of plan.counts) {
     const state = writeCounts(attributes.get(name), totals, changeId);
     if (state) attributes.set(name, state);
@@ -49,7 +18,7 @@ export const plannedState = (
 };
 
 const withFields = (
-  before: HeldContent["attributes"],
+  before: LiveEntry["attributes"],
   { fields }: EntryPlan,
   changeId: ChangeId,
 ): Map<string, AttributeState> => {
@@ -71,28 +40,4 @@ const withFields = (
     if (state) attributes.set(attribute, state);
   }
   return attributes;
-};
-
-/** Creates a deleted entry again. Two nodes that do so at once create one entry, whose counters count once. */
-const returnedEntry = (
-  { uuid }: EntryState,
-  values: ReadonlyMap<string, AttributeState>,
-  { types }: EntryPlan,
-  changeId: ChangeId,
-  declared: DeclaredMerges,
-): LiveEntry => {
-  const merges = new Map(declared);
-  for (const [name, type] of types) if (type !== "register" && type !== "custom") merges.set(name, type);
-  const copy = visibleCopy(values, changeId, merges);
-  const entry = countedOnce(
-    { kind: "live", uuid, createdAt: changeId, conflictOf: undefined, attributes: copy },
-    changeId,
-    true,
-  );
-  const attributes = new Map(entry.attributes);
-  for (const [name, state] of entry.attributes) {
-    const counts = state.counter && carriedCounts(values.get(name) ?? {}, changeId);
-    if (counts) attributes.set(name, writeNamed(state, COUNTED, counts, changeId));
-  }
-  return { ...entry, attributes };
 };

@@ -1,8 +1,8 @@
 import { DEFAULT_MICROS, sameValue } from "@concordat/crdt";
+import { type CreationKey, creationKeyOf } from "../../database/creation-key.js";
 import { isRevert, microsOf } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
 import { expiredUndoneIn, type FieldTimeline, type KnownValue, newestFirst } from "../read/timeline.js";
-import { type CreationKey, creationKeyOf } from "../record/creation-key.js";
 import type { FormerValue } from "../record/entry-diff.js";
 import { type HeldContent, versionsByPart } from "../record/fields.js";
 import type { CreationAncestry } from "./creation-ancestry.js";

@@ -1,8 +1,8 @@
 import type { ChangeId } from "@concordat/crdt";
+import { type CreationKey, creationKeyOf } from "../../database/creation-key.js";
 import { isRevert, type LoggedChange } from "../read/counted-changes.js";
 import type { EntryLog } from "../read/entry-log.js";
 import { lifetimesOf, wereCombined } from "../read/lifetimes.js";
-import { type CreationKey, creationKeyOf } from "../record/creation-key.js";
 import type { HeldContent } from "../record/fields.js";
 import type { Existence, JudgedChange } from "./existence.js";
 
@@ -43,6 +43,7 @@ export class CreationAncestry {
 
   /** Returns whether a change made a creation. Deleting and creating an entry in one transaction counts as `changed`. */
   isBirth(change: LoggedChange): boolean {
+    if (change.isRestore) return false;
     return (
       change.action === "created" ||
       change.action === "returned" ||

@@ -1,6 +1,7 @@
-import { APART, causalChangesOfAttribute, FOLLOWS, type NamedKind, versionsOf } from "@concordat/crdt";
+import { APART, causalChangesOfAttribute, type EntryState, FOLLOWS, type NamedKind, versionsOf } from "@concordat/crdt";
+import { type CreationKey, creationKeyOf } from "../../database/creation-key.js";
 import { isRevert, type LoggedChange, microsOf } from "../read/counted-changes.js";
-import type { EntryLog } from "../read/entry-log.js";
+import { type EntryLog, membersIn } from "../read/entry-log.js";
 import { lifetimesOf } from "../read/lifetimes.js";
 import type { KnownValue } from "../read/timeline.js";
 import type { HeldContent } from "../record/fields.js";
@@ -37,9 +38,16 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent)
   const { visible } = content;
   const recorded = new Set(entry.changes.map(microsOf));
   const lifetimes = lifetimesOf(entry.creations, entry.changes);
-  // A deletion did not end the entry if the deleting node lacked one of its creations.
-  const isOutlived = (micros: number): boolean =>
-    lifetimes.some(({ sinceMicros, untilMicros }) => sinceMicros < micros && micros < untilMicros);
+  const isRestored = ({ createdAt }: EntryState): boolean => entry.lines?.has(creationKeyOf(createdAt)) === true;
+  // A deletion did not end the entry if the deleting node lacked one of its creations. A restored entry has a single
+  // lifetime, which includes its own deletions.
+  const isOutlived = (micros: number, deleted: readonly CreationKey[] = []): boolean =>
+    lifetimes.some(
+      ({ creation, sinceMicros, untilMicros }) =>
+        sinceMicros < micros &&
+        micros < untilMicros &&
+        !(isRestored(creation) && deleted.includes(creationKeyOf(creation.createdAt))),
+    );
   // Creations and deletions without a record are never undone, so nothing before such a deletion matters.
   const ends = lifetimes.map(({ untilMicros }) => untilMicros).filter(Number.isFinite);
   const startMicros = Math.max(0, ...ends.filter((micros) => !recorded.has(micros) && !isOutlived(micros)));
@@ -47,7 +55,7 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent)
     (change) =>
       !isRevert(change) &&
       microsOf(change) > startMicros &&
-      (isCreation(change) || (change.action === "deleted" && !isOutlived(microsOf(change)))),
+      (isCreation(change) || (change.action === "deleted" && !isOutlived(microsOf(change), change.creations))),
   );
   const ending = events.findLast((change) => change.isSelected && !bringsEntry(change));
   const isBrought = events.some((change) => change.isSelected && bringsEntry(change));
@@ -57,17 +65,29 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent)
   const hasLaterCreation = lifetimes.some(
     ({ sinceMicros }) => sinceMicros > lastMicros && isInForceAt(entry.changes, sinceMicros),
   );
-  const existsInForce = hasLaterCreation || (last ? last.action !== "deleted" : events[0]?.action === "deleted");
+  const isRestoredUnseen = membersIn(entry, "restore").some(({ ts }) => ts > lastMicros && !recorded.has(ts));
+  const existsInForce =
+    hasLaterCreation || isRestoredUnseen || (last ? last.action !== "deleted" : events[0]?.action === "deleted");
   // Later work keeps an entry even if its creation is undone.
   const revival = entry.changes.find((change) => microsOf(change) > lastMicros && isCreation(change));
   const isNeeded = existsInForce || (revival !== undefined && isWrittenSince(entry, microsOf(revival), recorded));
   if (visible.kind === "live") {
-    if (ending === undefined || (isBrought && existsInForce)) return "stays live";
-    const sinceMicros = ending.action === "deleted" ? visible.createdAt.ts : microsOf(ending);
+    // An earlier run has restored the entry without knowing that somebody else had deleted it too.
+    const end = ending ?? (isBrought && !existsInForce && isRestored(visible) ? last : undefined);
+    if (end === undefined || (isBrought && existsInForce)) return "stays live";
+    const restore = entry.changes.find((change) => change.isRestore && microsOf(change) > microsOf(end));
+    const restoredMicros = isRestored(visible) ? microsOf(restore ?? end) : visible.createdAt.ts;
+    const sinceMicros = end.action === "deleted" ? restoredMicros : microsOf(end);
     return isNeeded || isWrittenSince(entry, sinceMicros, recorded) ? "is kept live" : "is deleted";
   }
-  const isRevertible = versionsOf(visible.deletion).every(({ changeId }) => recorded.has(changeId.ts));
-  if (isBrought && isRevertible && isNeeded) return "returns";
+  const deletions = versionsOf(visible.deletion).map(({ changeId }) => changeId.ts);
+  const isRevertible = deletions.every((micros) => recorded.has(micros));
+  // Work on a copy cannot bring the entry back against a deletion that is in force, and that has ended it.
+  const isEnded =
+    last?.action === "deleted" &&
+    isRestored(visible) &&
+    entry.changes.some((change) => deletions.includes(microsOf(change)) && (isRevert(change) || !change.isUndone));
+  if (isBrought && isRevertible && (isEnded ? existsInForce : isNeeded)) return "returns";
   return ending ? "stays deleted" : "is kept deleted";
 };
 
@@ -82,8 +102,16 @@ export const recreatedMicros = ({ changes, creations }: EntryLog<JudgedChange>):
     .map(({ sinceMicros }) => sinceMicros)
     .filter((micros, at) => at > 0 && lifetimes.slice(0, at).every(({ untilMicros }) => untilMicros <= micros))
     .filter((micros) => isInForceAt(changes, micros));
-  const returned = changes.findLast((change) => change.action === "returned" && isInForce(change));
+  const returned = changes.findLast((change) => change.action === "returned" && !change.isRestore && isInForce(change));
   return Math.max(returned ? microsOf(returned) : 0, ...rebirths);
+};
+
+/** Returns whether a restored entry has a deletion in force that the restoring node did not know. */
+export const hasOverriddenDeletion = (entry: EntryLog<JudgedChange>): boolean => {
+  const last = entry.changes.findLast((change) => change.action !== "changed" && isInForce(change));
+  if (last?.action !== "deleted" || !last.creations.some((key) => entry.lines?.has(key))) return false;
+  const recorded = new Set(entry.changes.map(microsOf));
+  return membersIn(entry, "restore").every(({ ts }) => ts < microsOf(last) || recorded.has(ts));
 };
 
 const isInForce = (change: JudgedChange): boolean => !isRevert(change) && !change.isUndone;

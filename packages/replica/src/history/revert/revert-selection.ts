@@ -6,6 +6,7 @@ import { uuidsIn } from "../../database/rows.js";
 import type { RevertStep } from "../../transaction/entry-transaction.js";
 import { matchingTransactions, type TransactionFilter } from "../read/history-filter.js";
 import { type HistoryLog, isUndoneAt } from "../read/history-log.js";
+import { findGap, type HistoryGap } from "./history-gap.js";
 
 /** The work of one revert. */
 export interface RevertSelection {
@@ -18,14 +19,20 @@ export interface RevertSelection {
   readonly hasNewTurns: boolean;
   /** The entries that those transactions wrote. Entries that were written later come first. */
   readonly entries: readonly Uuid[];
+  readonly gap: HistoryGap;
 }
 
 /**
  * Finds the transactions that a revert turns.
  *
+ * @param expiredMicros the time up to which any node may have purged its records.
  * @throws ReplicaError `invalid_argument`, `transaction_not_found`.
  */
-export const selectRevert = async (log: HistoryLog, filter: TransactionFilter): Promise<RevertSelection> => {
+export const selectRevert = async (
+  log: HistoryLog,
+  filter: TransactionFilter,
+  expiredMicros: number,
+): Promise<RevertSelection> => {
   const matched: Uuid[] = [];
   const targets = new Map<Uuid, Target>();
   for await (const { id, records } of matchingTransactions(log, { ...filter, isNewestFirst: true })) {
@@ -54,7 +61,8 @@ export const selectRevert = async (log: HistoryLog, filter: TransactionFilter): 
     for (const { created, written } of records.toReversed())
       for (const uuid of [...uuidsIn(created), ...uuidsIn(written)].reverse()) entries.add(uuid);
   }
-  return { matched: matched.reverse(), turns, marks: marks.reverse(), hasNewTurns, entries: [...entries] };
+  const gap = await findGap(log, filter, expiredMicros);
+  return { gap, matched: matched.reverse(), turns, marks: marks.reverse(), hasNewTurns, entries: [...entries] };
 };
 
 interface Target {

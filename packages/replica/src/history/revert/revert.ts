@@ -17,6 +17,7 @@ import { withHistoryLog } from "../read/history-log.js";
 import { nameOf } from "../read/transaction-name.js";
 import { heldContentOf } from "../record/fields.js";
 import { RecordRules } from "../record/record-rules.js";
+import { newestFloorOf } from "./history-gap.js";
 import { type RevertSelection, selectRevert } from "./revert-selection.js";
 import { revertEntries } from "./revert-step.js";
 
@@ -49,7 +50,9 @@ export const revert = async (
     );
   const select = async (database: Database): Promise<Revert> => {
     expectHistory(database);
-    return new Revert(await withHistoryLog(database, (log) => selectRevert(log, filter)), entriesMax);
+    const { clock, live } = context.writing;
+    const expiredMicros = clock.wallMicros() - live().changelogMaxAgeMs * 1_000;
+    return new Revert(await withHistoryLog(database, (log) => selectRevert(log, filter, expiredMicros)), entriesMax);
   };
   if (options.dryRun)
     return context.read(async (database) => (await select(database)).run(rehearsal(context, database), options));
@@ -101,28 +104,33 @@ class Revert {
   ) {}
 
   async run(runStep: RunStep, { dryRun, onProgress, signal }: RevertOptions): Promise<RevertOutcome> {
-    const { entries, hasNewTurns, matched } = this.selection;
-    const { recordEntriesMax } = REPLICA_LIMITS;
+    const { entries, gap, hasNewTurns, matched } = this.selection;
+    let stepEntries: number = REPLICA_LIMITS.recordEntriesMax;
     let done = 0;
     for (let pending = entries; pending.length > 0 || (hasNewTurns && this.#id === undefined); ) {
       const blocked: SkippedEntry[] = [];
-      for (let start = 0; start === 0 || start < pending.length; start += recordEntriesMax) {
+      for (let start = 0; start === 0 || start < pending.length; start += stepEntries) {
         signal?.throwIfAborted();
-        const uuids = pending.slice(start, start + recordEntriesMax);
+        const uuids = pending.slice(start, start + stepEntries);
         const obstacles = await runStep((transaction) => this.#step(transaction, uuids));
         blocked.push(...obstacles);
         done += uuids.length - obstacles.length;
         onProgress?.({ done, total: entries.length });
       }
       // A later step may have freed a unique value or removed a reference, so blocked entries are tried again.
-      const isStuck = blocked.length === pending.length;
+      const isStuck = blocked.length === pending.length && pending.length <= stepEntries;
+      // Entries in different steps may also block each other, so they share one step once a round achieves little.
+      if (pending !== entries && 2 * blocked.length > pending.length)
+        stepEntries = Math.max(stepEntries, blocked.length);
       if (isStuck) for (const entry of blocked) this.#skip(entry);
       pending = isStuck ? [] : blocked.map(({ uuid }) => uuid);
     }
     if (done < entries.length) onProgress?.({ done: entries.length, total: entries.length });
+    const floorMicros = newestFloorOf(gap.floors);
     return {
       revert: this.#id && !dryRun ? nameOf(this.#id) : undefined,
       transactions: matched.map(nameOf),
+      ...(floorMicros > 0 && { recordsSince: { ts: floorMicros + 1 } }),
       ...this.#counts,
       entries: this.#entries,
       skippedEntries: this.#skipped,
@@ -132,9 +140,9 @@ class Revert {
   /** Reverts some entries in `transaction`, and returns those that are blocked. */
   async #step(transaction: EntryTransaction, uuids: readonly Uuid[]): Promise<readonly SkippedEntry[]> {
     const { changeId, database } = transaction;
-    const { hasNewTurns, marks, turns } = this.selection;
+    const { hasNewTurns, marks } = this.selection;
     expectHistory(database);
-    const { skipped, blocked, origins } = await revertEntries(transaction, uuids, turns);
+    const { skipped, blocked, origins } = await revertEntries(transaction, uuids, this.selection);
     for (const entry of skipped) this.#skip(entry);
     const isFirst = this.#id === undefined;
     if (isFirst && hasNewTurns) transaction.announce();

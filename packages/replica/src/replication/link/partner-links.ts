@@ -1,13 +1,14 @@
-import type { ChangeId } from "@concordat/crdt";
+import type { ChangeId, ServerUuid } from "@concordat/crdt";
 import type { Operation } from "@concordat/storage";
 import type { PartnerOptions } from "../../api/partner.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import type { PartnerStatus, RefreshProgress } from "../../api/replica-status.js";
 import type { DatabaseState } from "../../database/database.js";
 import { jsonRow } from "../../database/meta.js";
-import { isSameRights } from "../../database/site-state.js";
+import { isSameRights, isServerOf } from "../../database/site-state.js";
 import { Mutex } from "../../runtime/mutex.js";
 import type { PullingContext } from "../consumer/pull.js";
+import type { KnownSite } from "../site/site-rights.js";
 import { pausedReport } from "./link-state.js";
 import { type LinkContext, PartnerLink } from "./partner-link.js";
 
@@ -150,6 +151,11 @@ export class PartnerLinks {
   isShared({ server, ts }: ChangeId): boolean {
     const fullNodes = this.#all.filter(({ site }) => site === undefined);
     return fullNodes.length === 0 || fullNodes.some(({ record }) => record.position.hasChangesOf(server, ts));
+  }
+
+  /** Returns the site to which a server UUID belongs, if that site is a partner. */
+  siteOf(server: ServerUuid): KnownSite | undefined {
+    return this.#all.find(({ site }) => site && isServerOf(site, server))?.site;
   }
 
   get(origin: string): PartnerLink | undefined {

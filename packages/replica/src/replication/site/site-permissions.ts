@@ -1,8 +1,11 @@
-import { type EntryState, isUnseen, liveCreations, type Seen, type Uuid } from "@concordat/crdt";
+import { type EntryState, isUnseen, liveCreations, type Seen, sameCreation, type Uuid } from "@concordat/crdt";
 import { parentOf, parentRulesOf } from "../../areas/parents.js";
 import type { WriteBatch } from "../../batch/write-batch.js";
 import { referrersOf } from "../../constraint/dangling-references.js";
 import { isIn, mayGive, type Placement, placementOf } from "../../database/area.js";
+import { type Line, linesOf } from "../../restored/entry-line.js";
+import { isCopy } from "../../restored/line-note.js";
+import { stateOfLine } from "../../restored/line-state.js";
 import type { KnownSite } from "./site-rights.js";
 
 /**
@@ -46,7 +49,7 @@ export class SitePermissions {
     // The entry was deleted and purged here, so nothing of it becomes visible.
     if (held === undefined && !isUnseen(after.createdAt, this.seen)) return true;
     const isAllowed = held ? this.#allowsChange(held, after) : this.#allowsCreation(after);
-    return isAllowed && (await this.#allowsParent(held, after));
+    return isAllowed && this.#allowsLine(after) && (await this.#allowsParent(held, after));
   }
 
   #allowsChange(held: EntryState, after: EntryState): boolean {
@@ -64,6 +67,23 @@ export class SitePermissions {
     if (liveCreations(batch.creationsOf(name)).some(isReadOnly)) return false;
     const to = this.#placementOf(entry);
     return isIn(site.was, to) || (to.movedMicros > 0 && this.#mayMoveTo(to));
+  }
+
+  /**
+   * A copy joins the creations that its note names, and a restore merges them. So the site must be allowed to change
+   * each of them, and must not bring one of them into an area that it reads.
+   */
+  #allowsLine(after: EntryState): boolean {
+    if (!isCopy(after)) return true;
+    const { batch, site } = this;
+    const held = batch.creationsOf(after.conflictOf ?? after.uuid);
+    const lines = linesOf([...held.filter((one) => !sameCreation(one, after)), after]);
+    const joined = lines.find(({ members }) => members.includes(after)) as Line;
+    const isJoined = (one: EntryState): boolean => joined.members.some((member) => sameCreation(member, one));
+    return linesOf(held)
+      .filter(({ members }) => members.some(isJoined))
+      .map((line) => this.#placementOf(stateOfLine(line)))
+      .every((from) => isIn(site.was, from) || (this.#mayHaveBeenOwn(from) && !isRead(site, stateOfLine(joined))));
   }
 
   /** A child follows its parent, so giving an entry another parent is a way to move it. */

@@ -1,0 +1,125 @@
+import {
+  ASSIGNED,
+  type AttributeState,
+  type ChangeId,
+  type EntryState,
+  type LiveEntry,
+  type RegisterState,
+  sameCreation,
+  type Uuid,
+  undeletedEntry,
+  versionsOf,
+} from "@concordat/crdt";
+import { parentOf, parentRulesOf } from "../areas/parents.js";
+import { isIn, placementOf } from "../database/area.js";
+import { isHistoryOn } from "../database/history-settings.js";
+import { transactionIdOf } from "../database/record-uuid.js";
+import { uuidsIn } from "../database/rows.js";
+import { withHistoryLog } from "../history/read/history-log.js";
+import { heldContentOf } from "../history/record/fields.js";
+import { withPlainValue, writeKey } from "../merge-type/merge-type-writes.js";
+import { type Line, linesOf } from "../restored/entry-line.js";
+import { stateOfLine } from "../restored/line-state.js";
+import type { EntryTransaction } from "../transaction/entry-transaction.js";
+import { copyIn } from "../transaction/restored-writes.js";
+import { withAssignment } from "../transaction/write-notes.js";
+
+/**
+ * Returns the lines of the `deleted` creations of an entry, which must be loaded. Returns `undefined` if the entry has
+ * been created again independently, so that it cannot continue those lines.
+ */
+export const linesToRestore = (
+  { batch }: EntryTransaction,
+  uuid: Uuid,
+  deleted: readonly EntryState[],
+): Line[] | undefined => {
+  const all = linesOf(batch.creationsOf(uuid));
+  const lines = all.filter(({ members }) => members.some((one) => deleted.some((gone) => sameCreation(one, gone))));
+  const isOnly = all.every((line) => lines.includes(line) || line.members.every(({ kind }) => kind === "tombstone"));
+  return lines.length > 0 && isOnly ? lines : undefined;
+};
+
+/**
+ * Copies `lines` into a live entry, in which the updates that lost to the deletion win. The caller must write the
+ * result. If the entry has been restored already, the copy only adds the late writes to it.
+ */
+export const restoredEntry = async (transaction: EntryTransaction, lines: readonly Line[]): Promise<LiveEntry> => {
+  const states = lines.map(stateOfLine);
+  const { copy, copied } = copyIn(transaction, lines, states.some(({ kind }) => kind === "live") ? "merge" : "restore");
+  for (const member of copied) await transaction.setCreation(member);
+  const attributes = new Map(copy.attributes);
+  for (const state of states) {
+    if (state.kind === "live") continue;
+    for (const [name, winners] of undeletedEntry(state).attributes) {
+      const [held, stored] = [attributes.get(name), state.attributes.get(name)];
+      if (held && stored && !held.counter)
+        attributes.set(name, withWinners(held, stored, winners, transaction.changeId));
+    }
+  }
+  if (lines.length > 1) for (const [name, state] of attributes) attributes.set(name, withoutLosers(state, transaction));
+  return { ...copy, attributes };
+};
+
+/** Confirms the visible values of creations that were made independently, because the conflict has shown only those. */
+const withoutLosers = (state: AttributeState, { changeId, database }: EntryTransaction): AttributeState => {
+  const isContested = (register: RegisterState | undefined): boolean => (register?.siblings.length ?? 0) > 0;
+  if (isContested(state.named?.get(ASSIGNED)))
+    return withAssignment(state, state, changeId, isHistoryOn(database.rules));
+  let after = isContested(state.register) ? withPlainValue(state, state.register?.value, changeId) : state;
+  for (const [key, one] of state.map?.keys ?? [])
+    if (isContested(one)) after = writeKey(after, key, one.value, changeId);
+  return after;
+};
+
+/** Rewrites each lost update that is concurrent with another version, so that the update replaces that version. */
+const withWinners = (
+  state: AttributeState,
+  stored: AttributeState,
+  winners: AttributeState,
+  changeId: ChangeId,
+): AttributeState => {
+  let after = state;
+  if (winners.register && winners.register !== stored.register)
+    after = withPlainValue(after, winners.register.value, changeId);
+  for (const [key, winner] of winners.map?.keys ?? [])
+    if (winner !== stored.map?.keys.get(key)) after = writeKey(after, key, winner.value, changeId);
+  return after;
+};
+
+/**
+ * Returns the lines of each descendant that a cascade deleted together with the entry `uuid`, parents first. Only the
+ * record of the deletion leads to them, so this needs history. A site leaves the children that it may not write.
+ */
+export const deletedDescendantsOf = async (
+  { batch, constraints, database }: EntryTransaction,
+  uuid: Uuid,
+  lines: readonly Line[],
+): Promise<Line[][]> => {
+  const deletions = new Set(lines.map(stateOfLine).flatMap(deletionIdsOf));
+  if (deletions.size === 0 || parentRulesOf(database).size === 0 || !database.state.history) return [];
+  const candidates = await withHistoryLog(database, async (log) => {
+    const transactions = await Promise.all([...deletions].map((id) => log.transaction(id)));
+    return [...new Set(transactions.flatMap((one) => one?.records ?? []).flatMap(({ written }) => uuidsIn(written)))];
+  });
+  await batch.load(candidates);
+  const rights = database.site?.rights;
+  const childrenByParent = new Map<Uuid, Map<Uuid, Line[]>>();
+  for (const child of candidates) {
+    const byState = new Map(linesOf(batch.creationsOf(child)).map((line) => [stateOfLine(line), line]));
+    const content = heldContentOf([...byState.keys()], constraints.merges);
+    if (content?.visible.kind !== "tombstone" || !deletionIdsOf(content.visible).every((id) => deletions.has(id)))
+      continue;
+    const entry = { ...undeletedEntry(content.visible), attributes: content.attributes };
+    const parent = parentOf(database, entry);
+    if (!parent?.cascades || (rights && !isIn(rights.writes, placementOf(entry, rights.attribute)))) continue;
+    const own = content.creations.flatMap((state) => byState.get(state) ?? []);
+    childrenByParent.set(parent.uuid, (childrenByParent.get(parent.uuid) ?? new Map()).set(child, own));
+  }
+  const family = new Map<Uuid, Line[]>([[uuid, []]]);
+  for (const parent of family.keys())
+    for (const [child, own] of childrenByParent.get(parent) ?? []) family.set(child, own);
+  return [...family.values()].slice(1);
+};
+
+const deletionIdsOf = (state: EntryState): Uuid[] =>
+  state.kind === "live" ? [] : versionsOf(state.deletion).map(({ changeId }) => transactionIdOf(changeId));

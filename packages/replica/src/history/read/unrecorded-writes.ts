@@ -1,0 +1,57 @@
+import {
+  ASSIGNED,
+  type AttributeState,
+  type CausalChange,
+  causalChangesOfAttribute,
+  versionsOf,
+} from "@concordat/crdt";
+import { countedRowsOf } from "../../merge-type/client-counts.js";
+import { NUMBER_ROW } from "../../merge-type/copy-rows.js";
+import { isMove, type LoggedChange, microsOf } from "./counted-changes.js";
+import type { EntryLog } from "./entry-log.js";
+
+/*
+ * The entry outranks its records. Its change IDs prove that somebody wrote, whether or not this node has a record that
+ * says what. This file finds those writes. See section 11 of the data model.
+ */
+
+/** Returns whether a site gave the entry away by `change`, in which case it has recorded only the move. */
+export const isHandover = (change: LoggedChange): boolean => change.isMoveOmitted === true || isMove(change);
+
+/** Returns the attributes that the transaction of `change` has written, but that its record leaves out. */
+export const omittedBy = (change: LoggedChange, { changes, creations, rules }: EntryLog): string[] => {
+  if (change.action !== "changed") return [];
+  const micros = microsOf(change);
+  const listed = new Set([...change.fields, ...change.counts].map(({ attribute }) => attribute));
+  const isOmitted = (name: string): boolean => !listed.has(name) && (isHandover(change) || !rules.isRecorded(name));
+  const written = creations
+    .flatMap(({ attributes }) => [...attributes])
+    .filter(([name, state]) => isOmitted(name) && mayHaveChangeAt(state, change))
+    .map(([name]) => name);
+  if (!isHandover(change)) return written;
+  const overwritten = changes.flatMap(({ fields }) => fields).filter(({ beforeMicros }) => beforeMicros === micros);
+  return [...written, ...overwritten.map(({ attribute }) => attribute).filter(isOmitted)];
+};
+
+const mayHaveChangeAt = (state: AttributeState, change: LoggedChange): boolean => {
+  const { ts, server } = change.record.changeId;
+  // A counter has only the time of each server's last change.
+  const isCountedLater = isHandover(change) && (state.counter?.totals.get(server)?.ts ?? 0) > ts;
+  return isCountedLater || timesOf(causalChangesOfAttribute(state)).includes(ts);
+};
+
+/** Returns when somebody last set a counter to a number without a record of it, or 0. */
+export const unrecordedAssignment = ({ changes, content }: EntryLog, attribute: string): number => {
+  const recorded = new Set(changes.filter((change) => !isHandover(change)).map(microsOf));
+  const times = (content?.creations ?? []).flatMap(({ attributes }) => assignmentsIn(attributes.get(attribute) ?? {}));
+  return Math.max(0, ...times.filter((micros) => !recorded.has(micros)));
+};
+
+const assignmentsIn = (state: AttributeState): number[] => {
+  const note = state.named?.get(ASSIGNED);
+  const numbers = [state.register?.changeId.ts, countedRowsOf(state).get(NUMBER_ROW)?.[0]];
+  return [...timesOf(note ? versionsOf(note) : []), ...numbers.filter((micros) => micros !== undefined)];
+};
+
+const timesOf = (changes: Iterable<CausalChange>): number[] =>
+  [...changes].flatMap(({ changeId, context }) => [changeId.ts, ...context.values()]);

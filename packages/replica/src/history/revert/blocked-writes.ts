@@ -1,0 +1,125 @@
+import type { EntryState, Uuid } from "@concordat/crdt";
+import type { SkippedEntry } from "../../api/history.js";
+import { referrersOf } from "../../constraint/dangling-references.js";
+import { referencesOf, targetsOf, uniqueValuesOf, type ValueKey } from "../../constraint/ruled-values.js";
+import type { EntryTransaction } from "../../transaction/entry-transaction.js";
+import { currentIn } from "../../transaction/family-writes.js";
+import { rejectedEntries, uniqueViolation } from "../../transaction/stage-transaction.js";
+import { referencedEntry, rejectedEntry, separatedChild } from "./skipped-entry.js";
+
+/** What a revert wants to write to one entry. */
+export interface EntryWrite {
+  readonly state: EntryState;
+  /** The members of the entry's line that are deleted again, if `state` is a new copy. */
+  readonly copied?: readonly EntryState[];
+  /** The parent of a child that may return or be deleted only together with that parent. */
+  readonly parent?: Uuid | undefined;
+}
+
+/**
+ * Puts `writes` into `transaction`, except those that cannot be written. These are removed from `writes`, and returned.
+ * The cost is linear in the number of writes, even if each one blocks the next.
+ */
+export const putUnblockedWrites = async (
+  transaction: EntryTransaction,
+  writes: Map<Uuid, EntryWrite>,
+): Promise<SkippedEntry[]> => {
+  const blocked: SkippedEntry[] = [];
+  let blockedBy: ((uuid: Uuid) => SkippedEntry[]) | undefined;
+  for (let obstacles = await obstaclesTo(transaction, writes); obstacles.length > 0; ) {
+    blockedBy ??= dependenciesOf(transaction, writes);
+    // The list grows while it is read.
+    for (const obstacle of obstacles) {
+      if (!writes.delete(obstacle.uuid)) continue;
+      blocked.push(obstacle);
+      for (const next of blockedBy(obstacle.uuid)) obstacles.push(next);
+    }
+    obstacles = await obstaclesTo(transaction, writes);
+  }
+  return blocked;
+};
+
+/**
+ * Returns a function that lists the writes which become impossible once the write to an entry is left out. That entry
+ * keeps its unique values and its references, and its children have to stay as they are too.
+ */
+const dependenciesOf = (transaction: EntryTransaction, writes: ReadonlyMap<Uuid, EntryWrite>) => {
+  const { batch, constraints, database } = transaction;
+  const claimants = new Map<ValueKey, Uuid[]>();
+  const children = new Map<Uuid, Uuid[]>();
+  for (const [uuid, { state, parent }] of writes) {
+    const held = uniqueValuesOf(batch.visible(uuid), database.index);
+    for (const key of uniqueValuesOf(state, database.index).keys()) if (!held.has(key)) append(claimants, key, uuid);
+    if (parent) append(children, parent, uuid);
+  }
+  return (uuid: Uuid): SkippedEntry[] => {
+    const held = batch.visible(uuid);
+    const rivals = [...uniqueValuesOf(held, database.index)].flatMap(([key, value]) =>
+      (claimants.get(key) ?? []).map((rival) => rejectedEntry(rival, uniqueViolation(transaction, rival, value, uuid))),
+    );
+    const targets = [...targetsOf(referencesOf(held, constraints))]
+      .filter((target) => writes.get(target)?.state.kind === "tombstone")
+      .map((target) => referencedEntry(target, uuid));
+    const separated = (children.get(uuid) ?? []).flatMap((child) => {
+      const kind = writes.get(child)?.state.kind;
+      return kind === undefined || kind === held?.kind ? [] : separatedChild(child, uuid, kind === "live");
+    });
+    return [...rivals, ...targets, ...separated];
+  };
+};
+
+const append = <K>(lists: Map<K, Uuid[]>, key: K, uuid: Uuid): void => {
+  if (!lists.get(key)?.push(uuid)) lists.set(key, [uuid]);
+};
+
+/** Puts `writes` into the transaction in place of its earlier writes, and returns those that cannot be written. */
+const obstaclesTo = async (
+  transaction: EntryTransaction,
+  writes: ReadonlyMap<Uuid, EntryWrite>,
+): Promise<SkippedEntry[]> => {
+  putWrites(transaction, writes);
+  const rejected = [...(await rejectedEntries(transaction))].filter(([uuid]) => writes.has(uuid));
+  // References come second, because the reference of a rejected entry must not keep its target.
+  if (rejected.length > 0) return rejected.map(([uuid, error]) => rejectedEntry(uuid, error));
+  // The validation has added cascading deletions, which would hide the references of children.
+  putWrites(transaction, writes);
+  const referenced = await referencedDeletions(transaction);
+  return referenced.length > 0 ? referenced : separatedChildren(transaction, writes);
+};
+
+const putWrites = ({ creations, adopted, written }: EntryTransaction, writes: ReadonlyMap<Uuid, EntryWrite>): void => {
+  written.clear();
+  creations.clear();
+  for (const [uuid, { state, copied }] of writes) {
+    written.set(uuid, state);
+    for (const member of copied ?? []) creations.set(member.uuid, member);
+    if (copied) adopted.add(uuid);
+  }
+};
+
+/** Returns the entries that the transaction deletes although an entry that stays refers to them. */
+const referencedDeletions = async (transaction: EntryTransaction): Promise<SkippedEntry[]> => {
+  const { batch, constraints, database, written } = transaction;
+  const deleted = new Set([...written].flatMap(([uuid, { kind }]) => (kind === "tombstone" ? uuid : [])));
+  if (deleted.size === 0 || constraints.referring.length === 0) return [];
+  // The reference rows do not include this transaction, or the earlier steps of a dry run.
+  const candidates = [...(await referrersOf(database, [...deleted])), ...batch.staged().keys(), ...written.keys()];
+  await batch.load(candidates);
+  const referenced: SkippedEntry[] = [];
+  for (const referrer of candidates)
+    for (const uuid of targetsOf(referencesOf(currentIn(transaction, referrer), constraints)))
+      if (deleted.delete(uuid)) referenced.push(referencedEntry(uuid, referrer));
+  return referenced;
+};
+
+/** Returns the children that the transaction restores without their parents, or deletes although their parents stay. */
+const separatedChildren = async (
+  transaction: EntryTransaction,
+  writes: ReadonlyMap<Uuid, EntryWrite>,
+): Promise<SkippedEntry[]> => {
+  await transaction.batch.load([...writes.values()].flatMap(({ parent }) => parent ?? []));
+  return [...writes].flatMap(([uuid, { state, parent }]) => {
+    const kind = parent && currentIn(transaction, parent)?.kind;
+    return parent && kind && kind !== state.kind ? separatedChild(uuid, parent, state.kind === "live") : [];
+  });
+};

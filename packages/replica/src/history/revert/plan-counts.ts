@@ -1,0 +1,83 @@
+import { ASSIGNED, valuesIn } from "@concordat/crdt";
+import type { ClientCount } from "../../api/entry.js";
+import { recordUuidAt } from "../../database/record-uuid.js";
+import { countedRowsOf, mergedRows } from "../../merge-type/client-counts.js";
+import { clientCountNameOf, countNameOf, hasSeenCount, isSeenRow } from "../../merge-type/compensations.js";
+import { isRevert, microsOf } from "../read/counted-changes.js";
+import type { EntryLog } from "../read/entry-log.js";
+import type { CounterTimeline, KnownCount } from "../read/timeline.js";
+import { unrecordedAssignment } from "../read/unrecorded-writes.js";
+import type { HeldContent } from "../record/fields.js";
+import type { JudgedChange } from "./existence.js";
+
+export interface PlannedCounts {
+  /** The compensations to send to the counter. */
+  readonly totals: readonly ClientCount[];
+  /** Whether a selected amount stays, because somebody has set the counter to a number since. */
+  readonly isSuperseded: boolean;
+}
+
+/**
+ * Takes counts back, or adds them again. Each such step is sent as the total of a client whose name consists of the
+ * count and the number of the step, so it counts once however many nodes send it. The function is pure.
+ *
+ * @param recreatedMicros when the entry was last created again, which has set all of its counters.
+ */
+export const plannedCounts = (
+  { attribute, counts }: CounterTimeline<JudgedChange>,
+  entry: EntryLog<JudgedChange>,
+  { attributes }: HeldContent,
+  recreatedMicros: number,
+): PlannedCounts => {
+  const state = attributes.get(attribute) ?? {};
+  const rows = countedRowsOf(state);
+  const sentMicros = new Map<string, number>();
+  for (const { changes, client } of counts)
+    if (client && changes.some(isRevert) && !sentMicros.has(client.by)) sentMicros.set(client.by, microsOf(changes[0]));
+  const own = counts.filter(({ changes }) => !changes.some(isRevert));
+  const assignedMicros = own.reduce(
+    (latest, { changes: [change], isAssignment }) =>
+      isAssignment && !change.isUndone ? Math.max(latest, microsOf(change)) : latest,
+    Math.max(recreatedMicros, unrecordedAssignment(entry, attribute)),
+  );
+  const assignments = mergedRows(valuesIn(state.named?.get(ASSIGNED)));
+  // A released version does not say what its assignment has seen, so the order of the timestamps decides.
+  const saysWhatWasSeen = [...assignments.keys()].some(isSeenRow);
+  const totals: ClientCount[] = [];
+  let isSuperseded = false;
+  for (const count of own) {
+    if (count.amount === 0) continue;
+    const [name, micros] = [nameOfCount(count), microsOf(count.changes[0])];
+    let turn = 0;
+    while (sentMicros.has(`${name} ${turn + 1}`) || rows.has(`+${name} ${turn + 1}`)) turn += 1;
+    const send = (total: number): unknown =>
+      totals.push({ by: `${name} ${turn + 1}`, step: count.client ? micros : 0, total });
+    const isInForce = count.changes.every(({ isUndone }) => !isUndone);
+    const isSelected = count.changes.some((change) => change.isSelected);
+    const lastSentMicros = sentMicros.get(`${name} ${turn}`);
+    // Somebody has counted the stock since, and that number already includes the count.
+    const isAssignedSince = assignedMicros > micros;
+    if (isInForce === (turn % 2 === 0)) {
+      // A node that had not heard of that assignment has taken the count back a second time.
+      const isTakenTwice =
+        isAssignedSince &&
+        assignedMicros > recreatedMicros &&
+        assignedMicros < (lastSentMicros ?? 0) &&
+        (!saysWhatWasSeen || hasSeenCount(assignments, name, micros));
+      if (!isSelected || isInForce || !isTakenTwice) continue;
+      send(count.amount);
+      isSuperseded = true;
+    }
+    // The count was turned by a revert whose record this node lacks, as a site lacks the records of full nodes.
+    else if (!isSelected && turn > 0 && lastSentMicros === undefined) continue;
+    else if (isAssignedSince) isSuperseded ||= isSelected;
+    else send(isInForce ? count.amount : -count.amount);
+  }
+  return { totals, isSuperseded };
+};
+
+/** Returns a name for a count that is the same on every node, and that stays when timestamps are corrected. */
+const nameOfCount = ({ changes: [{ record }], client }: KnownCount<JudgedChange>): string => {
+  if (client) return clientCountNameOf(client.by, client.step);
+  return countNameOf(record.stampMicros > 0 ? recordUuidAt(record.id, record.stampMicros) : record.id);
+};

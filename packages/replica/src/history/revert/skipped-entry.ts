@@ -1,0 +1,81 @@
+import type { Uuid } from "@concordat/crdt";
+import type { SkippedEntry } from "../../api/history.js";
+
+/** Why a plan leaves an entry alone, completely or in part. */
+export type SkipCause =
+  | "changed-since"
+  | "deleted-since"
+  | "deleted-unseen"
+  | "not-revertible"
+  | "ambiguous"
+  | "unrecorded-write"
+  | "unrecorded-period"
+  | "unrecorded-children";
+
+export interface Skip {
+  readonly cause: SkipCause;
+  /** The attributes that are left alone. It is empty if the cause concerns the whole entry. */
+  readonly attributes: readonly string[];
+}
+
+export const skippedEntry = (uuid: Uuid, { cause, attributes }: Skip): SkippedEntry => {
+  const names = attributes.map((name) => JSON.stringify(name)).join(", ");
+  const subject = attributes.length === 0 ? `Entry ${uuid}` : `In entry ${uuid}, ${names}`;
+  const skipped = (reason: SkippedEntry["reason"], message: string) => ({ uuid, reason, attributes, message });
+  switch (cause) {
+    case "changed-since":
+      return skipped(cause, `${subject} was left alone, because somebody else has changed it since.`);
+    case "deleted-since":
+      return skipped(cause, `${subject} was left alone, because somebody else has deleted it since.`);
+    case "deleted-unseen":
+      return skipped(
+        "changed-since",
+        `${subject} was kept although another transaction has deleted it too, because somebody has written to it since.`,
+      );
+    case "not-revertible":
+      return skipped(cause, `${subject} was left alone, because its merge type cannot return to an earlier value.`);
+    case "ambiguous":
+      return skipped(
+        cause,
+        `${subject} was not reverted completely, because disconnected nodes created it more than once. Check its history, and correct it by hand.`,
+      );
+    case "unrecorded-write":
+      return skipped(
+        "unrecorded",
+        `${subject} was left alone, because this node has no record of its earlier value. Correct it by hand.`,
+      );
+    case "unrecorded-period":
+      return skipped(
+        "unrecorded",
+        `${subject} was left alone, because records are missing from the selected period, so its earlier values may be part of the mistake. Recover it from a backup, or select a later start.`,
+      );
+    case "unrecorded-children":
+      return skipped(
+        "unrecorded",
+        `${subject} was restored without some of its children, because their kind is excluded from the history. Recover them from a backup.`,
+      );
+  }
+};
+
+export const rejectedEntry = (uuid: Uuid, { message }: Error): SkippedEntry => ({
+  uuid,
+  reason: "rejected",
+  attributes: [],
+  message,
+});
+
+export const referencedEntry = (uuid: Uuid, referrer: Uuid): SkippedEntry => ({
+  uuid,
+  reason: "referenced",
+  attributes: [],
+  message: `Entry ${uuid} was not deleted, because entry ${referrer} refers to it.`,
+});
+
+export const separatedChild = (uuid: Uuid, parent: Uuid, isReturning: boolean): SkippedEntry => ({
+  uuid,
+  reason: "family",
+  attributes: [],
+  message: isReturning
+    ? `Entry ${uuid} was not restored, because its parent ${parent} stays deleted.`
+    : `Entry ${uuid} was not deleted, because its parent ${parent} is kept.`,
+});

@@ -1,0 +1,70 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  deletedEntry,
+  HIDDEN_NOTES,
+  LINE,
+  type LiveEntry,
+  type Tombstone,
+} from "@concordat/crdt";
+import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
+import { visibleState } from "../merge-type/visible-state.js";
+import { contributionOf, isSource, joinedLine, type Line } from "./entry-line.js";
+import { copiedCounter, isCounterIn, type MemberState, mergedCounter } from "./line-counter.js";
+import { type MemberRole, writtenLineNote } from "./line-note.js";
+import { contributionsByAttribute } from "./line-state.js";
+import { joinedStates, mergedStates } from "./merged-members.js";
+
+export interface LineCopy {
+  readonly copy: LiveEntry;
+  /** The members, deleted by the change that copies them. Those that add nothing to an earlier copy are left out. */
+  readonly copied: readonly Tombstone[];
+}
+
+export interface CopyWrite {
+  readonly changeId: ChangeId;
+  readonly role: Exclude<MemberRole, "original">;
+  readonly merges: DeclaredMerges;
+}
+
+/**
+ * Copies everything that the members of a line hold into one live creation. Several lines are the creations of a UUID
+ * that were made independently and deleted together. They are combined as readers saw them, and become one line.
+ */
+export const copyOfLines = (lines: readonly Line[], { changeId, role, merges }: CopyWrite): LineCopy => {
+  const line = joinedLine(lines);
+  const byLine = lines.map(contributionsByAttribute);
+  const attributes = new Map<string, AttributeState>();
+  for (const name of new Set(byLine.flatMap((byName) => [...byName.keys()]))) {
+    const partsByLine = byLine.map((byName) => byName.get(name)).filter((parts) => parts !== undefined);
+    const parts = partsByLine.flat();
+    if (name === LINE) attributes.set(name, mergedStates(parts.map(({ state }) => state)));
+    else if (isCounterIn(parts)) {
+      const joined = partsByLine.length > 1 ? parts.filter(({ member }) => !isSource(member, line)) : undefined;
+      attributes.set(name, copiedCounter(mergedCounter(parts, joined), changeId));
+    } else attributes.set(name, copiedValues(partsByLine, merges.get(name)));
+  }
+  const note = { role, isDeleted: false, sources: line.names };
+  attributes.set(LINE, writtenLineNote(attributes.get(LINE), note, changeId));
+  const [{ conflictOf, uuid }] = line.members;
+  return {
+    copy: { kind: "live", uuid: conflictOf ?? uuid, createdAt: changeId, conflictOf: undefined, attributes },
+    copied: line.members
+      .filter((member) => !isSource(member, line) || contributionOf(member, line).size > 0)
+      .map((member) => deletedEntry(member, changeId)),
+  };
+};
+
+const copiedValues = (partsByLine: readonly (readonly MemberState[])[], declared: DeclaredMerge): AttributeState => {
+  const states = partsByLine.map((parts) => mergedStates(parts.map(({ state }) => state)));
+  return withoutDroppedNotes(
+    joinedStates(states.length > 1 ? states.map((one) => visibleState(one, declared)) : states),
+  );
+};
+
+const withoutDroppedNotes = (state: AttributeState): AttributeState => {
+  const kept = [...(state.named ?? [])].filter(([type]) => HIDDEN_NOTES.get(type)?.copied !== "dropped");
+  return kept.length === (state.named?.size ?? 0)
+    ? state
+    : { ...state, named: kept.length > 0 ? new Map(kept) : undefined };
+};

@@ -1,0 +1,135 @@
+import {
+  ASSIGNED,
+  type AttributeState,
+  type ChangeId,
+  COUNTED,
+  type CounterTotal,
+  compareChangeIds,
+  countedTotal,
+  type EntryState,
+  JOINT,
+  type NamedKind,
+  type RegisterState,
+  type ServerUuid,
+  writtenRegister,
+} from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import { creationKeyOf } from "../database/creation-key.js";
+import { countedRowsOf, encodeRows, type Rows, sumOfRows } from "../merge-type/client-counts.js";
+import { COPY_ROW, memberRowKey, NUMBER_ROW, parseMemberRowKey } from "../merge-type/copy-rows.js";
+import { visibleEntry } from "../merge-type/visible-state.js";
+import { visibleValue } from "../merge-type/visible-value.js";
+import { isCopy } from "./line-note.js";
+import { mergedVersions } from "./merged-members.js";
+
+/** The state that one member of a line has for an attribute. */
+export interface MemberState {
+  readonly member: EntryState;
+  readonly state: AttributeState;
+}
+
+/** A counter of a line. Its value is the sum of `rows`. */
+export interface LineCounter {
+  readonly rows: Rows;
+  readonly assigned: RegisterState | undefined;
+}
+
+export const isCounterIn = (parts: readonly MemberState[]): boolean =>
+  parts.some(({ state }) => state.counter !== undefined && typeof visibleValue(state, undefined) === "number");
+
+/**
+ * Merges a counter.
+ *
+ * @param joined the states of independent creations that become one line, whose combined value must stay.
+ */
+export const mergedCounter = (parts: readonly MemberState[], joined?: readonly MemberState[]): LineCounter => {
+  const rows = rowsOf(parts);
+  const numbers = parts.flatMap((part) => assignedNumberOf(part) ?? []);
+  const [newest] = numbers.sort((left, right) => compareChangeIds(right, left));
+  // A number is written to all copies that its writer has, and replaces the increments in those.
+  const isWritten = ({ state }: MemberState): boolean =>
+    newest !== undefined && state.register !== undefined && compareChangeIds(state.register.changeId, newest) === 0;
+  const step = Math.max(newest?.ts ?? 0, rows.get(NUMBER_ROW)?.[0] ?? 0);
+  if (joined && step > 0) rows.set(NUMBER_ROW, [step + 1, effectOfNumber(joined)]);
+  else if (newest) putRow(rows, NUMBER_ROW, newest.ts, effectOfNumber(parts.filter(isWritten)));
+  return { rows, assigned: mergedVersions(parts.flatMap(({ state }) => state.named?.get(ASSIGNED) ?? [])) };
+};
+
+/**
+ * Turns each server's total in each member into a row of `COUNTED`, where the highest step wins. An increment therefore
+ * counts once, however many copies have it.
+ */
+export const rowsOf = (parts: readonly MemberState[]): Rows => {
+  const rows: Rows = new Map();
+  for (const { member, state } of parts) {
+    const self = creationKeyOf(member.createdAt);
+    for (const [server, { ts, increments, decrements }] of state.counter?.totals ?? [])
+      if (increments + decrements > 0) putRow(rows, memberRowKey(self, server), ts, increments - decrements);
+    for (const [key, [step, amount]] of countedRowsOf(state)) {
+      // These rows only cancel the others within one member.
+      if (key === "" || key.startsWith(COPY_ROW)) continue;
+      // A server has a separate sum for clients in each member.
+      const isServerSum = key.startsWith("-") && !key.includes(COPY_ROW);
+      putRow(rows, isServerSum ? `${key}${COPY_ROW}=${self}` : key, step, amount);
+    }
+  }
+  return rows;
+};
+
+/** Returns the change that set a member's counter to a plain number. The starting number of a copy does not count. */
+export const assignedNumberOf = ({ member, state: { register } }: MemberState): ChangeId | undefined => {
+  const isStart = register && isCopy(member) && compareChangeIds(member.createdAt, register.changeId) === 0;
+  return isStart ? undefined : register?.changeId;
+};
+
+/** Returns the counter as the history reads it, with the time of each server's last change. It is never stored. */
+export const counterView = (counter: LineCounter, root: ChangeId): AttributeState => {
+  const totals = new Map<ServerUuid, CounterTotal>([[root.server, countedTotal(undefined, 0, root.ts)]]);
+  for (const [key, [step]] of counter.rows) {
+    const server = parseMemberRowKey(key)?.server;
+    if (server && step > (totals.get(server)?.ts ?? 0)) totals.set(server, countedTotal(undefined, 0, step));
+  }
+  const writtenAt = { ...root, ts: counter.rows.get(NUMBER_ROW)?.[0] ?? root.ts };
+  return { counter: { totals }, named: notesOf(counter, writtenAt) };
+};
+
+/**
+ * Returns the counter of a new copy. It starts from a plain number, so that every version counts it once if there are
+ * several copies. Two rows cancel the others. Like the number, they come from the newest copy.
+ */
+export const copiedCounter = (counter: LineCounter, changeId: ChangeId): AttributeState => {
+  const { server, ts } = changeId;
+  const value = sumOfRows(counter.rows);
+  const ofClients = sumOfRows(new Map([...counter.rows].filter(([key]) => key.startsWith("+"))));
+  const rows: Rows = new Map(counter.rows);
+  rows.set("", [ts, 0 - ofClients]);
+  rows.set(COPY_ROW, [ts, ofClients - value]);
+  rows.set(COPY_ROW + creationKeyOf(changeId), [0, 0]);
+  const joint = writtenRegister(undefined, changeId, encodeValue([ts, 0]));
+  return {
+    register: writtenRegister(undefined, changeId, encodeValue(value)),
+    counter: { totals: new Map([[server, countedTotal(undefined, 0, ts)]]) },
+    named: notesOf({ ...counter, rows }, changeId).set(JOINT, joint),
+  };
+};
+
+const notesOf = ({ rows, assigned }: LineCounter, changeId: ChangeId): Map<NamedKind, RegisterState> => {
+  const notes = new Map([[COUNTED, writtenRegister(undefined, changeId, encodeRows(rows))]]);
+  return assigned ? notes.set(ASSIGNED, assigned) : notes;
+};
+
+/** Returns the difference between the value that readers see in `parts`, and the sum of their increments. */
+const effectOfNumber = (parts: readonly MemberState[]): number => {
+  const increments = rowsOf(parts);
+  increments.delete(NUMBER_ROW);
+  const creations = parts.map(({ member: { createdAt, uuid }, state }): EntryState => {
+    return { kind: "live", uuid, createdAt, conflictOf: undefined, attributes: new Map([["counter", state]]) };
+  });
+  const combined = visibleEntry(creations, new Map([["counter", "counter"]]))?.attributes.get("counter") ?? {};
+  return Number(visibleValue(combined, "counter") ?? 0) - sumOfRows(increments);
+};
+
+const putRow = (rows: Rows, key: string, step: number, amount: number): void => {
+  const [knownStep, knownAmount] = rows.get(key) ?? [-1, 0];
+  if (step > knownStep || (step === knownStep && amount > knownAmount)) rows.set(key, [step, amount]);
+};

@@ -1,0 +1,109 @@
+import {
+  type AttributeState,
+  type ChangeId,
+  compareChangeIds,
+  type EntryState,
+  LINE,
+  parseUuid,
+  type ServerUuid,
+  type Tombstone,
+  type Value,
+  type Version,
+  versionsOf,
+  writtenRegister,
+} from "@concordat/crdt";
+import { encodeValue, readValue } from "@concordat/protocol";
+
+/*
+ * A copy has the hidden note `LINE`, in an attribute of the same name:
+ *
+ *     note  [role, is deleted, [[time, server, role], ...]]
+ *
+ * A removal with the same change ID hides the attribute in every version. Sites write these notes too, so a malformed
+ * note is ignored.
+ */
+
+/** How a member came to be: as an ordinary creation, by restoring a deleted entry, or by merging late writes. */
+export type MemberRole = "original" | "restore" | "merge";
+
+const ROLES: readonly MemberRole[] = ["original", "restore", "merge"];
+
+export interface MemberName {
+  readonly createdAt: ChangeId;
+  readonly role: MemberRole;
+}
+
+export interface LineNote {
+  readonly role: MemberRole;
+  /** Whether a transaction has deleted the copy. The deletions that replication writes on its own never set it. */
+  readonly isDeleted: boolean;
+  /** The members that the copy was made from, directly or through other copies. At least one is an original. */
+  readonly sources: readonly MemberName[];
+}
+
+/** Returns the note of a copy, or `undefined` for any other creation. */
+export const lineNoteOf = ({ attributes }: EntryState): LineNote | undefined =>
+  versionsIn(attributes.get(LINE))
+    .map(parseNote)
+    .find((note) => note !== undefined);
+
+export const isCopy = (creation: EntryState): boolean =>
+  creation.attributes.has(LINE) && lineNoteOf(creation) !== undefined;
+
+/** Returns whether the change `changeId` has made `creation` as a copy. */
+export const isNewCopy = (creation: EntryState, changeId: ChangeId): boolean =>
+  isCopy(creation) && compareChangeIds(creation.createdAt, changeId) === 0;
+
+/** Returns the versions of a note that say that a transaction has deleted the entry. */
+export const deletionMarksIn = (state: AttributeState | undefined): Version[] =>
+  versionsIn(state).filter((version) => parseNote(version)?.isDeleted);
+
+/** Returns the attribute with `note`, written so that it replaces the notes in `before`. */
+export const writtenLineNote = (
+  before: AttributeState | undefined,
+  { role, isDeleted, sources }: LineNote,
+  changeId: ChangeId,
+): AttributeState => {
+  const rows = sources.map((one) => [one.createdAt.ts, one.createdAt.server, ROLES.indexOf(one.role)]);
+  const value = encodeValue([ROLES.indexOf(role), isDeleted, rows]);
+  return {
+    register: writtenRegister(before?.register, changeId, undefined),
+    named: new Map([[LINE, writtenRegister(before?.named?.get(LINE), changeId, value)]]),
+  };
+};
+
+/** Notes in a copy that a transaction has deleted it, so that the deletion reaches the other copies of its line. */
+export const markedDeleted = (copy: Tombstone, note: LineNote): Tombstone => {
+  const marked = writtenLineNote(copy.attributes.get(LINE), { ...note, isDeleted: true }, copy.deletion.changeId);
+  return { ...copy, attributes: new Map(copy.attributes).set(LINE, marked) };
+};
+
+const versionsIn = (state: AttributeState | undefined): readonly Version[] => {
+  const register = state?.named?.get(LINE);
+  return register ? versionsOf(register) : [];
+};
+
+const PARSED = new WeakMap<Version, LineNote | undefined>();
+
+const parseNote = (version: Version): LineNote | undefined => {
+  if (!PARSED.has(version)) PARSED.set(version, version.value && noteIn(readValue(version.value), version.changeId));
+  return PARSED.get(version);
+};
+
+const noteIn = (cells: Value, writtenAt: ChangeId): LineNote | undefined => {
+  const [roleCell, isDeleted, rows] = Array.isArray(cells) ? cells : [];
+  const role = roleIn(roleCell);
+  if (role === undefined || role === "original" || !Array.isArray(rows)) return undefined;
+  const sources = rows.flatMap((row: Value) => sourceIn(row, writtenAt) ?? []);
+  const isValid = sources.length === rows.length && sources.some((one) => one.role === "original");
+  return isValid ? { role, isDeleted: isDeleted === true, sources } : undefined;
+};
+
+const sourceIn = (row: Value, writtenAt: ChangeId): MemberName | undefined => {
+  const [ts, serverCell, roleCell] = Array.isArray(row) ? row : [];
+  const [server, role] = [typeof serverCell === "string" && parseUuid(serverCell), roleIn(roleCell)];
+  const isTime = Number.isSafeInteger(ts) && ts >= 0 && ts < writtenAt.ts;
+  return isTime && server && role ? { createdAt: { ts, server: server as string as ServerUuid }, role } : undefined;
+};
+
+const roleIn = (cell: unknown): MemberRole | undefined => (typeof cell === "number" ? ROLES[cell] : undefined);

@@ -1,0 +1,70 @@
+import {
+  type AttributeState,
+  compareChangeIds,
+  type EntryState,
+  LINE,
+  lostUpdates,
+  newestChangeOfEntry,
+  type RegisterState,
+  versionsOf,
+} from "@concordat/crdt";
+import type { DeclaredMerges } from "../database/constraint-index.js";
+import { visibleEntry, visibleState } from "../merge-type/visible-state.js";
+import { visibleValue } from "../merge-type/visible-value.js";
+import { isRestored, type Line } from "./entry-line.js";
+import { stateOfLine } from "./line-state.js";
+
+/** Returns whether readers see something else in the live members of a line than the merge of all its members. */
+export const isOutdated = (line: Line, merges: DeclaredMerges): boolean => {
+  const live = line.members.filter(({ kind }) => kind === "live");
+  if (!isRestored(line) || live.length === 0 || line.members.length === 1) return false;
+  if (line.members.some((one) => one.kind === "tombstone" && lostUpdates(one))) return true;
+  const merged = stateOfLine(line);
+  if (merged.kind === "tombstone" || hasDifferentStarts(live)) return true;
+  const wanted = valuesOf(merged, merges);
+  const isCurrent = (entry: EntryState): boolean => {
+    const values = valuesOf(entry, merges);
+    return values.size === wanted.size && [...values].every((value) => wanted.has(value));
+  };
+  if (isCurrent(visibleEntry(live, merges) as EntryState)) return false;
+  // Two nodes that copy a line at once make equal copies. Another round of copies could not improve on those.
+  return !live.every((member) => isFreshCopy(member) && isCurrent(member));
+};
+
+/** Describes each visible or losing value of an entry by a string. Removals are left out. */
+export const valuesOf = ({ attributes }: EntryState, merges: DeclaredMerges): Set<string> => {
+  const values = new Set<string>();
+  for (const [name, state] of attributes)
+    if (name !== LINE)
+      for (const value of valuesIn(visibleState(state, merges.get(name)))) values.add(`${name}\0${value}`);
+  return values;
+};
+
+const valuesIn = (state: AttributeState): string[] => {
+  if (state.counter) return [String(visibleValue(state, "counter"))];
+  const versions = (part: string, register: RegisterState): string[] =>
+    versionsOf(register).flatMap(({ changeId, value }, at) =>
+      value ? `${part} ${at === 0} ${changeId.ts} ${changeId.server}` : [],
+    );
+  return [
+    ...(state.register ? versions("", state.register) : []),
+    ...[...(state.map?.keys ?? []), ...(state.named ?? [])].flatMap(([part, register]) => versions(part, register)),
+    ...[...(state.set?.elements ?? [])].flatMap(([key, { present }]) => (present ? key : [])),
+  ];
+};
+
+/** Counters that start from different numbers would be listed as a conflict. */
+const hasDifferentStarts = (live: readonly EntryState[]): boolean => {
+  const starts = new Map<string, string>();
+  for (const { attributes, createdAt } of live)
+    for (const [name, { counter, register }] of attributes) {
+      if (!counter || register?.changeId.ts !== createdAt.ts) continue;
+      const start = String(register.value);
+      if ((starts.get(name) ?? start) !== start) return true;
+      starts.set(name, start);
+    }
+  return false;
+};
+
+const isFreshCopy = (member: EntryState): boolean =>
+  member.attributes.has(LINE) && compareChangeIds(newestChangeOfEntry(member), member.createdAt) === 0;

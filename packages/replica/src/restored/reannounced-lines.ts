@@ -1,0 +1,82 @@
+import {
+  type ChangeId,
+  COUNTED,
+  type EntryState,
+  registerOf,
+  type ServerUuid,
+  type Version,
+  versionsOf,
+} from "@concordat/crdt";
+import { type CreationKey, creationKeyOf, numbersOfKey } from "../database/creation-key.js";
+import { encodeRows, mergedRows, type Rows } from "../merge-type/client-counts.js";
+import { memberRowKey, parseMemberRowKey } from "../merge-type/copy-rows.js";
+import { isCopy } from "./line-note.js";
+
+/** Describes the changes that have moved to a new server UUID, after a fork or a timestamp correction. */
+export interface MovedChanges {
+  readonly writers: readonly ServerUuid[];
+  /** The time after which the changes of `writers` have moved, in microseconds. */
+  readonly after: number;
+  readonly to: ServerUuid;
+  /** Returns the new ID of a change, which may be unchanged. */
+  readonly changeOf: (changeId: ChangeId) => ChangeId;
+}
+
+/**
+ * Makes the counters of copies refer to the moved members and totals. Otherwise a member would no longer be recognized,
+ * and its increments would count twice. Returns the copies that change.
+ *
+ * @param creations all creations of a UUID, whose changes have already moved.
+ */
+export const withReannouncedCounters = (creations: readonly EntryState[], moved: MovedChanges): EntryState[] =>
+  creations.filter(isCopy).flatMap((copy) => {
+    const attributes = new Map(copy.attributes);
+    for (const [name, state] of copy.attributes) {
+      const note = state.named?.get(COUNTED);
+      if (note === undefined || !versionsOf(note).some(({ changeId }) => changeId.server === moved.to)) continue;
+      const versions = versionsOf(note).map((version): Version => {
+        if (version.changeId.server !== moved.to || version.value === undefined) return version;
+        const rows = withMovedTotals(withMovedNames(mergedRows([version.value]), moved), name, creations, moved);
+        return { ...version, value: encodeRows(rows) };
+      });
+      const named = new Map(state.named).set(COUNTED, registerOf(versions as [Version, ...Version[]]));
+      attributes.set(name, { ...state, named });
+    }
+    return [...attributes].some(([name, state]) => state !== copy.attributes.get(name)) ? { ...copy, attributes } : [];
+  });
+
+const withMovedNames = (rows: Rows, { writers, changeOf }: MovedChanges): Rows => {
+  const renamed = (key: CreationKey): CreationKey => {
+    const [ts] = numbersOfKey(key);
+    const server = writers.find((writer) => creationKeyOf({ ts, server: writer }) === key);
+    return server ? creationKeyOf(changeOf({ ts, server })) : key;
+  };
+  // The name of a client can be any string.
+  const keyOf = (key: string): string => (key.startsWith("+") ? key : key.replace(/(?<=[=~])\d{16}[0-9a-f]+/, renamed));
+  return new Map([...rows].map(([key, row]) => [keyOf(key), row]));
+};
+
+/** Splits the row of each moved total as the total itself was split. The sum of the rows stays the same. */
+const withMovedTotals = (
+  rows: Rows,
+  attribute: string,
+  creations: readonly EntryState[],
+  { writers, after, to }: MovedChanges,
+): Rows => {
+  const split: Rows = new Map(rows);
+  for (const [key, [step, amount]] of rows) {
+    const row = parseMemberRowKey(key);
+    if (row === undefined || step <= after || !writers.includes(row.server)) continue;
+    const member = creations.find(({ createdAt }) => creationKeyOf(createdAt) === row.member);
+    const totals = member?.attributes.get(attribute)?.counter?.totals;
+    const kept = totals?.get(row.server);
+    // A later total belongs to the other history of a fork, and has not moved.
+    if (totals === undefined || (kept?.ts ?? 0) > after) continue;
+    const keptAmount = kept ? kept.increments - kept.decrements : 0;
+    if (kept) split.set(key, [kept.ts, keptAmount]);
+    else split.delete(key);
+    const [movedStep, movedAmount] = split.get(memberRowKey(row.member, to)) ?? [0, 0];
+    split.set(memberRowKey(row.member, to), [Math.max(step, movedStep), movedAmount + amount - keptAmount]);
+  }
+  return split;
+};

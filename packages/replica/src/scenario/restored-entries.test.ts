@@ -1,0 +1,268 @@
+// A restored entry is the same entry, whichever nodes restore it and whenever its other writes arrive.
+
+import { LINE, type Uuid } from "@concordat/crdt";
+import { describe, expect, it } from "vitest";
+import { defineKinds } from "../index.js";
+import { writtenLineNote } from "../restored/line-note.js";
+import { goBack, photographDisk } from "../testing/disks.js";
+import { DAY_MS, historyNodes, purgeAfter, writeAs } from "../testing/history-nodes.js";
+import { openShops } from "../testing/shops.js";
+import { follow, give } from "../testing/sites.js";
+import { expectConverged, heal, pullOnce, restart, SCHEMA, type TestNode } from "../testing/test-topology.js";
+import { ownTransaction } from "../transaction/entry-transaction.js";
+
+const JOB = { by: "app job" };
+const YEAR_MICROS = 365 * DAY_MS * 1_000;
+const FIXED = "00000000-0000-4000-8000-000000000001" as Uuid;
+
+const shown = async ({ replica }: TestNode, uuid: Uuid) => (await replica.get(uuid))?.attributes;
+
+const conflictsAt = async ({ replica }: TestNode) => (await replica.conflicts()).conflicts;
+
+const keepLoser = async (node: TestNode): Promise<unknown> =>
+  node.replica.resolveConflict((await conflictsAt(node))[0]?.id ?? "", { action: "keep-loser" });
+
+/** Deletes an entry by mistake, and restores it on two nodes that have not heard of each other's restore. */
+const restoreTwice = async (a: TestNode, b: TestNode, uuid: Uuid): Promise<void> => {
+  await heal([a, b]);
+  await writeAs(a, "job", (tx) => tx.delete(uuid));
+  await heal([a, b]);
+  for (const { replica } of [b, a]) expect(await replica.revert(JOB)).toMatchObject({ returned: 1, skipped: 0 });
+};
+
+describe("an entry that two nodes restore", () => {
+  it("does not get back what one of them removes afterwards", async () => {
+    const [a, b] = await historyNodes(2);
+    const user = await a.replica.create({ phone: "555", tags: ["admin", "staff"], settings: { beta: true }, hits: 1 });
+    await restoreTwice(a, b, user);
+    await a.replica.modify(user, { phone: undefined, tags: { remove: ["admin"] }, settings: { remove: ["beta"] } });
+    await heal([a, b]);
+    expect([await shown(b, user), await conflictsAt(b)]).toEqual([{ tags: ["staff"], hits: 1 }, []]);
+    await expectConverged([a, b]);
+  });
+
+  it("does not get it back either if both nodes had created its UUID", async () => {
+    const [a, b] = await historyNodes(2);
+    await a.replica.create({ tags: ["admin", "staff"] }, { uuid: FIXED });
+    await b.replica.create({ tags: ["admin", "night"] }, { uuid: FIXED });
+    for (const { replica } of [a, b]) await replica.modify(FIXED, { hits: { increment: 2 } });
+    await restoreTwice(a, b, FIXED);
+    await a.replica.modify(FIXED, { tags: { remove: ["admin"] } });
+    await heal([a, b]);
+    expect([await shown(b, FIXED), await conflictsAt(b)]).toEqual([{ tags: ["night", "staff"], hits: 4 }, []]);
+  });
+
+  it.each([
+    ["the repeating node", 1, 1],
+    ["a third node", 2, 1],
+    ["nobody", undefined, 0],
+  ])("stays deleted if one deletes it again, and lists an unseen write by %s", async (_, writer, conflicts) => {
+    const nodes = await historyNodes(3);
+    const [a, b] = nodes;
+    const user = await a.replica.create({ name: "Pat", hits: 3 });
+    await restoreTwice(a, b, user);
+    await pullOnce(nodes[2], b);
+    await a.replica.delete(user);
+    if (writer !== undefined) await nodes[writer]?.replica.modify(user, { name: "Sam" });
+    await pullOnce(b, nodes[2]);
+    await pullOnce(b, a);
+    await heal(nodes);
+    expect(await shown(b, user)).toBeUndefined();
+    expect((await conflictsAt(a)).map(({ kind }) => kind)).toEqual(Array(conflicts).fill("deletion"));
+    await expectConverged(nodes);
+  });
+
+  it("does not keep a node whose clock was ahead from correcting its timestamps", async () => {
+    const [a, b] = await historyNodes(2);
+    const user = await a.replica.create({ name: "Pat" });
+    await restoreTwice(a, b, user);
+    await a.replica.delete(user);
+    b.clock.micros += YEAR_MICROS;
+    await b.replica.modify(user, { name: "Sam" });
+    b.clock.micros -= YEAR_MICROS;
+    await pullOnce(b, a);
+    await heal([a, b]);
+    expect([await shown(b, user), await conflictsAt(b)]).toMatchObject([undefined, [{ kind: "deletion" }]]);
+  });
+
+  it("lists two numbers that were set at once, even after another copy", async () => {
+    const [a, b] = await historyNodes(2);
+    const item = await a.replica.create({ hits: 10, tags: ["x"] });
+    await restoreTwice(a, b, item);
+    await a.replica.modify(item, { hits: 20, tags: [] });
+    b.clock.advance(1_000);
+    await b.replica.modify(item, { hits: 30 });
+    await heal([a, b]);
+    expect(await shown(a, item)).toEqual({ hits: 30 });
+    expect(await conflictsAt(a)).toMatchObject([{ attribute: "hits", winner: { value: 30 }, losers: [{ value: 20 }] }]);
+  });
+});
+
+describe("a late write to a restored entry", () => {
+  it("arrives without a second run, and undoes no later edit", async () => {
+    const [a, b] = await historyNodes(2);
+    const user = await a.replica.create({ status: "open", tags: ["admin", "staff"], hits: 10 });
+    await heal([a, b]);
+    await writeAs(a, "job", (tx) => tx.delete(user));
+    await a.replica.revert(JOB);
+    await a.replica.modify(user, { tags: { remove: ["admin"] } });
+    await b.replica.modify(user, { status: "paid", hits: { increment: -3 } });
+    await heal([a, b]);
+    expect([await shown(b, user), await conflictsAt(b)]).toEqual([{ status: "paid", tags: ["staff"], hits: 7 }, []]);
+  });
+
+  it("arrives after the tombstone was purged, and keeps a removal that was purged too", async () => {
+    const [a, b] = await historyNodes(2);
+    const user = await a.replica.create({ tags: ["admin", "staff"], hits: 10 });
+    await heal([a, b]);
+    await writeAs(a, "job", (tx) => tx.delete(user));
+    await a.replica.revert(JOB);
+    await a.replica.modify(user, { tags: { remove: ["admin"] } });
+    await b.replica.modify(user, { hits: { increment: -3 } });
+    await purgeAfter([a, b], 15 * DAY_MS);
+    await heal([a, b]);
+    await heal([a, b]);
+    expect([await shown(a, user), await conflictsAt(a)]).toEqual([{ tags: ["staff"], hits: 7 }, []]);
+    await expectConverged([a, b]);
+  });
+
+  it("needs no further copy if a site keeps selling while it catches up", async () => {
+    const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
+    const stock = await north.replica.create({ hits: 100 }, { uuid: FIXED });
+    await sync();
+    await writeAs(hq, "job", (tx) => tx.delete(stock));
+    await hq.replica.revert(JOB);
+    const sell = () => north.replica.modify(stock, { hits: { increment: -1 } });
+    const creations = new Set<number | undefined>();
+    for (let round = 0; round < 5; round += 1) {
+      await sell();
+      await give(north, hq);
+      await sell();
+      await follow(north, hq);
+      creations.add((await hq.replica.get(stock))?.createdAt.ts);
+    }
+    await sync();
+    expect([(await shown(north, stock))?.hits, await conflictsAt(hq), creations.size]).toEqual([90, [], 1]);
+  });
+
+  it("from another area waits for keep-loser, which applies only that write", async () => {
+    const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
+    const order = await north.replica.create({ hits: 10, tags: ["urgent"] });
+    await sync();
+    await writeAs(hq, "job", (tx) => tx.delete(order));
+    await hq.replica.revert(JOB);
+    await hq.replica.modify(order, { area: "south", tags: [] });
+    await north.replica.modify(order, { hits: { increment: -3 } });
+    await sync();
+    expect(await shown(hq, order)).toEqual({ area: "south", hits: 10 });
+    await keepLoser(hq);
+    await sync();
+    expect([await shown(hq, order), await shown(north, order)]).toEqual([{ area: "south", hits: 7 }, undefined]);
+  });
+
+  it.each(["a timestamp correction", "a fork"])("counts once after %s", async (event) => {
+    const nodes = await historyNodes(2);
+    const [a, first] = nodes;
+    const item = await a.replica.create({ hits: 10, tags: ["x"] });
+    await heal([a, first]);
+    await first.replica.modify(item, { hits: { increment: 1 } });
+    await heal([a, first]);
+    if (event === "a fork") {
+      const photograph = await photographDisk(first);
+      await first.replica.create({ title: "only in the first history" });
+      await pullOnce(a, first);
+      nodes[1] = await goBack(first, photograph);
+      first.clock.advance(1_000);
+    } else first.clock.micros += YEAR_MICROS;
+    const b = nodes[1];
+    const { result: created } = await b.replica.transact(
+      async (tx) => {
+        await tx.modify(item, { hits: { increment: 100 } });
+        return tx.create({ hits: 5, tags: ["x"] });
+      },
+      { by: "clerk" },
+    );
+    await writeAs(b, "job", (tx) => Promise.all([tx.delete(item), tx.delete(created)]));
+    await b.replica.revert(JOB);
+    if (event !== "a fork") b.clock.micros -= YEAR_MICROS;
+    await a.replica.modify(item, { hits: { increment: 1_000 } });
+    const { serverUuid } = b.replica;
+    await pullOnce(b, a);
+    await heal([a, b]);
+    expect(b.replica.serverUuid).not.toBe(serverUuid);
+    expect([(await shown(a, item))?.hits, (await shown(a, created))?.hits]).toEqual([1_111, 5]);
+    expect(await conflictsAt(a)).toEqual([]);
+    // The records of the restored entries still lead to their first creations.
+    await a.replica.revert({ by: "app clerk" });
+    expect([(await shown(a, item))?.hits, await shown(a, created)]).toEqual([1_011, undefined]);
+  });
+});
+
+describe("a restore", () => {
+  it("returns an entry that lacks an attribute which has become required", async () => {
+    const [a] = await historyNodes(1, {
+      attributes: {},
+      kinds: defineKinds({ product: { name: { type: "string" } } }),
+    });
+    const tea = await a.replica.create({ kind: "product", name: "Tea" });
+    const product = { name: { type: "string" }, unit: { type: "string", required: true } } as const;
+    await restart(a, { kinds: defineKinds({ product }) });
+    await writeAs(a, "job", (tx) => tx.delete(tea));
+    expect(await a.replica.revert(JOB)).toMatchObject({ returned: 1, skipped: 0 });
+  });
+
+  it("can be undone and repeated by a site that lacks the record of an earlier restore", async () => {
+    const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
+    const order = await north.replica.create({ hits: 10 });
+    await writeAs(north, "first", (tx) => tx.delete(order));
+    await sync();
+    await hq.replica.revert({ by: "app first" });
+    await sync();
+    await writeAs(north, "job", (tx) => tx.delete(order));
+    for (let run = 0; run < 2; run += 1) await north.replica.revert(JOB);
+    expect(await shown(north, order)).toEqual({ area: "north", hits: 10 });
+  });
+
+  it.each(["keep-loser", "bring-back"] as const)(
+    "by %s returns the children that the deletion took",
+    async (action) => {
+      const kinds = defineKinds({
+        order: { status: { type: "string" } },
+        line: { order: { reference: "order", required: true, belongs: "cascade" } },
+      });
+      const [a, b] = await historyNodes(2, { attributes: {}, kinds });
+      const order = await a.replica.create({ kind: "order", status: "open" });
+      const line = await a.replica.create({ kind: "line", order });
+      await heal([a, b]);
+      await a.replica.delete(order);
+      if (action === "keep-loser") await b.replica.modify(order, { status: "paid" });
+      else await b.replica.create({ kind: "line", order });
+      await heal([a, b]);
+      await a.replica.resolveConflict((await conflictsAt(a))[0]?.id ?? "", { action });
+      expect((await shown(a, order))?.status).toBe(action === "keep-loser" ? "paid" : "open");
+      expect([(await shown(a, line))?.order, await conflictsAt(a)]).toEqual([order, []]);
+    },
+  );
+
+  it.each(["south", "a third area"])("by a site is not accepted for an entry that was deleted in %s", async (area) => {
+    const { hq, north, south, sync } = await openShops({ attributes: SCHEMA, history: true });
+    await south.replica.create({ secret: "south's" }, { uuid: FIXED });
+    const { createdAt } = (await south.replica.get(FIXED)) ?? expect.unreachable();
+    await sync();
+    if (area !== "south") await hq.replica.modify(FIXED, { area });
+    await writeAs(hq, "job", (tx) => tx.delete(FIXED));
+    await sync();
+    north.clock.advance(1_000);
+    await north.replica.transact(async (tx) => {
+      const own = ownTransaction(tx);
+      const blank = await own.stateOf(await tx.create({ area: "north" }));
+      const note = { role: "restore", isDeleted: false, sources: [{ createdAt, role: "original" }] } as const;
+      const attributes = new Map(blank?.attributes).set(LINE, writtenLineNote(undefined, note, tx.changeId));
+      await own.setCreation({ kind: "live", uuid: FIXED, createdAt: tx.changeId, conflictOf: undefined, attributes });
+    });
+    await give(north, hq);
+    expect(await conflictsAt(hq)).toMatchObject([{ kind: "waiting", uuid: FIXED }]);
+    await hq.replica.revert(JOB);
+    expect(await shown(hq, FIXED)).toEqual({ area, secret: "south's" });
+  });
+});

@@ -1,0 +1,35 @@
+import { compareChangeIds, isElsewhere, type Tombstone } from "@concordat/crdt";
+import { isIn, placementOf } from "../database/area.js";
+import type { Line } from "../restored/entry-line.js";
+import { type CopyWrite, copyOfLines, type LineCopy } from "../restored/line-copy.js";
+import { isCopy, lineNoteOf, markedDeleted } from "../restored/line-note.js";
+import type { EntryTransaction } from "./entry-transaction.js";
+
+/**
+ * Copies lines for a transaction, without writing anything. `copied` has only the members that are already deleted,
+ * because writing the copy deletes the live ones. On a site, it has only the members that the site may write.
+ */
+export const copyIn = (transaction: EntryTransaction, lines: readonly Line[], role: CopyWrite["role"]): LineCopy => {
+  const { changeId, constraints, database } = transaction;
+  const rights = database.site?.rights;
+  const { copy, copied } = copyOfLines(lines, { changeId, role, merges: constraints.merges });
+  const live = new Set(
+    lines.flatMap(({ members }) => members.filter(({ kind }) => kind === "live").map(({ uuid }) => uuid)),
+  );
+  const mayWrite = (member: Tombstone): boolean =>
+    !isElsewhere(member) && (rights === undefined || isIn(rights.writes, placementOf(member, rights.attribute)));
+  return { copy, copied: copied.filter((member) => !live.has(member.uuid) && mayWrite(member)) };
+};
+
+/** Marks the copies that a staged transaction has deleted, so that other nodes delete their own copies too. */
+export const markDeletedCopies = ({ batch, changeId, creations, written }: EntryTransaction): void => {
+  for (const [uuid, state] of written) {
+    // An entry that is created again replaces the former copies, whereas a new copy continues them.
+    if (state.kind === "live" && (state.createdAt.ts !== changeId.ts || isCopy(state))) continue;
+    for (const one of batch.creationsOf(uuid)) {
+      if (one.kind === "live" || creations.has(one.uuid)) continue;
+      const note = compareChangeIds(one.deletion.changeId, changeId) === 0 && lineNoteOf(one);
+      if (note) batch.stage(markedDeleted(one, note));
+    }
+  }
+};
