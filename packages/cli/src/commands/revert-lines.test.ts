@@ -1,7 +1,7 @@
 import type { MemberJson, NodePartnerJson } from "@concordat/daemon";
 import type { RevertOutcomeJson } from "@concordat/http-api/json";
 import { describe, expect, it } from "vitest";
-import { offlineLines, revertLines } from "./revert-lines.js";
+import { gapLines, offlineLines, revertLines } from "./revert-lines.js";
 
 const UUID = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b";
 
@@ -21,6 +21,12 @@ it.each(["plan", "done"] as const)("gives a remedy only for earlier values that 
 });
 
 const NOW = new Date("2026-11-27T12:00:00.000Z");
+it("warns only if the selection reaches further back than the records", () => {
+  const outcome = skippedFor("unrecorded");
+  expect(gapLines(outcome, NOW)).toEqual([]);
+  expect(gapLines({ ...outcome, recordsSince: "2026-11-20T12:00:00.000000Z" }, NOW)[0]).toContain("2026-11-2");
+});
+
 const [A, B, C] = ["repl://a:1", "repl://b:1", "repl://c:1"];
 
 const ago = (seconds: number): string => new Date(NOW.getTime() - seconds * 1_000).toISOString();

@@ -37,6 +37,15 @@ export const revertLines = (outcome: RevertOutcomeJson, stage: "plan" | "done"):
   return [heading, ...(sections.length > 0 ? sections : ["  no entries affected"])];
 };
 
+/** Warns that the selection reaches further back than the records, so that a part of the mistake may stay. */
+export const gapLines = ({ recordsSince }: RevertOutcomeJson, now: Date): string[] =>
+  recordsSince === undefined
+    ? []
+    : [
+        `The history is complete only since ${shortTimeText(recordsSince, now)}, but the selection reaches further back. Earlier transactions may be missing, and are then not reverted.`,
+        "  If the mistake began before that time, recover the affected entries from a backup.",
+      ];
+
 const exampleLines = (examples: readonly string[], total: number): string[] => {
   const shown = examples.slice(0, EXAMPLES_MAX).map(printable);
   return shown.length === 0 || shown.length === total

@@ -10,7 +10,7 @@ import { TIME_HELP } from "../terminal/typed-time.js";
 import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
 import { historyFilterOf, statusWithHistory } from "./history-filter.js";
-import { offlineLines, revertLines } from "./revert-lines.js";
+import { gapLines, offlineLines, revertLines } from "./revert-lines.js";
 
 const EXAMPLE = "concordat revert 7c41e0a2\nconcordat revert --by 'token price-job' --since 10:00";
 
@@ -40,16 +40,22 @@ export const addRevert = (program: Command): void => {
 
       const plan = await send(daemon, { ...filter, dryRun: true });
       if (plan.transactions.length === 0) return noMatchAnswer(plan);
-      await tell(terminal, { json: [plan], lines: revertLines(plan, "plan"), notes: offline });
+      await tell(terminal, {
+        json: [plan],
+        lines: revertLines(plan, "plan"),
+        notes: [...gapLines(plan, new Date()), ...offline],
+      });
       if (options.dryRun) return EXIT_CODE.ok;
-      if (!terminal.interactive || !(await confirm("Revert?"))) {
+      const question = plan.recordsSince === undefined ? "Revert?" : "Revert only what the history still has?";
+      if (!terminal.interactive || !(await confirm(question))) {
         terminal.say(
           `Nothing was changed.${terminal.interactive ? "" : " To revert without confirmation, add --yes."}`,
         );
         return EXIT_CODE.confirmationNeeded;
       }
-      // More transactions may match by now, but the user has confirmed only these.
-      const outcome = await revert(daemon, { transactions: plan.transactions.map(({ id }) => id) });
+      // More transactions may match by now, but the user has confirmed only these. The filter stays, because
+      // its start tells the revert which earlier values may be part of the mistake.
+      const outcome = await revert(daemon, { ...filter, transactions: plan.transactions.map(({ id }) => id) });
       return doneAnswer(outcome, []);
     });
   });
@@ -73,6 +79,7 @@ const revert = (daemon: DaemonClient, body: object): Promise<RevertOutcomeJson> 
 const noMatchAnswer = (outcome: RevertOutcomeJson): Answer => ({
   json: [outcome],
   says: ["No transactions match, so nothing was changed. To list the transactions, run: concordat history"],
+  notes: gapLines(outcome, new Date()),
   exitCode: EXIT_CODE.failed,
 });
 
@@ -83,5 +90,10 @@ const doneAnswer = (outcome: RevertOutcomeJson, offline: readonly string[]): Ans
     id === undefined
       ? "Nothing was left to revert."
       : `Reverted as ${id}. To undo the revert, run: concordat revert ${id}`;
-  return { json: [outcome], lines: revertLines(outcome, "done"), says: [ending], notes: offline };
+  return {
+    json: [outcome],
+    lines: revertLines(outcome, "done"),
+    says: [ending],
+    notes: [...gapLines(outcome, new Date()), ...offline],
+  };
 };

@@ -99,10 +99,11 @@ export const pastEntryToJson = ({ uuid, attributes, isComplete }: PastEntry, atM
 });
 
 export const revertOutcomeToJson = (outcome: RevertOutcome): RevertOutcomeJson => {
-  const { revert, transactions, returned, changed, deleted, skipped, entries, skippedEntries } = outcome;
+  const { revert, transactions, recordsSince, returned, changed, deleted, skipped, entries, skippedEntries } = outcome;
   return {
     ...(revert && { revert: nameOf(revert) }),
     transactions: transactions.map(nameOf),
+    ...(recordsSince && { recordsSince: isoMicros(recordsSince.ts) }),
     returned,
     changed,
     deleted,

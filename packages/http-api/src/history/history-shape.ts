@@ -125,6 +125,14 @@ export const revertOutcomeShape = shape({
     ),
   ),
   transactions: v.pipe(listOf(transactionNameShape), v.description("The selected transactions, oldest first.")),
+  recordsSince: optional(
+    v.pipe(
+      timeShape,
+      v.description(
+        "Present if the selection reaches further back than the records. The history is complete only from this time on, so earlier transactions may be missing, and are then not reverted.",
+      ),
+    ),
+  ),
   returned: v.pipe(count, v.description("The number of deleted entries that return.")),
   changed: v.pipe(count, v.description("The number of entries that get earlier values.")),
   deleted: v.pipe(count, v.description("The number of entries that are deleted.")),
@@ -136,7 +144,7 @@ export const revertOutcomeShape = shape({
       reason: v.pipe(
         textOf<SkippedEntry["reason"]>(),
         v.description(
-          "One of `changed-since`, `deleted-since`, `referenced`, `rejected`, `not-revertible` and `ambiguous`.",
+          "One of `changed-since`, `deleted-since`, `referenced`, `rejected`, `not-revertible`, `ambiguous`, `unrecorded` and `family`.",
         ),
       ),
       attributes: v.pipe(

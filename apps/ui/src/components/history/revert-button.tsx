@@ -7,7 +7,7 @@ import { labelOf } from "../../model/data/columns.js";
 import { listed } from "../../model/data/decision.js";
 import { recordedAct } from "../../model/data/done-acts.js";
 import { type RevertFilter, revertAction, revertCommand, skipText } from "../../model/data/transaction-text.js";
-import { formatCount, formatEntries } from "../../model/quantity.js";
+import { formatCount, formatEntries, formatTime } from "../../model/quantity.js";
 import { ActionButton } from "../action-button.js";
 import { Callout } from "../callout.js";
 import { useData } from "../data/data-context.js";
@@ -47,11 +47,13 @@ export const RevertButton = ({ label, name, filter, areas: written, isSmall }: R
   };
   const revert = (): Promise<void> =>
     acts.perform(async () => {
-      // A filter may match more transactions by now, so only those of the preview are reverted.
-      const previewed = { transactions: filter.transactions ?? plan?.transactions.map(({ id }) => id) };
-      const { revert, skipped } = await api.revert(previewed, { isPlan: false });
+      // A filter may match more transactions by now, so only those of the preview are reverted. The filter stays,
+      // because its start tells the revert which earlier values may be part of the mistake.
+      const previewed = { ...filter, transactions: filter.transactions ?? plan?.transactions.map(({ id }) => id) };
+      const { revert, skipped, recordsSince } = await api.revert(previewed, { isPlan: false });
       const rest = skipped === 0 ? "" : `, except for values in ${formatEntries(skipped)}`;
-      return recordedAct(`Reverted ${name}${rest}`, revert?.id);
+      const since = recordsSince === undefined ? "" : ` as far back as ${formatTime(recordsSince)}`;
+      return recordedAct(`Reverted ${name}${since}${rest}`, revert?.id);
     });
   return (
     <ActionButton
@@ -69,6 +71,13 @@ export const RevertButton = ({ label, name, filter, areas: written, isSmall }: R
     >
       <div class="revert-plan" role="status">
         {plan ? <PlanSummary plan={plan} /> : <NotLoaded {...preview} />}
+        {plan?.recordsSince !== undefined && (
+          <Callout tone="warning">
+            The history is complete only since {formatTime(plan.recordsSince)}, but the selection reaches further back.
+            Earlier transactions may be missing, and are then not reverted. If the mistake began before that time,
+            recover the affected entries from a backup.
+          </Callout>
+        )}
       </div>
       {plan && <PlanDetails plan={plan} />}
     </ActionButton>

@@ -100,5 +100,10 @@ export const skipText = ({ reason, attributes, message }: RevertOutcomeJson["ski
   if (reason === "deleted-since") return "is skipped, because it has been deleted since.";
   if (reason === "ambiguous")
     return "is not reverted completely, because disconnected nodes created it more than once.";
+  if (reason === "family") return "stays as it is, because its parent does.";
+  if (reason === "unrecorded")
+    return attributes.length === 0
+      ? "is not reverted completely, because the history lacks records that it needs."
+      : `${kept}, because the history has no record of the earlier value.`;
   return reason === "referenced" ? "is not deleted, because other entries refer to it." : `${kept}. ${message}`;
 };
