@@ -20,7 +20,7 @@ export interface ProductWrite {
 
 export interface Product {
   readonly uuid: Uuid;
-  /** Whether the job may delete it. Increments can lose to a deletion, so `hits` is not checked then. */
+  /** Whether the job may delete it. It may then stay deleted if the record of that deletion is gone. */
   readonly isDeletable: boolean;
   /** The correct writes. The first one is the creation. */
   readonly edits: ProductWrite[];
@@ -103,7 +103,8 @@ export class ProductLedger {
       const wrong = product.mistakes.find((one) => isReverted(one) && (tags.includes(one.tag) || price === one.price));
       const why = wrong
         ? `still has the mistake "${wrong.tag}"`
-        : !product.isDeletable && !this.hasLoss && whyWrong(product, { price, tags, hits }, isReverted, isWhole);
+        : (product.isDeletable ? isWhole : !this.hasLoss) &&
+          whyWrong(product, { price, tags, hits }, isReverted, isWhole);
       if (why) return `After the revert, the product ${product.uuid} ${why}: ${JSON.stringify(attributes)}.`;
     }
     return undefined;

@@ -8,16 +8,29 @@ import { SeededRandom } from "../seeded-random.js";
 import { defaultWorkload, isNothingToDo } from "../workload.js";
 import { JOB } from "./actions/reverts.js";
 import { entriesOf, members, replicaOf } from "./members.js";
+import { SETTINGS } from "./settings.js";
 import type { World } from "./world.js";
 
 /** Checks the history and reverts on one full node. It writes, so call it after all other checks. */
 export const checkHistory = async (world: World): Promise<void> => {
   const node = members(world).find(({ index }) => index !== world.plan.pullOnly);
   if (node === undefined) return;
+  await expectAtRest(world);
   for (const check of [missingRecord, wrongProduct, wrongRoundTrip]) {
     const problem = await world.until(check(world, replicaOf(node)), `checking the history of node ${node.index}`);
     if (problem) world.fail("history", `node ${node.index}: ${problem}`);
   }
+};
+
+/** Full nodes copy restored entries on their own. Once the nodes are equal, none of them may write again. */
+const expectAtRest = async (world: World): Promise<void> => {
+  const newestChanges = (): number[] =>
+    members(world).map((node) => Math.max(0, ...[...replicaOf(node).ruv().values()].map(({ seen }) => seen)));
+  const before = Math.max(...newestChanges());
+  await world.pass(2 * SETTINGS.pollIntervalMs);
+  const writer = newestChanges().findIndex((micros) => micros > before);
+  if (writer >= 0)
+    world.fail("history", `node ${members(world)[writer]?.index} has a new change, although nobody writes`);
 };
 
 type Check = (world: World, replica: Replica) => Promise<string | undefined>;

@@ -255,7 +255,8 @@ const drawSettled = (node: number, { nodes }: Plan, random: SeededRandom): reado
 
 /**
  * Draws an act in which a job makes mistakes while clerks continue to work. The mistakes are then reverted, often on two
- * nodes at once, and sometimes a revert or a transaction of the workload is reverted too.
+ * nodes at once, and sometimes a revert or a transaction of the workload is reverted too. In half of the acts, one node
+ * is cut off meanwhile, so that the reverts start on unequal nodes and its writes arrive late.
  */
 const drawReverted = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   const actions: LaterAction[] = [];
@@ -266,6 +267,15 @@ const drawReverted = (node: number, { nodes }: Plan, random: SeededRandom): read
   add(0, { kind: "edit-product", ...somewhere(), node });
   for (let left = random.between(2, 5); left > 0; left -= 1)
     add(random.between(25, 300), { kind: random.chance(0.5) ? "mistake" : "edit-product", ...somewhere() });
+  if (random.chance(0.5)) {
+    const offline = random.below(nodes);
+    const there = () => ({ node: offline, seed: random.word() });
+    add(random.between(1, 300), { kind: "partition", side: [offline], ms: random.between(300, 2_000), way: "both" });
+    add(1, { kind: "mistake", ...somewhere() });
+    add(random.between(1, 50), { kind: "edit-product", ...there() });
+    add(random.between(1, 50), { kind: "revert", target: "mistakes", ...there() });
+    add(random.between(1, 50), { kind: random.chance(0.3) ? "mistake" : "edit-product", ...there() });
+  }
   add(random.between(1, 500), { kind: "revert", target: "mistakes", ...somewhere() });
   if (random.chance(0.6)) add(1, { kind: "revert", target: "mistakes", ...somewhere(), node: random.below(nodes) });
   if (random.chance(0.5)) add(random.between(1, 100), { kind: "edit-product", ...somewhere() });
