@@ -1,5 +1,6 @@
 import {
-  differingRows,
+  claimedRows,
+  latestWriterRows,
   PartedRuv,
   type RuvRow,
   type ServerUuid,
@@ -18,7 +19,6 @@ import { partsOf } from "../database/rows.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import { bufferOf } from "../runtime/hexadecimal.js";
 import type { NewsDemand } from "../runtime/news-demand.js";
-import { nodeKeyOf } from "../runtime/node-key.js";
 
 /*
  * A token is the base64url encoding of a format byte followed by one row per server, sorted by UUID. A row has the 16
@@ -68,27 +68,24 @@ const rowsOf = (database: Database): readonly Row[] => {
 };
 
 const unimpliedRows = ({ writerUuid, state: { ruv, writtenRuv } }: Database): Row[] => {
-  const known = writtenRuv ?? PartedRuv.EMPTY;
-  const risen = [...differingRows(ruv, known)].filter(([server, { seen }]) => seen > (known.get(server)?.seen ?? 0));
-  const rows = risen.length > EXACT_ROWS_MAX ? latestWriters(risen) : risen;
+  const rows = risenRows(ruv, writtenRuv);
   const own = writtenRuv && ruv.get(writerUuid);
   if (own && !rows.some(([server]) => server === writerUuid)) rows.push([writerUuid, own]);
   return rows.sort(([left], [right]) => (left < right ? -1 : 1));
 };
 
 /**
- * Keeps only the latest writer of each node, so that a token does not grow with the number of reboots.
+ * Returns the rows that have risen since `known`. If there are many, it keeps only the latest writer of each node, so
+ * that a token does not grow with the number of reboots.
  *
  * A writer's changes imply those of the node's earlier writers. The exception is a change that the node had lost in a
  * rollback when it wrote, which is why small tokens name every writer.
  */
-const latestWriters = (rows: readonly Row[]): Row[] => {
-  const latestByNode = new Map<string, Row>();
-  for (const row of rows) {
-    const node = nodeKeyOf(row[0]);
-    if (row[1].seen > (latestByNode.get(node)?.[1].seen ?? 0)) latestByNode.set(node, row);
-  }
-  return [...latestByNode.values()];
+const risenRows = (ruv: PartedRuv, known: PartedRuv | undefined): Row[] => {
+  // Before the first write, that is every row, and there may be millions.
+  if (known === undefined && ruv.size > EXACT_ROWS_MAX) return latestWriterRows(ruv);
+  const risen = [...claimedRows(known ?? PartedRuv.EMPTY, ruv)];
+  return risen.length > EXACT_ROWS_MAX ? latestWriterRows(PartedRuv.EMPTY.with(risen)) : risen;
 };
 
 /**

@@ -1,0 +1,25 @@
+import { type PackedRow, seenOf, unpackRow } from "./packed-row.js";
+import { type PartedRuv, packedRowsOf } from "./parted-ruv.js";
+import type { RuvRow } from "./ruv.js";
+import type { ServerUuid } from "./uuid.js";
+
+/** The writers of one node share the last two words of their UUIDs. */
+const [NODE_HIGH, NODE_LOW] = [2, 3];
+
+/**
+ * Returns the row of each node's latest writer. Rows that cover nothing are left out. It reads every row, but creates
+ * objects only for those that it returns.
+ *
+ * @internal
+ */
+export const latestWriterRows = (ruv: PartedRuv): [ServerUuid, RuvRow][] => {
+  const byLowWord = new Map<number | undefined, Map<number | undefined, PackedRow>>();
+  for (const row of packedRowsOf(ruv)) {
+    if (seenOf(row) === 0) continue;
+    const byHighWord = byLowWord.get(row[NODE_LOW]) ?? new Map<number | undefined, PackedRow>();
+    const latest = byHighWord.get(row[NODE_HIGH]);
+    if (latest === undefined) byLowWord.set(row[NODE_LOW], byHighWord.set(row[NODE_HIGH], row.slice()));
+    else if (seenOf(row) > seenOf(latest)) latest.set(row);
+  }
+  return [...byLowWord.values()].flatMap((byHighWord) => Array.from(byHighWord.values(), unpackRow));
+};
