@@ -7,6 +7,7 @@ import { StorageError } from "@concordat/storage";
 import { isDatabaseFile } from "./database-header.js";
 import { type Environment, openEnvironment } from "./environment.js";
 import { lockFile } from "./file-lock.js";
+import { READERS_MIN } from "./lock-file-space.js";
 
 export interface DirectoryLock {
   release(): Promise<void>;
@@ -83,7 +84,7 @@ const MAP_BYTES = 1 << 20;
  * process has the file open. Two simultaneous attempts may both fail, but never both succeed.
  */
 const lockAsOnlyReader = async (directory: string, file: string): Promise<DirectoryLock> => {
-  const environment = await openEnvironment(file, MAP_BYTES);
+  const environment = await openEnvironment(file, MAP_BYTES, READERS_MIN);
   try {
     const reader = environment.useReadTransaction();
     const { numReaders } = environment.getStats() as { readonly numReaders: number };

@@ -1,6 +1,9 @@
+import { stat } from "node:fs/promises";
 import { StorageError } from "@concordat/storage";
 import type { RootDatabase, RootDatabaseOptions } from "lmdb";
 import { assertDatabaseHeader } from "./database-header.js";
+import { lacksDiskSpace } from "./disk-space.js";
+import { allocateLockFile } from "./lock-file-space.js";
 import { toStorageError } from "./medium-error.js";
 import { ROW_KEYS, ROW_VALUES } from "./row-bytes.js";
 
@@ -19,8 +22,13 @@ const MAP_BYTES_MIN = 64 * 2 ** 20;
  * Opens an LMDB file. A missing file is created with mode 0600 or stricter.
  *
  * @param mapBytes The initial size of the memory map. LMDB raises it to the size of the data.
+ * @throws StorageError `store_full` if there is no disk space for a new file or its lock file.
  */
-export const openEnvironment = async (file: string, mapBytes = MAP_BYTES_MIN): Promise<Environment> => {
+export const openEnvironment = async (
+  file: string,
+  mapBytes = MAP_BYTES_MIN,
+  readersMax = READERS_MAX,
+): Promise<Environment> => {
   const { open } = await loadLmdb();
   const options: RootDatabaseOptions & { readonly permissionsMode: number } = {
     // Store bytes unchanged, bypassing lmdb's own encoder.
@@ -36,15 +44,29 @@ export const openEnvironment = async (file: string, mapBytes = MAP_BYTES_MIN): P
     noSubdir: true,
     // When the map is full, lmdb-js maps twice as much and keeps the old map for the snapshots that still use it.
     mapSize: mapBytes,
-    maxReaders: READERS_MAX,
     permissionsMode: 0o600,
   };
   try {
     assertDatabaseHeader(file);
-    return open<Uint8Array, Uint8Array>(file, options);
+    const maxReaders = await allocateLockFile(file, readersMax);
+    await expectSpaceForHeader(file);
+    return open<Uint8Array, Uint8Array>(file, { ...options, maxReaders });
   } catch (error) {
     throw toStorageError(error, `Cannot open ${file}`);
   }
+};
+
+/** The size of the two meta pages with which LMDB starts a file, assuming the largest page size. */
+const HEADER_BYTES_MAX = 2 * 65_536;
+
+/** Checks the disk space for a new file, because LMDB would leave a truncated header that looks like corruption. */
+const expectSpaceForHeader = async (file: string): Promise<void> => {
+  const isNew = await stat(file).then(
+    ({ size }) => size === 0,
+    () => true,
+  );
+  if (isNew && (await lacksDiskSpace(`${file}-lock`, HEADER_BYTES_MAX, 0)))
+    throw new StorageError("store_full", `Cannot create ${file}: the disk is full. Free up disk space and try again.`);
 };
 
 /**
