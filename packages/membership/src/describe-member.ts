@@ -21,12 +21,12 @@ export const describeMember = (
   nowMs: number,
 ): Statement<Profile> | undefined => {
   const known = profileOf(membership, secret.key)?.content;
-  if (known !== undefined && isSame(known, whereabouts)) return undefined;
+  if (known !== undefined && isSameWhereabouts(known, whereabouts)) return undefined;
   const serial = Math.max(nowMs, (known?.serial ?? 0) + 1);
   return signStatement(secret, { kind: "profile", author: secret.key, serial, ...whereabouts });
 };
 
-const isSame = (a: Whereabouts, b: Whereabouts): boolean =>
+export const isSameWhereabouts = (a: Whereabouts, b: Whereabouts): boolean =>
   a.origin === b.origin &&
   a.certificates.length === b.certificates.length &&
   a.certificates.every((der, index) => sameBytes(der, b.certificates[index] as Uint8Array));

@@ -5,6 +5,7 @@ import { answerIntroduction, introduce } from "../introduction.js";
 import type { MemberKey } from "../member-key.js";
 import { certificateFingerprint, fullNodesOf, type Members, membersOf } from "../members.js";
 import type { Membership } from "../membership.js";
+import { MembershipError } from "../membership-error.js";
 import type { Statement } from "../statement.js";
 import { readStatement } from "../statement-bytes.js";
 import {
@@ -79,32 +80,42 @@ export type MeetingOutcome =
   /** The peer does not consider this node a member. `removedAtMs` is set if it knows of a removal. */
   | { readonly kind: "refused"; readonly removedAtMs?: number | undefined };
 
+interface MeetingOptions extends Pick<Extract<Request, { readonly kind: "meet" }>, "asksForChange" | "process"> {
+  /** The member at whose origin the responding node was reached. */
+  readonly expected?: MemberKey | undefined;
+}
+
 /** Exchanges statements and reports with the responding node, so that each node has everything that it may learn. */
 export const meetMember = async (
   meeting: Meeting,
   state: MembershipState,
   notes: Notes,
-  asks: Pick<Extract<Request, { readonly kind: "meet" }>, "asksForChange" | "process"> = {},
+  { expected, ...asks }: MeetingOptions = {},
 ): Promise<MeetingOutcome> => {
   const { statements: credentials, ...introduction } = introduce(state.membership, state.secret.key);
   await sendMessage(meeting, { kind: "meet", credentials, ...introduction, ...asks });
   const reply = await receiveMessage(meeting);
   switch (reply?.kind) {
     case "member": {
-      await notes.take(await receiveStatements(meeting));
+      const taking = notes.take(await receiveStatements(meeting));
+      // A node whose disk is full cannot store the statements, but must still deliver the report that says so.
+      await taking.catch((error: unknown) => {
+        if (error instanceof MembershipError) throw error;
+      });
       const membership = notes.membership() ?? state.membership;
       const known = membersOf(membership);
       const member = known.members.find(({ certificates }) =>
         certificates.some((der) => sameBytes(der, meeting.peerCertificate)),
       );
       const audience = new Audience(known, { key: member?.key, knowsSites: reply.knowsSites === true });
-      const isDue = member ? () => true : dueToOutsider(meeting, known);
+      const isDue = member ? () => true : dueToOutsider(meeting, known, expected);
       await sendStatements(
         meeting,
         lackingStatements(membership, reply.announced, (one) => isDue(one) && audience.mayLearn(one)),
       );
       await sendMessage(meeting, { kind: "reports", reports: notes.reportsFor(member?.key, audience) });
       await receiveReports(meeting, notes, audience);
+      await taking;
       if (member && !member.site) await notes.continueWith(meeting, member.key, reply.continues ? "initiator" : "none");
       const { change, letsSitesRest = false, spreadMs, takesCalls = false } = reply;
       return { kind: "equal", change, takesCalls, letsSitesRest, spreadMs };
@@ -198,13 +209,21 @@ export const answerMeeting = async (
 /**
  * Returns a filter for the statements that a non-member may receive. A removed node learns of its removal, but only
  * members learn the origins of others.
+ *
+ * The peer also gets the newest profile of the `expected` member. The peer may be that member, restored from a backup
+ * with an earlier certificate, and can then sign a profile that lists this certificate again. Any other peer learns
+ * only the origin at which it was reached, and public certificates.
  */
-const dueToOutsider = ({ peerCertificate }: Meeting, { removed }: Members): ((statement: Statement) => boolean) => {
+const dueToOutsider = (
+  { peerCertificate }: Meeting,
+  { removed }: Members,
+  expected: MemberKey | undefined,
+): ((statement: Statement) => boolean) => {
   const fingerprint = certificateFingerprint(peerCertificate);
   const isRemoved = [...removed.values()]
     .flat()
     .some((one) => one.fingerprints.some((each) => sameBytes(each, fingerprint)));
-  return ({ content }) => isRemoved && content.kind !== "profile";
+  return ({ content }) => (content.kind === "profile" ? content.author === expected : isRemoved);
 };
 
 /**

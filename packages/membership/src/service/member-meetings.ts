@@ -2,9 +2,12 @@ import { Buffer } from "node:buffer";
 import { type ChangeId, sameBytes } from "@concordat/crdt";
 import type { Audience } from "../audience.js";
 import { isCaller } from "../caller.js";
+import { isSameWhereabouts } from "../describe-member.js";
 import { RELEASED_MEMBERS_MAX } from "../limits.js";
 import type { MemberKey } from "../member-key.js";
 import { fullNodesOf, type Member, memberAt, memberKeysOf } from "../members.js";
+import { profileOf } from "../membership.js";
+import type { Profile, Statement } from "../statement.js";
 import type { Meeting } from "./conversation.js";
 import { CopiedDisks } from "./copied-disks.js";
 import { answerMeeting, type HubTerms, meetMember, type Notes } from "./exchange-with-member.js";
@@ -140,7 +143,24 @@ export class MemberMeetings {
     return this.#meet(member, { asksForChange: true });
   }
 
-  answer(meeting: Meeting, request: Extract<Request, { readonly kind: "meet" }>): Promise<void> {
+  /** Answers a member's meeting. If the member has a newer profile of this node, this node then replaces it. */
+  async answer(meeting: Meeting, request: Extract<Request, { readonly kind: "meet" }>): Promise<void> {
+    const before = this.#ownProfile();
+    try {
+      await this.#answer(meeting, request);
+    } finally {
+      const after = this.#ownProfile();
+      if (after && after !== before && !isSameWhereabouts(after.content, this.#host.whereabouts()))
+        await this.#onOutdated();
+    }
+  }
+
+  #ownProfile(): Statement<Profile> | undefined {
+    const { state } = this.#kept;
+    return state && profileOf(state.membership, state.secret.key);
+  }
+
+  #answer(meeting: Meeting, request: Extract<Request, { readonly kind: "meet" }>): Promise<void> {
     return answerMeeting(meeting, request, {
       ...this.#notes,
       takeMembership: async (membership) => {
@@ -169,7 +189,7 @@ export class MemberMeetings {
       const meeting = await this.#host.connect(origin);
       try {
         const process = this.#ownProcess();
-        const outcome = await meetMember(meeting, state, this.#notes, { asksForChange, process });
+        const outcome = await meetMember(meeting, state, this.#notes, { asksForChange, process, expected: key });
         const isOfNoUse = process && outcome.kind === "equal" && !outcome.takesCalls;
         noteAnswer(outcome.kind !== "refused" && !isOfNoUse);
         this.#saidCopied[outcome.kind === "copied" ? "add" : "delete"](key);

@@ -98,6 +98,8 @@ export class ServiceNode {
   /** False if an application sets the node's origin, as `serve` does. */
   hasOwnOrigin = true;
   isDiskFull = false;
+  /** False if not even the membership can be stored. */
+  keepsMembership = true;
   /** Whether the node sends only what version 0.4.0 sends. */
   isReleased = false;
   /** For a site, the origin that its replica would report as following. */
@@ -144,6 +146,7 @@ export class ServiceNode {
         keep: async (state) => {
           await this.network.delay();
           assertAlive();
+          if (!this.keepsMembership) throw new Error("no space left on device");
           this.kept = state;
         },
         keepSettings: async (settings) => {
