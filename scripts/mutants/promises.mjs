@@ -141,8 +141,8 @@ export const mutants = [
     suite: "packages/simulator/src/seeds.property.test.ts",
     test: "all guarantees hold in a random cluster with random faults",
     file: `${REPLICA}/transaction/writer.ts`,
-    find: "    try {\n      await keepAreas(",
-    replace: "    for (const finish of done) finish();\n    try {\n      await keepAreas(",
+    find: "      await keepAreas(",
+    replace: "      for (const finish of done) finish();\n      await keepAreas(",
   },
   {
     promise: "equal states give equal views",

@@ -264,3 +264,61 @@ test.each<[object, string]>([
 ])("the declaration %j is rejected", (item, message) => {
   expect(() => defineKinds({ item } as never)).toThrow(message);
 });
+
+describe("the unique key of a child that follows its parent", () => {
+  const orders = defineKinds({
+    order: { area },
+    line: { area, order: { reference: "order", belongs: true } },
+    part: { area, line: { reference: "line", belongs: true }, serial: { type: "string", uniqueWith: ["area"] } },
+  });
+
+  /** Opens a node without sites, with the same serial number in two areas, two generations below each order. */
+  const openOrders = async () => {
+    const node = await testNode("alone", { attributes: {}, area: "area", ...{ kinds: orders } });
+    onTestFinished(async () => {
+      expect(await conflictKindsAt(node)).toEqual([]);
+      expect((await node.replica.verify()).problems).toEqual([]);
+      await node.replica.close();
+    });
+    const calls = kindsAt<typeof orders>(node);
+    const family = async (where: string) => {
+      const order = await calls.order.create({ area: where });
+      const line = await calls.line.create({ order });
+      return { order, line, part: await calls.part.create({ line, serial: "S1" }) };
+    };
+    const write = (work: (kinds: KindTransaction<typeof orders>["kinds"]) => Promise<unknown>) =>
+      node.replica.transact((transaction) => work((transaction as KindTransaction<typeof orders>).kinds));
+    return { node, ...calls, write, north: await family("north"), south: await family("south") };
+  };
+  const VIOLATION = { code: "unique_violation" };
+
+  test("rejects a move of an ancestor, or a new parent, that would duplicate the key", async () => {
+    const { line, node, north, order, south } = await openOrders();
+    await expect(order.modify(south.order, { area: "north" })).rejects.toMatchObject({
+      ...VIOLATION,
+      entry: south.part,
+    });
+    await expect(line.modify(south.line, { order: north.order })).rejects.toMatchObject(VIOLATION);
+    expect(await areasAt(node, Object.values(south))).toEqual(["south", "south", "south"]);
+  });
+
+  test("is checked at the end of the transaction, so two families can swap their areas", async () => {
+    const { node, north, south, write } = await openOrders();
+    await write(async ({ order }) => {
+      await order.modify(south.order, { area: "north" });
+      await order.modify(north.order, { area: "south" });
+    });
+    expect(await areasAt(node, [north.part, south.part])).toEqual(["south", "north"]);
+    await write(async ({ order, part }) => {
+      await order.modify(south.order, { area: "south" });
+      await part.modify(south.part, { serial: "S2" });
+    });
+    expect(await areasAt(node, [north.part, south.part])).toEqual(["south", "south"]);
+  });
+
+  test("holds between transactions that share a commit", async () => {
+    const { north, order, south } = await openOrders();
+    const moves = [north, south].map((family) => order.modify(family.order, { area: "west" }));
+    expect(await Promise.allSettled(moves)).toMatchObject([{ status: "fulfilled" }, { reason: VIOLATION }]);
+  });
+});

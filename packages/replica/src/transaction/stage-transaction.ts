@@ -17,32 +17,39 @@ import { inTurns } from "../runtime/in-turns.js";
 import { sizeProblem } from "./entry-size.js";
 import { type EntryTransaction, ownTransaction } from "./entry-transaction.js";
 import { completeFamilies } from "./family-writes.js";
+import { type ForcedMove, forcedMovesOf } from "./forced-moves.js";
 import { sayWhoIsMeant } from "./meant-references.js";
 import { recordsOf } from "./record-transaction.js";
 import { markDeletedCopies } from "./restored-writes.js";
+
+export interface StagedTransaction {
+  /** Whether the history has recorded the transaction. */
+  readonly isRecorded: boolean;
+  /** The entries that must follow their parents before the unique values of another transaction are checked. */
+  readonly followers: readonly Uuid[];
+}
 
 /**
  * Validates a transaction's writes against the schema, and adds them to the batch. This runs at the end of the
  * transaction, so that it can swap two unique values. An invalid entry may stay invalid, but must not gain new
  * violations.
  *
- * @returns whether the history has recorded the transaction.
  * @throws ReplicaError `entry_too_large`, `invalid_change`, `entry_invalid` or `unique_violation`. Nothing is added to
  * the batch then.
  */
-export const stageTransaction = async (transaction: EntryTransaction): Promise<boolean> => {
+export const stageTransaction = async (transaction: EntryTransaction): Promise<StagedTransaction> => {
   const { area, batch, changeId, creations, written } = transaction;
   const { rules, store } = batch.database;
   const encoded = await checkedEntries(transaction, throwProblem);
   const records = isHistoryOn(rules) ? await recordsOf(transaction) : [];
   // This must be the last step that can fail, because it records the unique values in the shared batch.
-  await checkUnique(transaction, throwProblem);
+  const followers = await checkUnique(transaction, throwProblem);
   await inTurns(store, encoded, ({ state, record }) => batch.stageCombined(state, record, changeId));
   for (const state of creations.values()) batch.stage(state);
   markDeletedCopies(transaction);
   if (area) await inTurns(store, written, ([uuid]) => completeMove(batch, uuid, area, changeId));
   for (const record of records) batch.add(record);
-  return records.length > 0;
+  return { isRecorded: records.length > 0, followers };
 };
 
 /**
@@ -174,30 +181,65 @@ const checkTargets = async (transaction: EntryTransaction, onProblem: OnProblem)
   }
 };
 
-const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem): Promise<void> => {
+/** A unique value that an entry gets through a transaction. */
+interface NewClaim {
+  readonly uuid: Uuid;
+  readonly value: VisibleValue;
+  /** The key of the value, followed by the keys of its other spellings. */
+  readonly keys: readonly [ValueKey, ...ValueKey[]];
+  /** Set if the entry gets the value by following an ancestor into another area. */
+  readonly ancestor?: Uuid | undefined;
+}
+
+/**
+ * Checks the unique values as they will be once the children of moved entries have followed. Returns the children that
+ * have to move.
+ */
+const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem): Promise<readonly Uuid[]> => {
   const { batch, lost, settled, written } = transaction;
   const { claims } = batch;
-  if (claims === undefined) return;
+  if (claims === undefined) return [];
   const { index, store } = batch.database;
-  const claimed: { readonly uuid: Uuid; readonly value: VisibleValue; readonly keys: readonly ValueKey[] }[] = [];
-  await inTurns(store, written, ([uuid, state]) => {
-    for (const [key, value] of claims.replace(uuid, batch.visible(uuid), state))
+  const moves = await forcedMovesOf(transaction);
+  const claimed: NewClaim[] = [];
+  const claim = ({ uuid, before, after, ancestor }: Pick<ForcedMove, "uuid" | "after"> & Partial<ForcedMove>): void => {
+    for (const [key, value] of claims.replace(uuid, before, after))
       if (!lost.get(uuid)?.has(key) && !settled.has(uuid))
-        claimed.push({ uuid, value, keys: [key, ...otherSpellingsOf(value, index.createHash)] });
+        claimed.push({ uuid, value, ancestor, keys: [key, ...otherSpellingsOf(value, index.createHash)] });
+  };
+  await inTurns(store, written, ([uuid, after]) => {
+    const before = batch.visible(uuid);
+    claim({ uuid, after, ...(before && { before }) });
   });
+  await inTurns(store, moves, claim);
+  // The moves make their own claims when they are written.
+  const releaseMoves = (): void => {
+    for (const { uuid, before, after } of moves) claims.replace(uuid, after, before);
+  };
   try {
     const sought = claimed.flatMap(({ keys }) => keys);
     await claims.load(store, sought);
-    for (const { uuid, value, keys } of claimed) {
+    for (const { ancestor, keys, uuid, value } of claimed) {
       let other: Uuid | undefined;
       for (const key of keys) other ??= claims.otherClaimant(key, uuid);
-      if (other) onProblem(uuid, uniqueViolation(transaction, uuid, value, other), other);
+      // A forced move may have taken the value away again.
+      if (other === undefined || !claims.claimants(keys[0]).has(uuid)) continue;
+      const error = uniqueViolation(transaction, uuid, value, other);
+      onProblem(ancestor ?? uuid, ancestor ? ofForcedMove(error, ancestor, uuid) : error, other);
     }
   } catch (error) {
+    releaseMoves();
     releaseClaims(transaction);
     throw error;
   }
+  releaseMoves();
+  return moves.map(({ uuid }) => uuid);
 };
+
+const ofForcedMove = ({ code, message }: ReplicaError, ancestor: Uuid, entry: Uuid): ReplicaError =>
+  new ReplicaError(code, `Cannot move entry ${ancestor}, because entry ${entry} would move with it. ${message}`, {
+    entry,
+  });
 
 /** Returns the error for an entry that gets a unique value which the entry `other` has. */
 export const uniqueViolation = (

@@ -1,6 +1,7 @@
-import { nextTimestamp } from "@concordat/crdt";
+import { nextTimestamp, type Uuid } from "@concordat/crdt";
 import type { Committed } from "../api/transaction.js";
-import { keepAreas } from "../areas/keep-areas.js";
+import { keepAreas, moveChildren } from "../areas/keep-areas.js";
+import { ownChangeIn } from "../batch/own-change.js";
 import { WriteBatch } from "../batch/write-batch.js";
 import { transactionIdOf } from "../database/record-uuid.js";
 import type { ReplicaContext } from "../database/replica-context.js";
@@ -72,8 +73,8 @@ export class Writer {
     if (this.#queue.length > 0) this.#schedule();
     const batch = new WriteBatch(this.context.database());
     const done: (() => void)[] = [];
-    for (const job of jobs) await this.#run(job, batch, done);
     try {
+      await this.#runAll(jobs, batch, done);
       await keepAreas(batch, this.context.area());
       if (done.length > 0) this.#shortenToken(batch);
       await batch.commit();
@@ -100,6 +101,15 @@ export class Writer {
     return nextTimestamp(this.context.clock.wallMicros(), Math.max(builder.clockMicros, database.writesAfterMicros));
   }
 
+  async #runAll(jobs: readonly Job[], batch: WriteBatch, done: (() => void)[]): Promise<void> {
+    for (const job of jobs) {
+      const followers = await this.#run(job, batch, done);
+      const area = this.context.area();
+      if (area && followers.length > 0 && !batch.database.site)
+        await moveChildren(batch, followers, area, ownChangeIn(batch));
+    }
+  }
+
   #grouped(): number {
     const next = this.#queue.findIndex(({ options }, index) => options.readsStore && index > 0);
     const limit = REPLICA_LIMITS.groupedTransactionsMax;
@@ -118,9 +128,9 @@ export class Writer {
 
   /**
    * Runs one transaction. If it succeeds, this adds a callback to `done` that reports the result once the batch is
-   * durable.
+   * durable. Returns the entries that have to follow a moved parent before the next transaction runs.
    */
-  async #run(job: Job, batch: WriteBatch, done: (() => void)[]): Promise<void> {
+  async #run(job: Job, batch: WriteBatch, done: (() => void)[]): Promise<readonly Uuid[]> {
     const { writeLock } = this.context;
     const server = batch.database.writerUuid;
     const ts = this.#nextTimestamp(batch);
@@ -134,16 +144,17 @@ export class Writer {
       });
       transaction.calls.end();
       const changeId = transaction.wrote ? transaction.changeId : undefined;
-      const isRecorded = changeId !== undefined && (await stageTransaction(transaction));
+      const { isRecorded = false, followers = [] } = changeId ? await stageTransaction(transaction) : {};
       for (const [name, text] of transaction.localNotes) batch.localNotes.set(name, text);
       if (changeId) batch.builder.addChange(server, ts);
-      const committed = isRecorded
-        ? { result, changeId, transactionId: transactionIdOf(changeId) }
-        : { result, changeId };
+      const committed =
+        changeId && isRecorded ? { result, changeId, transactionId: transactionIdOf(changeId) } : { result, changeId };
       done.push(() => job.finish(committed));
+      return followers;
     } catch (error) {
       transaction.calls.hasEnded = true;
       job.fail(error);
+      return [];
     } finally {
       writeLock.isTransacting = false;
       this.#look = undefined;
