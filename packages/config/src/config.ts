@@ -22,6 +22,8 @@ export interface Config {
   readonly logLevel: LogLevel;
   /** Whether the node rejects local writes while it continues to replicate (`read_only`). Defaults to `false`. */
   readonly readOnly: boolean;
+  /** The attribute that holds an entry's area, even before any site has joined (`area_attribute`). */
+  readonly areaAttribute?: string | undefined;
   readonly storage: StorageConfig;
   readonly api: ApiConfig;
   /** The settings for automatic backups. Absent if the file has no `[backup]` table. */

@@ -7,7 +7,15 @@ export interface Override {
   readonly value: string;
 }
 
-const overridable = ["db_path", "bindaddress", "adminbindpath", "log_level", "read_only", acknowledgementKey] as const;
+const overridable = [
+  "db_path",
+  "bindaddress",
+  "adminbindpath",
+  "log_level",
+  "read_only",
+  "area_attribute",
+  acknowledgementKey,
+] as const;
 
 /**
  * Returns the settings that environment variables override, such as `CONCORDAT_LOG_LEVEL` for `log_level`. Empty

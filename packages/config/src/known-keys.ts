@@ -42,7 +42,7 @@ export type TableKind = keyof typeof knownKeys;
 
 /** Keys that were added after the first release. They are separate so that the public type of `knownKeys` is stable. */
 const laterKeys: Readonly<Partial<Record<TableKind, readonly string[]>>> = {
-  top: ["backup"],
+  top: ["backup", "area_attribute"],
   api: ["site_partner_metrics"],
   backup: ["with_identity"],
   attribute: ["ordered", "history"],
@@ -74,6 +74,7 @@ const tables: readonly { readonly kind: TableKind; readonly home: string }[] = [
 /** Example values for error messages, for the keys whose values have a special format. */
 export const exampleOfKey: Readonly<Record<string, string>> = {
   bindaddress: '"127.0.0.1:8443"',
+  area_attribute: '"area"',
   name: '"anna-laptop"',
   origin: '"repl://node-a.example.com:8444"',
   url: '"postgres://user@host/database"',

@@ -199,3 +199,10 @@ test("reports wrong_type for a table where a boolean is expected", () => {
   const result = parseConfig("read_only = {}\n", { file: "server.toml", directory: resolve("/srv") });
   expect(result.ok ? [] : result.errors.map(({ code }) => code)).toEqual(["wrong_type"]);
 });
+
+test("reads area_attribute, and rejects an empty name", () => {
+  const parse = (name: string) =>
+    parseConfig(`area_attribute = "${name}"\n`, { file: "server.toml", directory: resolve("/srv") });
+  expect(parse("branch")).toMatchObject({ config: { areaAttribute: "branch" } });
+  expect(parse("")).toMatchObject({ errors: [{ code: "invalid_value" }] });
+});

@@ -1,5 +1,5 @@
 import { type Areas, isRetiring, type MembershipService } from "@concordat/membership";
-import { countAreas, type Replica } from "@concordat/replica";
+import { areaAttributeOf, countAreas, type Replica } from "@concordat/replica";
 
 /**
  * The areas of a cluster, as one node sees them.
@@ -40,7 +40,7 @@ interface NamedSite {
  * @internal
  */
 export const listAreas = async (service: MembershipService, replica: Replica): Promise<AreaList> => {
-  const attribute = service.areaAttribute ?? "area";
+  const attribute = service.areaAttribute ?? areaAttributeOf(replica) ?? "area";
   const counts = await countAreas(replica, attribute);
   return { attribute, areas: areaUses(counts, service.sites), entriesWithoutArea: counts.get(undefined) ?? 0 };
 };

@@ -1,5 +1,5 @@
 import { type Invited, type InviteOptions, MembershipError, type MembershipService } from "@concordat/membership";
-import { countAreas, domainRules, type Replica, type StatedRule } from "@concordat/replica";
+import { areaAttributeOf, countAreas, domainRules, type Replica, type StatedRule } from "@concordat/replica";
 
 /**
  * Creates an invitation and its token.
@@ -12,9 +12,15 @@ export const inviteNode = async (
   replica: Replica,
   options: InviteOptions,
 ): Promise<Invited> => {
-  const attribute = options.reads && (options.attribute ?? service.areaAttribute ?? "area");
+  const inUse = service.areaAttribute ?? areaAttributeOf(replica);
+  const attribute = options.reads && (options.attribute ?? inUse ?? "area");
+  if (attribute && inUse !== undefined && attribute !== inUse && service.areaAttribute === undefined)
+    throw new MembershipError(
+      "areas_invalid",
+      `This node is configured with the area attribute "${inUse}", not "${attribute}". Omit the attribute.`,
+    );
   const rule = domainRules(replica).stated.find((one) => one.attribute === attribute && isUnfitForAreas(one));
-  if (rule === undefined) return service.invite(options);
+  if (rule === undefined) return service.invite(attribute ? { ...options, attribute } : options);
   const remedy = "Remove that setting from the schema, and store the area in each entry.";
   throw new MembershipError("areas_invalid", `${whyUnfit(rule.attribute)} ${remedy}`);
 };

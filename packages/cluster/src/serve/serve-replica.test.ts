@@ -209,3 +209,19 @@ it("starts even if a site's profile contains an invalid certificate", async () =
   expect(served.members.list().map(({ origin }) => origin)).toEqual([hq.origin, "shop"]);
   expect(again.status().partners).toEqual([]);
 });
+
+it("invites sites with the area attribute that the replica was opened with, and rejects another one", async () => {
+  const [hq, shop] = [
+    await openReplica({ storage: memoryStorage(), area: "branch" }),
+    await openReplica({ storage: memoryStorage() }),
+  ];
+  replicas.push(hq, shop);
+  const { members } = await serve(hq, {
+    directory: join(folder, "hq"),
+    origin: `repl://127.0.0.1:${await freePort()}`,
+  });
+  const rights = { name: "north", reads: ["north"], writes: ["north"] };
+  await expect(members.invite({ ...rights, attribute: "area" })).rejects.toThrow('area attribute "branch"');
+  await (await serve(shop, { directory: join(folder, "shop") })).members.join(await members.invite(rights));
+  expect(shop.status().site?.attribute).toBe("branch");
+});

@@ -3,7 +3,7 @@ import { Problem } from "@concordat/http-api";
 import { isoMicros } from "@concordat/http-api/json";
 import type { MembershipService } from "@concordat/membership";
 import { PAGED_SERVERS_MAX } from "@concordat/protocol";
-import { domainRules, type HistoryStatus, type Replica, ReplicaError } from "@concordat/replica";
+import { areaAttributeOf, domainRules, type HistoryStatus, type Replica, ReplicaError } from "@concordat/replica";
 import { Hono } from "hono";
 import * as v from "valibot";
 import { readBody } from "./read-body.js";
@@ -79,7 +79,7 @@ export const ruleRoutes = (replica: Replica, membership: MembershipService | und
     const { name, rules } = await readBody(c.req.raw, RULE, '{"name": "product.price", "rules": ["type=number"]}');
     expectChangeIsShared("The schema", replica, membership);
     const change = changeOf(name, rules);
-    if (change.attribute === membership?.areaAttribute && isUnfitForAreas(change))
+    if (change.attribute === (membership?.areaAttribute ?? areaAttributeOf(replica)) && isUnfitForAreas(change))
       throw new Problem("invalid_change", `${whyUnfit(change.attribute)} Store the area in each entry instead.`);
     const breaks = await all.breaksOf(change).catch(rejectInvalidChange);
     if (c.req.query("dry-run") !== "true") await all.state(change).catch(rejectInvalidChange);

@@ -64,6 +64,7 @@ export const openNodeReplica = async ({
     rules: "domain",
     partners: partners.replace(replication?.partners ?? []),
     ...liveSettings(config),
+    area: config.areaAttribute,
     ...(replication && { uniqueConflict: replication.uniqueConflict, writerBudget: replication.writerBudget }),
     ...(certificates && { certificates }),
     software: SOFTWARE,

@@ -5,11 +5,12 @@ import type { Config, ReplicationConfig } from "@concordat/config";
  * restart.
  */
 export const configAfterReload = (running: Config, file: Config): Config => {
-  const { dbPath, adminBindPath, bindAddress, storage } = running;
+  const { dbPath, adminBindPath, areaAttribute, bindAddress, storage } = running;
   return {
     ...file,
     dbPath,
     adminBindPath,
+    areaAttribute,
     bindAddress,
     storage,
     // Renewed certificate files apply immediately. Turning TLS on or off needs a restart.

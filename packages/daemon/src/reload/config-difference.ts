@@ -81,6 +81,7 @@ const SETTINGS: Readings<Config> = {
   "backup.directory": ({ backup }) => backup?.directory,
   "backup.keep": ({ backup }) => backup?.keepCount,
   "backup.with_identity": ({ backup }) => backup?.withIdentity,
+  area_attribute: ({ areaAttribute }) => areaAttribute,
   db_path: ({ dbPath }) => dbPath,
   adminbindpath: ({ adminBindPath }) => adminBindPath,
   bindaddress: ({ bindAddress }) => bindAddress && formatAddress(bindAddress),

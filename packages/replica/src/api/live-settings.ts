@@ -12,8 +12,8 @@ export interface LiveSettings {
   /** Rejects local writes with the error `read_only`. Replication continues. The default is false. */
   readonly readOnly: boolean;
   /**
-   * The attribute that holds an entry's area, so that `put` preserves it. Set it if the cluster has sites that are not
-   * partners of this node.
+   * The attribute that holds an entry's area. A node learns it from its first site. Set it so that children follow
+   * their parents, `save` includes the area and `put` preserves it even without a site, for example in tests.
    */
   readonly area?: string | undefined;
   /** How long a site waits for its full node before it takes a copy from another partner. The default is 600,000. */
