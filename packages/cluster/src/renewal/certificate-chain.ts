@@ -15,11 +15,14 @@ export interface CertificateChain {
  * per learned certificate.
  *
  * @param isTaken returns whether a certificate belongs to another partner
+ * @param isMember whether `pinned` comes from the partner's signed profile. Only a newer profile ends those
+ * certificates. A member that is restored from a backup can replace its profile, but not an announcement.
  */
 export const followChain = (
   pinned: readonly Uint8Array[],
   learned: readonly LearnedCertificate[],
   isTaken: (fingerprintSha256: string) => boolean,
+  isMember = false,
 ): CertificateChain => {
   const accepted = new Map(pinned.map((der) => [knownFingerprint(der), der]));
   const following: LearnedCertificate[] = [];
@@ -29,7 +32,8 @@ export const followChain = (
     accepted.set(one.fingerprintSha256, one.certificate);
     following.push(one);
   }
-  for (const ended of superseded(following)) accepted.delete(ended);
+  const kept = isMember ? pinned.map(knownFingerprint) : [];
+  for (const ended of superseded(following)) if (!kept.includes(ended)) accepted.delete(ended);
   return { accepted, learned: following };
 };
 

@@ -161,9 +161,10 @@ export class PartnerCertificates {
     await this.#keep(origin, (all) =>
       all.map((one) => (one.fingerprintSha256 === shown ? { ...one, inUseSinceMs } : one)),
     );
+    const when = this.#members.current.has(origin) ? "once its membership no longer lists them" : "from now on";
     this.#context.logger.info(
       { event: "partner_certificate_in_use", origin, fingerprintSha256: shown },
-      `${origin} switched to the certificate ${shown}, so its earlier certificates are no longer accepted`,
+      `${origin} switched to the certificate ${shown}, so its earlier certificates are rejected ${when}`,
     );
     // A connection that this node opened may still use the partner's old certificate.
     if (!dialled) this.#effects.sayHelloAgain(origin);
@@ -251,7 +252,12 @@ export class PartnerCertificates {
     const chains = new Map(
       partners.map(({ origin: { text }, certificates, acceptRenewedCertificates }) => [
         text,
-        followChain(certificates, acceptRenewedCertificates ? (learned.get(text) ?? []) : [], isTaken(text)),
+        followChain(
+          certificates,
+          acceptRenewedCertificates ? (learned.get(text) ?? []) : [],
+          isTaken(text),
+          this.#members.current.has(text),
+        ),
       ]),
     );
     this.#effects.hold(pinsOf(partners, chains));
