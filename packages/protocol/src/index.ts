@@ -113,7 +113,7 @@ export {
   refuseFalsePlace,
   refuseTooManyServers,
 } from "./stream/false-claims.js";
-export { FEATURES, hasFeature } from "./stream/features.js";
+export { CANNOT_STORE_FEATURE, FEATURES, hasFeature } from "./stream/features.js";
 export {
   beforeScan,
   comparePlaces,

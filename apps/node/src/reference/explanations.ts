@@ -178,6 +178,10 @@ const MEMBERS = {
     cause: "A disk image was made of an outbound-only node after the node had joined.",
     remedy: "On every clone except one, run `concordat join TOKEN` with a new token. Each clone keeps its writes.",
   },
+  "site-schema-differs": {
+    cause: "The site's `server.toml` has `[attributes]` tables. A site never publishes them to the other nodes.",
+    remedy: "Declare the same attributes on a full node, or remove the tables from the site's `server.toml`.",
+  },
   "writes-left-out": {
     cause:
       "The full node runs version 0.4 and has not learned yet that the entries were moved to the site, or the site " +

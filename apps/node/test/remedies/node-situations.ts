@@ -60,6 +60,19 @@ export const withoutSpaceForIndexes = async (given?: TestNode): Promise<Situatio
   return { node, precious, acts: { "make-room": () => disk.freeSpace(0) }, release: disk.remove };
 };
 
+/** Sets up a shop whose server.toml declares an attribute. The operator then edits the file of the node `where`. */
+const shopWithOwnSchema = async (where: "hub" | "shop"): Promise<Situation> => {
+  const table = "\n[attributes.receipt]\nunique = true\n";
+  const hub = await createNode();
+  await hub.start();
+  const shop = await joinShop(hub, "shop-1");
+  await shop.editConfig((text) => text + table);
+  await shop.start();
+  const edit = () =>
+    where === "hub" ? hub.editConfig((text) => text + table) : shop.editConfig((text) => text.replace(table, ""));
+  return { node: shop, others: [hub], acts: { "edit-configuration": edit } };
+};
+
 /** Sets up a shop that is expected every second, and is switched off. */
 const silentShop = async (): Promise<Situation> => {
   const node = await createNode();
@@ -312,6 +325,7 @@ export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-ou
       return { node: b, precious: [parcel], release };
     }),
   ],
+  "site-schema-differs": [() => shopWithOwnSchema("hub"), () => shopWithOwnSchema("shop")],
   "administrator-missing": [
     async () => {
       const { node: a, others, precious } = await joined(undefined, "--read-only");

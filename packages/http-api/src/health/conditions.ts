@@ -15,6 +15,7 @@ import { doing, oneWay, run, runAsAdministrator } from "./remedy.js";
 import { serviceConditions } from "./service-conditions.js";
 import { silentSiteConditions } from "./silent-sites.js";
 import { siteConditions, withAreas } from "./site-conditions.js";
+import { siteSchemaConditions } from "./site-schema-condition.js";
 import { siteTroubleConditions } from "./site-trouble.js";
 import { writerConditions } from "./writer-conditions.js";
 
@@ -114,6 +115,7 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
     );
   found.push(...siteConditions({ status, ...(node && { node }) }));
   found.push(...writerConditions(status));
+  found.push(...siteSchemaConditions(status));
   if (stampedAhead) {
     const remedy = oneWay(doing(stampedAhead.mendedBy === "clocks" ? "set-clock" : "wait", stampedAhead.remedy));
     found.push(conditionOf("node", "stamped-ahead", stampedAhead.message, remedy));

@@ -62,6 +62,11 @@ export interface MembershipHost {
   /** For a site, returns whether its link to the full node at `origin` is connected and working. */
   readonly isLinked?: (origin: string) => boolean;
   /**
+   * For a site, returns whether the full node at `origin` is of no use even if it answers meetings, for example because
+   * its disk is full.
+   */
+  readonly avoidsHub?: (origin: string) => boolean;
+  /**
    * Makes a site take a copy from the partner at `origin`, and follow that node from then on. If that fails, the site
    * stays with its current full node. Never rejects.
    */

@@ -71,8 +71,10 @@ export class SiteRounds {
     return heard === this.#metAfter || sameBytes(heard.digest, own);
   }
 
-  #isWell({ key, origin = "" }: Member): boolean {
-    const { host, meetings } = this.#parts;
+  #isWell(hub: Member): boolean {
+    const { host, meetings, suppliers } = this.#parts;
+    const { key, origin = "" } = hub;
+    if (suppliers.isAvoided(hub)) return false;
     return host.isLinked?.(origin) === true && meetings.hasAnswered(key) === true && !meetings.isCopied;
   }
 

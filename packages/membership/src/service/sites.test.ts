@@ -69,6 +69,22 @@ test("every full node knows a site's rights, while the site knows only itself an
   expect(partnersAt(two)).toMatchObject([{ origin: a.origin, type: "pull" }]);
 });
 
+test("a site links to other full nodes while its own responds but makes no progress", async () => {
+  const { a, b, c, one } = await chain();
+  one.avoidedHubs.add(a.origin);
+  await meet(one);
+  const [, second] = namesAt(one);
+  expect(namesAt(one)).toEqual([a.origin, second]);
+  const third = second === b.origin ? c.origin : b.origin;
+  one.avoidedHubs.add(second as string);
+  await meet(one);
+  expect(namesAt(one)).toEqual([a.origin, third]);
+  one.avoidedHubs.add(third);
+  expect(namesAt(one)).toHaveLength(3);
+  one.avoidedHubs.clear();
+  expect(namesAt(one)).toEqual([a.origin]);
+});
+
 test("a site stays with the full node that it follows, and adds a second while that node is not responding", async () => {
   const { network, a, b, c, one } = await chain();
   network.nodes.delete(a.origin);

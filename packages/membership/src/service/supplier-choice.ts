@@ -108,7 +108,7 @@ export class SupplierChoice {
   /** Returns a site's hub and, while that is unknown or not responding, the best candidates to replace it. */
   #metBySite(): readonly Member[] {
     const own = this.followed();
-    const mayAnswer = ({ key }: Member): boolean => this.#meetings.hasAnswered(key) !== false;
+    const mayAnswer = (hub: Member): boolean => this.#meetings.hasAnswered(hub.key) !== false && !this.isAvoided(hub);
     if (own && mayAnswer(own)) return [own];
     const hubs = this.#hubs().filter((one) => one !== own);
     const candidates = hubs.some(mayAnswer) ? hubs.filter(mayAnswer) : hubs;
@@ -117,8 +117,8 @@ export class SupplierChoice {
 
   /**
    * Returns the suppliers of a site. A site stays with the full node from which it has its copy, because switching
-   * requires a new copy. While that node is not responding, a second supplier is added. Only versions that support
-   * sites respond to a site.
+   * requires a new copy. While that node is not responding or makes no progress, a second supplier is added. Only
+   * versions that support sites respond to a site.
    */
   #ofSite(): readonly Member[] {
     const hubs = this.#hubs();
@@ -127,9 +127,18 @@ export class SupplierChoice {
     const own = this.followed();
     const answers = ({ key }: Member): boolean | undefined => this.#meetings.hasAnswered(key);
     const inviter = this.#kept.others.find((one) => one.key === this.#inviterKey && answers(one) !== false);
-    const other = inviter ?? (own && answers(own) !== false ? undefined : hubs.find(answers));
+    const isWell = own && answers(own) !== false && !this.isAvoided(own);
+    const candidates = isWell ? [] : hubs.filter((one) => one !== own && answers(one));
+    const best = inviter ?? candidates.find((one) => !this.isAvoided(one));
+    // Only a link reveals that an avoided node has recovered.
+    const others = best ? [best] : candidates;
     const target = hubs.find(({ key }) => key === this.#targetKey);
-    return [...new Set([own, other, target])].filter((one) => one !== undefined);
+    return [...new Set([own, ...others, target])].filter((one) => one !== undefined);
+  }
+
+  /** Returns whether this site's replica makes no progress with a full node, or expects none from it. */
+  isAvoided({ origin = "" }: Member): boolean {
+    return this.#host.avoidsHub?.(origin) === true;
   }
 
   /** Returns the full nodes that this site can follow, in its order of preference. Older versions come last. */

@@ -106,6 +106,8 @@ export class ServiceNode {
   follows: string | undefined;
   /** For a site, whether its link to the followed node works while that node is reachable. */
   isLinked = true;
+  /** For a site, the origins of the full nodes with which its replica would make no progress. */
+  readonly avoidedHubs = new Set<string>();
   /** The origins that this node has connected to, or tried to. */
   readonly dialled: string[] = [];
   /** The partners as of the last `onChange`. */
@@ -167,6 +169,7 @@ export class ServiceNode {
         health: () => this.health,
         follows: () => this.follows,
         isLinked: (origin) => this.isLinked && origin === this.follows && this.network.nodes.has(origin),
+        avoidsHub: (origin) => this.avoidedHubs.has(origin),
         switchTo: async (origin) => {
           if (this.service.partners([]).members.some((one) => one.origin === origin)) this.follows = origin;
         },

@@ -33,6 +33,13 @@ export const FEATURES = [
   FOLLOW_FEATURE,
 ] as const;
 
+/**
+ * A full node adds this to the features in its `Hello` to a site while it cannot store changes.
+ *
+ * @internal
+ */
+export const CANNOT_STORE_FEATURE = "cannot-store";
+
 /** Returns whether a partner's `Hello` announces `feature`. */
 export const hasFeature = ({ features }: Pick<Hello, "features">, feature: (typeof FEATURES)[number]): boolean =>
   features.includes(feature);

@@ -47,9 +47,12 @@ export const DECLARED_HISTORY = valueRow<Declared[string]>("declared-history");
 export const isSameRules = <T extends Declared | Declared[string]>(one: T | undefined, other: T | undefined): boolean =>
   one === other || (one !== undefined && other !== undefined && sameBytes(encodeValue(one), encodeValue(other)));
 
-/** Encodes the rule list for a partner. Returns `undefined` if the list is empty. */
-export const rulesToSend = (rules: RuleList): Uint8Array | undefined =>
-  Object.keys(rules).length === 0 ? undefined : RULES.encode(rules);
+/**
+ * Encodes the rule list for a partner. Returns `undefined` if the list is empty, unless the partner is a site, which
+ * replaces its own list.
+ */
+export const rulesToSend = (rules: RuleList, isForSite = false): Uint8Array | undefined =>
+  Object.keys(rules).length === 0 && !isForSite ? undefined : RULES.encode(rules);
 
 /** Returns a message if `rules` are too large to replicate, unless they are no larger than the list `before`. */
 export const lengthProblem = (rules: RuleList, before: RuleList): string | undefined => {
@@ -81,6 +84,20 @@ const isStatement = ([name, value]: readonly [string, unknown]): boolean => {
 export const withLaterRules = (ours: RuleList, theirs: RuleList): RuleList => {
   const later = Object.entries(theirs).filter(([name, one]) => isLater(one, ours[name]));
   return later.length === 0 ? ours : { ...ours, ...Object.fromEntries(later) };
+};
+
+/**
+ * Returns the rule list of a site whose full node has the list `theirs`, or `ours` itself if nothing changes. A site
+ * never sends rules, so it drops those that the full node has lost. It keeps only what its own application declares.
+ */
+export const withRulesOfHub = (ours: RuleList, theirs: RuleList, declared: Declared = {}): RuleList => {
+  const own = Object.entries(ours).filter(([name, [, , rules]]) => isSameRules(declared[name], rules));
+  const list = withLaterRules(theirs, Object.fromEntries(own));
+  const isSame = (name: string): boolean => {
+    const [one, other] = [ours[name], list[name]];
+    return one !== undefined && other !== undefined && !isLater(one, other) && !isLater(other, one);
+  };
+  return Object.keys({ ...ours, ...list }).every(isSame) ? ours : list;
 };
 
 const isLater = ([at, server]: Statement, other: Statement | undefined): boolean =>

@@ -20,6 +20,7 @@ import type { CommitBuilder } from "../database/commit-builder.js";
 import { type CounterBase, readCounterBases } from "../database/counter-base.js";
 import { type Database, EMPTY_ROW } from "../database/database.js";
 import { RecordRestamping } from "../database/history-record.js";
+import { INHERITED } from "../database/inherited-writers.js";
 import { SPACES } from "../database/key-space.js";
 import { identityOperations } from "../database/meta.js";
 import { COMMIT_NAME_BYTES, historyOperation, withdrawnOperation } from "../database/rows.js";
@@ -30,6 +31,7 @@ import { withStream } from "../database/uncovered-changes.js";
 import { isCopy } from "../restored/line-note.js";
 import { withReannouncedCounters } from "../restored/reannounced-lines.js";
 import { foundingOf, otherHistoryTimes, ownCommitBefore } from "./own-history.js";
+import { newestChangeBy, writersToInherit } from "./own-writers.js";
 
 export interface Renewal {
   /** The fork point, in microseconds. Changes up to this time stay under the former server UUID. */
@@ -71,7 +73,7 @@ export const renewServer = async (database: Database, renewal: Renewal): Promise
   const { moved, knownUntil } = await reannounce(batch, renewal, { after, to, timeOf: timed });
   const rows = writers.map((writer) => state.ruv.get(writer) ?? EMPTY_ROW);
   const row = {
-    seen: Math.max(0, ...rows.map(({ seen }) => seen)),
+    seen: Math.max(0, ...writers.map((writer) => newestChangeBy(database, writer))),
     purged: Math.max(0, ...rows.map(({ purged }) => purged)),
   };
   const withdrawn = new Map(database.withdrawn);
@@ -89,6 +91,7 @@ export const renewServer = async (database: Database, renewal: Renewal): Promise
   const purged = row.purged > after ? timed(row.purged) : 0;
   const seen = timed(row.seen);
   if (timeOf) builder.resetClock(seen);
+  if (!renewal.isFork) builder.limitUncovered(writers, after);
   if (moved > 0 || purged > 0) {
     const first = firstOwnRow(database, to, { sinceMicros: timed(after + 1), seen });
     builder.setRow(to, { ...first.row, purged });
@@ -97,9 +100,10 @@ export const renewServer = async (database: Database, renewal: Renewal): Promise
   // The agreements were about the former UUID, so discard them.
   agreements.takeOperations();
   for (const range of [SPACES.agreed, SPACES.counter]) builder.addOperations(await removalsOf(store, range));
-  builder.addOperations(identityOperations({ ...identity, serverUuid: to }));
+  const inherited = writersToInherit(database, (writer) => !withdrawn.has(writer));
+  builder.addOperations([INHERITED.write(inherited), ...identityOperations({ ...identity, serverUuid: to })]);
   await batch.commit();
-  return { renamed: database.renamed(to, withdrawn), entries: moved };
+  return { renamed: Object.assign(database.renamed(to, withdrawn), { inherited }), entries: moved };
 };
 
 /**

@@ -11,12 +11,13 @@ import type { Database } from "../database/database.js";
 import { ALL_ENTRIES } from "../database/key-space.js";
 import { pagesIn } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
-import { isWriterOf, newestSeenOfNode } from "../database/writer-uuid.js";
+import { newestSeenOfNode } from "../database/writer-uuid.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { firstIndex } from "../runtime/first-index.js";
 import { localTimeText } from "../runtime/local-time.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import { countCommitsAfter, endsWithOwnCommit, ownCommitBefore, ownTimeUntil, writersAfter } from "./own-history.js";
+import { countCommitsAfter, endsWithOwnCommit, ownCommitBefore, ownTimeUntil } from "./own-history.js";
+import { isOwnWriter, newestInherited, newestShared, ownWritersAfter } from "./own-writers.js";
 import type { ClocksContext } from "./partner-clocks.js";
 import { renewServer } from "./renew-server.js";
 import { describeStampsAhead, type StampsAhead, stampsAhead } from "./stamps-ahead.js";
@@ -57,7 +58,7 @@ export class Restamping {
       nowMicros,
       skewMicros,
       ownMicros,
-      sharedMicros: current.agreements.sharedMicros,
+      sharedMicros: newestShared(current),
       othersMicros,
       partnerClocksMicros: partnerClocks.trustedMicros(),
       hasWriters: hasWriters(),
@@ -87,7 +88,8 @@ export class Restamping {
    * Records that local changes are being sent to a partner. If the partner's clock or version vector would accept them,
    * they count as shared even if it never confirms them.
    */
-  observeSupplied(origin: string, database: Database, ownMicros: number, ruv: Ruv): void {
+  observeSupplied(origin: string, database: Database, latestMicros: number, ruv: Ruv): void {
+    const ownMicros = Math.max(latestMicros, newestInherited(database));
     const { live, partnerClocks } = this.context;
     const { clockErrorMicrosMax, writesAheadMicrosMax } = REPLICA_LIMITS;
     const clockMicros = partnerClocks.of(origin) ?? Number.POSITIVE_INFINITY;
@@ -103,11 +105,11 @@ export class Restamping {
     const known = this.#seen?.database === database ? this.#seen : undefined;
     if (known?.ruv === state.ruv) return known;
     let { ownMicros, othersMicros } = known ?? {
-      ownMicros: newestSeenOfNode(state.ruv, serverUuid),
-      othersMicros: newestSeen(state.ruv, (server) => !isWriterOf(serverUuid, server)),
+      ownMicros: Math.max(newestSeenOfNode(state.ruv, serverUuid), newestInherited(database)),
+      othersMicros: newestSeen(state.ruv, (server) => !isOwnWriter(database, server)),
     };
     for (const [server, { seen }] of differingRows(state.ruv, known?.ruv ?? state.ruv)) {
-      if (isWriterOf(serverUuid, server)) ownMicros = Math.max(ownMicros, seen);
+      if (isOwnWriter(database, server)) ownMicros = Math.max(ownMicros, seen);
       else othersMicros = Math.max(othersMicros, seen);
     }
     this.#seen = { database, ruv: state.ruv, ownMicros, othersMicros };
@@ -166,7 +168,7 @@ export class Restamping {
     const { current } = served;
     const nowMicros = clock.wallMicros();
     const limitMicros = nowMicros + live().clockSkewMaxMs * 1_000;
-    const writers = writersAfter(current, limitMicros);
+    const writers = ownWritersAfter(current, limitMicros);
     const from = writers[0] as ServerUuid;
     const last = await ownCommitBefore(current, from, limitMicros + 1);
     const lastMicros = await ownTimeUntil(current, from, limitMicros);

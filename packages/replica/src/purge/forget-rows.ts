@@ -1,4 +1,4 @@
-import { type ServerUuid, seenIn } from "@concordat/crdt";
+import type { ServerUuid } from "@concordat/crdt";
 import type { KeyRange, Operation, Row } from "@concordat/storage";
 import { CommitBuilder } from "../database/commit-builder.js";
 import type { Database } from "../database/database.js";
@@ -6,6 +6,7 @@ import { commitsBefore, historiesFrom, historyBefore, numberOfKey, wholeHistoryO
 import { firstPageOf, removalsOfRows } from "../database/snapshot-reads.js";
 import { isWriterOf } from "../database/writer-uuid.js";
 import { type ForgetScope, forgetHistoryOperations, ownCommitBefore } from "../lineage/own-history.js";
+import { newestChangeBy, newestShared } from "../lineage/own-writers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { PurgeContext } from "./purge.js";
 
@@ -78,14 +79,13 @@ const forgetFormerHistory = async (
  * Returns whether the commits of `server` are still needed to detect a fork or to correct timestamps. Those of the
  * server UUID always are, because an older version that opens this database writes under it again.
  */
-const isHistoryInUse = (
-  { serverUuid, state, writerUuid }: Database,
-  server: ServerUuid,
-  throughMicros: number,
-): boolean =>
-  server === writerUuid ||
-  server === serverUuid ||
-  (isWriterOf(serverUuid, server) && seenIn(state.ruv)(server) > throughMicros);
+const isHistoryInUse = (database: Database, server: ServerUuid, throughMicros: number): boolean => {
+  const { inherited, serverUuid, writerUuid } = database;
+  if (server === writerUuid || server === serverUuid) return true;
+  const newestMicros = newestChangeBy(database, server);
+  if (inherited?.writers.includes(server)) return newestMicros > Math.min(throughMicros, newestShared(database));
+  return isWriterOf(serverUuid, server) && newestMicros > throughMicros;
+};
 
 const firstRows = async ({ store }: Database, range: KeyRange, rowsMax?: number): Promise<readonly Row[]> =>
   (await firstPageOf(store, range, rowsMax ?? REPLICA_LIMITS.forgottenRowsMax)).rows;

@@ -23,6 +23,7 @@ import {
   receivedRules,
   SERVER_LIMIT_RULE,
   withLaterRules,
+  withRulesOfHub,
 } from "../database/rule-list.js";
 import { retryDelayMs } from "../runtime/retry-delay.js";
 import { applySchema, expectSpaceForRows } from "./apply-schema.js";
@@ -51,6 +52,8 @@ interface InForce {
 export class SchemaInForce {
   #own: Schema;
   #inForce: InForce | undefined;
+  /** Whether the rules with which this node was opened have been published. */
+  #isDeclared = false;
 
   /** Why the indexes could not be built, while they are missing. */
   #problem: string | undefined;
@@ -104,17 +107,39 @@ export class SchemaInForce {
     });
   }
 
-  /** Adopts the newer rules that a supplier in the same domain has sent. It never rejects. */
+  /**
+   * Adopts the newer rules that a supplier in the same domain has sent. A site adopts the whole list, so the supplier
+   * must be the full node that it follows. It never rejects.
+   */
   async hear({ domainRules, domainUuid }: Pick<Hello, "domainRules" | "domainUuid">): Promise<void> {
     const { database: served, log } = this.context;
-    const theirs = domainRules ? receivedRules(domainRules) : {};
-    const later = (database: Database): RuleList =>
-      database.domainUuid === domainUuid ? withLaterRules(database.rules, theirs) : database.rules;
-    if (later(served()) === served().rules) return;
-    const heard = this.#change((database) => this.#keep(database, later(database)));
-    await heard.catch(({ message }: Error) => {
-      log.warn("schema_rows_missing", `Could not apply the cluster's schema: ${message}`);
-    });
+    if (domainRules === undefined) return;
+    const theirs = receivedRules(domainRules);
+    const adopted = async (database: Database): Promise<RuleList> => {
+      if (database.domainUuid !== domainUuid) return database.rules;
+      if (database.site === undefined) return withLaterRules(database.rules, theirs);
+      const declared = await DECLARED.kinds.read(database.store);
+      return withRulesOfHub(database.rules, theirs, declared);
+    };
+    try {
+      if ((await adopted(served())) === served().rules) return;
+      await this.#change(async (database) => this.#keep(database, await adopted(database)));
+    } catch (error) {
+      log.warn("schema_rows_missing", `Could not apply the cluster's schema: ${messageOf(error)}`);
+    }
+  }
+
+  /**
+   * The attributes for which this node's own schema differs from the rules of the domain, if those apply here. Indexes
+   * do not count, because they do not affect which writes are accepted.
+   */
+  get ownAttributes(): readonly string[] {
+    const { database, rules } = this.context;
+    const own = rules === "domain" ? declaredBy(storedSchemaOf(this.#own, undefined)) : {};
+    const differing = Object.keys(own).filter(
+      (name) => !isSameRules(withoutIndexes(own[name]), withoutIndexes(database().rules[name]?.[2])),
+    );
+    return differing.map((name) => name.slice(nameOfRule("", "").length));
   }
 
   /**
@@ -233,7 +258,8 @@ export class SchemaInForce {
   async #declare(database: Database): Promise<void> {
     const { clock, entryKinds, live, rules } = this.context;
     const isDaemon = rules === "domain";
-    if (live().readOnly || !(isDaemon || entryKinds)) return;
+    // The list of a site never replicates, and the attributes of its own schema apply anyway.
+    if (live().readOnly || (isDaemon ? database.site : entryKinds === undefined)) return;
     const row = isDaemon ? DECLARED.attributes : DECLARED.kinds;
     const now = declaredBy(isDaemon ? storedSchemaOf(this.#own, undefined) : storedSchemaOf({}, entryKinds));
     const before = await row.read(database.store);
@@ -242,9 +268,15 @@ export class SchemaInForce {
     if (stated !== database.rules || !isSameRules(before, now)) await this.#keep(database, stated, [row.write(now)]);
   }
 
+  async #declareAll(database: Database): Promise<void> {
+    await this.#declare(database);
+    await this.#declareHistory(database);
+    this.#isDeclared = true;
+  }
+
   /**
-   * Applies the schema at startup. If the disk is too full for the indexes, they are built later when space is
-   * available.
+   * Applies the schema at startup. If the disk is too full to publish the schema or to build the indexes, that is done
+   * when space is available.
    */
   async start(): Promise<void> {
     const { database: served, entryKinds, log } = this.context;
@@ -256,10 +288,12 @@ export class SchemaInForce {
         `Nodes that run an earlier version of this application still require ${dropped.join(", ")}, and return an empty value if it is missing. Keep writing it until all nodes are upgraded.`,
         { attributes: dropped },
       );
-    await this.#declare(database);
-    await this.#declareHistory(database);
+    await this.#declareAll(database).catch((error: unknown) => {
+      if (!isDiskFull(error)) throw error;
+      log.warn("schema_rows_missing", `This node publishes its schema once there is disk space: ${error.message}`);
+    });
     await this.holdTo(database).catch((error: unknown) => {
-      if (!(error instanceof StorageError && error.code === "store_full")) throw error;
+      if (!isDiskFull(error)) throw error;
       log.warn("schema_rows_missing", `Opening the database without its indexes: ${error.message}`);
     });
     void this.#makeRows();
@@ -325,7 +359,9 @@ export class SchemaInForce {
 
   /** Does one step of building the indexes, and returns whether they are complete. */
   async #makeSomeRows(database: Database): Promise<boolean> {
-    if (database.index.rows === "broken") await this.holdTo(database);
+    const wasDeclared = this.#isDeclared;
+    if (!wasDeclared) await this.#declareAll(database);
+    if (!wasDeclared || database.index.rows === "broken") await this.holdTo(database);
     const { former } = database.index.constraints;
     if (former === undefined) return true;
     const constraints = this.#constraintsOf(database);
@@ -338,3 +374,9 @@ export class SchemaInForce {
     return isDone;
   }
 }
+
+const isDiskFull = (error: unknown): error is StorageError =>
+  error instanceof StorageError && error.code === "store_full";
+
+const withoutIndexes = ({ index: _index, ordered: _ordered, ...rules }: Declared[string] = {}): Declared[string] =>
+  rules;

@@ -436,3 +436,46 @@ test("a number that was set while the clock was ahead does not distort a later n
   await heal([a, b, c]);
   expect((await c.replica.get(uuid))?.attributes.hits).toBe(201);
 });
+
+describe("a node that changes its server UUID while its clock is ahead", () => {
+  const renewals: Record<string, () => Promise<unknown>> = {
+    "a renewal": () => a.replica.renewServerUuid(),
+    "a refresh": () => refreshFrom(a, b),
+    "a restore": async () => a.replica.restore({ backup: inPieces(await backupOf(a)) }),
+  };
+
+  test.each(Object.entries(renewals))("still corrects its timestamps after %s", async (_, renew) => {
+    const uuid = await a.replica.create({ title: "before", hits: 1 });
+    await heal([a, b, c]);
+    await a.replica.modify(uuid, { hits: { increment: 2 } });
+    await whileAhead(a, async () => {
+      for (const title of ["first", "second"]) {
+        await a.replica.modify(uuid, { title, hits: { increment: 4 } });
+        await renew();
+      }
+    });
+    await restart(a);
+    await a.replica.modify(uuid, { hits: { increment: 8 } });
+    a.clock.advance(1_000);
+    await heal([a, b, c]);
+    expect(await shown(b, uuid)).toEqual({ title: "second", hits: 19 });
+    expect(await conflictsOf(b)).toEqual([]);
+  });
+
+  test("does not correct timestamps that a partner has received before or after the change", async () => {
+    b.clock.micros += YEAR_MICROS;
+    const uuid = await whileAhead(a, async () => {
+      const created = await a.replica.create({ title: "shared" });
+      await a.replica.renewServerUuid();
+      await pullOnce(b, a);
+      await a.replica.renewServerUuid();
+      return created;
+    });
+    const { serverUuid } = a.replica;
+    await pullOnce(a, c);
+    expect(a.replica.serverUuid).toBe(serverUuid);
+    for (const { clock } of [a, c]) clock.micros += YEAR_MICROS;
+    await heal([a, b, c]);
+    expect(await shown(c, uuid)).toEqual({ title: "shared" });
+  });
+});

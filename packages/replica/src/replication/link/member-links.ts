@@ -1,6 +1,7 @@
 import { hasFeature } from "@concordat/protocol";
 import type { LinkState } from "../../api/replica-status.js";
 import type { ReplicaContext } from "../../database/replica-context.js";
+import type { HubFaults } from "../site/hub-faults.js";
 import { SiteNews } from "../site/site-news.js";
 import type { PartnerLinks } from "./partner-links.js";
 
@@ -46,13 +47,21 @@ export interface MemberLinks {
   /** Sends the digest to the site at `origin`, or to all sites, if it has changed. */
   noteMembership(origin?: string): void;
   linkTo(origin: string): MemberLink | undefined;
+  /** On a site, returns whether the full node at `origin` makes no progress, or would make none. */
+  avoidsHub(origin: string): boolean;
+}
+
+interface MemberLinksContext extends Pick<ReplicaContext, "database"> {
+  readonly hubFaults: HubFaults;
+  readonly links: PartnerLinks;
 }
 
 export const memberLinksOver = (
-  { database, links }: Pick<ReplicaContext, "database"> & { readonly links: PartnerLinks },
+  { database, hubFaults, links }: MemberLinksContext,
   attach: MemberLinks["attach"],
 ): MemberLinks => ({
   attach,
+  avoidsHub: (origin) => hubFaults.avoids(origin),
   noteMembership: (origin) => {
     const site = origin === undefined ? undefined : links.get(origin)?.site;
     if (site || origin === undefined) SiteNews.of(database()).notify(site);

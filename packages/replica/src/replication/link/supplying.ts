@@ -1,4 +1,5 @@
 import {
+  CANNOT_STORE_FEATURE,
   type Channel,
   type Conversation,
   exchangeHello,
@@ -14,10 +15,12 @@ import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { Turns } from "../../runtime/turns.js";
 import { type SupplierContext, SupplierSession } from "../supplier/supplier.js";
 import type { LinkedContext } from "./partner-links.js";
+import type { StorageFailures } from "./storage-failures.js";
 
 export interface SupplyingContext extends LinkedContext, SupplierContext {
   /** Corrects future timestamps. It may change this node's server UUID once a partner's clock is known. */
   readonly restamping: Restamping;
+  readonly storageFailures: StorageFailures;
 }
 
 interface Connection {
@@ -105,7 +108,7 @@ export class Supplying {
   }
 
   async #serve(channel: Channel): Promise<void> {
-    const { heal, limits, links, log, onHello, restamping } = this.context;
+    const { heal, limits, links, log, onHello, restamping, storageFailures } = this.context;
     const { partner } = channel;
     const site = links.get(partner)?.site;
     const stop = new AbortController();
@@ -116,10 +119,14 @@ export class Supplying {
       if (restamping.awaitsClock) await this.#receiveClock(channel, receiving, stop.signal);
       const database = this.context.database();
       const { rules } = database;
-      const hello = { ...this.context.hello(partner), domainRules: rulesToSend(rules) };
+      // A paused partner still gets a hello, which carries renewed certificates, but it must not get the schema.
+      const wasPaused = links.isPaused(partner);
+      const domainRules = wasPaused ? undefined : rulesToSend(rules, site !== undefined);
+      const hello = { ...this.context.hello(partner), domainRules };
+      const saidCannotStore = hello.features.includes(CANNOT_STORE_FEATURE);
       const consumer = await exchangeHello(conversation, hello, receiving);
       onHello(channel, consumer, false);
-      if (links.isPaused(partner)) throw paused();
+      if (wasPaused || links.isPaused(partner)) throw paused();
       this.#serving.add(channel);
       await new SupplierSession({
         ...this.context,
@@ -132,6 +139,7 @@ export class Supplying {
         site,
         signal: stop.signal,
         link: () => links.get(partner),
+        isHelloOutdated: () => site !== undefined && storageFailures.cannotStore() !== saidCannotStore,
         // A fork that a read-only partner reports is shown in the status, but never acted on.
         onFork: async (evidence) => {
           if (links.mayOnlyRead(partner) || !(await heal(partner, evidence)))

@@ -1,4 +1,5 @@
 import { UUID_BYTES, type Uuid, uuidFromBytes } from "@concordat/crdt";
+import type { Begin } from "@concordat/protocol";
 import { ENTRY_UUID_OFFSET, readEntryKind, readLostUuid, type SiteRights } from "@concordat/protocol";
 import type { Row } from "@concordat/storage";
 import { placementOfRecord } from "../../database/area.js";
@@ -24,6 +25,8 @@ interface Listed {
   length: number;
   /** The number of these entries that readers see. */
   visible: number;
+  /** The size of their records. */
+  recordBytes: number;
 }
 
 /**
@@ -54,10 +57,7 @@ export async function* rowsOfPart(
   { attribute, reads }: SiteRights,
 ): AsyncGenerator<readonly Row[]> {
   const { head, snapshot } = stated;
-  const known = DIRECTORIES.get(database);
-  const changes = head.sequence - (known?.sequence ?? 0);
-  const isNear = changes >= 0 && changes <= database.state.totals.liveEntries * CHANGED_SHARE_MAX;
-  const directory = known?.attribute === attribute && isNear ? known : scanned(database, stated, attribute);
+  const directory = recentDirectory(database, stated, attribute);
   const byArea = await directory.byArea;
   const uuids = new Set<Uuid>();
   for (const { uuids: bytes, length } of reads.flatMap((area) => byArea.get(area) ?? []))
@@ -67,6 +67,29 @@ export async function* rowsOfPart(
   for await (const page of withEntries(snapshot, [[...uuids].sort().map(entryKey)], (key) => key))
     yield page.flatMap(([key, value]) => (value ? [{ key, value }] : []));
 }
+
+/** Estimates the size of a site's copy. Changes since the last scan are not counted. */
+export const estimateOfPart = async (
+  database: Database,
+  stated: StatedSnapshot,
+  { attribute, reads }: SiteRights,
+): Promise<Begin["estimate"]> => {
+  const byArea = await recentDirectory(database, stated, attribute).byArea;
+  const estimate = { entries: 0, bytes: 0 };
+  for (const { length, recordBytes } of reads.flatMap((area) => byArea.get(area) ?? [])) {
+    estimate.entries += length / UUID_BYTES;
+    estimate.bytes += recordBytes;
+  }
+  return estimate;
+};
+
+/** Returns the cached directory, or starts a new scan if too much has changed since. */
+const recentDirectory = (database: Database, stated: StatedSnapshot, attribute: string): AreaDirectory => {
+  const known = DIRECTORIES.get(database);
+  const changes = stated.head.sequence - (known?.sequence ?? 0);
+  const isNear = changes >= 0 && changes <= database.state.totals.liveEntries * CHANGED_SHARE_MAX;
+  return known?.attribute === attribute && isNear ? known : scanned(database, stated, attribute);
+};
 
 const scanned = (database: Database, stated: StatedSnapshot, attribute: string): AreaDirectory => {
   const directory = { attribute, sequence: stated.head.sequence, byArea: scan(database, stated, attribute) };
@@ -81,9 +104,10 @@ const scan = async ({ table }: Database, { snapshot }: StatedSnapshot, attribute
     for (const { value } of rows) {
       const { record } = storedEntryOf(value);
       const { area } = placementOfRecord(record, table.servers, attribute);
-      const listed = byArea.get(area) ?? { uuids: new Uint8Array(UUID_BYTES), length: 0, visible: 0 };
+      const listed = byArea.get(area) ?? { uuids: new Uint8Array(UUID_BYTES), length: 0, visible: 0, recordBytes: 0 };
       if (listed.length + listed.visible === 0) byArea.set(area, listed);
       if (readEntryKind(record) === "live" && readLostUuid(record) === undefined) listed.visible += 1;
+      listed.recordBytes += record.length;
       if (area !== undefined) append(listed, record);
     }
   return byArea;

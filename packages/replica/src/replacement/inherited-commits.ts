@@ -1,0 +1,40 @@
+import type { Seen, ServerUuid } from "@concordat/crdt";
+import type { Operation } from "@concordat/storage";
+import type { Database } from "../database/database.js";
+import { INHERITED } from "../database/inherited-writers.js";
+import { historyOperation } from "../database/rows.js";
+import { commitsAfter, endsWithOwnCommit, ownCommitBefore } from "../lineage/own-history.js";
+import { ownWritersAfter, writersToInherit } from "../lineage/own-writers.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+
+/**
+ * Keeps the local changes that a refresh has merged into the copy this node's own. It copies the record of their
+ * commits, and returns the operation for the copy's last commit. See section 1 of the data model.
+ *
+ * @param theirs what the supplier of the copy has seen.
+ */
+export const inheritCommits = async (from: Database, into: Database, theirs: Seen): Promise<Operation> => {
+  const own = ownWritersAfter(from, 0);
+  const kept = new Set<ServerUuid>();
+  // Changes that came back from a partner after a rollback are shared, although their writer is this node.
+  for (const writer of own)
+    if (!from.withdrawnServers.has(writer) && (await endsWithOwnCommit(from, writer))) kept.add(writer);
+  const inherited = writersToInherit(from, (writer) => kept.has(writer), Math.max(0, ...own.map(theirs)));
+  for (const writer of inherited?.writers ?? []) await copyCommits(from, into, writer, inherited?.sharedMicros ?? 0);
+  return INHERITED.write(inherited);
+};
+
+/** Copies the commits of `writer`, starting with the last one up to `sharedMicros`. */
+const copyCommits = async (from: Database, into: Database, writer: ServerUuid, sharedMicros: number): Promise<void> => {
+  const index = into.table.indexOf(writer);
+  const first = await ownCommitBefore(from, writer, sharedMicros + 1);
+  let operations: Operation[] = [];
+  for await (const commit of commitsAfter(from, writer, first ? first.lineage.at - 1 : sharedMicros)) {
+    // The copy has a new feed, in which the merged changes may be at any position.
+    operations.push(historyOperation(index, { ...commit, sequence: 0 }));
+    if (operations.length < REPLICA_LIMITS.restoredRowsMax) continue;
+    await into.store.commit({ operations });
+    operations = [];
+  }
+  await into.store.commit({ operations });
+};

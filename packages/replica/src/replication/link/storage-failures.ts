@@ -1,0 +1,57 @@
+import { expectRoom, StorageError } from "@concordat/storage";
+import { FORMAT, FORMAT_VERSION } from "../../database/meta.js";
+import type { ReplicaContext } from "../../database/replica-context.js";
+
+/** The minimum time between two trial commits. */
+const TRIAL_INTERVAL_MS = 1_000;
+
+/** Tracks whether this node's own storage keeps it from applying the changes of its partners. */
+export class StorageFailures {
+  /** The partners whose last pull failed in this node's storage. */
+  readonly #origins = new Set<string>();
+  /** Whether no trial commit has succeeded since the last failure. */
+  #isInDoubt = false;
+  #nextTrialAtMs = 0;
+
+  constructor(private readonly context: Pick<ReplicaContext, "clock" | "closing" | "database" | "writeLock">) {}
+
+  /** Records the end of an attempt to pull from `origin`, with its error if it failed. */
+  observe(origin: string, error?: unknown): void {
+    if (error instanceof StorageError) {
+      this.#origins.add(origin);
+      this.#isInDoubt = true;
+    } else if (this.#origins.delete(origin)) void this.#tryToCommit();
+  }
+
+  has(origin: string): boolean {
+    return this.#origins.has(origin);
+  }
+
+  /**
+   * Returns whether this node cannot store changes. That lasts until a trial commit succeeds, even if no partner offers
+   * changes any more. Otherwise a site would move back and forth between two full nodes whose disks are both full.
+   */
+  cannotStore(): boolean {
+    void this.#tryToCommit();
+    return this.#isInDoubt;
+  }
+
+  async #tryToCommit(): Promise<void> {
+    const { clock, closing, database, writeLock } = this.context;
+    if (!this.#isInDoubt || this.#origins.size > 0 || clock.monotonicMs() < this.#nextTrialAtMs) return;
+    this.#nextTrialAtMs = Number.POSITIVE_INFINITY;
+    try {
+      await writeLock.run(async () => {
+        closing.throwIfAborted();
+        const { store } = database();
+        // A small commit can succeed on a full disk, because the log is allocated in advance.
+        await expectRoom(store, 0, "replication");
+        await store.commit({ operations: [FORMAT.write(FORMAT_VERSION)] });
+      });
+      this.#isInDoubt = this.#origins.size > 0;
+    } catch {
+      // The storage is still failing, and the next call of `cannotStore` tries again.
+    }
+    this.#nextTrialAtMs = clock.monotonicMs() + TRIAL_INTERVAL_MS;
+  }
+}

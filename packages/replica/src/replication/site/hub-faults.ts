@@ -1,0 +1,118 @@
+import { CANNOT_STORE_FEATURE, type Hello } from "@concordat/protocol";
+import type { LinkState } from "../../api/replica-status.js";
+import type { ReplicaContext } from "../../database/replica-context.js";
+
+export interface HubFaultsContext extends ReplicaContext {
+  /** Returns the state of the link to a partner, or `undefined` if there is no such link. */
+  readonly linkTo: (origin: string) => HubLink | undefined;
+  readonly reconnect: (origin: string) => void;
+}
+
+export interface HubLink {
+  readonly state: LinkState;
+  /** Whether the last pull failed in the site's own storage. */
+  readonly isOwnFailure: boolean;
+  /** Whether an operator of the full node has paused replication with this site. */
+  readonly isPausedThere: boolean;
+}
+
+/**
+ * Why a site makes no progress with its hub. A `silent` hub does not answer or declines to supply. A `failing` hub
+ * answers, but cannot store changes, ends pulls with an error, or has another clock than the site.
+ */
+type HubFault = "silent" | "failing";
+
+const WORKING: ReadonlySet<LinkState> = new Set(["never-connected", "in-sync", "catching-up", "refresh-required"]);
+const FAILING: ReadonlySet<LinkState> = new Set(["clock-skew", "protocol-error"]);
+
+/**
+ * Decides whether a site leaves its hub, which is the full node that it follows. The site leaves after `switchAfterMs`
+ * without progress, unless the fault is its own or the other node is no better. See section 10 of the data model.
+ */
+export class HubFaults {
+  /** The full nodes whose last hello said that they cannot store changes. */
+  readonly #cannotStore = new Set<string>();
+  /** The full nodes whose clock differed too much from this site's at their last hello. */
+  readonly #skewed = new Set<string>();
+  /** The current fault, and the monotonic time at which it was first observed. */
+  #observed: { readonly name: string; readonly sinceMs: number } | undefined;
+
+  constructor(private readonly context: HubFaultsContext) {}
+
+  /**
+   * Records the hello of a full node that treats this node as a site. Only a connection on which this site pulls
+   * counts, because the full node closes that one when it can store changes again.
+   */
+  observeHello(origin: string, { clockMicros, features }: Hello, isPulling: boolean): void {
+    const { clock, live, reconnect } = this.context;
+    const cannotStore = features.includes(CANNOT_STORE_FEATURE);
+    if (!isPulling) {
+      if (cannotStore !== this.#cannotStore.has(origin)) reconnect(origin);
+      return;
+    }
+    const isSkewed = Math.abs(clockMicros - clock.wallMicros()) > live().clockSkewMaxMs * 1_000;
+    this.#cannotStore[cannotStore ? "add" : "delete"](origin);
+    this.#skewed[isSkewed ? "add" : "delete"](origin);
+    this.#lastingFault();
+  }
+
+  /** Returns whether the link to `origin` is on standby, because this site has no reason to leave its hub. */
+  standsBy(origin: string): boolean {
+    return this.#isAlternative(origin) && this.#lastingFault() === undefined;
+  }
+
+  /**
+   * Returns whether this site stays with its hub after the hello of `origin`. If the site's own clock is wrong, it
+   * differs from the clock of every full node, so the site stays.
+   */
+  staysDespite(origin: string): boolean {
+    if (!this.#isAlternative(origin)) return false;
+    const fault = this.#lastingFault();
+    return fault === undefined || (fault === "failing" && this.#isUnfit(origin));
+  }
+
+  /** Returns whether this site wants to leave the full node at `origin`, or would not move there from a failing hub. */
+  avoids(origin: string): boolean {
+    const { database, linkTo } = this.context;
+    if (origin !== database().site?.follows) return this.#isUnfit(origin);
+    return this.#lastingFault() !== undefined && linkTo(origin)?.isPausedThere === false;
+  }
+
+  #isUnfit(origin: string): boolean {
+    return this.#cannotStore.has(origin) || this.#skewed.has(origin);
+  }
+
+  /** Returns whether this site follows another partner than `origin`. */
+  #isAlternative(origin: string): boolean {
+    const { database, linkTo } = this.context;
+    const follows = database().site?.follows;
+    return follows !== undefined && follows !== origin && linkTo(follows) !== undefined;
+  }
+
+  /** Returns the fault of the hub if it has lasted for `switchAfterMs`. */
+  #lastingFault(): HubFault | undefined {
+    const { clock, database, live } = this.context;
+    const { pullTimes, site } = database();
+    const fault = site && this.#faultOf(site.follows);
+    if (site === undefined || fault === undefined) {
+      this.#observed = undefined;
+      return undefined;
+    }
+    const pulledAtMicros = pullTimes.of(site.follows)?.wholeAtMicros ?? 0;
+    // A failing hub may still complete pulls. For a silent one, a completed pull ends the fault.
+    const name = `${site.follows} ${site.copiedAtMicros} ${fault === "silent" ? pulledAtMicros : fault}`;
+    if (this.#observed?.name !== name) this.#observed = { name, sinceMs: clock.monotonicMs() };
+    // The stored times survive a restart, but they are in the future if this site's clock was ahead.
+    const storedMs =
+      fault === "silent" ? (clock.wallMicros() - Math.max(site.copiedAtMicros, pulledAtMicros)) / 1_000 : 0;
+    const lastedMs = Math.max(storedMs, clock.monotonicMs() - this.#observed.sinceMs);
+    return lastedMs >= (live().switchAfterMs ?? 0) ? fault : undefined;
+  }
+
+  #faultOf(hub: string): HubFault | undefined {
+    const link = this.context.linkTo(hub);
+    if (link === undefined) return undefined;
+    if (link.isOwnFailure || WORKING.has(link.state)) return this.#cannotStore.has(hub) ? "failing" : undefined;
+    return FAILING.has(link.state) ? "failing" : "silent";
+  }
+}

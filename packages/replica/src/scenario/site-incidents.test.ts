@@ -1,0 +1,286 @@
+/*
+ * Two full nodes and a site replicate over their links while disks fill up, clocks go wrong and a full node is rebuilt.
+ * Nobody operates the site. See section 10 of the data model.
+ */
+
+import type { Uuid } from "@concordat/crdt";
+import { faultyStorage, memoryStorage } from "@concordat/storage";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { defineKinds, domainRules, type ReplicaOptions, type SiteOptions } from "../index.js";
+import { backupOf, inPieces } from "../testing/backups.js";
+import { linkState, refused } from "../testing/links.js";
+import { rightsOf } from "../testing/sites.js";
+import {
+  closeAll,
+  dial,
+  expectSound,
+  originOf,
+  partner,
+  refreshFrom,
+  restart,
+  type TestNode,
+  testNode,
+} from "../testing/test-topology.js";
+
+const SWITCH_AFTER_MS = 60_000;
+const STEP_MS = 5_000;
+const MONTH_MICROS = 30 * 86_400_000_000;
+
+const openCluster = async () => {
+  const [full, offline] = [new Set<string>(), new Set<TestNode>()];
+  const copies: string[] = [];
+  const freeBytes = new Map<string, number>();
+  const open = (name: string, options: Partial<ReplicaOptions> = {}): Promise<TestNode> => {
+    const storage = faultyStorage(memoryStorage(), ({ operation }) =>
+      operation === "commit" && full.has(name) ? { kind: "error", code: "store_full" } : undefined,
+    );
+    const openStore = storage.openStore.bind(storage);
+    const room = async () => ({ diskBytes: freeBytes.get(name) ?? 2 ** 40, reusableBytes: 0 });
+    storage.openStore = async (database) => Object.assign(await openStore(database), { room });
+    return testNode(name, { storage, rules: "domain", attributes: {}, switchAfterMs: SWITCH_AFTER_MS, ...options });
+  };
+  const ignore = (): void => undefined;
+  const info = (event: string, message: string): void => void (event === "refresh_done" && copies.push(message));
+  const [a, b] = [await open("a"), await open("b")];
+  const site = await open("north", { log: { debug: ignore, info, warn: ignore, error: ignore } });
+  const nodes = [a, b, site];
+  onTestFinished(async () => {
+    full.clear();
+    await expectSound(nodes);
+    await closeAll(nodes);
+  });
+  const tea = await a.replica.create({ area: "all", price: 480 });
+  await refreshFrom(b, a);
+
+  const to = (from: TestNode, other: TestNode, options = {}) =>
+    partner(from, other, {
+      automaticRefresh: true,
+      connect: async () => (offline.has(from) || offline.has(other) ? refused() : dial(from, other)),
+      ...options,
+    });
+  const grant = (rights: SiteOptions = rightsOf(site)): void => {
+    a.replica.setPartners([to(a, b), to(a, site, { site: rights })]);
+    b.replica.setPartners([to(b, a), to(b, site, { site: rights })]);
+  };
+  const step = async (): Promise<void> => {
+    for (const { clock } of nodes) clock.advance(STEP_MS);
+    for (let turn = 0; turn < 20; turn += 1) await new Promise(setImmediate);
+  };
+  /** Advances the clocks until `check` passes. */
+  const until = (check: () => unknown): Promise<unknown> =>
+    vi.waitFor(() => step().then(check), { interval: 1, timeout: 10_000 });
+  const follows = (): string | undefined => site.replica.status().site?.follows;
+
+  grant();
+  site.replica.setPartners([to(site, a)]);
+  await until(() => expect([follows(), linkState(site, a)]).toEqual([originOf(a), "in-sync"]));
+  site.replica.setPartners([to(site, a), to(site, b)]);
+  await until(() => expect(linkState(site, a)).toBe("in-sync"));
+  copies.length = 0;
+  return {
+    ...{ a, b, site, tea, full, freeBytes, copies, grant, until, follows },
+    sell: (): Promise<Uuid> => site.replica.create({ item: "bicycle" }),
+    arrives: (uuid: Uuid, at: TestNode) => until(async () => expect(await at.replica.get(uuid)).toBeDefined()),
+    /** Lets the time pass in which a site would switch several times. */
+    wait: async (): Promise<void> => {
+      for (let ms = 0; ms < 5 * SWITCH_AFTER_MS; ms += STEP_MS) await step();
+    },
+    disconnect: (node: TestNode): void => {
+      offline.add(node);
+      grant();
+      site.replica.setPartners([to(site, a), to(site, b)]);
+    },
+  };
+};
+
+const MORE_AREAS = { reads: ["all", "north", "offers"], writes: ["north"] };
+
+describe("a site whose clock was ahead", () => {
+  test("corrects its timestamps after several new copies and a restart", async () => {
+    const { a, arrives, copies, grant, sell, site, until } = await openCluster();
+    const counter = await site.replica.create({ hits: 1 });
+    await arrives(counter, a);
+    site.clock.micros += MONTH_MICROS;
+    const sales = [await sell()];
+    for (const [count, rights] of [MORE_AREAS, rightsOf(site)].entries()) {
+      grant(rights);
+      await until(() => expect(copies).toHaveLength(count + 1));
+      sales.push(await sell());
+    }
+    await site.replica.modify(counter, { hits: 2 });
+    site.clock.micros -= MONTH_MICROS;
+    await restart(site, { partners: [partner(site, a)] });
+    for (const sale of [...sales, await sell()]) await arrives(sale, a);
+    expect((await a.replica.get(counter))?.attributes.hits).toBe(2);
+  });
+
+  test("corrects its timestamps after its full node was rebuilt from an earlier backup", async () => {
+    const { a, arrives, b, copies, disconnect, grant, sell, site, until } = await openCluster();
+    disconnect(b);
+    const backup = await backupOf(a);
+    const sales = [await sell()];
+    await arrives(sales[0] as Uuid, a);
+    grant(MORE_AREAS);
+    await until(() => expect(copies).toHaveLength(1));
+    site.clock.micros += MONTH_MICROS;
+    sales.push(await sell());
+    await a.replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
+    await until(() => expect(copies).toHaveLength(2));
+    site.clock.micros -= MONTH_MICROS;
+    for (const sale of sales) await arrives(sale, a);
+  });
+
+  test("still leaves a full node that is offline", async () => {
+    const { a, arrives, b, copies, disconnect, grant, sell, site, until } = await openCluster();
+    site.clock.micros += MONTH_MICROS;
+    grant(MORE_AREAS);
+    await until(() => expect(copies).toHaveLength(1));
+    site.clock.micros -= MONTH_MICROS;
+    disconnect(a);
+    await arrives(await sell(), b);
+  });
+});
+
+describe("a site leaves a full node", () => {
+  test("that cannot store the site's writes", async () => {
+    const { arrives, b, copies, full, sell, wait } = await openCluster();
+    full.add("a");
+    await arrives(await sell(), b);
+    await wait();
+    expect(copies).toHaveLength(1);
+  });
+
+  test("that cannot store the writes of other nodes, even if the site itself writes nothing", async () => {
+    const { arrives, b, full, site } = await openCluster();
+    full.add("a");
+    await arrives(await b.replica.create({ area: "all" }), site);
+  });
+
+  test.each([MONTH_MICROS, -MONTH_MICROS])("whose clock is off by %d microseconds", async (micros) => {
+    const { a, arrives, b, follows, sell, until } = await openCluster();
+    a.clock.micros += micros;
+    await a.replica.create({ area: "all" });
+    await arrives(await sell(), b);
+    await until(() => expect(follows()).toBe(originOf(b)));
+  });
+});
+
+describe("a site stays with its full node", () => {
+  test("if that node has disk space again in time", async () => {
+    const { a, arrives, copies, full, sell, site, until, wait } = await openCluster();
+    full.add("a");
+    const sale = await sell();
+    await until(() => expect(linkState(a, site)).toBe("storage-full"));
+    full.clear();
+    await arrives(sale, a);
+    await wait();
+    expect(copies).toEqual([]);
+  });
+
+  test("if the other node cannot store changes either, and moves once it can", async () => {
+    const { a, arrives, b, copies, full, sell, wait } = await openCluster();
+    full.add("b");
+    await a.replica.create({ area: "all" });
+    full.add("a");
+    const sale = await sell();
+    await wait();
+    expect(copies).toEqual([]);
+    full.delete("b");
+    await arrives(sale, b);
+  });
+
+  test("if its own disk is full", async () => {
+    const { a, arrives, b, copies, full, site, wait } = await openCluster();
+    full.add("north");
+    const offer = await a.replica.create({ area: "all" });
+    await wait();
+    expect([linkState(site, a), linkState(site, b)]).toEqual(["storage-full", "away"]);
+    full.clear();
+    await arrives(offer, site);
+    expect(copies).toEqual([]);
+  });
+
+  test.each([MONTH_MICROS, -MONTH_MICROS])("if its own clock is off by %d microseconds", async (micros) => {
+    const { a, b, copies, sell, site, wait } = await openCluster();
+    site.clock.micros += micros;
+    await sell();
+    await a.replica.create({ area: "all" });
+    await wait();
+    expect([linkState(site, a), linkState(site, b)]).toEqual(["clock-skew", "away"]);
+    expect(copies).toEqual([]);
+  });
+});
+
+describe("a site whose disk is full", () => {
+  test("sends its writes although the copy for its new areas does not fit", async () => {
+    const { a, arrives, full, grant, sell, site } = await openCluster();
+    a.replica.setPartners([]);
+    const sale = await sell();
+    full.add("north");
+    grant(MORE_AREAS);
+    await arrives(sale, a);
+    expect(site.replica.status().site?.reads).toEqual(["all", "north"]);
+  });
+
+  test("does not begin a copy that is larger than the free space", async () => {
+    const { a, freeBytes, grant, site, until } = await openCluster();
+    for (let count = 0; count < 4; count += 1) await a.replica.create({ area: "offers", text: "x".repeat(500_000) });
+    freeBytes.set("north", 2.5 * 2 ** 20);
+    grant(MORE_AREAS);
+    await until(() => expect(site.replica.status().partners[0]?.message).toContain("Free up at least 0.5 MiB"));
+    freeBytes.clear();
+    await until(() => expect(site.replica.status().site?.reads).toContain("offers"));
+  });
+
+  test("sends its writes to another full node while its own is offline", async () => {
+    const { a, arrives, b, disconnect, full, sell } = await openCluster();
+    disconnect(a);
+    const sale = await sell();
+    full.add("north");
+    await arrives(sale, b);
+  });
+
+  test("starts with a new version of its application, and publishes the kinds once there is space", async () => {
+    const { full, site, tea, until } = await openCluster();
+    full.add("north");
+    await restart(site, { rules: "own", ...{ kinds: defineKinds({ sale: { item: { type: "string" } } }) } });
+    expect(await site.replica.get(tea)).toBeDefined();
+    full.clear();
+    await until(() => expect(domainRules(site.replica).stated).toMatchObject([{ kind: "sale", attribute: "item" }]));
+  });
+});
+
+describe("the schema of a site", () => {
+  const UNIQUE = { attribute: "number", rules: { unique: true } };
+  const rulesAt = ({ replica }: TestNode): string[] => domainRules(replica).stated.map(({ attribute }) => attribute);
+
+  test("loses the rules that its full node has lost", async () => {
+    const { a, b, disconnect, site, until } = await openCluster();
+    disconnect(b);
+    const backup = await backupOf(a);
+    await domainRules(a.replica).state(UNIQUE);
+    await until(() => expect(rulesAt(site)).toEqual(["number"]));
+    await a.replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
+    await until(() => expect(rulesAt(site)).toEqual([]));
+  });
+
+  test("does not change while the link is paused, and neither does that of a full node", async () => {
+    const { a, b, site, until, wait } = await openCluster();
+    await domainRules(a.replica).state({ ...UNIQUE, attribute: "code" });
+    await until(() => expect([site, b].map(rulesAt)).toEqual([["code"], ["code"]]));
+    for (const other of [b, site]) await a.replica.pausePartner(originOf(other));
+    await domainRules(a.replica).state(UNIQUE);
+    await wait();
+    expect([site, b].map(rulesAt)).toEqual([["code"], ["code"]]);
+    await a.replica.resumePartner(originOf(b));
+    await until(() => expect(rulesAt(site)).toEqual(["code", "number"]));
+  });
+
+  test("is reported if the site's own attributes differ from it", async () => {
+    const { a, site, until } = await openCluster();
+    await site.replica.setSchema({ number: { unique: true } });
+    expect(site.replica.status().site?.differingAttributes).toEqual(["number"]);
+    await domainRules(a.replica).state(UNIQUE);
+    await until(() => expect(site.replica.status().site?.differingAttributes).toBeUndefined());
+  });
+});
