@@ -108,6 +108,20 @@ test("a site receives the write of its copy, even if its stream begins in the mi
   expect(await simulate({ seed: 68, sites: true, history: true, actions })).toMatchObject({ kind: "converged" });
 });
 
+// The shortest failing schedule of this seed. The restore gives the node a new server UUID while its clock is ahead.
+test("a node corrects its timestamps although it has changed its server UUID while its clock was ahead", async () => {
+  const actions: Action[] = [
+    { atMs: 22_260.44, kind: "clock-jump", node: 0, ms: 2_764_800_000 },
+    { atMs: 22_261.44, kind: "write", node: 0, seed: 3_308_103_815 },
+    { atMs: 34_562.487, kind: "photograph", node: 0 },
+    { atMs: 34_752.613, kind: "restore", node: 0, age: 1, downMs: 11_799, afterEffects: 9 },
+    { atMs: 88_489.071, kind: "write", node: 0, seed: 4_115_106_882 },
+  ];
+  const outcome = await simulate({ seed: 600_990, actions });
+  expect(outcome).toMatchObject({ kind: "converged", faults: { restore: 1, restamped: expect.any(Number) } });
+  expect(outcome.faults["skew-raised"]).toBeUndefined();
+});
+
 // The following tests repeat a few fault classes often. Few seeds with the default options reach such states.
 
 holds("changes that a lost node had partly replicated reach every node without a further write", (seed) => ({

@@ -6,7 +6,7 @@ import { checkAll } from "./run/final-checks.js";
 import { heal } from "./run/heal.js";
 import { checkHistory } from "./run/history-checks.js";
 import { perform } from "./run/perform.js";
-import { checkSites } from "./run/site-checks.js";
+import { beginIncident, checkSites } from "./run/site-checks.js";
 import { World } from "./run/world.js";
 import type { Action } from "./schedule/action.js";
 import { drawActions, drawLastActions } from "./schedule/draw-actions.js";
@@ -182,8 +182,9 @@ const performAll = async (
   actions: Iterable<Action>,
   { startMs, done, isOver }: { readonly startMs: number; readonly done: Action[]; readonly isOver: () => boolean },
 ): Promise<void> => {
+  let delayMs = 0;
   for (const action of actions) {
-    const dueMs = startMs + action.atMs;
+    const dueMs = startMs + delayMs + action.atMs;
     while ((world.time.nextAtMs() ?? Number.POSITIVE_INFINITY) <= dueMs) {
       await world.step();
       if (isOver()) return;
@@ -191,7 +192,11 @@ const performAll = async (
     world.time.nowMs = Math.max(world.time.nowMs, dueMs);
     done.push(action);
     if (action.kind === "heal") await heal(world);
-    else if (perform(world, action)) world.say(describe(action));
+    else if (action.kind === "incident") {
+      await beginIncident(world);
+      // The actions of an incident keep their distances, however long the sites have needed to catch up.
+      delayMs += world.time.nowMs - dueMs;
+    } else if (perform(world, action)) world.say(describe(action));
     await world.settle();
     if (isOver()) return;
   }

@@ -3,6 +3,8 @@ import type { SiteOptions } from "@concordat/replica";
 /** Returns the area that the site with this node index has at first. */
 export const areaOfSite = (site: number): string => `site-${site}`;
 
+const EMPTY_AREA = "x.concordat/retired";
+
 /** The current rights of each site, as its operator has decided them, and everything that it was allowed before. */
 export class SiteRights {
   readonly #current = new Map<number, SiteOptions>();
@@ -22,7 +24,19 @@ export class SiteRights {
 
   /** Lets a site read `all` and `area`, in place of its present areas. */
   grant(site: number, area: string, mayWrite: boolean): void {
-    const [reads, writes] = [["all", area], mayWrite ? [area] : []];
+    this.#set(site, ["all", area], mayWrite ? [area] : []);
+  }
+
+  /** Gives a site the rights that `members retire` gives it: it reads an empty area, and writes nothing. */
+  retire(site: number): void {
+    this.#set(site, [EMPTY_AREA], []);
+  }
+
+  isRetired(site: number): boolean {
+    return this.of(site).reads.includes(EMPTY_AREA);
+  }
+
+  #set(site: number, reads: readonly string[], writes: readonly string[]): void {
     const was = [...new Set([...(this.#current.get(site)?.was ?? []), ...writes])];
     this.#current.set(site, { reads, writes, was, ...(this.limitsMoves && { gives: ["site-*"] }) });
     this.#everRead.set(site, new Set([...(this.#everRead.get(site) ?? []), ...reads]));

@@ -129,7 +129,7 @@ const passFutureStamps = async (world: World): Promise<void> => {
  * is needed if several nodes have such changes, because none of them may then correct the timestamps.
  */
 const allowStampsAhead = (world: World): void => {
-  if (!world.nodes.some(({ isStampedAhead }) => isStampedAhead)) return;
+  if (world.isUnattended || !world.nodes.some(({ isStampedAhead }) => isStampedAhead)) return;
   world.say("an operator configures all nodes to accept changes with future timestamps");
   world.count("skew-raised");
   world.clockSkewMaxMs = SKEW_RAISED_MS;
@@ -178,6 +178,7 @@ const NEEDS_REFRESH: ReadonlySet<PartnerStatus["state"]> = new Set([
  */
 const actAsOperator = async (world: World): Promise<void> => {
   for (const node of world.nodes) {
+    if (world.isUnattended && world.isSite(node.index)) continue;
     const { replica } = node;
     const asked = replica
       ?.status()

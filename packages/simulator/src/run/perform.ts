@@ -1,6 +1,6 @@
 import type { SimulatedNode } from "../node/simulated-node.js";
 import type { ActionKind, ActionOf } from "../schedule/action.js";
-import { clone, fillDisk, restore, rollBack } from "./actions/disks.js";
+import { clone, fillDisk, rebuild, restore, rollBack } from "./actions/disks.js";
 import { follow, leaveFeed } from "./actions/followers.js";
 import { importExport, importList, undoRandomImport } from "./actions/imports.js";
 import { addPartner, duplicate, partition, removePartner, renew, slow } from "./actions/links.js";
@@ -101,6 +101,9 @@ const ACTIONS: { readonly [Kind in ActionKind["kind"]]: Perform<Kind> } = {
   renew,
   schema: changeSchema,
   "site-rights": changeRights,
+  "site-retired": changeRights,
+  rebuild,
+  incident: () => false,
   "pull-now": (_, { replica }) => replica?.pullNow(),
   purge: (world, node) => watched(world, node, "purge", ({ replica }) => replica?.purge()),
   heal: () => false,

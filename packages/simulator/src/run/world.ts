@@ -66,6 +66,8 @@ export class World {
   /** The application that follows each node's change feed, if any. */
   readonly followers = new Map<SimulatedNode, FeedFollower>();
   hasBooted = false;
+  /** Whether an incident has begun, after which the sites must recover without an operator. */
+  isUnattended = false;
   /** Callbacks for each start of a node's process. */
   readonly onStarted = new Map<SimulatedNode, () => void>();
   steps = 0;
@@ -102,9 +104,10 @@ export class World {
   /** Whether this run may lose acknowledged writes together with the only disk that has them. */
   get mayLoseWrites(): boolean {
     const { counts, history, plan } = this;
-    return (
-      history.hasForks || counts.has("refreshed-by-operator") || LOSING.some((kind) => (plan.faults[kind] ?? 0) > 0)
-    );
+    const hasLosingFaults = LOSING.some((kind) => (plan.faults[kind] ?? 0) > 0);
+    // Corrected timestamps count as a fork, but must lose nothing during an incident.
+    const hasForks = history.hasForks && plan.incident === undefined;
+    return hasForks || hasLosingFaults || counts.has("refreshed-by-operator") || counts.has("rebuild");
   }
 
   /** Makes the counter ledger start again from the surviving disks at the end of this step. */

@@ -3,6 +3,7 @@ import type { SeededRandom } from "../seeded-random.js";
 import type { Action, ActionKind, ActionOf } from "./action.js";
 import { drawAct } from "./draw-acts.js";
 import { type ActKind, ALL_ACTS, ALL_KINDS, type FaultKind, type TroubleKind } from "./fault-profile.js";
+import { drawIncidentActions } from "./incidents.js";
 import { isPurging, type Plan } from "./plan.js";
 
 /**
@@ -45,9 +46,10 @@ const isAct = (kind: FaultKind | undefined): kind is ActKind => ALL_ACTS.some((a
 /**
  * Yields the final actions of a run whose plan includes a restore or a discarding refresh. First, all nodes converge.
  * Then one node writes, replicates some of the writes, and is restored or refreshed. No later write can then hide a
- * bug.
+ * bug. A run with an incident ends with the actions of that incident instead.
  */
 export function* drawLastActions(plan: Plan, atMs: number, random: SeededRandom): Generator<Action> {
+  if (plan.incident) return yield* drawIncidentActions(plan, plan.incident, atMs, random);
   const kinds = (["refresh-discarding", "restore"] as const).filter((kind) => plan.faults[kind] > 0);
   const loss = kinds.length === 0 ? undefined : drawFault(random.pick(kinds), plan, random);
   if (loss === undefined || !isOfLoss(loss)) return;

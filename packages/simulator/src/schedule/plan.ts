@@ -20,6 +20,8 @@ export interface Plan {
   readonly sites?: readonly number[];
   /** Set together with `sites`. */
   readonly siteFeatures?: SiteFeatures;
+  /** The incident with which a run with sites ends, if it has one. */
+  readonly incident?: SiteIncident;
   /** Whether each node refreshes automatically, by node index. */
   readonly automaticRefresh: readonly boolean[];
   readonly changelogMaxAgeMs: number;
@@ -49,6 +51,13 @@ export interface SiteFeatures {
   readonly limitsMoves: boolean;
   /** Whether operators change the areas of sites. */
   readonly changesRights: boolean;
+}
+
+/** A fault on a site or on one of its full nodes, and the events that happen while the fault lasts. */
+export interface SiteIncident {
+  readonly fault: "clock-ahead" | "clock-behind" | "disk-full";
+  readonly at: "site" | "hub";
+  readonly events: readonly ("new-areas" | "retirement" | "hub-switch" | "rebuild")[];
 }
 
 export interface PlanOptions {

@@ -1,5 +1,6 @@
 import type { SeededRandom } from "../seeded-random.js";
 import { ALL_ACTS, type FaultKind, probabilitiesOf } from "./fault-profile.js";
+import { drawIncident } from "./incidents.js";
 import type { Plan } from "./plan.js";
 import type { Edge } from "./topology.js";
 
@@ -12,7 +13,10 @@ const ACT_PROBABILITY = 0.02;
 /** The fault classes that may lose changes. Half of the runs with sites exclude them, and must keep every write. */
 export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back", "disk-cloned", "backup-restored"] as const;
 
-/** Returns `plan` with one to three full nodes in a mesh, and two or three sites that each call up to two of them. */
+/**
+ * Returns `plan` with one to three full nodes in a mesh, and two or three sites that each call up to two of them. A run
+ * that cannot lose changes ends with an incident.
+ */
 export const withSites = (plan: Plan, random: SeededRandom): Plan => {
   const fullNodes = Array.from({ length: random.between(1, 3) }, (_, index) => index);
   const sites = Array.from({ length: random.between(2, 3) }, (_, index) => fullNodes.length + index);
@@ -29,18 +33,22 @@ export const withSites = (plan: Plan, random: SeededRandom): Plan => {
   });
   const nodes = fullNodes.length + sites.length;
   const { entryBytesMax: _, ...others } = plan;
+  const siteFeatures = {
+    belongs: random.pick(["none", "one-version", "all-versions", "all-versions"] as const),
+    cascades: random.chance(0.3),
+    limitsMoves: random.chance(0.3),
+    changesRights: random.chance(0.4),
+  };
+  const incident = LOSING.every((kind) => !faults[kind]) ? drawIncident(fullNodes.length, random) : undefined;
+  const incidentChangesRights = incident?.events.some((one) => one === "new-areas" || one === "retirement") === true;
   return {
     ...others,
     nodes,
     edges,
     faults,
     sites,
-    siteFeatures: {
-      belongs: random.pick(["none", "one-version", "all-versions", "all-versions"] as const),
-      cascades: random.chance(0.3),
-      limitsMoves: random.chance(0.3),
-      changesRights: random.chance(0.4),
-    },
+    siteFeatures: { ...siteFeatures, changesRights: siteFeatures.changesRights || incidentChangesRights },
+    ...(incident && { incident }),
     callers: sites,
     automaticRefresh: Array.from({ length: nodes }, () => true),
     supplyOnly: undefined,

@@ -21,12 +21,17 @@ import { restart, watched } from "./nodes.js";
 /** The longest time until a full node hears of new rights. */
 const RIGHTS_DELAY_MS_MAX = 5_000;
 
-/** Gives a site the area of any site, and sometimes takes away its right to write. */
-export const changeRights = (world: World, site: SimulatedNode, { seed }: ActionOf<"site-rights">): boolean => {
+/** Retires a site, or gives it the area of any site and sometimes takes away its right to write. */
+export const changeRights = (
+  world: World,
+  site: SimulatedNode,
+  { kind, seed }: ActionOf<"site-rights" | "site-retired">,
+): boolean => {
   const rights = world.siteWrites?.rights;
   if (rights === undefined || !world.isSite(site.index)) return false;
   const random = SeededRandom.of(seed);
-  rights.grant(site.index, areaOfSite(random.pick(rights.sites)), random.chance(0.85));
+  if (kind === "site-retired") rights.retire(site.index);
+  else rights.grant(site.index, areaOfSite(random.pick(rights.sites)), random.chance(0.85));
   world.count("rights-changed");
   for (const node of members(world))
     world.time.after(random.between(0, RIGHTS_DELAY_MS_MAX), () => {
