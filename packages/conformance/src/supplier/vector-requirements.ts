@@ -39,7 +39,7 @@ const compare = async (asking: Asking, ranges: readonly Item[]) => {
   }
 };
 
-const seenOf = (row: Uint8Array): number => Number(new DataView(row.buffer).getBigUint64(16));
+const seenOf = (row: Uint8Array): number => Number(new DataView(row.buffer, row.byteOffset).getBigUint64(16));
 
 export const vectorRequirements: readonly Requirement[] = [
   pages(

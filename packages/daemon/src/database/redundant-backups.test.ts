@@ -1,7 +1,7 @@
 import type { ServerUuid } from "@concordat/replica";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type FoundBackup, redundantBackups } from "./redundant-backups.js";
+import { confirmedRedundantBackups, type FoundBackup, redundantBackups } from "./redundant-backups.js";
 import { isBackupDue } from "./scheduled-backups.js";
 
 const DAY_MS = 86_400_000;
@@ -26,6 +26,18 @@ test("deletes the backup with the oldest content, regardless of its timestamp", 
   expect(gone(former, backup(5, { [A]: 5 }), 4)).toEqual(["day 1"]);
   expect(gone(former.slice(1), backup(5, { [A]: 5 }), 3)).toEqual(["day 2"]);
   expect(gone(former.slice(2), backup(5, { [A]: 5 }), 2)).toEqual(["day 400"]);
+});
+
+test("reads a backup whose header has only a digest before deleting it, and keeps it if it is not covered", async () => {
+  const summarized = (day: number): FoundBackup => {
+    const { header, path } = backup(day, {});
+    return { path, header: { ...header, vector: { servers: 200_000 + day, newestMicros: day, digest: "" } } };
+  };
+  const read: string[] = [];
+  const readsAsCovered = async ({ path }: FoundBackup): Promise<boolean> => read.push(path) > 1;
+  const schedule = { keepCount: 3, everyMs: DAY_MS };
+  const selected = await confirmedRedundantBackups([3, 2, 1].map(summarized), summarized(4), schedule, readsAsCovered);
+  expect([read, selected.map(({ path }) => path)]).toEqual([["day 1", "day 2"], ["day 2"]]);
 });
 
 test("a second backup on the same day replaces the first rather than another day's backup", () => {
