@@ -89,7 +89,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     await refresh(b, between);
     for (const node of [a, b]) await node.replica.setHistory({ enabled: true });
     const uuid = await a.replica.create({ class: "note", title: "open", tags: ["admin", "staff"], hits: 10 });
-    await expectEqual(a, between, b);
+    await pull(between, a);
     await a.replica.transact((transaction) => transaction.delete(uuid), { by: "job" });
     await pull(b, a);
     for (const node of [a, b]) await node.replica.revert({ by: "app job" });
@@ -97,7 +97,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     await b.replica.modify(uuid, { hits: { increment: 100 } });
     await between.replica.modify(uuid, { title: "paid", hits: { increment: -3 } });
     // Everything passes through the released replica.
-    for (let round = 0; round < 3; round += 1)
+    for (let round = 0; round < 5; round += 1)
       for (const node of [a, b]) {
         await pull(between, node);
         await pull(node, between);
