@@ -72,6 +72,11 @@ export const addImport = (program: Command): void => {
       collected,
     )
     .option(
+      "--date <column=pattern>",
+      "CSV only: convert the dates of a column to days such as 2026-04-03, as in issued=DD/MM/YYYY. Can be repeated.",
+      collected,
+    )
+    .option(
       "--null <string>",
       "CSV only: read unquoted cells with this content as empty, instead of NULL and \\N. Can be repeated.",
       collected,

@@ -42,6 +42,7 @@ export const explicitCommand = (
     ...valued("--decimal", table?.decimal),
     ...valued("--columns", options.columns?.join()),
     ...valued("--text", options.text),
+    ...valued("--date", options.date),
     ...valued("--null", options.null),
   ];
   return commandText(run("import", file, ...flags));

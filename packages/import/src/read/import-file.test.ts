@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openReplica } from "@concordat/replica";
+import { type Kinds, openReplica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 import { expect, it, onTestFinished } from "vitest";
 import { undoImport } from "../write/undo-import.js";
@@ -35,9 +35,9 @@ it("an application previews, imports, updates and undoes a file without the comm
 });
 
 /** Opens a replica, and returns it with a function that imports a file with the given name and text. */
-const openImporter = async (attributes = {}) => {
+const openImporter = async (attributes = {}, kinds?: Kinds) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
-  const replica = await openReplica({ storage: memoryStorage(), attributes });
+  const replica = await openReplica({ storage: memoryStorage(), ...(kinds ? { kinds } : { attributes }) });
   onTestFinished(async () => {
     await replica.close();
     await rm(directory, { recursive: true });
@@ -69,4 +69,37 @@ it("a JSON file keeps a name that differs only in case, with a warning", async (
   const { warnings } = await importing("people.ndjson", '{"attributes":{"givenname":"Two"}}\n');
   expect(warnings).toEqual([expect.stringMatching(/"givenname".*"givenName"/)]);
   expect((await replica.list()).entries.map(({ attributes }) => attributes)).toContainEqual({ givenname: "Two" });
+});
+
+it.each([
+  [undefined, "03/04/2026", "03/04/2026"],
+  ["issued=DD/MM/YYYY", "03/04/2026", "2026-04-03"],
+  ["Issued=mm/dd/yyyy", "3/4/2026 9:05", "2026-03-04 09:05"],
+  ["issued=DD.MM.YYYY", "2026-04-03", "2026-04-03"],
+  ["issued=YYYYMMDD", "20260403", "2026-04-03"],
+  ["issued=DD/MM/YYYY", "NULL", undefined],
+])("with --date %s, the cell %s is imported as %s", async (pattern, cell, issued) => {
+  const { replica, importing } = await openImporter();
+  await importing("invoices.csv", `name,issued\nfirst,${cell}\n`, { date: pattern ? [pattern] : [] });
+  expect((await replica.list()).entries.map(({ attributes }) => attributes.issued)).toEqual([issued]);
+});
+
+it.each([
+  ["issued=MM/DD/YYYY", "13/04/2026", "not a date of the form"],
+  ["issued=DD/MM/YYYY", "30/02/2026", "not a date of the form"],
+  ["issued=DD/MM/YYYY", "03/04/26", "not a date of the form"],
+  ["issued=DD/MM/YY", "03/04/26", "date pattern"],
+  ["paid=DD/MM/YYYY", "03/04/2026", "does not exist"],
+])("--date %s rejects a file with the cell %s, and imports nothing", async (pattern, cell, message) => {
+  const { replica, importing } = await openImporter();
+  const text = `name,issued\nfirst,01/01/2026\nsecond,${cell}\n`;
+  await expect(importing("invoices.csv", text, { date: [pattern] })).rejects.toThrow(message);
+  expect(await replica.count()).toBe(0);
+});
+
+it("a declared day accepts the timestamps of an SQL export, but does not guess the order of day and month", async () => {
+  const { replica, importing } = await openImporter({}, { order: { name: {}, on: { type: "string", format: "day" } } });
+  await importing("orders.csv", "name,on\nfirst,1996-07-04 00:00:00.000\n", { kind: "order" });
+  await expect(importing("more.csv", "name,on\nnext,03/04/2026\n", { kind: "order" })).rejects.toThrow("must be a day");
+  expect((await replica.list()).entries.map(({ attributes }) => attributes.on)).toEqual(["1996-07-04"]);
 });

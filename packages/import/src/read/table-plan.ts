@@ -1,5 +1,6 @@
 import { type CellType, hasTruths, quoted, readPath } from "./cell.js";
 import { type Column, columnNotes, decimalOf, totalNotes, typeOf } from "./column.js";
+import { dateReader, parseDatePattern } from "./date-pattern.js";
 import { type ImportOptions, type Schema, UnclearFile } from "./import-options.js";
 import type { DecimalSign } from "./local-number.js";
 import { isSameRow, layoutsOf, strangeName, type TableLayout } from "./table-layout.js";
@@ -36,6 +37,8 @@ export interface ColumnPlan extends Omit<Column, "decimal" | "nulls"> {
   /** Whether all of the column's numbers in the sample are integers. */
   readonly isWhole: boolean;
   readonly sample: string;
+  /** The pattern of the column's dates, if the user has asked to convert them. */
+  readonly datePattern?: string;
 }
 
 /**
@@ -57,7 +60,11 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
   const { separator, names, titles, linesAbove } = layout;
   const sample = layout.rows.map(({ record }) => record).filter((record) => !isSameRow(record, names));
   expectNames(layout, sample, options);
-  const isText = new Set<string | undefined>(options.text?.map((wanted) => columnCalled(wanted, names)));
+  const dates = new Map(
+    options.date?.map(parseDatePattern).map(({ column, pattern }) => [columnCalled(column, names, "--date"), pattern]),
+  );
+  const texts = options.text?.map((wanted) => columnCalled(wanted, names)) ?? [];
+  const isText = new Set<string | undefined>([...texts, ...dates.keys()]);
   const decimal =
     options.decimal ?? decimalOf(sample.flatMap((record) => record.filter((_, index) => !isText.has(names[index]))));
   const hasUuids = names.some(isUuidName);
@@ -101,7 +108,9 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
     } as const;
     const type = use === "attribute" ? checkedType({ ...column, decimal, nulls }, cells) : undefined;
     const isWhole = type === "number" && cells.every((cell) => !/[.,]/.test(cell));
-    columns.push({ ...column, type, isWhole });
+    const datePattern = dates.get(name);
+    if (datePattern) expectDates(cells, dateReader(name, datePattern, nulls));
+    columns.push({ ...column, type, isWhole, ...(datePattern && { datePattern }) });
     if (notes.length < NOTES_MAX) notes.push(...columnNotes(name, type, cells));
     if (use === "attribute" && schema[path[0] ?? ""]?.merge === "counter")
       notes.push(`${name} is a counter, and every import adds to it. Import this file on only one node.`);
@@ -115,6 +124,15 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
   const hasShortRows =
     lengths.some((length) => length > 1 && length < names.length) || lengths.every((length) => length === 1);
   return { kind: "table", separator, titles, linesAbove, hasShortRows, columns, decimal, nulls, hasUuids, notes };
+};
+
+/** A pattern with day and month swapped fits many rows, so test the whole sample before any row is imported. */
+const expectDates = (cells: readonly string[], read: (cell: string) => unknown): void => {
+  try {
+    for (const cell of cells) read(cell);
+  } catch (error) {
+    throw error instanceof UnclearFile ? new UnclearFile(`a row ${error.message}`, error.remedy) : error;
+  }
 };
 
 const isUuidName = (name: string): boolean => name.toLowerCase() === "uuid";

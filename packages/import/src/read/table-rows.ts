@@ -4,6 +4,7 @@ import { formatBytes } from "@concordat/system";
 import { type Cell, canonicalCell, quoted, readCell } from "./cell.js";
 import { type Column, cellFault } from "./column.js";
 import { CsvReader } from "./csv-reader.js";
+import { dateReader } from "./date-pattern.js";
 import { CORRECT, UnclearFile } from "./import-options.js";
 import { ENTRY_BYTES_MAX, inLine, NO_UUID, type Row, typedUuid } from "./row.js";
 import { isDrawn, isSameRow } from "./table-layout.js";
@@ -59,7 +60,13 @@ const rowReader = ({ columns, decimal, nulls, hasShortRows }: TablePlan) => {
   const [uuidIndex = -1, markIndex = -1] = ["uuid", "mark"].map((one) => columns.findIndex(({ use }) => use === one));
   // Process parent paths before their nested properties.
   const ofAttributes = columns
-    .map((column, index) => ({ ...column, index, decimal, nulls }))
+    .map((column, index) => ({
+      ...column,
+      index,
+      decimal,
+      nulls,
+      readDate: column.datePattern && dateReader(column.name, column.datePattern, nulls),
+    }))
     .filter(({ use }) => use === "attribute")
     .sort((one, other) => one.path.length - other.path.length);
   return (record: readonly string[], line: number): Row => {
@@ -86,7 +93,7 @@ const rowReader = ({ columns, decimal, nulls, hasShortRows }: TablePlan) => {
       const cell = readCell(text, column);
       const fault = cellFault(column, text, cell);
       if (fault) throw new UnclearFile(`${fault[0]} (column ${quoted(column.name)})`, fault[1]);
-      if (!place(attributes, column.path, valueIn(column, text, cell)))
+      if (!place(attributes, column.path, column.readDate ? column.readDate(text) : valueIn(column, text, cell)))
         throw new UnclearFile(
           `has values in both column ${quoted(column.name)} and its parent column ${quoted(column.path[0] ?? "")}`,
         );

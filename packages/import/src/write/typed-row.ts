@@ -42,6 +42,7 @@ export const typedRow = (
         `${name} is a set. Write its elements in the cell as a JSON array, such as ["a","b"].`,
       );
     const whole = isElement ? [json] : json;
+    if (rules?.format === "day") return storedDays(whole);
     return rules?.type === "date" || rules?.type === "uuid" ? storedTexts(whole, rules.type) : whole;
   });
   return { ...row, attributes };
@@ -61,6 +62,15 @@ const storedTexts = (json: Json, type: "date" | "uuid"): Json => {
   if (typeof json === "string") return storedChange(json, { type }) as string;
   if (isJsonObject(json)) return mapMembers(json, (member) => storedTexts(member, type));
   return Array.isArray(json) ? json.map((element) => storedTexts(element, type)) : json;
+};
+
+/** Matches a day whose year comes first, which is never ambiguous, and the midnight that SQL databases append to it. */
+const UNAMBIGUOUS_DAY = /^(\d{4})[-./](\d\d)[-./](\d\d)(?:[ T]00:00(?::00(?:\.0+)?)?)?$/;
+
+const storedDays = (json: Json): Json => {
+  if (typeof json === "string") return json.replace(UNAMBIGUOUS_DAY, "$1-$2-$3");
+  if (isJsonObject(json)) return mapMembers(json, storedDays);
+  return Array.isArray(json) ? json.map(storedDays) : json;
 };
 
 const ENTRIES_MAX = 10_000;

@@ -1,0 +1,61 @@
+import { DEFAULT_NULLS, quoted, readCell } from "./cell.js";
+import { UnclearFile } from "./import-options.js";
+
+/** How the dates of one column are written. */
+export interface DatePattern {
+  readonly column: string;
+  /** The order of the parts and their separator, such as `DD/MM/YYYY`. */
+  readonly pattern: string;
+}
+
+const PATTERNS = /^(?:DD([-./]?)MM\1YYYY|MM([-./]?)DD\2YYYY|YYYY([-./]?)MM\3DD)$/;
+
+/** Parses a value of the option `--date`. Throws `UnclearFile` if it is malformed. */
+export const parseDatePattern = (option: string): DatePattern => {
+  const at = option.lastIndexOf("=");
+  const pattern = option.slice(at + 1).toUpperCase();
+  if (at > 0 && PATTERNS.test(pattern)) return { column: option.slice(0, at), pattern };
+  throw new UnclearFile(
+    `the option --date ${quoted(option)} is not a column with a date pattern`,
+    "Write it like --date issued=DD/MM/YYYY. The order may also be MM/DD/YYYY or YYYY/MM/DD, and the separator a dot, a hyphen or nothing.",
+  );
+};
+
+/**
+ * Returns a function that converts a cell of the column `name` to an ISO day, or to null if the cell is empty. The
+ * function throws `UnclearFile` for any other cell.
+ */
+export const dateReader = (name: string, pattern: string, nulls = DEFAULT_NULLS): ((cell: string) => string | null) => {
+  const [convert, convertIso] = [dateConverter(pattern), dateConverter("YYYY-MM-DD")];
+  return (cell) => {
+    const { json } = readCell(cell, { isText: true, decimal: undefined, hasTruths: false, nulls });
+    // An export writes ISO days, so an edited export may have both forms.
+    const day = json === null ? null : (convert(String(json)) ?? convertIso(String(json)));
+    if (day !== undefined) return day;
+    throw new UnclearFile(
+      `has ${quoted(cell)}, which is not a date of the form ${pattern} (column ${quoted(name)})`,
+      "Correct the cell, or the pattern in --date.",
+    );
+  };
+};
+
+/**
+ * Returns a function that converts a date to an ISO day, and keeps a time that follows it. The function returns
+ * `undefined` if the text does not fit the pattern, or if the day does not exist.
+ */
+const dateConverter = (pattern: string): ((text: string) => string | undefined) => {
+  const digits = /[-./]/.test(pattern) ? "\\d{1,2}" : "\\d{2}";
+  const parts = pattern
+    .replaceAll(".", "\\.")
+    .replace("YYYY", "(?<year>\\d{4})")
+    .replace("MM", `(?<month>${digits})`)
+    .replace("DD", `(?<day>${digits})`);
+  const expression = new RegExp(`^${parts}(?:[ T](?<hour>[01]?\\d|2[0-3])(?<rest>(?::[0-5]\\d){1,2}))?$`);
+  return (text) => {
+    const { year, month = "", day = "", hour, rest } = expression.exec(text.trim())?.groups ?? {};
+    const iso = `${year}-${month.padStart(2, "0")}-${day.padStart(2, "0")}`;
+    // JavaScript reads 30 February as a day in March.
+    if (year === undefined || new Date(iso).getUTCDate() !== Number(day)) return undefined;
+    return hour === undefined ? iso : `${iso} ${hour.padStart(2, "0")}${rest}`;
+  };
+};
