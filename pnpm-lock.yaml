@@ -126,6 +126,9 @@ importers:
       '@concordat/crdt':
         specifier: workspace:*
         version: link:../../packages/crdt
+      '@concordat/http-api':
+        specifier: workspace:*
+        version: link:../../packages/http-api
       '@concordat/identity':
         specifier: workspace:*
         version: link:../../packages/identity

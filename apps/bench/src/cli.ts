@@ -4,6 +4,7 @@ import { compareVersions } from "./against/compare-versions.js";
 import { checkAgainstBaseline, takeBaseline } from "./check.js";
 import { measureFleet } from "./fleet/measure-fleet.js";
 import { measureGrowth } from "./growth/measure-growth.js";
+import { measureLookup } from "./growth/measure-lookup.js";
 import type { Measurement } from "./report/measurement.js";
 import { tableHead } from "./report/table.js";
 import { compareSites } from "./sites/compare-sites.js";
@@ -85,6 +86,14 @@ bench
   .description("Compare LMDB and PostgreSQL storage. Starts a temporary PostgreSQL server.")
   .action(async () => {
     process.stdout.write(`${await compareStorages()}\n`);
+  });
+
+bench
+  .command("lookup")
+  .description("Measure a lookup by a unique value over HTTP, in databases of different sizes.")
+  .option("--sizes <numbers>", "The numbers of entries.", "1000,1000000")
+  .action(async ({ sizes }: { readonly sizes: string }) => {
+    process.stdout.write(`${await measureLookup(sizes.split(",").map(Number))}\n`);
   });
 
 bench

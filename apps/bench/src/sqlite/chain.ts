@@ -24,6 +24,8 @@ export interface Chain {
   /** Brings the statistics of the query planner up to date, and returns the size on disk in bytes. */
   settle(): number;
   newestOpen(): number | Promise<number>;
+  firstByShopAndTime(): number | Promise<number>;
+  newestOfSupplier(): number | Promise<number>;
   sumOfShop(since: number): number | Promise<number>;
   sumByShop(since?: number): number | Promise<number>;
   countByStatus(): number | Promise<number>;
@@ -42,7 +44,11 @@ export const DAY_MS = 86_400_000;
 
 const PRODUCTS = 1_000;
 const SHOP = "shop-7";
+const SUPPLIER = "supplier-7";
 const WORDS = "gift wrap deliver after noon ring twice leave with neighbour fragile call first back door".split(" ");
+
+/** Each supplier has ten products. */
+const supplierOf = (product: number): string => `supplier-${product % 100}`;
 
 export const placedAtOf = (at: number): number => Date.UTC(2026, 0, 1) + Math.floor((at * DAY_MS) / 30_000);
 
@@ -67,7 +73,7 @@ export const orderMaker = (): ((at: number) => ChainOrder) => {
 };
 
 const kinds = defineKinds({
-  product: { title: { type: "string" } },
+  product: { title: { type: "string" }, supplier: { type: "string", index: true } },
   order: {
     shop: { type: "string", indexWith: ["placedAt", "cents"] },
     number: { type: "string", unique: true },
@@ -81,6 +87,8 @@ const kinds = defineKinds({
 });
 
 const TABLE = `
+  create table products (id text primary key, title text, supplier text);
+  create index bySupplier on products (supplier);
   create table orders (
     id text primary key, shop text, number text unique, product text, status text, placedAt int, quantity int, cents int, note text);
   create index byShop on orders (shop, placedAt, cents);
@@ -118,8 +126,11 @@ export const chainHere = async (): Promise<ReplicatedChain> => {
   const { order } = replica.kinds;
   const products: Uuid[] = [];
   await replica.transact(async (tx) => {
-    for (let at = 0; at < PRODUCTS; at += 1) products.push(await tx.kinds.product.create({ title: `Product ${at}` }));
+    for (let at = 0; at < PRODUCTS; at += 1)
+      products.push(await tx.kinds.product.create({ title: `Product ${at}`, supplier: supplierOf(at) }));
   });
+  const centsOfPage = async (options: Parameters<typeof order.query>[0]): Promise<number> =>
+    sum((await order.query(options)).entries.map(({ attributes }) => attributes.cents ?? 0));
   return {
     add: async (orders) => {
       await replica.transact(async (tx) => {
@@ -130,11 +141,16 @@ export const chainHere = async (): Promise<ReplicatedChain> => {
     settle: () => bytesIn(directory),
     refreshedBytes: () => bytesOfCopy(replica, async () => undefined),
     compactedBytes: () => bytesOfCopy(replica, (copy) => copy.compact()),
-    newestOpen: async () => {
-      const where = { shop: SHOP, status: "open" };
-      const { entries } = await order.query({ where, orderBy: "placedAt", reverse: true, limit: 20 });
-      return sum(entries.map(({ attributes }) => attributes.cents ?? 0));
-    },
+    newestOpen: () =>
+      centsOfPage({ where: { shop: SHOP, status: "open" }, orderBy: "placedAt", reverse: true, limit: 20 }),
+    firstByShopAndTime: () => centsOfPage({ orderBy: ["shop", "placedAt"], limit: 20 }),
+    newestOfSupplier: () =>
+      centsOfPage({
+        where: { product: { where: { supplier: SUPPLIER } } },
+        orderBy: "placedAt",
+        reverse: true,
+        limit: 20,
+      }),
     sumOfShop: (since) => order.sum("cents", { where: { shop: SHOP, placedAt: { gte: new Date(since) } } }),
     sumByShop: async (since) => {
       const where = since === undefined ? {} : { placedAt: { gte: new Date(since) } };
@@ -152,6 +168,10 @@ export const chainInSqlite = (folder: string): Chain => {
   const database = openSqlite(folder, directory);
   database.exec(TABLE);
   const products = Array.from({ length: PRODUCTS }, () => crypto.randomUUID());
+  const insertProduct = database.prepare("insert into products values (?, ?, ?)");
+  database.transaction(() => {
+    for (const [at, id] of products.entries()) insertProduct.run(id, `Product ${at}`, supplierOf(at));
+  })();
   const insert = database.prepare(
     "insert into orders values (@id, @shop, @number, @product, @status, @placedAt, @quantity, @cents, @note)",
   );
@@ -162,6 +182,9 @@ export const chainInSqlite = (folder: string): Chain => {
   };
   const newest = report(
     "select *, cents as figure from orders where shop = ? and status = 'open' order by placedAt desc limit 20",
+  );
+  const ofSupplier = report(
+    "select orders.*, cents as figure from orders join products on products.id = product where supplier = ? order by placedAt desc limit 20",
   );
   const ofShop = report("select sum(cents) as figure from orders where shop = ? and placedAt >= ?");
   const byShop = report("select shop, sum(cents) as figure from orders group by shop");
@@ -180,6 +203,8 @@ export const chainInSqlite = (folder: string): Chain => {
       return bytesIn(directory);
     },
     newestOpen: () => newest(SHOP),
+    firstByShopAndTime: report("select *, cents as figure from orders order by shop, placedAt limit 20"),
+    newestOfSupplier: () => ofSupplier(SUPPLIER),
     sumOfShop: (since) => ofShop(SHOP, since),
     sumByShop: (since) => (since === undefined ? byShop() : byShopSince(since)),
     countByStatus: report("select status, count(*) as figure from orders group by status"),

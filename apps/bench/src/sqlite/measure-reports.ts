@@ -20,6 +20,8 @@ interface Report {
 
 const REPORTS: readonly Report[] = [
   { what: "A shop's newest 20 open orders", goal: 3, run: (chain) => chain.newestOpen() },
+  { what: "The first 20 orders by shop and time", goal: 5, run: (chain) => chain.firstByShopAndTime() },
+  { what: "The newest 20 orders of a supplier's products", goal: 5, run: (chain) => chain.newestOfSupplier() },
   { what: "A shop's sum over 30 days", goal: 5, run: (chain, now) => chain.sumOfShop(now - 30 * DAY_MS) },
   { what: "Sum by shop for one day", goal: 5, run: (chain, now) => chain.sumByShop(now - DAY_MS) },
   { what: "Sum by shop for all orders", goal: 5, run: (chain) => chain.sumByShop() },
@@ -33,7 +35,7 @@ const ROUND_MS = 100;
 const WARM_UP_MS = 1_000;
 
 /** Returns the CPU time of one call in milliseconds, from as many calls as take `totalMs`. */
-const msPerCall = async (call: () => unknown, totalMs: number): Promise<number> => {
+export const msPerCall = async (call: () => unknown, totalMs: number): Promise<number> => {
   let [calls, ms] = [0, 0];
   for (let batch = 1; ms < totalMs; batch *= 2) {
     ms += await cpuMs(async () => {
