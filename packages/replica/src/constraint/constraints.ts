@@ -55,10 +55,15 @@ export const constraintsOf = (
     [...key, ...indexParts].map(({ stored }) => stored),
   );
   const [unique, reference] = [having("unique"), having("reference")];
-  const counted = ofKinds.filter(({ stored, rules }) => rules.merge === "counter" && !Object.hasOwn(schema, stored));
-  const counters = entryKinds && { entryKinds, names: new Set(counted.map(({ stored }) => stored)) };
+  const storedAs = (...types: readonly unknown[]): Set<string> =>
+    new Set(
+      ofKinds
+        .filter(({ stored, rules }) => types.includes(rules.merge) && !Object.hasOwn(schema, stored))
+        .map(({ stored }) => stored),
+    );
+  const parted = entryKinds && { entryKinds, names: storedAs("set", "map", "counter"), sets: storedAs("set") };
   return {
-    merges: Object.assign(kinds, dates.size > 0 && { dates }, counted.length > 0 && counters && { counters }),
+    merges: Object.assign(kinds, dates.size > 0 && { dates }, parted && parted.names.size > 0 && { ofKinds: parted }),
     indexed: columnsOf("member", "index"),
     ordered: columnsOf("ordered"),
     compound: columnsOf("compound"),

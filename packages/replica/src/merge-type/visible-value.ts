@@ -18,7 +18,7 @@ import { type DefinedKind, isDefinedKind } from "../api/merge-kind.js";
 import { messageOf } from "../api/replica-error.js";
 import type { AttributeSchema } from "../api/schema.js";
 import type { Constraints, DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
-import { isLeft, PARTED_TYPES, statesOf, takesValue, visibleState, visibleType } from "./visible-state.js";
+import { isAlone, isLeft, PARTED_TYPES, statesOf, takesValue, visibleState, visibleType } from "./visible-state.js";
 
 /** Returns the value of an attribute as readers see it, or `undefined` if it is removed, empty or unreadable. */
 export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Value | undefined => {
@@ -93,22 +93,28 @@ export const kindOfEntry = (
 /**
  * Returns the merge type with which untyped readers see the attribute `name` of an entry.
  *
- * The merge types of kinds do not apply to these readers, so the newest change decides. There is one exception. An
- * assignment to a counter may be stored as a plain number, which would hide the increments that are concurrent but
- * older. Such an attribute is read as a counter if the entry's kind declares one.
+ * An attribute that the entry's kind declares as a set or a map is read as one, so that typed and untyped reads agree.
+ * An assignment to a counter may be stored as a plain number, which would hide the increments that are concurrent but
+ * older, so such an attribute is read as a counter. In all other cases the newest change decides, which keeps a value
+ * visible that the kind cannot read.
  */
 export const mergeInEntry = (
   attributes: ReadonlyMap<string, AttributeState>,
   name: string,
   merges: DeclaredMerges,
 ): DeclaredMerge => {
-  const { counters } = merges;
+  const { ofKinds } = merges;
   const declared = merges.get(name);
-  if (declared !== undefined || !counters?.names.has(name)) return declared;
+  if (declared !== undefined || !ofKinds?.names.has(name)) return declared;
   const state = attributes.get(name);
-  if (!state?.counter || !state.register || shownNamed(visibleState(state, undefined))) return undefined;
-  const kind = kindOfEntry(attributes, { entryKinds: counters.entryKinds, merges });
-  if (kind?.byStored.get(name)?.rules.merge !== "counter") return undefined;
+  if (state === undefined || (state.register === undefined && isAlone(state, undefined))) return undefined;
+  if (shownNamed(visibleState(state, undefined))) return undefined;
+  const rules = kindOfEntry(attributes, { entryKinds: ofKinds.entryKinds, merges })?.byStored.get(name)?.rules;
+  if (rules?.merge === "set" || rules?.merge === "map") {
+    const value = visibleValue(state, rules.merge);
+    return value !== undefined && fitsType(value, rules) ? rules.merge : undefined;
+  }
+  if (rules?.merge !== "counter" || !state.counter || !state.register) return undefined;
   const parts = statesOf(state);
   const hidesIncrements = isLeft(parts, "counter") && visibleType(parts, undefined) === "register";
   const plain = parts.plain[0]?.value;

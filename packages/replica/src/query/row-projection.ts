@@ -41,6 +41,8 @@ export const rowProjection = (
       const { name, attribute } = wanted[at] as (typeof wanted)[number];
       const column = columns[at] as number;
       const start = found.values[column] as number;
+      // A plain value is converted to a set when it is read.
+      if (start > 0 && attribute?.rules.merge === "set") return undefined;
       const value = start === 0 ? attribute?.default : readValue(whole.subarray(start, found.ends[column]));
       if (value === undefined ? attribute?.absent !== undefined : attribute && !fitsType(value, attribute.rules))
         return undefined;

@@ -138,7 +138,10 @@ export async function* visitEntries(database: Database, clock: Clock, visitor: E
  * declares as a set, map or counter.
  */
 const visibleAsStored = (merges: DeclaredMerges): ((row: Uint8Array) => boolean) => {
-  const merged = new PlainValues([...merges].filter(([, kind]) => typeof kind === "string").map(([name]) => name));
+  const merged = new PlainValues([
+    ...[...merges].filter(([, kind]) => typeof kind === "string").map(([name]) => name),
+    ...(merges.ofKinds?.sets ?? []),
+  ]);
   return (row) =>
     merged.names.length === 0 ||
     (merged.find(row, RECORD_OFFSET, row.length) && merged.values.every((value) => value === 0));

@@ -5,8 +5,9 @@
  */
 
 import type { Uuid, Value } from "@concordat/crdt";
+import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type AttributeChange, defineMergeKind, type Schema } from "../index.js";
+import { type AttributeChange, connect, defineMergeKind, openReplica, type Schema } from "../index.js";
 import { closeAll, expectConverged, heal, type TestNode, topology } from "../testing/test-topology.js";
 import { conflictsOf, expectSameViews, only, shown } from "../testing/views.js";
 
@@ -421,4 +422,31 @@ test.each([
   await a.replica.modify(uuid, { [name]: change });
   expect(await everywhere(uuid, name)).toEqual(value);
   expect((await conflictsOf(a)).flatMap(({ losers }) => losers.map((one) => one.value))).toEqual(lost);
+});
+
+test.each([
+  ["set", "tea", { add: ["green"] }, ["tea", "black", "tea"], ["tea", "black", "green"]],
+  ["map", { a: 1 }, { set: { b: 2 } }, { a: 3 }, { a: 3, b: 2 }],
+] as const)("typed and untyped reads agree once a kind declares a %s", async (merge, first, change, later, merged) => {
+  const old = await openReplica({ storage: memoryStorage() });
+  const upgraded = await openReplica({ storage: memoryStorage(), kinds: { product: { labels: { merge } } } });
+  const pull = async (): Promise<void> => {
+    const link = connect(old, upgraded);
+    await upgraded.waitFor(old.token());
+    link.disconnect();
+  };
+  const uuid = await old.create({ kind: "product", labels: first });
+  const read = async (): Promise<unknown> => {
+    const labels = (await upgraded.kinds.product.get(uuid))?.attributes.labels;
+    expect((await upgraded.get(uuid))?.attributes.labels).toEqual(labels);
+    expect((await upgraded.kinds.product.first())?.attributes.labels).toEqual(labels);
+    return labels;
+  };
+  await pull();
+  expect(await read()).toEqual(merge === "set" ? [first] : first);
+  await upgraded.kinds.product.modify(uuid, { labels: change as never });
+  await old.modify(uuid, { labels: later });
+  await pull();
+  expect(await read()).toEqual(merged);
+  await Promise.all([old.close(), upgraded.close()]);
 });

@@ -67,6 +67,8 @@ class PlainEntryView implements PlainEntrySink {
     this.#hash.kind("register");
     this.#hash.change(changeId);
     if (!sortsAsBytes || typeof this.merges.get(text) === "string") this.#isSimple = false;
+    if (this.merges.ofKinds?.sets.has(text) && (this.of === undefined || attribute?.rules.merge === "set"))
+      this.#isSimple = false;
   }
 
   #other(name: string, value: Value): void {
