@@ -1,4 +1,5 @@
 import type { EntryJson } from "@concordat/json";
+import { connect } from "@concordat/replica";
 import { describe, expect, it } from "vitest";
 import { listPage } from "../entry/list-page.js";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
@@ -198,4 +199,61 @@ it.each([
   }
   for (const query of ["missing=last", "sort=rank&missing=first"])
     expect((await api.send("GET", `/v1/entries?${query}`)).status).toBe(400);
+});
+
+it.each([
+  ["", "AQAAAAAAAEAAgAAAAAAAAAA", [1, 2, 3]],
+  ["kind=task", "AAAAAAAAAABAAIAAAAAAAAAA", [1, 2, 3]],
+  ["kind=task&sort=-rank", "Y60gwAAAAAAAAACAAAAAAAAAAEAAgAAAAAAAAAA", [2]],
+  ["sort=rank", "TCwgv_AAAAAAAACAACAAAAAAAEAAgAAAAAAAAAA", [0]],
+  ["kind=task&sort=-rank&missing=last", ".", [1, 3]],
+  ["sort=rank&missing=last", ".", [1, 3]],
+  ["kind=task&sort=-rank&missing=last", ".AAAQAAAAAABAAIAAAAAAAAAA", [3]],
+  ["sort=-rank&missing=last", ".ASAAAAAAAEAAgAAAAAAAAAA", [3]],
+])("the listing ?%s continues from the cursor %s of version 0.5.0", async (query, cursor, expected) => {
+  const api = await openApi({ kinds: { task: { rank: { type: "integer", ordered: true } } } });
+  for (const [at, rank] of [2, undefined, 1, undefined].entries())
+    await api.send("PUT", `/v1/entries/${at}0000000-0000-4000-8000-000000000000`, {
+      attributes: { kind: "task", rank, at },
+    });
+  const { entries } = await list(api, { ...Object.fromEntries(new URLSearchParams(query)), cursor });
+  expect(entries.map(({ attributes }) => attributes.at)).toEqual(expected);
+});
+
+it("finds a value of the wrong type through an index, without searching the other invalid entries", async () => {
+  const kinds = {
+    task: { rank: { type: "integer", ordered: true }, title: { type: "string", required: true } },
+  } as const;
+  const api = await openApi({ kinds });
+  const old = await openApi();
+  connect(old.replica, api.replica);
+  const ranksAfter = async (...written: readonly number[]): Promise<unknown[]> => {
+    for (const rank of written) await old.replica.create({ kind: "task", rank });
+    await api.replica.waitFor(old.replica.token());
+    const { entries, searched } = await list(api, { kind: "task", filter: "rank gt 1 and rank lt 3" });
+    expect(searched).toBe(entries.length);
+    return entries.map(({ attributes }) => attributes.rank).sort();
+  };
+  expect(await ranksAfter(1, 1.5, 2, 7, 8, 9)).toEqual([1.5, 2]);
+  expect(await ranksAfter(2.5, 10)).toEqual([1.5, 2, 2.5]);
+});
+
+it("exports the entries that match a condition through a reference, and rejects an invalid one at once", async () => {
+  const api = await openApi({ kinds: { customer: { town: {} }, order: { buyer: { reference: "customer" } } } });
+  for (const town of ["Bern", "Basel"])
+    await api.create({ kind: "order", buyer: (await api.create({ kind: "customer", town })).uuid, note: town });
+  const exported = (filter: string) => api.send("GET", `/v1/export?${new URLSearchParams({ filter })}`);
+  expect(await (await exported('buyer[town eq "Bern"]')).json()).toMatchObject({ attributes: { note: "Bern" } });
+  expect(await problemOf(await exported("note[town pr]"))).toMatchObject({ code: "invalid_parameter" });
+});
+
+it("sorts a wide range by UUID without losing entries, and ends a page early if nearly nothing matches", async () => {
+  const api = await openApi({ attributes: { number: { ordered: true } } });
+  await fill(api, 21_000);
+  const found = async (parameters: Readonly<Record<string, string>>) => {
+    const pages = await listAll(api, parameters);
+    return [pages.length, pages.flatMap(({ entries }) => entries.map(({ attributes }) => attributes.number))];
+  };
+  expect((await found({ filter: "number ge 16800", limit: "10000" }))[1]).toHaveLength(4_200);
+  expect(await found({ filter: "not (number lt 20999)", orderBy: "number,odd" })).toEqual([2, [20_999]]);
 });
