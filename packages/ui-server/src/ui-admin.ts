@@ -19,6 +19,7 @@ const ADMIN: readonly (readonly ["GET" | "POST" | "DELETE", string])[] = [
   ["POST", "/members/rename"],
   ["POST", "/members/retire"],
   ["POST", "/members/set"],
+  ["GET", "/areas"],
   ["GET", "/backups"],
   ["POST", "/backups"],
   ["GET", "/tokens"],

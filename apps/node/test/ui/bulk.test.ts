@@ -64,10 +64,10 @@ describe.runIf(hasChromium)("lists of more than one page", () => {
     expect(await barriersOnAnyScreen(page)).toEqual([]);
     await tabAndEnter(page.getByRole("button", { name: "Apply filter" }));
     await page.getByRole("list", { name: "Active filters" }).getByText("price is greater than 80").waitFor();
-    await page.getByText("with more on the next page").waitFor();
+    await page.getByText("50 of 220 matches").waitFor();
 
     await page.getByLabel("Select all rows").press("Space");
-    await tabAndEnter(page.getByRole("button", { name: "Select all matches" }), "Shift+Tab");
+    await tabAndEnter(page.getByRole("button", { name: "Select all 220 matches" }), "Shift+Tab");
     await page.getByText("All 220 matches selected").waitFor();
     await tabAndEnter(page.getByRole("button", { name: "Edit", exact: true }));
     for (const key of ["p", "Tab", "9", "9"]) await page.keyboard.press(key);

@@ -101,8 +101,6 @@ describe.runIf(hasChromium)("everyday tasks using only the keyboard", () => {
     await tabTo("link", /^product/, "Shift+Tab");
     await press("Enter");
     await page.getByRole("rowheader", { name: "Keemun" }).waitFor();
-    await tabTo("link", "name");
-    await press("Enter");
     await page.locator('th[aria-sort="ascending"]').waitFor();
     await tabTo("link", "Keemun");
     await press("ArrowRight", "Enter");

@@ -113,7 +113,7 @@ describe.runIf(hasChromium)("the sections of the web UI", () => {
     await click("Invite a node…");
     await dialog.getByRole("textbox", { name: "Name" }).fill("thun");
     await dialog.getByText("More options").click();
-    await gives.fill("none");
+    await dialog.getByRole("button", { name: "Add the area north" }).click();
     await dialog.getByLabel("Report as overdue after").selectOption("1 day");
     await dialog.getByRole("checkbox", { name: /^Require approval/ }).check();
     await click("Create invitation");
@@ -124,11 +124,14 @@ describe.runIf(hasChromium)("the sections of the web UI", () => {
     await click("Approve… thun");
     await click("Approve");
     expect(await joined).toMatchObject({ exitCode: 0 });
-    expect(await member()).toMatchObject({ site: { gives: [] }, contact: { expectEverySeconds: 86_400 } });
+    expect(await member()).toMatchObject({
+      site: { reads: expect.arrayContaining(["north"]), gives: [] },
+      contact: { expectEverySeconds: 86_400 },
+    });
 
     await showNode(page, shop);
     await click("Change areas…");
-    await gives.fill("");
+    await gives.fill("*");
     await click("Change areas");
     await page.getByRole("region", { name: "Site settings" }).getByText("Any area").waitFor();
     await click("Set overdue time…");

@@ -1,6 +1,6 @@
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { databaseFeed } from "../daemon/change-feed.js";
-import type { Daemon } from "../daemon/daemon.js";
+import { type Daemon, reportingWrites } from "../daemon/daemon.js";
 import { httpData } from "../daemon/data-api.js";
 import { useActs } from "../daemon/use-acts.js";
 import { useDecisions } from "../daemon/use-decisions.js";
@@ -17,11 +17,13 @@ import { DataPage } from "./data/data-page.js";
 import { ShellContext } from "./shell-context.js";
 import { Sidebar } from "./sidebar.js";
 
-export const App = ({ daemon }: { readonly daemon: Daemon }) => {
-  const [view, askAgain] = useView(daemon);
-  const refresh = useRefresh(daemon, askAgain);
+export const App = ({ daemon: client }: { readonly daemon: Daemon }) => {
   // This state is kept at the root, so that the user can still undo an edit after visiting another section.
   const acts = useActs(httpData, databaseFeed);
+  // Ctrl+Z cannot undo a change to the cluster, and must not undo an earlier edit in its place.
+  const daemon = useMemo(() => reportingWrites(client, acts.dismiss), [client]);
+  const [view, askAgain] = useView(daemon);
+  const refresh = useRefresh(daemon, askAgain);
   const decisions = useDecisions(httpData, databaseFeed);
   const { overview, connection } = view;
   const can = overview && capabilitiesIn(overview);

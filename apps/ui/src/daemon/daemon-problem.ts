@@ -12,6 +12,10 @@ export class DaemonProblem extends Error {
   }
 }
 
+/** Returns whether a write was rejected because someone else has changed or deleted an entry since it was read. */
+export const isOutdated = (error: unknown): boolean =>
+  error instanceof DaemonProblem && [404, 410, 412].includes(error.status ?? 0);
+
 /**
  * Converts a problem+json response into an error. If the body has no problem details, the message gives the HTTP
  * status.

@@ -1,5 +1,6 @@
 import type { Overview, ReloadAnswer } from "@concordat/cli";
 import type {
+  AreasAnswer,
   BackupsAnswer,
   CreatedTokenAnswer,
   InviteAnswer,
@@ -25,7 +26,7 @@ export type MemberAct = "approve" | "promote" | "remove" | "retire";
  * of its signal.
  */
 export interface Daemon {
-  overview(signal: AbortSignal): Promise<Overview>;
+  overview(signal?: AbortSignal): Promise<Overview>;
   reload(options: { readonly dryRun: boolean }): Promise<ReloadAnswer>;
   renewCertificate(): Promise<RenewalAnswer>;
   pause(origin: string): Promise<void>;
@@ -34,13 +35,15 @@ export interface Daemon {
   revokeInvitation(id: string): Promise<void>;
   changeMember(act: MemberAct, name: string): Promise<void>;
   renameMember(name: string, origin: string): Promise<void>;
+  /** Lists the areas that entries or sites have. The node reads all entries to do so. */
+  areas(signal: AbortSignal): Promise<AreasAnswer>;
   changeAreas(name: string, change: AreaChange): Promise<void>;
   /** Sets how often a site is expected to connect. With 0, the site may stay offline indefinitely. */
   expectEvery(name: string, expectEveryMs: number): Promise<void>;
   backups(signal: AbortSignal): Promise<BackupsAnswer>;
   /** Makes a backup in the node's backup directory. */
   backUp(): Promise<BackupsAnswer>;
-  tokens(signal: AbortSignal): Promise<TokensAnswer>;
+  tokens(signal?: AbortSignal): Promise<TokensAnswer>;
   createToken(request: TokenRequest): Promise<CreatedTokenAnswer>;
   revokeToken(token: TokenJson): Promise<RevokedTokenAnswer>;
   /** Checks the rules against the existing entries, and applies them unless `isDry` is true. */
@@ -50,7 +53,7 @@ export interface Daemon {
 }
 
 export const httpDaemon: Daemon = {
-  overview: (signal) => json("api/overview", { signal }),
+  overview: (signal) => json("api/overview", signal ? { signal } : {}),
   reload: ({ dryRun }) => json(`api/reload?dry-run=${dryRun}`, post()),
   renewCertificate: () => json("api/v1/admin/renew-certificate", post({ now: false })),
   pause: async (origin) => {
@@ -69,6 +72,7 @@ export const httpDaemon: Daemon = {
   renameMember: async (name, origin) => {
     await json("api/v1/admin/members/rename", post({ name, origin }));
   },
+  areas: (signal) => json("api/v1/admin/areas", { signal }),
   changeAreas: async (name, change) => {
     await json("api/v1/admin/members/areas", post({ name, ...change }));
   },
@@ -77,7 +81,7 @@ export const httpDaemon: Daemon = {
   },
   backups: (signal) => json("api/v1/admin/backups", { signal }),
   backUp: () => json("api/v1/admin/backups", post()),
-  tokens: (signal) => json("api/v1/admin/tokens", { signal }),
+  tokens: (signal) => json("api/v1/admin/tokens", signal ? { signal } : {}),
   createToken: (request) => json("api/v1/admin/tokens", post(request)),
   revokeToken: ({ name, everywhere }) =>
     json(`api/v1/admin/tokens/${encodeURIComponent(name)}${everywhere ? "?everywhere=true" : ""}`, {
@@ -88,6 +92,34 @@ export const httpDaemon: Daemon = {
     const { body } = await answer("api/v1/admin/refresh", { ...post(request), signal });
     if (body) for await (const line of jsonLines<RefreshLine>(body)) onLine(line);
   },
+};
+
+/** Returns a client that calls `onWrite` after each request that has changed the cluster or its settings. */
+export const reportingWrites = (daemon: Daemon, onWrite: () => void): Daemon => {
+  const reporting =
+    <Args extends readonly unknown[], Answer>(send: (...args: Args) => Promise<Answer>) =>
+    async (...args: Args): Promise<Answer> => {
+      const answer = await send(...args);
+      onWrite();
+      return answer;
+    };
+  return {
+    ...daemon,
+    reload: (options) => (options.dryRun ? daemon.reload : reporting(daemon.reload))(options),
+    changeRules: (request, isDry) => (isDry ? daemon.changeRules : reporting(daemon.changeRules))(request, isDry),
+    renewCertificate: reporting(daemon.renewCertificate),
+    pause: reporting(daemon.pause),
+    resume: reporting(daemon.resume),
+    invite: reporting(daemon.invite),
+    revokeInvitation: reporting(daemon.revokeInvitation),
+    changeMember: reporting(daemon.changeMember),
+    renameMember: reporting(daemon.renameMember),
+    changeAreas: reporting(daemon.changeAreas),
+    expectEvery: reporting(daemon.expectEvery),
+    createToken: reporting(daemon.createToken),
+    revokeToken: reporting(daemon.revokeToken),
+    refresh: reporting(daemon.refresh),
+  };
 };
 
 /** Returns the URL of a file in the node's backup directory. Without a name, the URL streams a new backup. */

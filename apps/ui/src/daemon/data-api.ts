@@ -1,4 +1,5 @@
 import type {
+  ConflictJson,
   ConflictPageJson,
   DeletedPageJson,
   EntryJson,
@@ -10,10 +11,7 @@ import type {
 import type { RevertFilter } from "../model/data/transaction-text.js";
 import { answer, json, post } from "./request.js";
 
-/**
- * An entry with its version (ETag). A write sends the version so that it cannot overwrite changes that the user has not
- * seen.
- */
+/** An entry with its version (ETag). */
 export interface ReadEntry {
   readonly entry: EntryJson;
   readonly version: string;
@@ -25,6 +23,10 @@ export interface ListQuery {
   readonly filter?: string | undefined;
   /** The name of an attribute. A leading minus sign sorts in descending order. Entries without it come last. */
   readonly sort?: string | undefined;
+  /** An order in the syntax for metadata, instead of `sort`. Daemons up to version 0.5.0 reject it. */
+  readonly orderBy?: string | undefined;
+  /** Whether to count all matches. Daemons up to version 0.5.0 reject it. */
+  readonly total?: boolean;
   readonly cursor?: string | undefined;
   readonly limit: number;
 }
@@ -33,6 +35,7 @@ export interface EntryPage {
   readonly entries: readonly EntryJson[];
   readonly next?: string;
   readonly searched?: number;
+  readonly total?: number;
 }
 
 export interface HistoryQuery {
@@ -47,13 +50,15 @@ export interface HistoryQuery {
 export interface DataApi {
   schema(signal: AbortSignal): Promise<SchemaJson>;
   kinds(cursor: string | undefined, signal: AbortSignal): Promise<KindPageJson>;
-  list(query: ListQuery, signal: AbortSignal): Promise<EntryPage>;
+  list(query: ListQuery, signal?: AbortSignal): Promise<EntryPage>;
   /** Fetches entries by UUID. Entries that do not exist are omitted. */
   entries(uuids: readonly string[], signal?: AbortSignal): Promise<EntryPage>;
   entry(uuid: string, signal?: AbortSignal): Promise<ReadEntry>;
   /** Fetches the first 1,000 conflicts. */
   conflicts(signal: AbortSignal): Promise<ConflictPageJson>;
   conflictsOf(uuid: string, signal: AbortSignal): Promise<ConflictPageJson>;
+  /** Fetches the conflict with this ID, or the first 1,000 conflicts with this cause. */
+  conflictsNamed(id: string, isCause: boolean): Promise<readonly ConflictJson[]>;
   /** Applies the operations atomically. Resolves to the ID of the transaction, if the history has recorded it. */
   transact(operations: readonly object[]): Promise<string | undefined>;
   /** Resolves a conflict, or all conflicts of a cause. Resolves to the same ID as `transact`. */
@@ -69,9 +74,12 @@ export interface DataApi {
 export const httpData: DataApi = {
   schema: (signal) => json("api/v1/schema", { signal }),
   kinds: (cursor, signal) => json(`api/v1/kinds${queryOf({ cursor })}`, { signal }),
-  list: ({ limit, ...query }, signal) => {
+  list: ({ limit, total, ...query }, signal) => {
     const read = (missing?: string): Promise<EntryPage> =>
-      json(`api/v1/entries${queryOf({ ...query, missing, limit: `${limit}` })}`, { signal });
+      json(
+        `api/v1/entries${queryOf({ ...query, missing, total: total ? "true" : undefined, limit: `${limit}` })}`,
+        signal ? { signal } : {},
+      );
     if (query.sort === undefined) return read();
     // A daemon of version 0.4.0 rejects the parameter, and omits the entries without a value.
     return read("last").catch((error: unknown) => (Object(error).status === 400 ? read() : Promise.reject(error)));
@@ -87,7 +95,16 @@ export const httpData: DataApi = {
   entry: (uuid, signal) => readEntry(pathOf(uuid), signal ? { signal } : {}),
   conflicts: (signal) => json("api/v1/conflicts?limit=1000", { signal }),
   conflictsOf: (uuid, signal) => json(`api/v1/conflicts${queryOf({ uuid })}`, { signal }),
-  transact: (operations) => write("api/v1/transactions", { operations }),
+  conflictsNamed: async (id, isCause) =>
+    isCause
+      ? (await json<ConflictPageJson>(`api/v1/conflicts${queryOf({ cause: id, limit: "1000" })}`, {})).conflicts
+      : [await json<ConflictJson>(`api/v1/conflicts/${encodeURIComponent(id)}`, {})],
+  transact: (operations) =>
+    write("api/v1/transactions", { operations }).catch((error: Error) => {
+      // Daemons up to version 0.5.0 reject this condition. The caller has compared the values a moment ago.
+      if (Object(error).status !== 422 || !error.message.includes("ifValues")) throw error;
+      return write("api/v1/transactions", { operations: operations.map((one) => ({ ...one, ifValues: undefined })) });
+    }),
   resolve: (id, resolution) => write(`api/v1/conflicts/${encodeURIComponent(id)}/resolve`, resolution),
   history: ({ limit, ...query }, signal) =>
     json(`api/v1/history${queryOf({ ...query, limit: `${limit}`, entries: "1" })}`, { signal }),

@@ -12,8 +12,8 @@ export interface Upload {
 /** The size limit of the server. */
 export const UPLOAD_BYTES_MAX = 64 * 1024 * 1024;
 
-export const planImport = (upload: Upload, choices: ImportChoices, signal: AbortSignal): Promise<UploadReport> =>
-  send(upload, [...choices, ["dry-run", "true"]], signal);
+export const planImport = (upload: Upload, choices: ImportChoices, signal?: AbortSignal): Promise<UploadReport> =>
+  send(upload, [...choices, ["dry-run", "true"]], signal ?? null);
 
 export const runImport = (upload: Upload, choices: ImportChoices): Promise<UploadReport> => send(upload, choices, null);
 

@@ -4,8 +4,9 @@ import { type EntryChange, reversed } from "../model/data/entry-change.js";
 import { formatEntries } from "../model/quantity.js";
 import { withStop } from "../model/sentence.js";
 import type { ChangeFeed } from "./change-feed.js";
-import { DaemonProblem } from "./daemon-problem.js";
+import { DaemonProblem, isOutdated } from "./daemon-problem.js";
 import type { DataApi } from "./data-api.js";
+import { undoImport } from "./import-api.js";
 
 /**
  * The user's writes and their undo history. Writes and undos run one at a time, in the order in which they were
@@ -16,12 +17,17 @@ export interface Acts {
   readonly last: DoneAct | undefined;
   /** A message that describes the result of the last undo. */
   readonly note: string | undefined;
-  /** Runs a write. The write resolves to `undefined` if it cannot be undone. */
+  /** Runs a write. The write resolves to `undefined` if it cannot be undone, which clears the undo history. */
   perform(write: () => Promise<DoneAct | undefined>): Promise<void>;
   /** Undoes the last action. Resolves to that action, or to `undefined` if nothing was undone. */
   undo(): Promise<DoneAct | undefined>;
+  /** Clears the undo history. */
   dismiss(): void;
+  /** Calls `listener` with the changes of each write and each undo, until the returned function is called. */
+  listen(listener: OnWritten): () => void;
 }
+
+type OnWritten = (changes: readonly EntryChange[]) => void;
 
 let queue: Promise<unknown> = Promise.resolve();
 
@@ -34,20 +40,22 @@ const enqueue = <T>(work: () => Promise<T>): Promise<T> => {
 /** The key in the tab's session storage. It includes the path, because another node may use the same port later. */
 const STORED = `undo ${location.pathname}`;
 
-/** A larger action is not announced entry by entry, and is not watched for changes by others. */
+/** A larger action is not announced entry by entry. */
 const TOLD_MAX = 200;
 
 const CHANGED = "someone else has changed the data in the meantime";
 
 /**
  * Tracks the user's actions for undo. An action that the history has recorded is undone by a revert, even after a
- * reload. Any other action is dropped if someone else overwrites it.
+ * reload. If someone else overwrites any other action, the undo history is cleared.
  */
 export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
   const [acts, setActs] = useState<DoneActs>(() => JSON.parse(sessionStorage.getItem(STORED) ?? "[]"));
   const [note, setNote] = useState<string | undefined>();
   const last = acts.at(-1);
   const newest = useRef(acts);
+  const listeners = useRef(new Set<OnWritten>()).current;
+  const failedWrites = useRef(0);
   const keep = (kept: DoneActs): void => {
     newest.current = kept;
     setActs(kept);
@@ -55,7 +63,7 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
   };
   const forget = (act: DoneAct): void => keep(newest.current.filter((one) => one !== act));
   useEffect(() => {
-    if (last?.undoing.kind !== "write-back" || last.changes.length > TOLD_MAX) return;
+    if (last?.undoing.kind !== "write-back" || last.changes.length > 1) return;
     const { holds } = last.undoing;
     return feed.listen(async (changed, own) => {
       const change = last.changes.find(({ uuid }) => uuid === changed);
@@ -65,16 +73,17 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
       const before = queue;
       const read = await api.entries([change.uuid]).catch(() => undefined);
       if (read === undefined || queue !== before || newest.current.at(-1) !== last) return;
-      if (!holds(change, read.entries[0])) forget(last);
+      if (!holds(change, read.entries[0])) keep([]);
     });
   }, [api, feed, last]);
   const tell = (changes: readonly EntryChange[]): void => {
+    for (const listener of listeners) listener(changes);
     if (changes.length === 0 || changes.length > TOLD_MAX) feed.tell(undefined);
     else for (const change of changes) feed.tell(change.uuid, change);
   };
   const remember = (act: DoneAct | undefined): void => {
     setNote(undefined);
-    if (act) keep(withAct(newest.current, act));
+    keep(withAct(newest.current, act));
     tell(act?.changes ?? []);
   };
   const perform = async (write: () => Promise<DoneAct | undefined>): Promise<void> => {
@@ -82,12 +91,16 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
       remember(await write());
     } catch (error) {
       if (error instanceof PartlyDone) remember(error.act);
+      else failedWrites.current += 1;
+      // A write that got no clear answer may have been applied.
+      if (error instanceof DaemonProblem && (error.status ?? 500) >= 500) keep([]);
       throw error;
     }
   };
   /** Returns the number of entries that were left alone. */
   const takeBack = async ({ undoing }: DoneAct): Promise<number> => {
-    if (undoing.kind === "write-back") return undoing.write().then(() => 0);
+    if (undoing.kind === "write-back") return undoing.write();
+    if (undoing.kind === "import") return (await undoImport(undoing.id)).left;
     const { returned, changed, deleted, skipped, skippedEntries } = await api.revert(undoing, { isPlan: false });
     if (skipped === 0 || returned + changed + deleted > 0) return skipped;
     const [first] = skippedEntries;
@@ -95,9 +108,10 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
       cause: SPENT,
     });
   };
-  const undo = async (): Promise<DoneAct | undefined> => {
+  const undo = async (failedBefore: number): Promise<DoneAct | undefined> => {
     const last = newest.current.at(-1);
-    if (last === undefined) return undefined;
+    // If a write has failed since the user asked for the undo, the user meant that write and not the one before it.
+    if (last === undefined || failedWrites.current > failedBefore) return undefined;
     try {
       const left = await takeBack(last);
       forget(last);
@@ -109,7 +123,7 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
       const status = error instanceof DaemonProblem ? error.status : undefined;
       const { message, cause } = error as Error;
       setNote(`Could not undo: ${withStop(status === 412 ? CHANGED : message)}`);
-      if (status === 412 || status === 404 || cause === SPENT) forget(last);
+      if (isOutdated(error) || cause === SPENT) forget(last);
       return undefined;
     }
   };
@@ -117,7 +131,17 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
     setNote(undefined);
     keep([]);
   };
-  return { last, note, perform: (write) => enqueue(() => perform(write)), undo: () => enqueue(undo), dismiss };
+  return {
+    last,
+    note,
+    perform: (write) => enqueue(() => perform(write)),
+    undo: () => enqueue(undo.bind(undefined, failedWrites.current)),
+    dismiss,
+    listen: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+  };
 };
 
 /** The cause of a failed undo that another attempt would not repair. */

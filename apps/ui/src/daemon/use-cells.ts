@@ -1,8 +1,8 @@
 import type { AttributeRulesJson, EntryJson } from "@concordat/http-api/json";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { exampleIn, shortened } from "../model/data/columns.js";
 import { withValue } from "../model/data/entry-change.js";
-import { type Field, fieldOf, readForm } from "../model/data/field.js";
+import { type Field, fieldOf, readForm, rebasedField } from "../model/data/field.js";
 import { isEqual, ownValue, shownValue } from "../model/data/value.js";
 import { DaemonProblem } from "./daemon-problem.js";
 import type { DataApi } from "./data-api.js";
@@ -20,6 +20,8 @@ export interface CellDraft {
   readonly saving?: EntryJson;
   /** The reason why the value could not be saved. */
   readonly problem?: string | undefined;
+  /** Whether saving would overwrite someone else's change, which only the Enter key confirms. */
+  readonly overwrites?: boolean;
 }
 
 export interface Cells {
@@ -28,8 +30,17 @@ export interface Cells {
   readonly open: string | undefined;
   readonly begin: (entry: EntryJson, name: string, rules: AttributeRulesJson | undefined) => void;
   readonly type: (entry: EntryJson, name: string, text: string) => void;
-  /** Closes the cell and saves its input. Invalid input is kept as a draft. */
-  readonly leave: (entry: EntryJson, name: string) => void;
+  /**
+   * Closes the cell and saves its input. Rejected input is kept as a draft.
+   *
+   * @param isConfirmed whether the user has pressed Enter
+   */
+  readonly leave: (entry: EntryJson, name: string, isConfirmed?: boolean) => void;
+  /**
+   * Returns the key of the cell that was rejected last, once for each rejection, so that the cell can be focused.
+   * Returns `undefined` while the open cell has input, because whatever the user types next belongs there.
+   */
+  readonly takeRejected: () => string | undefined;
   readonly cancel: (entry: EntryJson, name: string) => void;
 }
 
@@ -70,12 +81,17 @@ export const useCells = (
     else all.set(key, draft);
     setDrafts(all.size === 0 ? undefined : all);
   };
+  const rejected = useRef<string[]>([]);
+  const reject = (key: string, draft: CellDraft): void => {
+    rejected.current = [...rejected.current.filter((other) => other !== key), key];
+    set(key, draft);
+  };
   const close = (key: string): void => setOpened((now) => (now?.key === key ? undefined : now));
   const save = async (key: string, name: string, draft: CellDraft): Promise<void> => {
     const { base, field } = draft;
     const isRemoved = field.text === "" && (field.type !== "text" || name === areaAttribute);
     const read = readForm(isRemoved ? [] : [field], base.attributes);
-    if (read.kind === "wrong") return set(key, { ...draft, problem: read.problems.get(name) });
+    if (read.kind === "wrong") return reject(key, { ...draft, problem: read.problems.get(name) });
     const attributes = withValue(base.attributes, name, ownValue(read.attributes, name));
     if (isEqual(attributes, base.attributes) && !base.hidden?.includes(name)) return set(key, undefined);
     const sent = { ...draft, saving: { ...base, attributes }, problem: undefined };
@@ -92,7 +108,15 @@ export const useCells = (
       const problem = latest
         ? `Someone else has just ${shown}. Press Enter to overwrite their change, or Escape to keep it.`
         : `Not saved: ${error instanceof Error ? error.message : String(error)}`;
-      set(key, { base: latest?.entry ?? base, field: at(key)?.field ?? field, isTyped: true, problem });
+      const typed = at(key)?.field ?? field;
+      const kept = latest ? rebasedField(typed, ownValue(base.attributes, name), theirs) : typed;
+      reject(key, {
+        base: latest?.entry ?? base,
+        field: kept,
+        isTyped: true,
+        problem,
+        overwrites: latest !== undefined,
+      });
     }
   };
   /** Returns the draft to display. A cell can be reopened while its previous value is still being saved. */
@@ -112,13 +136,19 @@ export const useCells = (
     type: (entry, name, text) => {
       const key = keyOf(entry, name);
       const draft = draftAt(key);
-      if (draft) set(key, { ...draft, isTyped: true, problem: undefined, field: { ...draft.field, text } });
+      if (draft)
+        set(key, { ...draft, isTyped: true, problem: undefined, overwrites: false, field: { ...draft.field, text } });
     },
-    leave: (entry, name) => {
+    leave: (entry, name, isConfirmed = false) => {
       const key = keyOf(entry, name);
       close(key);
       const draft = at(key);
-      if (draft && !draft.saving) void save(key, name, draft);
+      if (draft?.overwrites && !isConfirmed) reject(key, { ...draft });
+      else if (draft && !draft.saving) void save(key, name, { ...draft, overwrites: false });
+    },
+    takeRejected: () => {
+      rejected.current = rejected.current.filter((key) => at(key)?.problem !== undefined);
+      return opened && draftAt(opened.key)?.isTyped ? undefined : rejected.current.pop();
     },
     cancel: (entry, name) => {
       close(keyOf(entry, name));

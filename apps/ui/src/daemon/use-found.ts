@@ -4,7 +4,8 @@ import { labelNameOf, labelOf } from "../model/data/columns.js";
 import { conditionFor } from "../model/data/conditions.js";
 import { UUID } from "../model/data/value.js";
 import type { DataApi, ListQuery } from "./data-api.js";
-import { BEGINNING, searchedPages, type TableReading } from "./use-table.js";
+import { searchedPages } from "./searched-pages.js";
+import { BEGINNING, type TableReading } from "./use-table.js";
 
 /** The debounce delay. People usually type the next character within this time. */
 const TYPING_MS = 150;

@@ -1,12 +1,13 @@
 import type { EntryJson, Json, SchemaJson } from "@concordat/http-api/json";
 import { useEffect, useState } from "preact/hooks";
 import { kindIn } from "../model/data/columns.js";
+import type { ChangedEntry } from "../model/data/entry-change.js";
 import { pathText } from "../model/data/filter-completion.js";
 import { ownValue } from "../model/data/value.js";
 import type { ChangeFeed } from "./change-feed.js";
 import type { DataApi } from "./data-api.js";
 import { keepReading } from "./keep-reading.js";
-import { searchedPages } from "./use-table.js";
+import { searchedPages } from "./searched-pages.js";
 
 /**
  * Referenced entries by UUID. The value is `undefined` if the entry does not exist. A UUID that is not in the map has
@@ -30,6 +31,35 @@ export const useTargets = (api: DataApi, uuids: readonly string[], moment: strin
     return () => stopped.abort();
   }, [api, wanted, moment]);
   return targets;
+};
+
+/** The values by which entries are named, by UUID. */
+export type NamedEntries = ReadonlyMap<string, ChangedEntry | undefined>;
+
+/** The name of a deleted entry takes one request, so only this many are looked up. */
+const DELETED_NAMED_MAX = 50;
+
+/** Loads entries like `useTargets`, and takes the last values of deleted entries from the history. */
+export const useNamedEntries = (api: DataApi, uuids: readonly string[], moment: string): NamedEntries => {
+  const targets = useTargets(api, uuids, moment);
+  const [deleted, setDeleted] = useState<NamedEntries>(new Map());
+  const missing = [...targets].flatMap(([uuid, entry]) => (entry || deleted.has(uuid) ? [] : uuid));
+  useEffect(() => {
+    const stopped = new AbortController();
+    const read = async (uuid: string) => {
+      const { transactions } = await api.history({ entry: uuid, limit: 1 }, stopped.signal);
+      const change = transactions[0]?.entries[0];
+      return [uuid, change?.action === "deleted" ? { uuid, attributes: change.before } : undefined] as const;
+    };
+    const wanted = missing.slice(0, Math.max(0, DELETED_NAMED_MAX - deleted.size));
+    if (wanted.length > 0)
+      void Promise.all(wanted.map(read)).then(
+        (found) => setDeleted((before) => new Map([...before, ...found])),
+        () => undefined,
+      );
+    return () => stopped.abort();
+  }, [api, missing.join()]);
+  return new Map([...targets].map(([uuid, entry]) => [uuid, entry ?? deleted.get(uuid)]));
 };
 
 export interface ReferredMatch {
@@ -126,36 +156,31 @@ const referenceAttributes = ({ attributes, kinds = {} }: SchemaJson): readonly R
   ];
 };
 
-/** Counts the other entries that refer to any of the given entries. Returns `undefined` until the count is complete. */
-export const useReferrerCount = (api: DataApi, schema: SchemaJson, uuids: readonly string[]): number | undefined => {
-  const [count, setCount] = useState<number | undefined>();
-  const asked = uuids.join(" ");
-  useEffect(() => {
-    const stopped = new AbortController();
-    const targets = new Set<unknown>(uuids);
-    // For many entries, one pass over all references is cheaper than a query for each entry.
-    const tests = uuids.length > QUERIED_MAX ? ["pr"] : uuids.map((uuid) => `eq ${JSON.stringify(uuid)}`);
-    const read = async (): Promise<void> => {
-      const referrers = new Set<string>();
-      for (const { attribute, kind } of referenceAttributes(schema))
-        for (const test of tests) {
-          let cursor: string | undefined;
-          do {
-            const filter = `${pathText(attribute)} ${test}`;
-            const { entries, next } = await api.list({ kind, filter, cursor, limit: COUNTED_AT_ONCE }, stopped.signal);
-            for (const { uuid, attributes } of entries) {
-              const values: readonly unknown[] = [ownValue(attributes, attribute)].flat();
-              if (!targets.has(uuid) && values.some((value) => targets.has(value))) referrers.add(uuid);
-            }
-            cursor = next;
-          } while (cursor !== undefined);
+/** Counts the other entries that refer to any of the given entries. */
+export const countReferrers = async (
+  api: DataApi,
+  schema: SchemaJson,
+  uuids: readonly string[],
+  signal?: AbortSignal,
+): Promise<number> => {
+  const targets = new Set<unknown>(uuids);
+  // For many entries, one pass over all references is cheaper than a query for each entry.
+  const tests = uuids.length > QUERIED_MAX ? ["pr"] : uuids.map((uuid) => `eq ${JSON.stringify(uuid)}`);
+  const referrers = new Set<string>();
+  for (const { attribute, kind } of referenceAttributes(schema))
+    for (const test of tests) {
+      let cursor: string | undefined;
+      do {
+        const filter = `${pathText(attribute)} ${test}`;
+        const { entries, next } = await api.list({ kind, filter, cursor, limit: COUNTED_AT_ONCE }, signal);
+        for (const { uuid, attributes } of entries) {
+          const values: readonly unknown[] = [ownValue(attributes, attribute)].flat();
+          if (!targets.has(uuid) && values.some((value) => targets.has(value))) referrers.add(uuid);
         }
-      setCount(referrers.size);
-    };
-    void read().catch(() => undefined);
-    return () => stopped.abort();
-  }, [api, schema, asked]);
-  return count;
+        cursor = next;
+      } while (cursor !== undefined);
+    }
+  return referrers.size;
 };
 
 const QUERIED_MAX = 50;

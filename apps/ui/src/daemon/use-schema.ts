@@ -1,30 +1,31 @@
+import type { RuleJson } from "@concordat/daemon";
 import type { SchemaJson } from "@concordat/http-api/json";
-import { useEffect, useState } from "preact/hooks";
-import type { ChangeFeed } from "./change-feed.js";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { inDeclaredOrder } from "../model/data/columns.js";
 import type { DataApi } from "./data-api.js";
+import { startPolling } from "./poll.js";
 
-const NO_SCHEMA: SchemaJson = { attributes: {} };
+const NO_SCHEMA = JSON.stringify({ attributes: {} } satisfies SchemaJson);
+
+/** The schema is polled, because the change feed reports only changes to entries. */
+const INTERVAL_MS = 2_000;
 
 /**
- * Returns the schema, or `undefined` until it has loaded. The schema is fetched again whenever the change feed
- * reconnects or resets, because a configuration reload can change it.
+ * Returns the schema, or `undefined` until it has loaded. The result is the same object until the schema changes.
+ *
+ * @param rules the shared schema of a daemon, which knows when each attribute was declared
  */
-export const useSchema = (api: DataApi, feed: ChangeFeed): SchemaJson | undefined => {
-  const [schema, setSchema] = useState<SchemaJson | undefined>();
+export const useSchema = (api: DataApi, rules: readonly RuleJson[] = []): SchemaJson | undefined => {
+  const [text, setText] = useState<string | undefined>();
+  const declarations = rules.map(({ name, statedAt }) => `${name} ${statedAt}`).join();
   useEffect(() => {
     const stopped = new AbortController();
     const read = async (): Promise<void> => {
-      const read = await api.schema(stopped.signal).catch(() => undefined);
-      if (!stopped.signal.aborted) setSchema((before) => read ?? before ?? NO_SCHEMA);
+      const answer = await api.schema(stopped.signal).then(JSON.stringify, () => undefined);
+      if (!stopped.signal.aborted) setText((before) => answer ?? before ?? NO_SCHEMA);
     };
-    void read();
-    const end = feed.listen((uuid) => {
-      if (uuid === undefined) void read();
-    });
-    return () => {
-      stopped.abort();
-      end();
-    };
-  }, [api, feed]);
-  return schema;
+    startPolling(() => INTERVAL_MS, read, stopped.signal);
+    return () => stopped.abort();
+  }, [api, declarations]);
+  return useMemo(() => (text === undefined ? text : inDeclaredOrder(JSON.parse(text), rules)), [text, declarations]);
 };

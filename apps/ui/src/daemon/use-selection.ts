@@ -1,11 +1,16 @@
 import type { EntryJson } from "@concordat/http-api/json";
 import { useEffect, useState } from "preact/hooks";
-import type { DataApi, ListQuery } from "./data-api.js";
-import { searchedPages } from "./use-table.js";
+import { type EntryChange, withChange } from "../model/data/entry-change.js";
+import type { SelectedFrom } from "./conditional-write.js";
+import type { DataApi } from "./data-api.js";
+import { searchedPages } from "./searched-pages.js";
+import type { Acts } from "./use-acts.js";
 
 /** The entries that bulk actions apply to: the ticked rows of the page, or all matches of the list. */
 export interface Selection {
+  /** The entries as they were when the user selected them, with the user's own changes since then. */
   readonly entries: readonly EntryJson[];
+  readonly list: SelectedFrom;
   /** The UUIDs of the selected rows of the page. */
   readonly ticked: ReadonlySet<string>;
   /** Whether the selection covers all matches. `finding` means that they are still being read. */
@@ -17,13 +22,14 @@ export interface Selection {
 }
 
 type State = Pick<Selection, "scope"> & {
-  readonly list: string;
-  readonly uuids: ReadonlySet<string>;
-  readonly matches?: readonly EntryJson[];
+  readonly key: string;
+  readonly selected: ReadonlyMap<string, EntryJson>;
   readonly problem?: string;
 };
 
 const NO_LIMIT = Number.POSITIVE_INFINITY;
+
+const byUuid = (entries: readonly EntryJson[]): State["selected"] => new Map(entries.map((one) => [one.uuid, one]));
 
 /**
  * Manages the selection in a list. "All matches" means the entries that matched when the user asked for them, so that
@@ -31,36 +37,56 @@ const NO_LIMIT = Number.POSITIVE_INFINITY;
  */
 export const useSelection = (
   api: DataApi,
-  { kind, search, filter }: Pick<ListQuery, "kind" | "search" | "filter">,
+  acts: Acts,
+  { kind, search, filter }: SelectedFrom,
   rows: readonly EntryJson[],
 ): Selection => {
-  const list = JSON.stringify([kind, search, filter]);
-  const none: State = { list, scope: "page", uuids: new Set() };
+  const list = { kind, search, filter };
+  const key = JSON.stringify(list);
+  const none: State = { key, scope: "page", selected: new Map() };
   const [kept, setState] = useState(none);
-  useEffect(() => setState(none), [list]);
-  const { scope, uuids, matches, problem } = kept.list === list ? kept : none;
+  const [found, setFound] = useState<readonly EntryJson[]>([]);
+  useEffect(() => setState(none), [key]);
+  useEffect(() => acts.listen((changes) => setState((state) => withOwnChanges(state, changes))), []);
+  const { scope, selected, problem } = kept.key === key ? kept : none;
   useEffect(() => {
     if (scope !== "finding") return;
     const stopped = new AbortController();
     const find = async (): Promise<void> => {
-      for await (const page of searchedPages(api, { kind, search, filter, limit: NO_LIMIT }, stopped.signal)) {
+      for await (const page of searchedPages(api, { ...list, limit: NO_LIMIT }, stopped.signal)) {
         if (stopped.signal.aborted) return;
-        const found = page.isReading ? uuids : new Set(page.rows.map(({ uuid }) => uuid));
-        setState({ list, scope: page.isReading ? "finding" : "matches", uuids: found, matches: page.rows });
+        setFound(page.isReading ? page.rows : []);
+        if (!page.isReading) setState({ key, scope: "matches", selected: byUuid(page.rows) });
       }
     };
     void find().catch((error: Error) => {
-      if (!stopped.signal.aborted) setState({ ...none, uuids, problem: error.message });
+      if (!stopped.signal.aborted) setState({ ...none, selected, problem: error.message });
     });
     return () => stopped.abort();
-  }, [api, list, scope]);
-  const shown = rows.filter(({ uuid }) => uuids.has(uuid));
+  }, [api, key, scope]);
+  const shown = rows.flatMap(({ uuid }) => selected.get(uuid) ?? []);
   return {
-    entries: matches ?? shown,
+    entries: scope === "page" ? shown : scope === "finding" ? found : [...selected.values()],
+    list,
     ticked: new Set(shown.map(({ uuid }) => uuid)),
     scope,
     problem,
-    tick: (ticked) => setState({ ...none, uuids: ticked }),
-    selectMatches: () => setState({ list, scope: "finding", uuids, matches: [] }),
+    tick: (uuids) => {
+      const ticked = rows.filter(({ uuid }) => uuids.has(uuid)).map((row) => selected.get(row.uuid) ?? row);
+      setState({ ...none, selected: byUuid(ticked) });
+    },
+    selectMatches: () => {
+      setFound([]);
+      setState({ key, scope: "finding", selected });
+    },
   };
+};
+
+const withOwnChanges = (state: State, changes: readonly EntryChange[]): State => {
+  const selected = new Map(state.selected);
+  for (const change of changes) {
+    const entry = selected.get(change.uuid);
+    if (entry) selected.set(entry.uuid, withChange(entry, change));
+  }
+  return { ...state, selected };
 };

@@ -5,19 +5,14 @@ import { marksBetween, type RowMark } from "../model/data/row-marks.js";
 import type { ChangeFeed } from "./change-feed.js";
 import type { DataApi, ListQuery } from "./data-api.js";
 import { keepReading } from "./keep-reading.js";
+import { type SearchedPage, searchedPages } from "./searched-pages.js";
 
 /** A recent change to a row, with its time and the server that made it. */
 export interface TableMark extends RowMark {
   readonly written: { readonly at: string; readonly server: string } | undefined;
 }
 
-export interface TableReading {
-  readonly rows: readonly EntryJson[];
-  /** The cursor of the next page. */
-  readonly next: string | undefined;
-  /** The number of entries that have been checked against the filter. */
-  readonly searched: number;
-  readonly isReading: boolean;
+export interface TableReading extends SearchedPage {
   readonly problem: string | undefined;
   readonly marks: ReadonlyMap<string, TableMark>;
 }
@@ -44,7 +39,7 @@ const ASKED_MAX = 20;
  */
 export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | undefined): TableReading => {
   const [reading, setReading] = useState(BEGINNING);
-  const { kind, search, filter, sort, cursor, limit = 0 } = query ?? {};
+  const { kind, search, filter, sort, orderBy, cursor, limit = 0 } = query ?? {};
   const isKnown = query !== undefined;
   useEffect(() => {
     setReading(BEGINNING);
@@ -59,7 +54,7 @@ export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | unde
       own = [];
       try {
         let last = BEGINNING;
-        for await (const page of searchedPages(api, { kind, search, filter, sort, cursor, limit }, signal)) {
+        for await (const page of searchedPages(api, { kind, search, filter, sort, orderBy, cursor, limit }, signal)) {
           last = { ...BEGINNING, ...page };
           if (rows === undefined) setReading(last);
         }
@@ -89,30 +84,9 @@ export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | unde
     };
     const pauses = search === undefined ? undefined : SEARCH_PAUSES;
     return keepReading(feed, { leastMs: RELOADED_EVERY_MS, pauses, isAffected }, read);
-  }, [api, feed, isKnown, kind, search, filter, sort, cursor, limit]);
+  }, [api, feed, isKnown, kind, search, filter, sort, orderBy, cursor, limit]);
   return reading;
 };
-
-const REQUEST_ENTRIES_MAX = 5_000;
-
-/** Fetches entries until the page is full or no entries are left, and yields the results so far after each request. */
-export async function* searchedPages(
-  api: DataApi,
-  { limit, cursor, ...query }: ListQuery,
-  signal: AbortSignal,
-): AsyncGenerator<Pick<TableReading, "rows" | "next" | "searched" | "isReading">> {
-  const rows = new Map<string, EntryJson>();
-  let next = cursor;
-  let searched = 0;
-  do {
-    const wanted = Math.min(limit - rows.size, REQUEST_ENTRIES_MAX);
-    const page = await api.list({ ...query, limit: wanted, cursor: next }, signal);
-    for (const entry of page.entries) rows.set(entry.uuid, entry);
-    searched += page.searched ?? 0;
-    next = page.next;
-    yield { rows: [...rows.values()], next, searched, isReading: next !== undefined && rows.size < limit };
-  } while (next !== undefined && rows.size < limit);
-}
 
 /** Adds the time and the server of the most recent change to each changed row. */
 const withWriters = async (

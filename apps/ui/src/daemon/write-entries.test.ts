@@ -8,14 +8,18 @@ const entries = Array.from({ length: 25_000 }, (_, at) => ({ uuid: `u${at}`, att
 /** Creates a writer whose node rejects the transactions with the given numbers, and records the sizes of the others. */
 const writerWith = (isRecorded: boolean, ...rejected: readonly number[]) => {
   const sizes: number[] = [];
+  const stored = new Map(entries.map((entry) => [entry.uuid, entry]));
   let asked = 0;
-  const transact: DataApi["transact"] = async ({ length }) => {
+  const transact: DataApi["transact"] = async (operations) => {
     asked += 1;
     if (rejected.includes(asked)) throw new Error("The disk is full.");
-    sizes.push(length);
+    sizes.push(operations.length);
+    for (const { uuid, attributes } of operations as typeof entries) stored.set(uuid, { uuid, attributes });
     return isRecorded ? `t${asked}` : undefined;
   };
-  const writer = new EntryWriter({ transact } as DataApi, { attributes: {} }, { suffix: "", isProgram: false });
+  const read = async (uuids: readonly string[]) => ({ entries: uuids.map((uuid) => stored.get(uuid)) });
+  const api = { transact, entries: read } as unknown as DataApi;
+  const writer = new EntryWriter(api, { attributes: {} }, { suffix: "", isProgram: false });
   return { sizes, changeAll: () => writer.changeAll(entries.map((entry) => [entry, { price: 2 }])) };
 };
 

@@ -1,18 +1,12 @@
 import type { EntryJson, JsonObject, SchemaJson } from "@concordat/http-api/json";
-import { batchesOf } from "../model/data/batches.js";
+import { overwrittenBy, type SkippedChange, skippedText } from "../model/data/changed-since.js";
 import { kindIn, labelOf, rulesOf, schemaFor } from "../model/data/columns.js";
 import { type DataAct, dataCommand } from "../model/data/data-command.js";
 import { type DoneAct, PartlyDone, type WriteBack } from "../model/data/done-acts.js";
-import {
-  type ChangedEntry,
-  changedNames,
-  type EntryChange,
-  holds,
-  operationOf,
-  reversed,
-} from "../model/data/entry-change.js";
+import { type ChangedEntry, changedNames, type EntryChange, reversed } from "../model/data/entry-change.js";
 import { mergePatchBetween } from "../model/data/merge-patch.js";
 import { formatCount, formatEntries } from "../model/quantity.js";
+import { type SelectedFrom, writeIfUnchanged } from "./conditional-write.js";
 import { DaemonProblem } from "./daemon-problem.js";
 import type { DataApi } from "./data-api.js";
 
@@ -58,55 +52,46 @@ export class EntryWriter {
     return this.changeAll([[entry, attributes]]);
   }
 
-  changeAll(entries: readonly (readonly [ChangedEntry, JsonObject])[]): Promise<DoneAct> {
+  /** @param list the list from which the entries were selected. An entry that has left it is not changed. */
+  changeAll(entries: readonly (readonly [ChangedEntry, JsonObject])[], list?: SelectedFrom): Promise<DoneAct> {
     const changes = entries.map(([before, attributes]) => ({ uuid: before.uuid, before, after: { attributes } }));
     const names = [...new Set(changes.flatMap(changedNames))].join(", ");
     const [[{ uuid, attributes: before }, values] = [{ uuid: "", attributes: {} }, {}]] = entries;
     const patch = { act: "patch", uuid, attributes: mergePatchBetween(before, values), values } as const;
-    return this.#write(changes, `Changed ${names} of`, patch);
+    return this.#write(changes, `Changed ${names} of`, patch, list);
   }
 
-  async delete(entries: readonly Pick<EntryJson, "uuid">[]): Promise<DoneAct> {
-    const uuids = entries.map(({ uuid }) => uuid);
-    // A version takes one request per entry, so a larger deletion relies on having read its entries a moment ago.
-    const read = uuids.length > VERSIONS_MAX ? [] : await Promise.all(uuids.map((uuid) => this.#api.entry(uuid)));
-    const versions = new Map(read.map(({ entry, version }) => [entry.uuid, version]));
-    const current = read.length > 0 ? read.map(({ entry }) => entry) : (await this.#api.entries(uuids)).entries;
-    const changes = current.map((entry) => ({ uuid: entry.uuid, before: entry, after: undefined }));
-    if (changes.length === 0) throw new Error("The entries have already been deleted.");
-    return this.#write(changes, "Deleted", { act: "delete", uuid: changes[0]?.uuid ?? "" }, versions);
+  /** Deletes the entries that still have exactly these values. */
+  delete(entries: readonly ChangedEntry[], list?: SelectedFrom): Promise<DoneAct> {
+    const changes = entries.map((entry) => ({ uuid: entry.uuid, before: entry, after: undefined }));
+    return this.#write(changes, "Deleted", { act: "delete", uuid: changes[0]?.uuid ?? "" }, list);
   }
 
   /** @param verb the start of the action's description, which the name or the number of the entries completes */
-  async #write(
-    changes: readonly EntryChange[],
-    verb: string,
-    act: DataAct,
-    versions?: ReadonlyMap<string, string>,
-  ): Promise<DoneAct> {
-    const ids: (string | undefined)[] = [];
-    let count = 0;
-    const done = (): DoneAct => {
-      const written = changes.slice(0, count);
-      const transactions = ids.filter((id) => id !== undefined);
-      const isRecorded = transactions.length === ids.length && written.every((change) => this.#isRecorded(change));
-      return {
-        words: `${verb} ${this.#nameOf(written)}`,
-        command: changes.length === 1 ? commandOf(act, this.#form) : undefined,
-        changes: written,
-        undoing: isRecorded ? { kind: "revert", transactions } : this.#writeBack(written),
-      };
+  async #write(changes: readonly EntryChange[], verb: string, act: DataAct, list?: SelectedFrom): Promise<DoneAct> {
+    const outcome = await writeIfUnchanged(this.#api, this.#schema, changes, list);
+    const { written, skipped, failure } = outcome;
+    if (written.length === 0) throw failure?.error ?? this.#allSkipped(skipped);
+    const transactions = outcome.transactions.filter((id) => id !== undefined);
+    const isRecorded =
+      transactions.length === outcome.transactions.length && written.every((change) => this.#isRecorded(change));
+    const done: DoneAct = {
+      words: `${verb} ${this.#nameOf(written)}`,
+      warning: skipped.length > 0 ? skippedText(skipped, this.#schema) : undefined,
+      command: changes.length === 1 ? commandOf(act, this.#form) : undefined,
+      changes: written,
+      undoing: isRecorded ? { kind: "revert", transactions } : this.#writeBack(written),
     };
-    for (const batch of batchesOf(changes.map((change) => operationOf(change, versions?.get(change.uuid))))) {
-      const id = await this.#api.transact(batch).catch((error: Error) => {
-        if (count === 0) throw error;
-        const progress = `${formatCount(count)} of ${formatEntries(changes.length)} were written, which you can undo.`;
-        throw new PartlyDone(`${error.message} ${progress}`, done());
-      });
-      ids.push(id);
-      count += batch.length;
-    }
-    return done();
+    if (failure === undefined) return done;
+    const progress = `${formatCount(written.length)} of ${formatEntries(changes.length)} were written, which you can undo.`;
+    throw new PartlyDone(`${failure.error.message} ${progress}`, done);
+  }
+
+  /** Returns the error of a write that has skipped all entries, with the status that the node would have sent. */
+  #allSkipped(skipped: readonly SkippedChange[]): DaemonProblem {
+    if (skipped.length === 1 && skipped[0]?.reason === "deleted")
+      return new DaemonProblem("Someone else has deleted the entry.", 410, undefined);
+    return new DaemonProblem(`Nothing was written. ${skippedText(skipped, this.#schema)}`, 412, undefined);
   }
 
   #nameOf(changes: readonly EntryChange[]): string {
@@ -123,30 +108,24 @@ export class EntryWriter {
     return changedNames(change).every((name) => rulesOf(schema, name)?.history !== false);
   }
 
-  #holds(change: EntryChange, now: EntryJson | undefined): boolean {
-    const schema = schemaFor(this.#schema, now && kindIn(now.attributes));
-    return holds(change, now, (name) => (rulesOf(schema, name)?.merge ?? "register") !== "register");
-  }
-
   #writeBack(changes: readonly EntryChange[]): WriteBack {
     // An undo that was interrupted between two transactions continues with the rest.
-    let rest = changes;
-    const write = async (): Promise<void> => {
-      const created = rest.filter(({ before }) => before === undefined);
-      const read = await Promise.all(created.map(({ uuid }) => this.#api.entry(uuid)));
-      const versions = new Map(read.map(({ entry, version }) => [entry.uuid, version]));
-      if (!read.every(({ entry }, at) => this.#holds(created[at] as EntryChange, entry)))
-        throw new DaemonProblem("someone else has changed the data in the meantime", 412, undefined);
-      for (const batch of batchesOf(rest.map((change) => operationOf(reversed(change), versions.get(change.uuid))))) {
-        await this.#api.transact(batch).catch((error: Error) => {
-          if (rest === changes) throw error;
-          throw new Error(`${error.message} ${formatEntries(rest.length)} have not been put back yet.`);
-        });
-        rest = rest.slice(batch.length);
-      }
+    let rest: readonly EntryChange[] = changes.map(reversed);
+    let skippedCount = 0;
+    const write = async (): Promise<number> => {
+      const { written, skipped, failure } = await writeIfUnchanged(this.#api, this.#schema, rest);
+      skippedCount += skipped.length;
+      rest = failure?.rest ?? [];
+      if (failure && written.length === 0) throw failure.error;
+      if (failure)
+        throw new Error(`${failure.error.message} ${formatEntries(rest.length)} have not been put back yet.`);
+      if (skippedCount === changes.length) throw this.#allSkipped(skipped);
+      return skippedCount;
     };
-    return { kind: "write-back", holds: (change, now) => this.#holds(change, now), write };
+    const holds = (change: EntryChange, now: EntryJson | undefined): boolean =>
+      now === undefined || change.after === undefined
+        ? now === change.after
+        : overwrittenBy(reversed(change), now, this.#schema).length === 0;
+    return { kind: "write-back", holds, write };
   }
 }
-
-const VERSIONS_MAX = 50;

@@ -22,6 +22,11 @@ it("invites a site with its areas", () => {
   );
 });
 
+it("gives a site no right to move entries unless the form lists areas for that", () => {
+  expect(inviteRequest({ ...FORM, gives: " " }).gives).toEqual([]);
+  expect(inviteTwin({ ...FORM, gives: "" })?.("")).toContain("--gives none");
+});
+
 it("never turns a site without areas into a full node", () => {
   const empty = { ...FORM, reads: " , " };
   expect(inviteRequest(empty).reads).toEqual([]);

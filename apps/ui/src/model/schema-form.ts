@@ -1,3 +1,5 @@
+import type { RuleJson } from "@concordat/daemon";
+
 /** The settings that the schema form shows as checkboxes. */
 export const FLAGS = ["required", "unique", "index", "ordered"] as const;
 
@@ -77,3 +79,7 @@ const LABELS = new Map<string, (value: string) => string>([
 /** Describes every setting except the type and the merge type. A setting of a newer version keeps its notation. */
 export const constraintLabels = ({ type: _type, merge: _merge, ...others }: Settings): readonly string[] =>
   Object.entries(others).map(([name, value]) => LABELS.get(name)?.(value) ?? `${name}=${value}`);
+
+/** Returns the settings that the shared schema has for an attribute, as in `type=number required`. */
+export const settingsText = (rules: readonly Pick<RuleJson, "name" | "rules">[] | undefined, name: string): string =>
+  rules?.find((one) => one.name === name)?.rules.join(" ") || "not in the schema";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { areaChange, areaOptions, areasIn, areaTextsOf, parseAreas } from "./site-areas.js";
+import { areaChange, areaOptions, areasIn, areaTextsOf, knownAreas, parseAreas } from "./site-areas.js";
 
 const SITE = { attribute: "area", reads: ["all", "basel"], writes: ["basel"], gives: ["shop-*"] };
 
@@ -20,6 +20,21 @@ it("changes only the lists that were edited", () => {
   expect(areaOptions(areaChange(SITE, { ...texts, writes: "" }))).toEqual(["--writes", "none"]);
 });
 
-it("lets a site move entries anywhere when that field is emptied", () => {
-  expect(areaChange(SITE, { ...areaTextsOf(SITE), gives: "" })).toEqual({ gives: ["*"] });
+it("lets a site move entries anywhere only if the user asks for that", () => {
+  expect(areaChange(SITE, { ...areaTextsOf(SITE), gives: "" })).toEqual({ gives: [] });
+  expect(areaChange(SITE, { ...areaTextsOf(SITE), gives: "*" })).toEqual({ gives: ["*"] });
+  const { gives: _, ...unlimited } = SITE;
+  expect(areaChange(unlimited, areaTextsOf(unlimited))).toEqual({});
+});
+
+it("keeps the areas that someone else has added, and does not bring back those that they have removed", () => {
+  const before = { ...SITE, reads: ["all", "basel", "old", "west"] };
+  const now = { ...SITE, reads: ["all", "basel", "offers", "west"], writes: [] };
+  const texts = { ...areaTextsOf(before), reads: "all, basel, old, north" };
+  expect(areaChange(before, texts, now)).toEqual({ reads: ["all", "basel", "north", "offers"] });
+});
+
+it("offers shared areas before the areas of single sites", () => {
+  const sites = [SITE, { ...SITE, reads: ["bern", "all"], writes: ["bern"] }];
+  expect(knownAreas(sites, ["basel", "offers"])).toEqual(["all", "offers", "basel", "bern"]);
 });

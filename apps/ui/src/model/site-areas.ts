@@ -7,7 +7,7 @@ export type SiteAreas = NonNullable<MemberJson["site"]>;
 export interface AreaTexts {
   readonly reads: string;
   readonly writes: string;
-  /** An empty string allows every area, and `none` allows no area. */
+  /** An empty string allows no other area, and `*` allows every area. */
   readonly gives: string;
 }
 
@@ -15,6 +15,9 @@ export interface AreaTexts {
 export type AreaChange = Partial<Readonly<Record<keyof AreaTexts, readonly string[]>>>;
 
 const LISTS = ["reads", "writes", "gives"] as const;
+
+/** The areas to which a site may move entries, unless it was given a list. */
+const ANY_AREA = ["*"];
 
 /** Parses a comma-separated list. An area that contains a comma is written in double quotes, as in CSV. */
 export const parseAreas = (text: string): readonly string[] => {
@@ -28,25 +31,36 @@ const formatAreas = (areas: readonly string[]): string =>
 
 const listIn = (text: string): readonly string[] => (text.trim() === "none" ? [] : parseAreas(text));
 
-export const areaTextsOf = ({ reads, writes, gives }: SiteAreas): AreaTexts => ({
+export const areaTextsOf = ({ reads, writes, gives = ANY_AREA }: SiteAreas): AreaTexts => ({
   reads: formatAreas(reads),
   writes: formatAreas(writes),
-  gives: gives === undefined || gives.join() === "*" ? "" : formatAreas(gives) || "none",
+  gives: formatAreas(gives),
 });
 
 /** Returns the lists of a new site. */
-export const areasIn = ({ reads, writes, gives }: AreaTexts): AreaChange => ({
+export const areasIn = ({ reads, writes, gives }: AreaTexts): Required<AreaChange> => ({
   reads: parseAreas(reads),
   writes: listIn(writes),
-  ...(gives.trim() !== "" && { gives: listIn(gives) }),
+  gives: listIn(gives),
 });
 
-/** Returns only the lists that the user has changed, so that a concurrent change to another list is kept. */
-export const areaChange = (before: SiteAreas, texts: AreaTexts): AreaChange => {
-  const [was, now] = [areaTextsOf(before), texts].map((one) => ({ gives: ["*"], ...areasIn(one) }));
-  const changed = LISTS.filter((list) => JSON.stringify(was?.[list]) !== JSON.stringify(now?.[list]));
-  return Object.fromEntries(changed.map((list) => [list, now?.[list]]));
+/**
+ * Returns the lists that the user has changed. Only the areas that the user has added or removed are applied to `now`,
+ * so that someone else's changes since `before` are kept.
+ */
+export const areaChange = (before: SiteAreas, texts: AreaTexts, now = before): AreaChange => {
+  const [was, current, typed] = [areasIn(areaTextsOf(before)), areasIn(areaTextsOf(now)), areasIn(texts)];
+  const changed = LISTS.filter((list) => JSON.stringify(was[list]) !== JSON.stringify(typed[list]));
+  const merged = changed.map((list) => {
+    const kept = typed[list].filter((area) => current[list].includes(area) || !was[list].includes(area));
+    const added = current[list].filter((area) => !was[list].includes(area));
+    return [list, [...new Set([...kept, ...added])]];
+  });
+  return Object.fromEntries(merged);
 };
+
+/** Adds an area to a list as the user types it. */
+export const withArea = (text: string, area: string): string => formatAreas([...listIn(text), area]);
 
 /** Returns the command-line options for the lists, or `undefined` if the command line cannot express an area. */
 export const areaOptions = (change: AreaChange): readonly string[] | undefined => {
@@ -54,12 +68,11 @@ export const areaOptions = (change: AreaChange): readonly string[] | undefined =
   return LISTS.flatMap((list) => (change[list] ? [`--${list}`, change[list].join() || "none"] : []));
 };
 
-/** Returns the areas that several sites hold, most common first. A new site probably needs them too. */
-export const sharedAreas = (sites: readonly SiteAreas[]): readonly string[] => {
-  const counts = new Map<string, number>();
-  for (const area of sites.flatMap(({ reads }) => reads)) counts.set(area, (counts.get(area) ?? 0) + 1);
-  return [...counts]
-    .filter(([, count]) => count > 1)
-    .sort(([, one], [, other]) => other - one)
-    .map(([area]) => area);
+/** Returns the known areas, with those first that several sites hold, and those last that belong to one site. */
+export const knownAreas = (sites: readonly SiteAreas[], others: readonly string[]): readonly string[] => {
+  const ranks = new Map(others.map((area) => [area, 1]));
+  for (const area of sites.flatMap(({ reads }) => reads)) ranks.set(area, 0);
+  for (const { reads, writes } of sites)
+    for (const area of reads) ranks.set(area, (ranks.get(area) ?? 0) + (writes.includes(area) ? 0 : 1));
+  return [...ranks].sort(([, one], [, other]) => other - one).map(([area]) => area);
 };

@@ -34,8 +34,14 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
   const id = `cell ${keyOf(entry, name)}`.replaceAll(" ", "-");
   const locked = useRef<HTMLDivElement>(null);
   useEffect(() => locked.current?.focus(), []);
+  const editor = useRef<HTMLDivElement>(null);
+  // The focus brings only one input into view, and the editor of a map has several.
+  useEffect(() => {
+    editor.current?.querySelector(".of-map")?.scrollIntoView({ block: "nearest", inline: "nearest" });
+  }, []);
   return (
     <div
+      ref={editor}
       class="editor"
       onFocusOut={({ currentTarget, relatedTarget }) => {
         // Clicking on something that cannot take focus also counts as leaving the cell.

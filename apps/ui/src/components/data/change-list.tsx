@@ -1,6 +1,6 @@
 import type { Json } from "@concordat/http-api/json";
 import { ArrowRight } from "lucide-preact";
-import { useTargets } from "../../daemon/use-related.js";
+import { useNamedEntries } from "../../daemon/use-related.js";
 import { labelOf, shortened } from "../../model/data/columns.js";
 import { shownValue } from "../../model/data/value.js";
 import type { ValueChange } from "../../model/data/value-changes.js";
@@ -11,19 +11,23 @@ import { linkedInCell } from "./value-view.js";
 const CHANGES_SHOWN = 8;
 const VALUE_CHARACTERS = 120;
 
-/** Lists attributes with their old and new values. */
-export const ChangeList = ({ changes }: { readonly changes: readonly ValueChange[] }) => {
-  const { api } = useData();
-  const shown = changes.slice(0, CHANGES_SHOWN);
-  const referred = shown.flatMap(({ before, after }) => [...linkedInCell(before), ...linkedInCell(after)]);
-  const targets = useTargets(api, referred, "");
-  const textOf = (value: Json): string => {
+/** Returns a function that formats any of `values` on one line, with references as the names of their entries. */
+export const useValueTexts = (values: readonly (Json | undefined)[]): ((value: Json) => string) => {
+  const { api, schema } = useData();
+  const targets = useNamedEntries(api, values.flatMap(linkedInCell), "");
+  return (value) => {
     const texts = (Array.isArray(value) ? (value as readonly Json[]) : [value]).map((one) => {
       const target = typeof one === "string" ? targets.get(one) : undefined;
-      return target ? labelOf(target) : shownValue(one).text;
+      return target ? labelOf(target, schema) : shownValue(one).text;
     });
     return shortened(texts.join(", "), VALUE_CHARACTERS) || "(empty)";
   };
+};
+
+/** Lists attributes with their old and new values. */
+export const ChangeList = ({ changes }: { readonly changes: readonly ValueChange[] }) => {
+  const shown = changes.slice(0, CHANGES_SHOWN);
+  const textOf = useValueTexts(shown.flatMap(({ before, after }) => [before, after]));
   return (
     <ul class="changes">
       {shown.map(({ name, before, after, isPartial }) => (

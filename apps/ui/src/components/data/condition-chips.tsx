@@ -9,13 +9,13 @@ const UUIDS = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
 /** Renders the active filter conditions as chips that the user can remove individually. */
 export const ConditionChips = ({ route }: { readonly route: TableRoute }) => {
-  const { api } = useData();
+  const { api, schema } = useData();
   const { kind, search, filter, sort } = route;
   const conditions = conditionsOf(filter);
   const targets = useTargets(api, filter?.match(UUIDS) ?? [], "");
   const nameOf = (uuid: string): string | undefined => {
     const target = targets.get(uuid);
-    return target && labelOf(target);
+    return target && labelOf(target, schema);
   };
   if (conditions.length === 0) return null;
   return (
@@ -50,7 +50,7 @@ export interface ReferredMatchesProps {
  * but a search does not find those names, because the rows store only UUIDs.
  */
 export const ReferredMatches = ({ route, references }: ReferredMatchesProps) => {
-  const { api } = useData();
+  const { api, schema } = useData();
   const { kind, search, filter, sort } = route;
   const matches = useReferredMatches(api, kind, references, search);
   if (matches.length === 0) return null;
@@ -60,7 +60,7 @@ export const ReferredMatches = ({ route, references }: ReferredMatchesProps) => 
       {matches.map(({ condition, attribute, entry }) => (
         <a key={condition} href={addressOf({ view: "table", kind, sort, filter: joined(filter, condition) })}>
           <bdi>
-            {attribute} is {labelOf(entry)}
+            {attribute} is {labelOf(entry, schema)}
           </bdi>
         </a>
       ))}

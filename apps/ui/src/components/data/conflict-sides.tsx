@@ -2,11 +2,10 @@ import type { ConflictJson, ConflictSideJson, JsonObject } from "@concordat/http
 import type { ComponentChildren } from "preact";
 import { KIND, shortened } from "../../model/data/columns.js";
 import { type Decision, type Entries, nameIn, sidesOf, sideTexts } from "../../model/data/decision.js";
-import { shownValue } from "../../model/data/value.js";
 import { changesBetween } from "../../model/data/value-changes.js";
 import { formatCount } from "../../model/quantity.js";
 import { type Column, Table } from "../table.js";
-import { ChangeList } from "./change-list.js";
+import { ChangeList, useValueTexts } from "./change-list.js";
 import { DiffedText } from "./diffed-text.js";
 import { EntryLink } from "./entry-link.js";
 import { WrittenBy } from "./written-by.js";
@@ -66,23 +65,26 @@ export const ConflictSides = ({ decision, entries }: ConflictSidesProps) => {
 
 const VALUES_SHOWN = 12;
 
-const Values = ({ attributes }: { readonly attributes: JsonObject }) => (
-  <dl class="members">
-    {Object.entries(attributes)
-      .filter(([name]) => name !== KIND)
-      .slice(0, VALUES_SHOWN)
-      .map(([name, value]) => (
-        <div key={name}>
-          <dt>
-            <bdi>{name}</bdi>
-          </dt>
-          <dd>
-            <bdi>{shortened(shownValue(value).text, 120)}</bdi>
-          </dd>
-        </div>
-      ))}
-  </dl>
-);
+const Values = ({ attributes }: { readonly attributes: JsonObject }) => {
+  const textOf = useValueTexts(Object.values(attributes));
+  return (
+    <dl class="members">
+      {Object.entries(attributes)
+        .filter(([name]) => name !== KIND)
+        .slice(0, VALUES_SHOWN)
+        .map(([name, value]) => (
+          <div key={name}>
+            <dt>
+              <bdi>{name}</bdi>
+            </dt>
+            <dd>
+              <bdi>{textOf(value)}</bdi>
+            </dd>
+          </div>
+        ))}
+    </dl>
+  );
+};
 
 /** Lists the conflicts of a group, or the waiting writes of a site, with one row per conflict. */
 const ConflictTable = ({ decision, entries }: ConflictSidesProps) => {

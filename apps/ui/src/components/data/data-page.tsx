@@ -30,7 +30,7 @@ export interface DataPageProps {
 
 /** Renders the sections Data, Conflicts and History. */
 export const DataPage = (props: DataPageProps) => {
-  const schema = useSchema(props.api, props.feed);
+  const schema = useSchema(props.api, useShell().overview.rules);
   return schema && <Sections {...props} schema={schema} />;
 };
 

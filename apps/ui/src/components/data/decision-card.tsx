@@ -9,6 +9,7 @@ import {
   conflictTitle,
   type Decision,
   decisionText,
+  hasUnseen,
   nameIn,
   sidesOf,
   uuidsOf,
@@ -35,7 +36,7 @@ const ENTRIES_NAMED = 10;
  * resolution.
  */
 export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
-  const { api, feed, acts, schema, areas, canWrite, command } = useData();
+  const { api, feed, acts, schema, areas, canWrite, command, decisions } = useData();
   const [failure, setFailure] = useState<string | undefined>();
   const { conflicts } = decision;
   const [first] = conflicts;
@@ -43,17 +44,20 @@ export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
   const uuids = uuidsOf(decision);
   const named = uuids.slice(0, ENTRIES_NAMED);
   const needsAll = kind === "reference" || kind === "unique" || areas?.own !== undefined;
-  const referred = sidesOf(first).flatMap(({ value }) => (kind === "reference" ? [] : linkedInCell(value)));
-  const entries = useTargets(api, [...(needsAll ? uuids : named), ...referred], "");
+  const sides = kind === "reference" ? [] : conflicts.slice(0, ENTRIES_NAMED).flatMap(sidesOf);
+  const referred = sides.flatMap(({ value }) => linkedInCell(value));
+  const entries = Object.assign(new Map(useTargets(api, [...(needsAll ? uuids : named), ...referred], "")), { schema });
   const isWritable = canWrite && uuids.every((one) => mayWrite(areas, attributesIn(decision, one, entries) ?? {}));
   const choices = (isWritable ? choicesOf(decision, entries, schema) : []).filter(
     ({ body }) => body.action !== "bring-back" || mayWrite(areas, target?.attributes ?? {}),
   );
   const settle = async ({ body, label }: Choice): Promise<void> => {
     try {
-      await acts.perform(async () =>
-        recordedAct(`Resolved a conflict: ${label}`, await api.resolve(decision.id, body)),
-      );
+      await acts.perform(async () => {
+        const now = await api.conflictsNamed(decision.id, conflicts.length > 1);
+        if (hasUnseen(decision, now, decisions.hasMore)) throw new Error(OUTDATED);
+        return recordedAct(`Resolved a conflict: ${label}`, await api.resolve(decision.id, body));
+      });
       onResolved?.(label);
     } catch (error) {
       setFailure(`Could not resolve the conflict: ${error instanceof Error ? error.message : String(error)}`);
@@ -145,6 +149,8 @@ const BY_EDITING: Readonly<Record<string, string>> = {
   unique: "To resolve this conflict, open one of the entries and give it a different value, or delete it.",
   invalid: "To resolve this conflict, open each entry and correct it.",
 };
+
+const OUTDATED = "It has changed since it was shown. Check the versions, and choose again.";
 
 const ELSEWHERE = "This site can only read the affected data. Resolve the conflict on a full node.";
 

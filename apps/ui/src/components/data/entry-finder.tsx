@@ -1,10 +1,11 @@
 import type { EntryJson } from "@concordat/http-api/json";
-import { useEffect, useId, useState } from "preact/hooks";
+import { useContext, useEffect, useId, useState } from "preact/hooks";
 import type { DataApi } from "../../daemon/data-api.js";
 import { useFound } from "../../daemon/use-found.js";
 import { KIND, labelOf } from "../../model/data/columns.js";
 import { ownValue } from "../../model/data/value.js";
 import { formatEntries } from "../../model/quantity.js";
+import { DataContext } from "./data-context.js";
 
 /** ARIA attributes that mark a field as invalid and point to its error message. */
 export interface FieldProblem {
@@ -33,6 +34,8 @@ const FOUND_SHOWN = 8;
  */
 export const EntryFinder = (props: EntryFinderProps) => {
   const { api, label, kind, text, onText, onChoose } = props;
+  // The dialog that jumps to an entry is outside the sections that load the schema.
+  const schema = useContext(DataContext)?.schema;
   const [isOpen, setOpen] = useState(false);
   const [isAwaited, setAwaited] = useState(false);
   const [chosen, setChosen] = useState(0);
@@ -111,7 +114,8 @@ export const EntryFinder = (props: EntryFinderProps) => {
               onMouseDown={(event) => event.preventDefault()}
               onClick={() => take(entry)}
             >
-              <bdi>{labelOf(entry)}</bdi> <span class="hint">{String(ownValue(entry.attributes, KIND) ?? "")}</span>
+              <bdi>{labelOf(entry, schema)}</bdi>{" "}
+              <span class="hint">{String(ownValue(entry.attributes, KIND) ?? "")}</span>
             </div>
           ))}
       </div>

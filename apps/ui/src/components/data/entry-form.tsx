@@ -8,6 +8,8 @@ import { parentAttribute } from "../../model/data/areas.js";
 import { KIND, rulesOf } from "../../model/data/columns.js";
 import type { DataAct } from "../../model/data/data-command.js";
 import { FIELD_TYPES, type Field, type FieldType, fieldOf, readForm } from "../../model/data/field.js";
+import { hasValue, withDeclared } from "../../model/data/form-fields.js";
+import { shownValue } from "../../model/data/value.js";
 import { Button } from "../button.js";
 import { CommandLine } from "../command-line.js";
 import { AreaReach } from "./area-control.js";
@@ -30,15 +32,18 @@ export interface EntryFormProps {
 
 /** Renders an input for each attribute of an entry, and the command that would perform the same write. */
 export const EntryForm = (props: EntryFormProps) => {
-  const { fields, onFields, shown, isNew, actOf, save, onCancel, children } = props;
-  const { api, command, areas } = useData();
+  const { onFields, shown, isNew, actOf, save, onCancel, children } = props;
+  const { api, command, areas, schema: whole } = useData();
+  const fields = withDeclared(props.fields, whole);
   const kind = fields.find(({ name }) => name === KIND)?.text;
   const schema = useSchemaFor(kind);
   const [failure, setFailure] = useState<string | undefined>();
   const [isSaving, setSaving] = useState(false);
   const [added, setAdded] = useState("");
   const id = useId();
-  const written = fields.filter(({ name, text }) => text !== "" || !(isNew || name === areas?.attribute));
+  const written = fields.filter((field) =>
+    isNew || field.name === areas?.attribute ? field.text !== "" : hasValue(field),
+  );
   const read = readForm(written, shown);
   const act = read.kind === "read" ? actOf(read.attributes) : undefined;
   const set = (index: number, change: Partial<Field>): void =>
@@ -46,7 +51,10 @@ export const EntryForm = (props: EntryFormProps) => {
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault();
     if (isSaving) return;
-    if (read.kind === "wrong") return setFailure("Some values are invalid. Correct them and try again.");
+    if (read.kind === "wrong") {
+      (event.currentTarget as Element).querySelector<HTMLElement>('[aria-invalid="true"]')?.focus();
+      return setFailure("Some values are invalid. Correct them and try again.");
+    }
     setSaving(true);
     setFailure(undefined);
     await save(read.attributes).catch((error: Error) => setFailure(error.message));
@@ -74,7 +82,10 @@ export const EntryForm = (props: EntryFormProps) => {
           rules={rulesOf(schema, field.name)}
           problem={read.kind === "wrong" ? read.problems.get(field.name) : undefined}
           onChange={(change) => set(index, change)}
-          onRemove={() => onFields(fields.filter((_, at) => at !== index))}
+          onRemove={() =>
+            // A declared attribute keeps its field.
+            rulesOf(schema, field.name) ? set(index, { text: "", isUnset: true }) : onFields(fields.toSpliced(index, 1))
+          }
         />
       ))}
       <p class="add-attribute">
@@ -165,10 +176,15 @@ const FieldInput = ({ field, kind, isNew, rules, problem, onChange, onRemove }: 
             ))}
           </select>
         )}
-        {!isArea && <Button variant="quiet" icon={X} title="Remove" aria-label={`Remove ${name}`} onClick={onRemove} />}
+        {!isArea && (rules === undefined || hasValue(field)) && (
+          <Button variant="quiet" icon={X} title="Remove" aria-label={`Remove ${name}`} onClick={onRemove} />
+        )}
       </span>
       <p id={`${id}-problem`} class={isArea ? "field-note" : "field-note problem"}>
         {isArea ? <AreaReach areas={areas} area={text || (isNew ? rules?.initial : undefined)} /> : problem}
+        {rules?.default !== undefined && rules.merge === "register" && !hasValue(field) && (
+          <span class="hint">The default is {shownValue(rules.default, rules).text}.</span>
+        )}
       </p>
     </div>
   );

@@ -5,13 +5,14 @@ import { useHeldRows } from "../../daemon/use-held-rows.js";
 import type { Targets } from "../../daemon/use-related.js";
 import type { TableMark } from "../../daemon/use-table.js";
 import type { Column } from "../../model/data/columns.js";
-import { decimalsOf } from "../../model/data/decimals.js";
+import { decimalsOf, numberWidthOf } from "../../model/data/decimals.js";
 import { gridStep } from "../../model/data/grid-key.js";
 import type { TableRoute } from "../../model/data/route.js";
 import { ownValue } from "../../model/data/value.js";
 import { lockOf, useData } from "./data-context.js";
 import { GridHeading } from "./grid-heading.js";
 import { GridRow } from "./grid-row.js";
+import { useClippedColumns } from "./use-clipped-columns.js";
 
 export interface EntryGridProps {
   readonly caption: string;
@@ -23,6 +24,8 @@ export interface EntryGridProps {
   readonly marks: ReadonlyMap<string, TableMark>;
   readonly targets: Targets;
   readonly route: TableRoute;
+  /** The order of the table, which may be its default order. */
+  readonly sort: string | undefined;
   readonly ticked: ReadonlySet<string>;
   readonly onTick: (ticked: ReadonlySet<string>) => void;
   /** Adds a condition to the current filter. */
@@ -37,7 +40,7 @@ const places = new Map<string, string>();
  * and Enter save and move to the next cell, and Escape cancels.
  */
 export const EntryGrid = (props: EntryGridProps) => {
-  const { caption, naming, columns, entries, isReading, marks, targets, route, ticked, onTick, onOnly } = props;
+  const { caption, naming, columns, entries, isReading, marks, targets, route, sort, ticked, onTick, onOnly } = props;
   const data = useData();
   const { api, writer, acts, areas } = data;
   const list = JSON.stringify(route);
@@ -54,7 +57,10 @@ export const EntryGrid = (props: EntryGridProps) => {
     ({ uuid }) => !deleted.has(uuid) || present.has(uuid),
   );
   const decimals = new Map(
-    columns.map(({ name }) => [name, decimalsOf(rows.map(({ attributes }) => ownValue(attributes, name)))]),
+    columns.map(({ name, rules }) => [
+      name,
+      decimalsOf(rows.map(({ attributes }) => ownValue(attributes, name) ?? rules?.default)),
+    ]),
   );
   const all = [...(naming ? [naming] : []), ...columns];
   useEffect(() => {
@@ -63,9 +69,12 @@ export const EntryGrid = (props: EntryGridProps) => {
     if (place !== undefined && isFree) focusOn(cellAt(table.current, place), true);
   }, [list]);
 
+  // A column has to grow with its longest number, because a number with an ellipsis would read as a smaller one.
+  const numberWidths = all.map(({ name }) => numberWidthOf(rows.map(({ attributes }) => ownValue(attributes, name))));
+  const clipped = useClippedColumns(table, all.map(({ name }) => name).join());
   useEffect(
     () => (isHeld && table.current ? holdWidths(table.current) : undefined),
-    [isHeld, isReading, list, all.length, targets.size, acts.last],
+    [isHeld, isReading, list, all.length, targets.size, acts.last, numberWidths.join()],
   );
 
   const begin = (cell: HTMLTableCellElement | null | undefined): void => {
@@ -74,6 +83,14 @@ export const EntryGrid = (props: EntryGridProps) => {
     const column = all.find((one) => one.name === name);
     if (entry && column) cells.begin(entry, column.name, column.rules);
   };
+  // A rejected value holds the focus, so that the correction that the user types next cannot land in another cell.
+  useEffect(() => {
+    const place = cells.takeRejected();
+    const focused = document.activeElement;
+    if (place === undefined || (focused !== document.body && !table.current?.tBodies[0]?.contains(focused))) return;
+    const cell = cellAt(table.current, place);
+    begin(cell);
+  });
   const onKey = (event: KeyboardEvent): void => {
     const target = event.target as HTMLElement;
     const cell = target.closest<HTMLTableCellElement>("tbody td, tbody th");
@@ -90,7 +107,7 @@ export const EntryGrid = (props: EntryGridProps) => {
     // Do not cancel a typed character, because the browser delivers it to the input that is about to get focus.
     if (step.act !== "type") event.preventDefault();
     if (step.act === "cancel") cells.cancel(entry, name ?? "");
-    else if (isEditing) cells.leave(entry, name);
+    else if (isEditing) cells.leave(entry, name, event.key === "Enter");
     if (step.act === "move" || step.act === "cancel") focusOn(neighbour(cell, step.rows, step.columns));
     else if (step.act === "edit" || lockOf(data, entry, name ?? "") === undefined) {
       const next = step.columns === 0 ? cell : nextToWrite(cell, step.columns);
@@ -113,6 +130,7 @@ export const EntryGrid = (props: EntryGridProps) => {
         role="grid"
         class="entries"
         ref={table}
+        style={{ "--columns": all.length }}
         aria-label={caption}
         aria-multiselectable
         onKeyDown={onKey}
@@ -137,6 +155,7 @@ export const EntryGrid = (props: EntryGridProps) => {
                 column={column}
                 isNumeric={decimals.get(column.name) !== undefined}
                 route={route}
+                sort={sort}
                 entries={entries}
                 onOnly={onOnly}
               />
@@ -155,6 +174,7 @@ export const EntryGrid = (props: EntryGridProps) => {
               naming={naming}
               columns={columns}
               decimals={decimals}
+              clipped={clipped}
               mark={marks.get(entry.uuid)}
               targets={targets}
               cells={cells}

@@ -1,6 +1,7 @@
 import type { AttributeRulesJson, ConflictJson, EntryJson, Json } from "@concordat/http-api/json";
 import { Copy, Pencil, Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
+import { DaemonProblem } from "../../daemon/daemon-problem.js";
 import type { ReadEntry } from "../../daemon/data-api.js";
 import { draftOf } from "../../daemon/use-draft.js";
 import { useEntry } from "../../daemon/use-entry.js";
@@ -8,18 +9,19 @@ import { type Targets, useTargets } from "../../daemon/use-related.js";
 import { goTo } from "../../daemon/use-route.js";
 import { commandOf } from "../../daemon/write-entries.js";
 import { areaIn, mayCreate, mayWrite } from "../../model/data/areas.js";
-import { columnsOf, kindIn, labelOf, nameFirst, rulesOf } from "../../model/data/columns.js";
+import { columnsFor, kindIn, labelOf, nameFirst, rulesOf } from "../../model/data/columns.js";
 import { addressOf } from "../../model/data/route.js";
 import { ownValue } from "../../model/data/value.js";
-import { ActionButton } from "../action-button.js";
+import { changesBetween, changesText } from "../../model/data/value-changes.js";
 import { Badge } from "../badge.js";
 import { Button, LinkButton } from "../button.js";
+import { DialogButton } from "../dialog-button.js";
 import { EntryHistory } from "../history/entry-history.js";
 import { PageHeader } from "../page-header.js";
 import { AreaReach } from "./area-control.js";
 import { useData, useSchemaFor } from "./data-context.js";
 import { DecisionCard } from "./decision-card.js";
-import { DeleteQuestion } from "./delete-question.js";
+import { DeleteDialog } from "./delete-dialog.js";
 import { type EntryDraft, EntryEditor } from "./entry-editor.js";
 import { ReferrerList } from "./referrer-list.js";
 import { useHeadingFocus } from "./use-heading-focus.js";
@@ -70,7 +72,7 @@ interface FoundEntryProps {
 }
 
 const FoundEntry = ({ read, conflicts }: FoundEntryProps) => {
-  const { api, canWrite, areas, isHistoryOn } = useData();
+  const { api, canWrite, areas, isHistoryOn, schema: whole } = useData();
   const { entry, version } = read;
   const { uuid, attributes, hiddenValues = {}, unread = {} } = entry;
   const [isEditing, setEditing] = useState(() => draftOf(uuid) !== undefined);
@@ -78,9 +80,9 @@ const FoundEntry = ({ read, conflicts }: FoundEntryProps) => {
   const schema = useSchemaFor(kind);
   useHeadingFocus(`${isEditing} ${conflicts.length}`);
   const label = labelOf(entry, schema);
-  const names = nameFirst(columnsOf(schema, [{ attributes: { ...hiddenValues, ...attributes } }])).map(
-    ({ name }) => name,
-  );
+  const names = nameFirst(columnsFor(whole, kind, [{ attributes: { ...hiddenValues, ...attributes } }]))
+    .map(({ name }) => name)
+    .filter((name) => !Object.hasOwn(unread, name));
   const values = [...Object.values(attributes), ...Object.values(hiddenValues)];
   const targets = useTargets(api, values.flatMap(linkedUuids), version);
   const ofAttribute = (name: string) => conflicts.filter(({ attribute }) => attribute === name);
@@ -155,6 +157,14 @@ const Attribute = ({
       </dt>
       <dd>
         {value !== undefined && view(value)}
+        {(value ?? hidden) === undefined &&
+          (rules?.default === undefined ? (
+            <span class="hint">No value</span>
+          ) : (
+            <>
+              {view(rules.default)} <Badge>default</Badge>
+            </>
+          ))}
         {hidden !== undefined && (
           <p class="hidden-value">
             <Badge>hidden</Badge> {view(hidden)}
@@ -179,15 +189,11 @@ const Conflicts = ({ conflicts }: { readonly conflicts: readonly ConflictJson[] 
 );
 
 const EntryActions = ({ read: { entry }, onEdit }: { readonly read: ReadEntry; readonly onEdit: () => void }) => {
-  const { writer, acts, command, areas } = useData();
+  const { areas } = useData();
   const { uuid, attributes } = entry;
   const kind = kindIn(attributes);
   const schema = useSchemaFor(kind);
   const isWritable = mayWrite(areas, attributes);
-  const remove = async (): Promise<void> => {
-    await acts.perform(() => writer.delete([entry]));
-    goTo({ view: "table", kind });
-  };
   return (
     <>
       {isWritable && (
@@ -201,18 +207,41 @@ const EntryActions = ({ read: { entry }, onEdit }: { readonly read: ReadEntry; r
         </LinkButton>
       )}
       {isWritable && (
-        <ActionButton
-          label="Delete"
-          icon={Trash2}
-          isDangerous
-          title={`Delete ${labelOf(entry, schema)}?`}
-          command={commandOf({ act: "delete", uuid }, command)}
-          action="Delete"
-          run={remove}
-        >
-          <DeleteQuestion uuids={[uuid]} />
-        </ActionButton>
+        <DialogButton label="Delete" icon={Trash2}>
+          {(close) => <DeleteEntry entry={entry} onClose={close} />}
+        </DialogButton>
       )}
     </>
+  );
+};
+
+/** Deletes the entry as it was when the dialog opened. If it has changed since, the dialog says how and asks again. */
+const DeleteEntry = ({ entry, onClose }: { readonly entry: EntryJson; readonly onClose: () => void }) => {
+  const { api, writer, acts, command, schema } = useData();
+  const [seen, setSeen] = useState(entry);
+  const { uuid, attributes } = seen;
+  const remove = async (): Promise<void> => {
+    try {
+      await acts.perform(() => writer.delete([seen]));
+    } catch (error) {
+      if (!(error instanceof DaemonProblem && error.status === 412)) throw error;
+      const { entry: latest } = await api.entry(uuid);
+      setSeen(latest);
+      const changed = changesText(changesBetween(attributes, latest.attributes));
+      throw new Error(
+        `Nothing was deleted, because someone else has just changed ${changed}. Confirm again to delete it.`,
+      );
+    }
+    goTo({ view: "table", kind: kindIn(attributes) });
+  };
+  return (
+    <DeleteDialog
+      title={`Delete ${labelOf(seen, schema)}?`}
+      command={commandOf({ act: "delete", uuid }, command)}
+      action="Delete"
+      uuids={[uuid]}
+      run={remove}
+      onClose={onClose}
+    />
   );
 };

@@ -6,6 +6,7 @@ import { formatTime } from "../../model/quantity.js";
 import { Button } from "../button.js";
 import { AreaControl } from "./area-control.js";
 import { useData } from "./data-context.js";
+import { MapControl } from "./map-control.js";
 import { ReferenceControl } from "./reference-control.js";
 import { SetControl } from "./set-control.js";
 
@@ -33,10 +34,13 @@ export const FieldControl = (props: FieldControlProps) => {
   const place = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (!hasFocus) return;
-    const input = place.current?.querySelector<HTMLInputElement | HTMLTextAreaElement>("input, textarea, select");
+    // In a map, typing starts a new key.
+    const selector = type === "map" ? ".map-rows > :last-child > input" : "input, textarea, select";
+    const input = place.current?.querySelector<HTMLInputElement | HTMLTextAreaElement>(selector);
     input?.focus();
     if (focus === "all" && input?.matches("[type=text], textarea")) input.select();
   }, [hasFocus]);
+  const isOfDays = type === "day" || use === "filter";
   const common = { id, "aria-invalid": problem !== undefined, "aria-describedby": `${id}-problem` };
   const follow = ({ currentTarget }: { readonly currentTarget: { readonly value: string } }): void =>
     onText(currentTarget.value);
@@ -60,15 +64,23 @@ export const FieldControl = (props: FieldControlProps) => {
           onChange={({ currentTarget }) => onText(String(currentTarget.checked))}
         />
       ) : type === "reference" ? (
-        <ReferenceControl {...common} text={text} name={field.name} onText={onText} />
+        <ReferenceControl {...common} text={text} name={field.name} kind={props.rules?.target} onText={onText} />
+      ) : type === "map" ? (
+        <MapControl {...common} text={text} name={field.name} rules={props.rules} onText={onText} />
       ) : type === "set" ? (
         <SetControl {...common} text={text} name={field.name} rules={props.rules} onText={onText} />
       ) : type === "number" ? (
         <input {...common} type="text" inputMode="decimal" value={text} onInput={follow} />
-      ) : type === "time" ? (
+      ) : type === "time" || type === "day" ? (
         <>
-          <input {...common} type="text" value={text} onInput={follow} />
-          <Calendar name={field.name} onTime={onText} />
+          <input
+            {...common}
+            type="text"
+            placeholder={isOfDays ? "YYYY-MM-DD" : undefined}
+            value={text}
+            onInput={follow}
+          />
+          <Calendar name={field.name} isOfDays={isOfDays} onTime={onText} />
         </>
       ) : (
         <textarea
@@ -84,8 +96,15 @@ export const FieldControl = (props: FieldControlProps) => {
   );
 };
 
+interface CalendarProps {
+  readonly name: string;
+  /** Whether the user picks a day without a time. */
+  readonly isOfDays: boolean;
+  readonly onTime: (text: string) => void;
+}
+
 /** Renders a button that opens the browser's date and time picker. */
-const Calendar = ({ name, onTime }: { readonly name: string; readonly onTime: (text: string) => void }) => {
+const Calendar = ({ name, isOfDays, onTime }: CalendarProps) => {
   const input = useRef<HTMLInputElement>(null);
   return (
     <>
@@ -98,13 +117,13 @@ const Calendar = ({ name, onTime }: { readonly name: string; readonly onTime: (t
       <input
         ref={input}
         class="calendar"
-        type="datetime-local"
+        type={isOfDays ? "date" : "datetime-local"}
         step="1"
         tabIndex={-1}
         aria-hidden="true"
         onChange={({ currentTarget }) => {
           const time = new Date(currentTarget.value);
-          if (!Number.isNaN(time.getTime())) onTime(formatTime(time.toISOString()));
+          if (!Number.isNaN(time.getTime())) onTime(isOfDays ? currentTarget.value : formatTime(time.toISOString()));
         }}
       />
     </>

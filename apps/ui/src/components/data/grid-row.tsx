@@ -9,6 +9,7 @@ import { ownValue } from "../../model/data/value.js";
 import { Badge } from "../badge.js";
 import { CellEditor } from "./cell-editor.js";
 import { useData } from "./data-context.js";
+import type { ClippedColumns } from "./use-clipped-columns.js";
 import { ValueCell } from "./value-view.js";
 import { WrittenBy } from "./written-by.js";
 
@@ -20,6 +21,7 @@ export interface GridRowProps {
   readonly columns: readonly Column[];
   /** The number of decimals of each numeric column, by name. */
   readonly decimals: ReadonlyMap<string, number | undefined>;
+  readonly clipped: ClippedColumns;
   readonly mark: TableMark | undefined;
   readonly targets: Targets;
   readonly cells: Cells;
@@ -31,14 +33,22 @@ export interface GridRowProps {
 }
 
 export const GridRow = (props: GridRowProps) => {
-  const { entry, isGone, naming, columns, decimals, mark, targets, cells, active, isTicked, onTick, onOnly } = props;
+  const { entry, isGone, naming, columns, decimals, clipped, mark, targets, cells, active, isTicked, onTick, onOnly } =
+    props;
   const { decisions, schema } = useData();
   const { uuid, attributes, hidden } = entry;
   const tabIndexOf = (name: string): number => (active === keyOf(entry, name) ? 0 : -1);
   const shownIn = (column: Column | undefined, value: ComponentChildren): ComponentChildren => {
     const draft = column && cells.draftOf(entry, column.name);
     if (column === undefined || draft === undefined) return value;
-    if (draft.saving) return draft.field.text;
+    if (draft.saving) {
+      const sent = ownValue(draft.saving.attributes, column.name);
+      return (
+        sent !== undefined && (
+          <ValueCell value={sent} rules={column.rules} targets={targets} decimals={decimals.get(column.name)} />
+        )
+      );
+    }
     return (
       <>
         <span class="covered">{value}</span>
@@ -92,23 +102,27 @@ export const GridRow = (props: GridRowProps) => {
       {columns.map((column) => {
         const { name, rules } = column;
         const value = ownValue(attributes, name);
+        const shown = value ?? (hidden?.includes(name) ? undefined : rules?.default);
+        const isDefault = value === undefined && shown !== undefined;
         return (
           // biome-ignore lint/a11y/useKeyWithClickEvents: the table handles the keys
           <td
             key={name}
-            class={`${mark?.attributes.includes(name) ? "fresh" : ""} ${decimals.get(name) === undefined ? "" : "number"}`}
+            class={`${mark?.attributes.includes(name) ? "fresh" : ""} ${decimals.get(name) === undefined ? "" : "number"} ${isDefault ? "default" : ""}`}
+            title={isDefault ? "The default, because the entry has no value" : undefined}
             data-uuid={uuid}
             data-place={keyOf(entry, name)}
             data-name={name}
             data-label={name}
+            data-clipped={clipped.get(name)}
             tabIndex={tabIndexOf(name)}
             onClick={(event) => onClick(event, column)}
           >
             {shownIn(
               column,
-              value !== undefined && (
+              shown !== undefined && (
                 <ValueCell
-                  value={value}
+                  value={shown}
                   rules={rules}
                   targets={targets}
                   tabIndex={tabIndexOf(name)}

@@ -81,7 +81,8 @@ const ComparisonForm = ({ column, example, place, onOnly }: HeadingFilterProps &
     const operand = form.current?.querySelector<HTMLElement>(".control :is(input, select)");
     (operand ?? form.current?.querySelector("select"))?.focus();
   }, []);
-  const field = { name: column.name, type, text };
+  // A part of a name is typed, whereas an entry is picked from a list.
+  const field = { name: column.name, type: operator === "co" ? "text" : type, text };
   return (
     <form
       ref={form}

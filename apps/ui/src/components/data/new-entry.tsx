@@ -3,9 +3,10 @@ import { useEffect, useState } from "preact/hooks";
 import { draftOf, keepDraft, useDraft } from "../../daemon/use-draft.js";
 import { goTo } from "../../daemon/use-route.js";
 import { mayWrite, parentAttribute, proposedArea } from "../../model/data/areas.js";
-import { columnsOf, exampleIn, KIND, labelOf, nameFirst, rulesOf } from "../../model/data/columns.js";
+import { labelOf } from "../../model/data/columns.js";
 import { withValue } from "../../model/data/entry-change.js";
-import { type Field, fieldOf } from "../../model/data/field.js";
+import type { Field } from "../../model/data/field.js";
+import { formFields, startingValues } from "../../model/data/form-fields.js";
 import { addressOf, type NewRoute } from "../../model/data/route.js";
 import { ownValue } from "../../model/data/value.js";
 import { PageHeader } from "../page-header.js";
@@ -17,7 +18,7 @@ import { EntryForm } from "./entry-form.js";
 const EXAMPLES = 20;
 
 export const NewEntry = ({ kind, from, uuid }: NewRoute) => {
-  const { api, writer, acts, areas } = useData();
+  const { api, writer, acts, areas, schema: whole } = useData();
   const schema = useSchemaFor(kind);
   const [first, setFirst] = useState<readonly Field[] | undefined>();
   const form = addressOf({ view: "new", kind, from, uuid });
@@ -37,17 +38,9 @@ export const NewEntry = ({ kind, from, uuid }: NewRoute) => {
       return withValue(values, areas.attribute, area ?? "");
     };
     const begin = async (): Promise<readonly Field[]> => {
-      const given = from === undefined ? (kind === undefined ? {} : { [KIND]: kind }) : await copy(from);
+      const given = from === undefined ? startingValues(whole, kind) : await copy(from);
       const { entries } = await api.list({ kind, limit: EXAMPLES }, stopped.signal);
-      const values = withArea(given, kind === undefined ? [] : entries);
-      const examples = from === undefined ? [...entries, { attributes: values }] : [{ attributes: values }];
-      const columns = columnsOf(
-        schema,
-        entries.length === 0 ? [{ attributes: { ...schema.attributes, ...values } as never }] : examples,
-      );
-      return nameFirst(columns).map(({ name }) =>
-        fieldOf(name, ownValue(values, name), rulesOf(schema, name), exampleIn(entries, name)),
-      );
+      return formFields(whole, withArea(given, kind === undefined ? [] : entries), from === undefined ? entries : []);
     };
     void begin().then(
       (begun) => !stopped.signal.aborted && setFirst(begun),

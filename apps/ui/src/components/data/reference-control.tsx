@@ -8,14 +8,16 @@ import { EntryFinder, type FieldProblem } from "./entry-finder.js";
 export interface ReferenceControlProps extends FieldProblem {
   readonly id: string;
   readonly name: string;
+  /** The kind that the reference points to, if the schema names one. */
+  readonly kind: string | undefined;
   /** The UUID of the selected entry, or the search text if no entry is selected yet. */
   readonly text: string;
   readonly onText: (text: string) => void;
 }
 
 /** Renders the input for a reference attribute, in which the user picks an entry by name. */
-export const ReferenceControl = ({ id, name, text, onText, ...problem }: ReferenceControlProps) => {
-  const { api } = useData();
+export const ReferenceControl = ({ id, name, kind, text, onText, ...problem }: ReferenceControlProps) => {
+  const { api, schema } = useData();
   const isChosen = UUID.test(text);
   const target = useTargets(api, isChosen ? [text.toLowerCase()] : [], "").get(text.toLowerCase());
   useEffect(() => {
@@ -28,8 +30,9 @@ export const ReferenceControl = ({ id, name, text, onText, ...problem }: Referen
       id={id}
       problem={problem}
       api={api}
+      kind={kind}
       label={`Find an entry for ${name}`}
-      text={target ? labelOf(target) : text}
+      text={target ? labelOf(target, schema) : text}
       onText={onText}
       onChoose={({ uuid }) => onText(uuid)}
     />

@@ -20,7 +20,7 @@ export interface SetControlProps {
 
 /** Renders the elements of a set as removable chips, followed by an input for adding elements. */
 export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) => {
-  const { api } = useData();
+  const { api, schema } = useData();
   const [typing, setTyping] = useState<{ readonly typed: string; readonly settled: readonly Json[] } | undefined>();
   const reading = readField({ type: "set", text: text === "" ? "[]" : text });
   const all = "value" in reading && Array.isArray(reading.value) ? (reading.value as readonly Json[]) : [];
@@ -39,7 +39,7 @@ export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) =
   };
   const nameOf = (element: Json): string => {
     const target = typeof element === "string" ? targets.get(element) : undefined;
-    return target ? labelOf(target) : shownValue(element).text;
+    return target ? labelOf(target, schema) : shownValue(element).text;
   };
   return (
     <>
@@ -62,6 +62,7 @@ export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) =
         <EntryFinder
           id={id}
           api={api}
+          kind={rules.target}
           label={`Find an entry to add to ${name}`}
           text={typed}
           onText={(text) => setTyping({ typed: text, settled: elements })}

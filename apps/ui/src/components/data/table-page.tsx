@@ -1,24 +1,30 @@
-import type { EntryJson, Json, SchemaJson } from "@concordat/http-api/json";
+import type { EntryJson, SchemaJson } from "@concordat/http-api/json";
 import { ChevronLeft, ChevronRight, Database, Plus, SearchX, Upload } from "lucide-preact";
 import { useRef } from "preact/hooks";
 import { rowsWithDrafts } from "../../daemon/use-cells.js";
 import { useColumns } from "../../daemon/use-columns.js";
+import { useDefaultOrder } from "../../daemon/use-default-order.js";
 import { useKeptOrder } from "../../daemon/use-kept-order.js";
+import { useMatchCount } from "../../daemon/use-match-count.js";
 import { useTargets } from "../../daemon/use-related.js";
 import { goTo } from "../../daemon/use-route.js";
 import { useSelection } from "../../daemon/use-selection.js";
-import { type TableReading, useTable } from "../../daemon/use-table.js";
+import { useTable } from "../../daemon/use-table.js";
 import { mayCreate } from "../../model/data/areas.js";
-import { type Column, columnsOf, KIND, rulesOf } from "../../model/data/columns.js";
+import { type Column, columnsFor, KIND, rulesOf } from "../../model/data/columns.js";
 import { joined, ofKind } from "../../model/data/conditions.js";
+import { filterWords, observedDisplay } from "../../model/data/filter-words.js";
 import { firstColumns, namingAttribute, SHOWN_AT_FIRST } from "../../model/data/grid-columns.js";
+import { countText, listState } from "../../model/data/list-state.js";
+import { type DisplayOf, declaredDisplay, meantFilter } from "../../model/data/meant-filter.js";
 import { addressOf, type TableRoute } from "../../model/data/route.js";
-import { parseSort } from "../../model/data/sort-order.js";
+import { isSortable, parseSort } from "../../model/data/sort-order.js";
 import { ownValue } from "../../model/data/value.js";
-import { formatCount, formatEntries } from "../../model/quantity.js";
+import { formatCount } from "../../model/quantity.js";
 import { LinkButton } from "../button.js";
 import { EmptyState } from "../empty-state.js";
 import { PageHeader } from "../page-header.js";
+import { useShell } from "../shell-context.js";
 import { BulkActions } from "./bulk-actions.js";
 import { ColumnMenu } from "./column-menu.js";
 import { ConditionChips, ReferredMatches } from "./condition-chips.js";
@@ -39,42 +45,49 @@ const PAGE_ENTRIES = 50;
 
 /** Renders the entries of a kind as a table with filtering, sorting and pagination. */
 export const TablePage = ({ route, total }: TablePageProps) => {
-  const {
-    api,
-    feed,
-    canWrite,
-    areas,
-    schema: { kinds },
-  } = useData();
-  const { kind, search, filter, sort, cursor, page = 1 } = route;
+  const { api, feed, acts, canWrite, areas, schema: whole } = useData();
+  const { overview } = useShell();
+  const { kind, search, filter, cursor, page = 1 } = route;
   const schema = useSchemaFor(kind);
+  const sort = route.sort && isSortable(rulesOf(schema, parseSort(route.sort).name)) ? route.sort : undefined;
+  const usual = useDefaultOrder(api, whole, kind, total ?? overview.status.totals.liveEntries);
+  const order = sort === undefined ? usual : { sort };
+  // The address keeps the filter as the user has typed it.
+  const declared = declaredDisplay(whole, kind);
+  const list = { kind, search, filter: meantFilter(filter, declared) };
+  const found = { search, filter: ofKind(kind, list.filter) };
+  const orderBy = order?.isNewestFirst ? "-@createdAt" : undefined;
   // The node sorts a declared kind only by its declared attributes, but it sorts the matches of a filter by any.
-  const scope = isUndeclared(kinds, kind, sort) ? { filter: ofKind(kind, filter) } : { kind, filter };
-  const reading = useTable(api, feed, { ...scope, search, sort, cursor, limit: PAGE_ENTRIES });
+  const scope = isUndeclared(whole.kinds, kind, order?.sort) ? found : list;
+  const reading = useTable(api, feed, order && { ...scope, sort: order.sort, orderBy, cursor, limit: PAGE_ENTRIES });
   const previous = useRef(new Map<string, TableRoute>());
   const { rows, next, isReading, problem, marks } = reading;
-  const known = useKnownColumns(schema, `${kind}`, rows);
   // A row with unsaved input stays visible, even if its entry no longer matches the filter.
   const withTyped = isReading ? rows : [...rows, ...rowsWithDrafts(kind ?? "", rows)];
-  const present = columnsOf(schema, withTyped).filter((column) => kind === undefined || column.name !== KIND);
+  const present = columnsFor(whole, kind, withTyped).filter((column) => kind === undefined || column.name !== KIND);
   const columns = useKeptOrder(present, (column) => column.name, isReading);
   const [choices, choose] = useColumns(kind);
-  const selection = useSelection(api, route, rows);
+  const selection = useSelection(api, acts, list, rows);
   useHeadingFocus(`${isReading} ${selection.entries.length === 0}`);
   const naming = namingAttribute(withTyped, schema, kind === undefined);
-  const first = useFirstColumns(columns, rows);
-  const shown = columns.filter(({ name }) => choices[name] ?? (columns.length <= SHOWN_AT_FIRST || first.has(name)));
+  const isFirst = useFirstColumns(columns, rows);
+  const shown = columns.filter(({ name }) => choices[name] ?? (columns.length <= SHOWN_AT_FIRST || isFirst(name)));
   const references = shown.filter(({ rules }) => rules?.reference === true);
   const referred = references.flatMap((column) =>
     rows.flatMap(({ attributes }) => linkedInCell(ownValue(attributes, column.name))),
   );
   const targets = useTargets(api, referred, "");
   const name = kind ?? "All entries";
-  const show = (more: TableRoute): void => goTo({ view: "table", kind, sort, ...more });
+  const loaded = { rows: useSamples(rows), targets };
+  // Only the loaded entries tell how an undeclared attribute is displayed, so its conditions are translated at once.
+  const observed: DisplayOf = (path) => (declared(path) ? undefined : observedDisplay(whole, kind, loaded)(path));
+  const show = (more: TableRoute): void =>
+    goTo({ view: "table", kind, sort, ...more, filter: meantFilter(more.filter, observed) });
   const isAll = search === undefined && filter === undefined;
   const before = cursor === undefined ? undefined : previous.current.get(cursor);
-  const found = { search, filter: ofKind(kind, filter) };
   const hasPages = (next ?? cursor) !== undefined;
+  const counted = useMatchCount(api, feed, hasPages && !isAll ? list : undefined);
+  const matches = isAll ? total : counted;
   const isEmpty = !isReading && problem === undefined && withTyped.length === 0;
   const canCreate = canWrite && mayCreate(areas, schema);
   const importHref = addressOf({ view: "import", kind });
@@ -97,7 +110,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
           <SearchBox
             search={search}
             filter={filter}
-            words={{ attributes: known.map((one) => one.name), valuesOf: (attribute) => valuesIn(rows, attribute) }}
+            words={filterWords(whole, kind, loaded)}
             onFind={show}
             onUuid={(uuid) => goTo({ view: "entry", uuid })}
           />
@@ -113,7 +126,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
           rows={rows}
           columns={columns}
           found={found}
-          more={hasPages ? `Select all ${isAll && total ? formatEntries(total) : "matches"}` : undefined}
+          more={hasPages ? `Select all ${countText(matches, isAll)}` : undefined}
         />
       </div>
       <ConditionChips route={route} />
@@ -138,6 +151,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
           isReading={isReading}
           marks={marks}
           route={route}
+          sort={order?.sort}
           ticked={selection.ticked}
           onTick={selection.tick}
           onOnly={(condition) => show({ search, filter: joined(filter, condition) })}
@@ -158,7 +172,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
       <div class="table-foot">
         {/* Screen readers announce the result of a search, but not its progress or other people's writes. */}
         <p role="status" class={isEmpty ? "unseen" : ""} aria-busy={isReading} aria-live={isAll ? "off" : "polite"}>
-          {problem === undefined && stateOf(reading, total, isAll)}
+          {problem === undefined && listState({ ...reading, shown: rows.length }, { total, matches, isAll, hasPages })}
         </p>
         {hasPages && <span class="soft">Page {formatCount(page)}</span>}
         {cursor !== undefined && (
@@ -192,46 +206,22 @@ const isUndeclared = (kinds: SchemaJson["kinds"], kind: string | undefined, sort
   Object.hasOwn(kinds ?? {}, kind) &&
   !Object.hasOwn(kinds?.[kind] ?? {}, parseSort(sort).name);
 
-const stateOf = (
-  { rows, next, searched, isReading }: TableReading,
-  total: number | undefined,
-  isAll: boolean,
-): string => {
-  const among = !isAll && searched > rows.length ? ` (searched ${formatEntries(searched)})` : "";
-  if (isReading) {
-    if (searched === 0) return "Reading…";
-    const all =
-      total === undefined || total < searched
-        ? formatEntries(searched)
-        : `${formatCount(searched)} of ${formatEntries(total)}`;
-    return `Found ${formatCount(rows.length)}, searched ${all} so far…`;
-  }
-  if (rows.length === 0) return `No matching entries${among}.`;
-  const of = isAll && total !== undefined && total > rows.length ? ` of ${formatCount(total)}` : "";
-  const more = next !== undefined && of === "" ? ", with more on the next page" : "";
-  return `${formatCount(rows.length)}${of} ${rows.length === 1 && of === "" ? "entry" : "entries"}${among}${more}.`;
+/**
+ * Picks the default columns from the first rows that load, so that live updates do not change the columns. An attribute
+ * that is declared later is shown too.
+ */
+const useFirstColumns = (columns: readonly Column[], rows: readonly EntryJson[]): ((name: string) => boolean) => {
+  const first = useRef<{ readonly offered: readonly Column[]; readonly picked: ReadonlySet<string> }>(undefined);
+  if (first.current === undefined && rows.length > 0)
+    first.current = { offered: columns, picked: firstColumns(columns, rows) };
+  const isDeclaredIn = (among: readonly Column[], name: string) => among.some((one) => one.name === name && one.rules);
+  const { offered = columns, picked } = first.current ?? {};
+  return (name) => picked?.has(name) || (isDeclaredIn(columns, name) && !isDeclaredIn(offered, name));
 };
 
-/** Picks the default columns from the first rows that load, so that live updates do not change the columns. */
-const useFirstColumns = (columns: readonly Column[], rows: readonly EntryJson[]): ReadonlySet<string> => {
-  const first = useRef<ReadonlySet<string> | undefined>(undefined);
-  if (first.current === undefined && rows.length > 0) first.current = firstColumns(columns, rows);
-  return first.current ?? new Set();
+/** Returns the rows and an earlier row for each attribute that they lack, for completing filters. */
+const useSamples = (rows: readonly EntryJson[]): readonly EntryJson[] => {
+  const examples = useRef(new Map<string, EntryJson>()).current;
+  for (const row of rows) for (const name of Object.keys(row.attributes)) examples.set(name, row);
+  return [...new Set([...rows, ...examples.values()])];
 };
-
-/** Returns all columns seen so far for this kind, so that autocompletion still works when a filter matches nothing. */
-const useKnownColumns = (schema: SchemaJson, kind: string, rows: readonly EntryJson[]): readonly Column[] => {
-  const seen = useRef({ kind, names: new Set<string>() });
-  if (seen.current.kind !== kind) seen.current = { kind, names: new Set() };
-  for (const { attributes } of rows) for (const name of Object.keys(attributes)) seen.current.names.add(name);
-  const { names } = seen.current;
-  const attributes = Object.fromEntries(
-    (names.size > 0 ? [...names] : Object.keys(schema.attributes)).map((name) => [name, ""]),
-  );
-  return columnsOf(schema, [{ attributes }]);
-};
-
-const valuesIn = (rows: readonly EntryJson[], name: string): readonly Json[] =>
-  rows.flatMap(({ attributes }) =>
-    Object.hasOwn(attributes, name) ? [attributes[name] as Json].flat() : [],
-  ) as Json[];

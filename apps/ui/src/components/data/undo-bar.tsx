@@ -34,7 +34,8 @@ export const UndoBar = () => {
     // Render the element even when it is empty, because screen readers only announce changes to existing elements.
     <aside aria-label="Last action" class={isEmpty ? "unseen" : "undo-bar"}>
       <p role="status">
-        {note} {last && <bdi class={note === undefined ? "" : "hint"}>{last.words}.</bdi>}
+        {note} {last && <bdi class={note === undefined ? "" : "hint"}>{last.words}.</bdi>}{" "}
+        {note === undefined && last?.warning !== undefined && <bdi class="left-alone">{last.warning}</bdi>}
       </p>
       {last && (
         <>

@@ -5,6 +5,7 @@ import { withDecimals } from "../../model/data/decimals.js";
 import { addressOf } from "../../model/data/route.js";
 import { isObject, isTagged, shownValue, UUID } from "../../model/data/value.js";
 import { formatCount } from "../../model/quantity.js";
+import { useData } from "./data-context.js";
 
 export interface ValueViewProps {
   readonly value: Json;
@@ -15,7 +16,7 @@ export interface ValueViewProps {
   readonly tabIndex?: number | undefined;
 }
 
-const CELL_CHARACTERS = 80;
+const CELL_CHARACTERS = 200;
 const CELL_REFERENCES = 10;
 const WHOLE_REFERENCES = 1_000;
 
@@ -102,11 +103,12 @@ const Reference = ({
   targets,
   tabIndex,
 }: Pick<ValueViewProps, "targets" | "tabIndex"> & { readonly uuid: string }) => {
+  const { schema } = useData();
   if (!UUID.test(uuid)) return <bdi>{uuid}</bdi>;
   const target = targets.get(uuid);
   return (
     <a href={addressOf({ view: "entry", uuid })} title={uuid} tabIndex={tabIndex}>
-      <bdi>{target === undefined ? shortUuid(uuid) : labelOf(target)}</bdi>
+      <bdi>{target === undefined ? shortUuid(uuid) : labelOf(target, schema)}</bdi>
     </a>
   );
 };

@@ -1,5 +1,5 @@
 import type { RecordedChangeJson } from "@concordat/http-api/json";
-import { type Targets, useTargets } from "../../daemon/use-related.js";
+import { type NamedEntries, useNamedEntries } from "../../daemon/use-related.js";
 import { labelOf } from "../../model/data/columns.js";
 import { recordedValues } from "../../model/data/transaction-text.js";
 import { formatEntries } from "../../model/quantity.js";
@@ -24,8 +24,8 @@ const PLANNED = { created: "Restore", changed: "Replace", deleted: "Delete" } as
 /** Lists entries with their old and new values. */
 export const ChangeTable = ({ changes, total, isPlan }: ChangeTableProps) => {
   const { api } = useData();
-  const uuids = changes.map(({ uuid }) => uuid);
-  const targets = useTargets(api, uuids, "");
+  const uuids = changes.filter(({ action }) => action === "changed").map(({ uuid }) => uuid);
+  const targets = useNamedEntries(api, uuids, "");
   const columns: readonly Column<RecordedChangeJson>[] = [
     { label: "Entry", cell: (change) => <ChangedEntry change={change} targets={targets} /> },
     { label: "Action", cell: ({ action }) => <Badge tone={TONES[action]}>{(isPlan ? PLANNED : DONE)[action]}</Badge> },
@@ -43,12 +43,15 @@ export const ChangeTable = ({ changes, total, isPlan }: ChangeTableProps) => {
 };
 
 /** Links to the entry of a change. An entry that no longer exists is named by the values in the change. */
-const ChangedEntry = ({ change, targets }: { readonly change: RecordedChangeJson; readonly targets: Targets }) => {
+const ChangedEntry = ({ change, targets }: { readonly change: RecordedChangeJson; readonly targets: NamedEntries }) => {
+  const { schema } = useData();
   const { uuid, kind, action, before, after } = change;
   const whole = action === "changed" ? undefined : { ...before, ...after };
   return (
     <>
-      <EntryLink uuid={uuid}>{labelOf({ uuid, attributes: whole ?? targets.get(uuid)?.attributes ?? {} })}</EntryLink>{" "}
+      <EntryLink uuid={uuid}>
+        {labelOf({ uuid, attributes: whole ?? targets.get(uuid)?.attributes ?? {} }, schema)}
+      </EntryLink>{" "}
       {kind !== undefined && <bdi class="entry-kind">{kind}</bdi>}
     </>
   );

@@ -17,6 +17,7 @@ import { type Column, Table } from "../table.js";
 import { ActorLink } from "./actor-link.js";
 import { HistoryPages, NotLoaded } from "./history-pages.js";
 import { RevertButton } from "./revert-button.js";
+import { SimilarActors } from "./similar-actors.js";
 
 const PAGE_ENTRIES = 50;
 
@@ -38,7 +39,7 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
       return writer.create(entry.attributes, entry.uuid, "Restored");
     const { revert, returned, skippedEntries } = await api.revert({ transactions: [id] }, { isPlan: false });
     if (returned === 0) throw new Error(skippedEntries[0]?.message ?? "It may have been restored already.");
-    return recordedAct(`Restored ${labelOf(entry)}`, revert?.id);
+    return recordedAct(`Restored ${labelOf(entry, schema)}`, revert?.id);
   };
   /** The list omits the attributes that the history does not record, so a copy of its values would lose them. */
   const mayLackValues = ({ kind }: DeletedEntryJson): boolean =>
@@ -47,14 +48,14 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
     setFailure(undefined);
     await acts
       .perform(() => bringBack(entry))
-      .catch((error: Error) => setFailure(`Could not restore ${labelOf(entry)}. ${error.message}`));
+      .catch((error: Error) => setFailure(`Could not restore ${labelOf(entry, schema)}. ${error.message}`));
   };
   const columns: readonly Column<DeletedEntryJson>[] = [
     {
       label: "Entry",
       cell: (entry) => (
         <>
-          <EntryLink uuid={entry.uuid}>{labelOf(entry)}</EntryLink> <bdi class="entry-kind">{entry.kind}</bdi>
+          <EntryLink uuid={entry.uuid}>{labelOf(entry, schema)}</EntryLink> <bdi class="entry-kind">{entry.kind}</bdi>
         </>
       ),
     },
@@ -78,7 +79,7 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
           <RevertButton label="Revert…" isSmall {...revertTarget(entry.deletion)} />
         ) : (
           <Button isSmall icon={ArchiveRestore} onClick={() => void restore(entry)}>
-            Restore<span class="unseen"> {labelOf(entry)}</span>
+            Restore<span class="unseen"> {labelOf(entry, schema)}</span>
           </Button>
         )),
     },
@@ -95,6 +96,7 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
       ) : (
         <EmptyState icon={Trash2} title={(by ?? since) === undefined ? "No deleted entries" : "No matching deletions"}>
           A deleted entry stays here until its deletion is purged, so that you can restore it.
+          {by !== undefined && <SimilarActors route={route} by={by} />}
         </EmptyState>
       )}
       <HistoryPages route={route} next={next} />

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { useTargets } from "../../daemon/use-related.js";
+import { useNamedEntries } from "../../daemon/use-related.js";
 import { goTo } from "../../daemon/use-route.js";
 import { labelOf } from "../../model/data/columns.js";
 import { readField, textOf } from "../../model/data/field.js";
@@ -12,13 +12,13 @@ import { RevertButton } from "./revert-button.js";
 
 /** Renders the form that narrows the history to an actor and a time, and the button that reverts all matches. */
 export const HistoryFilter = ({ route }: { readonly route: HistoryRoute }) => {
-  const { api, nowMs } = useData();
+  const { api, nowMs, schema } = useData();
   const { isDeleted = false, entry, by, since } = route;
   const shown = { by: by ?? "", since: since === undefined ? "" : textOf(since, "time") };
   const [typed, setTyped] = useState(shown);
   const [problem, setProblem] = useState<string | undefined>();
   useEffect(() => setTyped(shown), [by, since]);
-  const attributes = useTargets(api, entry === undefined ? [] : [entry], "").get(entry ?? "")?.attributes ?? {};
+  const attributes = useNamedEntries(api, entry === undefined ? [] : [entry], "").get(entry ?? "")?.attributes ?? {};
   const submit = (event: Event): void => {
     event.preventDefault();
     const time = typed.since.trim() === "" ? undefined : readField({ type: "time", text: typed.since });
@@ -57,7 +57,8 @@ export const HistoryFilter = ({ route }: { readonly route: HistoryRoute }) => {
       </p>
       {entry !== undefined && (
         <p class="soft">
-          Only the changes to <EntryLink uuid={entry}>{labelOf({ uuid: entry, attributes })}</EntryLink> are listed.
+          Only the changes to <EntryLink uuid={entry}>{labelOf({ uuid: entry, attributes }, schema)}</EntryLink> are
+          listed.
         </p>
       )}
     </div>

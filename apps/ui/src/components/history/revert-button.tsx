@@ -51,6 +51,8 @@ export const RevertButton = ({ label, name, filter, areas: written, isSmall }: R
       // because its start tells the revert which earlier values may be part of the mistake.
       const previewed = { ...filter, transactions: filter.transactions ?? plan?.transactions.map(({ id }) => id) };
       const { revert, skipped, recordsSince } = await api.revert(previewed, { isPlan: false });
+      if (revert === undefined)
+        throw new Error("Nothing was reverted, because the data has changed since the preview.");
       const rest = skipped === 0 ? "" : `, except for values in ${formatEntries(skipped)}`;
       const since = recordsSince === undefined ? "" : ` as far back as ${formatTime(recordsSince)}`;
       return recordedAct(`Reverted ${name}${since}${rest}`, revert?.id);

@@ -1,7 +1,7 @@
 import type { RecordedTransactionJson } from "@concordat/http-api/json";
 import { History } from "lucide-preact";
 import { useReading } from "../../daemon/use-reading.js";
-import { useTargets } from "../../daemon/use-related.js";
+import { useNamedEntries } from "../../daemon/use-related.js";
 import { labelOf } from "../../model/data/columns.js";
 import { addressOf, type HistoryRoute } from "../../model/data/route.js";
 import {
@@ -23,6 +23,7 @@ import { type Column, Table } from "../table.js";
 import { ActorLink } from "./actor-link.js";
 import { HistoryPages, NotLoaded } from "./history-pages.js";
 import { RevertButton } from "./revert-button.js";
+import { SimilarActors } from "./similar-actors.js";
 
 const PAGE_TRANSACTIONS = 50;
 
@@ -43,6 +44,7 @@ export const TransactionList = ({ route }: { readonly route: HistoryRoute }) => 
       ) : isFiltered ? (
         <EmptyState icon={History} title="No matching transactions">
           “Made by” matches whole words from the start of the name. Records expire together with deletions.
+          {by !== undefined && <SimilarActors route={route} by={by} />}
         </EmptyState>
       ) : (
         <EmptyState icon={History} title="No changes yet">
@@ -61,14 +63,14 @@ export interface TransactionTableProps {
 }
 
 export const TransactionTable = ({ transactions, isOfEntry }: TransactionTableProps) => {
-  const { api } = useData();
+  const { api, schema } = useData();
   const changes = transactions.flatMap(({ entries }) => entries);
   const uuids = changes.map(({ uuid }) => uuid);
-  const targets = useTargets(api, uuids, transactions[0]?.id ?? "");
+  const targets = useNamedEntries(api, uuids, transactions[0]?.id ?? "");
   const nameOf = (uuid: string): string => {
     // A deleted entry is named by the values in its deletion or its creation.
     const whole = changes.find((change) => change.uuid === uuid && change.action !== "changed");
-    return labelOf(targets.get(uuid) ?? { uuid, attributes: { ...whole?.before, ...whole?.after } });
+    return labelOf(targets.get(uuid) ?? { uuid, attributes: { ...whole?.before, ...whole?.after } }, schema);
   };
   const columns: readonly Column<RecordedTransactionJson>[] = [
     { label: "Change", cell: (one) => <Change transaction={one} isOfEntry={isOfEntry} nameOf={nameOf} /> },

@@ -15,12 +15,14 @@ const IMPORTS_SHOWN = 20;
 
 /** Lists the recent imports on this node, including those made with `concordat import`, and lets the user undo them. */
 export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => void }) => {
-  const { feed, canWrite, command } = useData();
+  const { feed, acts, canWrite, command } = useData();
   const imports = useReading(feed, "imports", listImports).value?.slice(0, IMPORTS_SHOWN) ?? [];
   useHeadingFocus(imports.filter(({ undoneAt }) => undoneAt !== undefined).length);
   if (imports.length === 0) return null;
   const undo = async ({ id, file }: ImportSummary): Promise<void> => {
     const { removed, restored, left } = await undoImport(id);
+    // This undo cannot be undone, so Ctrl+Z must not go on to an earlier action.
+    acts.dismiss();
     const counts = `deleted ${formatEntries(removed)} and restored values in ${formatCount(restored)}`;
     const rest = left === 0 ? "" : ` Some values in ${formatEntries(left)} were kept, because they have changed since.`;
     onUndone(`Undid the import of ${fileName(file)}: ${counts}.${rest}`);

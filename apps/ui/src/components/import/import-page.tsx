@@ -2,7 +2,7 @@ import type { UploadReport } from "@concordat/import";
 import { FileUp, Lock } from "lucide-preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { planImport, runImport, UPLOAD_BYTES_MAX, type Upload } from "../../daemon/import-api.js";
-import { choiceOf, type ImportChoices, withChoice } from "../../model/data/import-choices.js";
+import { choiceOf, type ImportChoices, isSamePlan, withChoice } from "../../model/data/import-choices.js";
 import { addressOf } from "../../model/data/route.js";
 import { formatBytes, formatCount, formatEntries } from "../../model/quantity.js";
 import { Callout } from "../callout.js";
@@ -15,7 +15,7 @@ import { ImportPlan } from "./import-plan.js";
 
 /** Renders the steps of an import: choosing a file, reviewing its plan, confirming it, and undoing it. */
 export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
-  const { canWrite, feed } = useData();
+  const { canWrite, acts } = useData();
   const first = withChoice([], "kind", kind ?? "");
   const [upload, setUpload] = useState<Upload | undefined>();
   const [choices, setChoices] = useState(first);
@@ -26,6 +26,10 @@ export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
   useEffect(() => {
     if (result && document.activeElement === document.body) told.current?.focus();
   }, [result]);
+  // After Ctrl+Z, the result of the import is no longer true.
+  useEffect(() => {
+    if (acts.note !== undefined) setResult(undefined);
+  }, [acts.note]);
   const choose = async (file: File): Promise<void> => {
     setResult(undefined);
     setUpload(undefined);
@@ -45,12 +49,21 @@ export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
     setResult(written);
     setChoices((same) => [...same]);
   };
+  const importAsPlanned = async (file: Upload, confirmed: ImportChoices): Promise<UploadReport> => {
+    if (!isSamePlan((await planImport(file, choices)).outcome, plan.report?.outcome)) throw new Error(PLAN_OUTDATED);
+    let imported: UploadReport = {};
+    await acts.perform(async () => {
+      imported = await runImport(file, confirmed);
+      const id = imported.outcome?.id;
+      return id === undefined ? id : { words: `Imported ${file.name}`, changes: [], undoing: { kind: "import", id } };
+    });
+    return imported;
+  };
   const confirm = async (confirmed: ImportChoices): Promise<void> => {
     if (upload === undefined) return;
     setRunning(true);
-    const { outcome, rejection } = await runImport(upload, confirmed).catch(rejectionOf);
+    const { outcome, rejection } = await importAsPlanned(upload, confirmed).catch(rejectionOf);
     setRunning(false);
-    feed.tell(undefined);
     if (outcome === undefined) return report({ isFailure: true, text: rejection?.message ?? "" });
     const counts = `created ${formatEntries(outcome.created)} and updated ${formatCount(outcome.updated)}`;
     const href = addressOf({ view: "table", kind: choiceOf(confirmed, "kind") });
@@ -99,6 +112,9 @@ interface Result {
   readonly text: string;
   readonly href?: string;
 }
+
+const PLAN_OUTDATED =
+  "Nothing was imported, because someone else has changed some of the entries since the plan was made. Check the new plan, and confirm again.";
 
 const rejectionOf = ({ message }: Error): UploadReport => ({ rejection: { message, remedy: undefined } });
 

@@ -131,14 +131,16 @@ interface ValuesProps {
 }
 
 const Values = ({ title, values, isKept }: ValuesProps) => {
-  const { api } = useData();
+  const { api, schema } = useData();
   const uuids = values.map(({ uuid }) => uuid);
   const targets = useTargets(api, uuids, "");
   if (values.length === 0) return null;
   const columns: readonly Column<UploadedValue>[] = [
     {
       label: "Entry",
-      cell: ({ uuid }) => <EntryLink uuid={uuid}>{labelOf(targets.get(uuid) ?? { uuid, attributes: {} })}</EntryLink>,
+      cell: ({ uuid }) => (
+        <EntryLink uuid={uuid}>{labelOf(targets.get(uuid) ?? { uuid, attributes: {} }, schema)}</EntryLink>
+      ),
     },
     {
       label: isKept ? "Change that is skipped" : "Change",

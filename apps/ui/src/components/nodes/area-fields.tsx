@@ -1,4 +1,7 @@
-import { type AreaTexts, sharedAreas } from "../../model/site-areas.js";
+import { Plus } from "lucide-preact";
+import { useEffect, useState } from "preact/hooks";
+import { type AreaTexts, knownAreas, parseAreas, withArea } from "../../model/site-areas.js";
+import { Button } from "../button.js";
 import { TextField } from "../form-field.js";
 import { useShell } from "../shell-context.js";
 
@@ -7,38 +10,72 @@ export interface AreaFieldsProps {
   readonly onChange: (changed: Partial<AreaTexts>) => void;
 }
 
-const SHARED_AREAS_SHOWN = 6;
+const AREAS_OFFERED = 8;
 
-/** Renders the fields for the areas that a site holds and may change. */
+/** Renders the fields for the areas that a site holds, may change, and may move entries to. */
 export const AreaFields = ({ texts, onChange }: AreaFieldsProps) => {
-  const sites = useShell().overview.members?.members.flatMap(({ site }) => site ?? []) ?? [];
-  const shared = sharedAreas(sites).slice(0, SHARED_AREAS_SHOWN);
+  const held = parseAreas(texts.reads);
+  const offered = useKnownAreas().filter((area) => !held.includes(area));
   return (
-    <div class="form-row">
+    <>
       <TextField
         label="Areas that it holds"
-        hint={`Separate areas with commas.${shared.length > 0 ? ` Several sites hold: ${shared.join(", ")}.` : ""}`}
+        hint="Separate areas with commas."
         required
         value={texts.reads}
         onValue={(reads) => onChange({ reads })}
       />
-      <TextField
-        label="Areas that it may change"
-        hint="New entries get the first one. Leave this empty for a site that only reads."
-        value={texts.writes}
-        onValue={(writes) => onChange({ writes })}
-      />
-    </div>
+      {offered.length > 0 && (
+        <fieldset class="known-areas">
+          <legend class="unseen">Known areas</legend>
+          {offered.slice(0, AREAS_OFFERED).map((area) => (
+            <Button
+              key={area}
+              isSmall
+              icon={Plus}
+              aria-label={`Add the area ${area}`}
+              onClick={({ currentTarget }) => {
+                // The button disappears, so the focus moves to the field that it has changed.
+                currentTarget.parentElement?.previousElementSibling?.querySelector("input")?.focus();
+                onChange({ reads: withArea(texts.reads, area) });
+              }}
+            >
+              <bdi>{area}</bdi>
+            </Button>
+          ))}
+        </fieldset>
+      )}
+      <div class="form-row">
+        <TextField
+          label="Areas that it may change"
+          placeholder="None"
+          hint="New entries get the first one. Leave this empty for a site that only reads."
+          value={texts.writes}
+          onValue={(writes) => onChange({ writes })}
+        />
+        <TextField
+          label="Areas that it may move entries to"
+          placeholder="No other area"
+          hint="List areas, or prefixes such as shop-*. A single * allows any area."
+          value={texts.gives}
+          onValue={(gives) => onChange({ gives })}
+        />
+      </div>
+    </>
   );
 };
 
-/** Renders the field for the other areas to which a site may move entries. */
-export const GivesField = ({ texts, onChange }: AreaFieldsProps) => (
-  <TextField
-    label="Areas that it may move entries to"
-    placeholder="Any area"
-    hint="List areas or prefixes such as shop-*, or enter none."
-    value={texts.gives}
-    onValue={(gives) => onChange({ gives })}
-  />
-);
+/** Returns the areas that sites hold. The areas that only entries have are added once the node has listed them. */
+const useKnownAreas = (): readonly string[] => {
+  const { daemon, overview } = useShell();
+  const [listed, setListed] = useState<readonly string[]>([]);
+  useEffect(() => {
+    const stopped = new AbortController();
+    void daemon.areas(stopped.signal).then(
+      ({ areas }) => setListed(areas.map(({ area }) => area)),
+      () => undefined,
+    );
+    return () => stopped.abort();
+  }, [daemon]);
+  return knownAreas(overview.members?.members.flatMap(({ site }) => site ?? []) ?? [], listed);
+};

@@ -19,7 +19,7 @@ import { CommandLine } from "../command-line.js";
 import { DialogButton } from "../dialog-button.js";
 import { CheckField, type Choice, ChoiceCards, SelectField, TextField } from "../form-field.js";
 import { useShell } from "../shell-context.js";
-import { AreaFields, GivesField } from "./area-fields.js";
+import { AreaFields } from "./area-fields.js";
 
 interface InviteDialogProps {
   readonly rows: readonly NodeRow[];
@@ -98,11 +98,15 @@ const InviteDialog = ({ rows, onClose }: InviteDialogProps) => {
           onValue={(name) => change({ name })}
         />
       )}
+      {isNamed(form) && rows.some(({ name }) => name === ownArea) && (
+        <Callout tone="warning">
+          A node named {ownArea} is already in the cluster, so no other machine can join under that name.
+        </Callout>
+      )}
       {isSite && <AreaFields texts={form} onChange={change} />}
       <details class="more-options">
         <summary>More options</summary>
         <div class="stack">
-          {isSite && <GivesField texts={form} onChange={change} />}
           {isSite && sites.length === 0 && (
             <TextField
               label="Area attribute"

@@ -5,19 +5,19 @@ import { goTo } from "../../daemon/use-route.js";
 import { TWINS } from "../../model/command-twin.js";
 import type { NodeActions } from "../../model/node-actions.js";
 import type { NodeRow } from "../../model/node-rows.js";
-import { ActionButton } from "../action-button.js";
-import { ActionDialog } from "../action-dialog.js";
+import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
 import { Callout } from "../callout.js";
 import { DialogButton } from "../dialog-button.js";
 import { TextField } from "../form-field.js";
 import { Panel } from "../panel.js";
 import { useShell } from "../shell-context.js";
+import { useSameMember } from "./use-same-member.js";
 
 /** Renders the changes to a node's membership that this node may make. */
 export const MembershipPanel = ({ row, actions }: { readonly row: NodeRow; readonly actions: NodeActions }) => {
   const { rename, promote, changeSite, remove } = actions;
   if (!rename && !promote && !changeSite && !remove) return null;
-  const { name, label, role, isOnline } = row;
+  const { label, role, isOnline } = row;
   return (
     <Panel title="Membership">
       <ul class="action-list">
@@ -28,7 +28,7 @@ export const MembershipPanel = ({ row, actions }: { readonly row: NodeRow; reado
         )}
         {promote && (
           <Item title="Make it an administrator" text="An administrator can invite and remove members.">
-            <ChangeButton act="promote" name={name} verb="Promote" title={`Make ${label} an administrator?`}>
+            <ChangeButton act="promote" row={row} verb="Promote" title={`Make ${label} an administrator?`}>
               <p>The node will be able to invite and remove members.</p>
             </ChangeButton>
           </Item>
@@ -38,7 +38,7 @@ export const MembershipPanel = ({ row, actions }: { readonly row: NodeRow; reado
             title="Retire the site"
             text="For a site that closes. It hands in its writes, erases its data and leaves."
           >
-            <ChangeButton act="retire" name={name} verb="Retire" action="Retire and erase" title={`Retire ${label}?`}>
+            <ChangeButton act="retire" row={row} verb="Retire" action="Retire and erase" title={`Retire ${label}?`}>
               <p>
                 The site will stop accepting writes, hand in the writes that it has, erase its data and leave the
                 cluster.
@@ -57,7 +57,7 @@ export const MembershipPanel = ({ row, actions }: { readonly row: NodeRow; reado
             title="Remove it from the cluster"
             text={`For a ${role === "site" ? "site that is lost or stolen" : "node that is no longer needed"}. Members stop accepting it immediately.`}
           >
-            <ChangeButton act="remove" name={name} verb="Remove" title={`Remove ${label}?`}>
+            <ChangeButton act="remove" row={row} verb="Remove" title={`Remove ${label}?`}>
               <p>
                 Other members will no longer accept connections from the node. It keeps its data, and can rejoin with a
                 new invitation.
@@ -89,7 +89,7 @@ const Item = ({ title, text, children }: ItemProps) => (
 
 interface ChangeButtonProps {
   readonly act: MemberAct;
-  readonly name: string;
+  readonly row: NodeRow;
   readonly verb: string;
   /** The label of the confirming button, if it says more than the verb. */
   readonly action?: string;
@@ -97,36 +97,50 @@ interface ChangeButtonProps {
   readonly children: ComponentChildren;
 }
 
-const ChangeButton = ({ act, name, verb, action = verb, title, children }: ChangeButtonProps) => {
+const ChangeButton = (props: ChangeButtonProps) => (
+  <DialogButton label={`${props.verb}…`}>{(close) => <ChangeDialog {...props} onClose={close} />}</DialogButton>
+);
+
+const ChangeDialog = (props: ChangeButtonProps & { readonly onClose: () => void }) => {
+  const { act, row, verb, action = verb, title, onClose, children } = props;
   const { daemon, suffix } = useShell();
-  const run = async (): Promise<void> => {
-    await daemon.changeMember(act, name);
+  const readAgain = useSameMember(row);
+  const run = async (): Promise<ActionOutcome> => {
+    await daemon.changeMember(act, (await readAgain()).name);
     if (act === "remove") goTo({ view: "nodes" });
+    return "close";
   };
   return (
-    <ActionButton
-      label={`${verb}…`}
+    <ActionDialog
       title={title}
-      command={TWINS.member(act, name)(suffix)}
+      command={TWINS.member(act, row.name)(suffix)}
       action={action}
       isDangerous={act !== "promote"}
       run={run}
+      onClose={onClose}
     >
       {children}
-    </ActionButton>
+    </ActionDialog>
   );
 };
 
-const RenameDialog = ({ row: { name, label }, onClose }: { readonly row: NodeRow; readonly onClose: () => void }) => {
+const RenameDialog = ({ row, onClose }: { readonly row: NodeRow; readonly onClose: () => void }) => {
   const { daemon, suffix } = useShell();
+  const [{ name, label }] = useState(row);
   const [origin, setOrigin] = useState(name);
+  const readAgain = useSameMember(row);
+  const rename = async (): Promise<ActionOutcome> => {
+    await readAgain();
+    await daemon.renameMember(name, origin.trim());
+    return "close";
+  };
   return (
     <ActionDialog
       isForm
       title={`Rename ${label}`}
       command={TWINS.rename(name, origin.trim())(suffix)}
       action="Rename"
-      run={() => daemon.renameMember(name, origin.trim()).then(() => "close")}
+      run={rename}
       onClose={onClose}
     >
       <TextField

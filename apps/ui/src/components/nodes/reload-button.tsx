@@ -8,11 +8,18 @@ import { useShell } from "../shell-context.js";
 export const ReloadButton = () => {
   const { daemon, suffix } = useShell();
   const [preview, setPreview] = useState<readonly string[] | undefined>();
+  const readPreview = (): Promise<readonly string[]> =>
+    daemon.reload({ dryRun: true }).then(previewLines, (error: Error) => [`Failed: ${error.message}`]);
   const look = async (): Promise<void> => {
     setPreview(undefined);
-    setPreview(
-      await daemon.reload({ dryRun: true }).then(previewLines, (error: Error) => [`Failed: ${error.message}`]),
-    );
+    setPreview(await readPreview());
+  };
+  const reload = async (): Promise<readonly string[]> => {
+    const now = await readPreview();
+    setPreview(now);
+    if (preview && now.join("\n") !== preview.join("\n"))
+      throw new Error("Nothing was reloaded, because server.toml has changed again. Check the new preview.");
+    return outcomeLines(await daemon.reload({ dryRun: false }));
   };
   return (
     <ActionButton
@@ -21,7 +28,7 @@ export const ReloadButton = () => {
       title="Reload the configuration"
       command={TWINS.reload(suffix)}
       action="Reload"
-      run={async () => outcomeLines(await daemon.reload({ dryRun: false }))}
+      run={reload}
       onOpen={() => void look()}
     >
       <p>

@@ -3,15 +3,17 @@ import { TWINS } from "../../model/command-twin.js";
 import { durationChoice, durationMs, EXPECT_CHOICES, NEVER } from "../../model/durations.js";
 import type { NodeRow } from "../../model/node-rows.js";
 import { areaChange, areaOptions, areaTextsOf, type SiteAreas } from "../../model/site-areas.js";
-import { ActionDialog } from "../action-dialog.js";
+import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
 import { Callout } from "../callout.js";
 import { DialogButton } from "../dialog-button.js";
 import { Fact, Facts } from "../facts.js";
 import { SelectField } from "../form-field.js";
 import { Panel } from "../panel.js";
 import { useShell } from "../shell-context.js";
+import { useUnchanged } from "../use-unchanged.js";
 import { AreaBadges } from "./area-badges.js";
-import { AreaFields, GivesField } from "./area-fields.js";
+import { AreaFields } from "./area-fields.js";
+import { useSameMember } from "./use-same-member.js";
 
 export interface SitePanelProps {
   readonly row: NodeRow;
@@ -21,9 +23,8 @@ export interface SitePanelProps {
 
 /** Renders the areas of a site, and how often it is expected to connect. */
 export const SitePanel = ({ row, areas, canChange }: SitePanelProps) => {
-  const { reads, writes, gives = ["*"], attribute } = areas;
+  const { attribute } = areas;
   const contact = row.member?.contact;
-  const listed = (list: readonly string[]) => (list.length === 0 ? "None" : <AreaBadges areas={list} />);
   return (
     <Panel
       title="Site settings"
@@ -42,20 +43,27 @@ export const SitePanel = ({ row, areas, canChange }: SitePanelProps) => {
       }
     >
       <Facts>
-        <Fact name="Holds">{listed(reads)}</Fact>
-        <Fact name="May change">{listed(writes)}</Fact>
-        <Fact name="May move entries to">
-          {writes.length > 0 && (gives.includes("*") ? "Any area" : listed(gives))}
-        </Fact>
-        <Fact name="Reported as overdue">
-          {contact &&
-            (contact.expectEverySeconds
-              ? `After ${durationChoice(contact.expectEverySeconds * 1_000).label} offline`
-              : "Never")}
-        </Fact>
+        <AreaFacts areas={areas} />
+        <Fact name="Reported as overdue">{contact && overdueText(row)}</Fact>
       </Facts>
     </Panel>
   );
+};
+
+const AreaFacts = ({ areas: { reads, writes, gives = ["*"] } }: { readonly areas: SiteAreas }) => {
+  const listed = (list: readonly string[]) => (list.length === 0 ? "None" : <AreaBadges areas={list} />);
+  return (
+    <>
+      <Fact name="Holds">{listed(reads)}</Fact>
+      <Fact name="May change">{listed(writes)}</Fact>
+      <Fact name="May move entries to">{writes.length > 0 && (gives.includes("*") ? "Any area" : listed(gives))}</Fact>
+    </>
+  );
+};
+
+const overdueText = ({ member }: NodeRow): string => {
+  const seconds = member?.contact?.expectEverySeconds;
+  return seconds ? `After ${durationChoice(seconds * 1_000).label} offline` : "Never";
 };
 
 interface SiteDialogProps {
@@ -71,20 +79,34 @@ const AreasDialog = ({ row, areas, onClose }: SiteDialogProps & { readonly areas
   const change = areaChange(before, texts);
   const options = areaOptions(change);
   const dropped = before.reads.filter((area) => change.reads?.includes(area) === false);
+  const readAgain = useSameMember(row);
+  const save = async (): Promise<ActionOutcome> => {
+    if (Object.keys(change).length === 0) return "close";
+    const { areas: now = before, member } = await readAgain();
+    if (member?.isRetiring) throw new Error(`Nothing was changed, because someone else has retired ${row.label}.`);
+    const merged = areaChange(before, texts, now);
+    await daemon.changeAreas(row.name, merged);
+    if (JSON.stringify(now) === JSON.stringify(before)) return "close";
+    const result = (
+      <>
+        <p>Someone else had changed the areas in the meantime. Their changes were kept, and yours were added.</p>
+        <Facts>
+          <AreaFacts areas={{ ...now, ...merged }} />
+        </Facts>
+      </>
+    );
+    return { title: `Areas of ${row.label} changed`, result };
+  };
   return (
     <ActionDialog
       isForm
       title={`Change the areas of ${row.label}`}
       command={options?.length ? TWINS.member("areas", row.name, ...options)(suffix) : undefined}
       action="Change areas"
-      run={async () => {
-        if (Object.keys(change).length > 0) await daemon.changeAreas(row.name, change);
-        return "close";
-      }}
+      run={save}
       onClose={onClose}
     >
       <AreaFields {...fields} />
-      <GivesField {...fields} />
       {dropped.length > 0 && (
         <Callout tone="warning">
           The site will erase its copy of the entries in {dropped.join(", ")}. Full nodes keep them.
@@ -101,13 +123,20 @@ const ExpectDialog = ({ row, onClose }: SiteDialogProps) => {
   const present = seconds ? [durationChoice(seconds * 1_000)] : [];
   const [value, setValue] = useState(present[0]?.value ?? NEVER);
   const unusual = present.filter((one) => !EXPECT_CHOICES.some((choice) => choice.value === one.value));
+  const readAgain = useSameMember(row);
+  const expectUnchanged = useUnchanged("the overdue time", overdueText(row));
+  const save = async (): Promise<ActionOutcome> => {
+    expectUnchanged(overdueText(await readAgain()));
+    await daemon.expectEvery(row.name, durationMs(value));
+    return "close";
+  };
   return (
     <ActionDialog
       isForm
       title={`When is ${row.label} overdue?`}
       command={TWINS.member("set", row.name, "--expect-every", value)(suffix)}
       action="Save"
-      run={() => daemon.expectEvery(row.name, durationMs(value)).then(() => "close")}
+      run={save}
       onClose={onClose}
     >
       <SelectField

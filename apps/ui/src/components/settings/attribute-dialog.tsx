@@ -2,11 +2,20 @@ import type { RuleJson } from "@concordat/daemon";
 import { useState } from "preact/hooks";
 import { TWINS } from "../../model/command-twin.js";
 import { formatEntries } from "../../model/quantity.js";
-import { changedWords, FLAGS, joinName, type Settings, settingsOf, splitName } from "../../model/schema-form.js";
+import {
+  changedWords,
+  FLAGS,
+  joinName,
+  type Settings,
+  settingsOf,
+  settingsText,
+  splitName,
+} from "../../model/schema-form.js";
 import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
 import { Callout } from "../callout.js";
 import { CheckField, type Choice, SelectField, TextField } from "../form-field.js";
 import { useShell } from "../shell-context.js";
+import { useUnchanged } from "../use-unchanged.js";
 
 export interface AttributeDialogProps {
   /** The attribute to edit. Without it, the dialog adds an attribute. */
@@ -59,17 +68,18 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
   const words = changedWords(before, hasKind ? settings : withoutKindSettings(settings));
   const command = TWINS.setRules(name, words)(suffix);
   const breaks = counted?.command === command ? counted.breaks : 0;
+  const expectUnchanged = useUnchanged(name, settingsText(overview.rules, name));
 
   const save = async (): Promise<ActionOutcome> => {
-    if (rule === undefined && overview.rules?.some((one) => one.name === name && one.rules.length > 0))
+    const { rules } = await daemon.overview();
+    if (rule === undefined && rules?.some((one) => one.name === name && one.rules.length > 0))
       throw new Error(`The schema already has ${name}. Edit that attribute instead.`);
     if (words.length === 0 && rule === undefined) throw new Error("Choose a type or at least one other setting.");
     if (words.length === 0) return "close";
-    if (breaks === 0) {
-      const answer = await daemon.changeRules({ name, rules: words }, true);
-      setCounted({ command, breaks: answer.breaks });
-      if (answer.breaks > 0) return "stay";
-    }
+    if (rule) expectUnchanged(settingsText(rules, name));
+    const answer = await daemon.changeRules({ name, rules: words }, true);
+    setCounted({ command, breaks: answer.breaks });
+    if (answer.breaks > breaks) return "stay";
     await daemon.changeRules({ name, rules: words }, false);
     return "close";
   };

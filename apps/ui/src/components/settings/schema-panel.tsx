@@ -1,14 +1,15 @@
 import type { RuleJson } from "@concordat/daemon";
 import { Plus, TableProperties } from "lucide-preact";
 import { TWINS } from "../../model/command-twin.js";
-import { constraintLabels, type Settings, settingsOf, splitName } from "../../model/schema-form.js";
-import { ActionButton } from "../action-button.js";
+import { constraintLabels, type Settings, settingsOf, settingsText, splitName } from "../../model/schema-form.js";
+import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
 import { Badge } from "../badge.js";
 import { DialogButton } from "../dialog-button.js";
 import { EmptyState } from "../empty-state.js";
 import { Panel } from "../panel.js";
 import { useShell } from "../shell-context.js";
 import { type Column, Table } from "../table.js";
+import { useUnchanged } from "../use-unchanged.js";
 import { AttributeDialog, MERGE_TYPES } from "./attribute-dialog.js";
 import { OlderDaemon } from "./older-daemon.js";
 
@@ -110,31 +111,34 @@ const actionColumn = (kinds: readonly string[]): Column<RuleJson> => ({
       <DialogButton variant="quiet" label="Edit…" about={rule.name}>
         {(close) => <AttributeDialog rule={rule} kinds={kinds} onClose={close} />}
       </DialogButton>
-      <RemoveButton name={rule.name} />
+      <DialogButton variant="quiet" label="Remove…" about={rule.name}>
+        {(close) => <RemoveDialog name={rule.name} onClose={close} />}
+      </DialogButton>
     </>
   ),
 });
 
-const RemoveButton = ({ name }: { readonly name: string }) => {
-  const { daemon, suffix } = useShell();
-  const run = async (): Promise<void> => {
+const RemoveDialog = ({ name, onClose }: { readonly name: string; readonly onClose: () => void }) => {
+  const { daemon, overview, suffix } = useShell();
+  const expectUnchanged = useUnchanged(name, settingsText(overview.rules, name));
+  const run = async (): Promise<ActionOutcome> => {
+    expectUnchanged(settingsText((await daemon.overview()).rules, name));
     await daemon.changeRules({ name }, false);
+    return "close";
   };
   return (
-    <ActionButton
-      variant="quiet"
-      label="Remove…"
-      about={name}
+    <ActionDialog
       title={`Remove ${name} from the schema?`}
       command={TWINS.unsetRules(name)(suffix)}
       action="Remove"
       isDangerous
       run={run}
+      onClose={onClose}
     >
       <p>
         Entries keep their values. All nodes will accept any value for this attribute, until an application declares new
         settings for it.
       </p>
-    </ActionButton>
+    </ActionDialog>
   );
 };

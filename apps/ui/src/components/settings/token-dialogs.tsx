@@ -87,6 +87,11 @@ export const RevokeTokenDialog = ({ token, onChange, onClose }: TokenDialogProps
   const { daemon, suffix } = useShell();
   const { name, everywhere } = token;
   const revoke = async (): Promise<ActionOutcome> => {
+    const now = (await daemon.tokens()).tokens.find((one) => one.name === name && one.everywhere === everywhere);
+    if (now && now.createdAt !== token.createdAt) {
+      onChange();
+      throw new Error(`Nothing was revoked, because someone else has replaced ${name} with a new token.`);
+    }
     const unreached = (await daemon.revokeToken(token)).uninformed?.unreached ?? [];
     onChange();
     if (unreached.length === 0) return "close";

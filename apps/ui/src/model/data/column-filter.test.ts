@@ -8,6 +8,8 @@ it.each([
   ["text", "eq", "007", '"net price" eq "007"'],
   ["boolean", "eq", "false", '"net price" eq false'],
   ["time", "lt", "2026-12-24T18:00Z", '"net price" lt "2026-12-24T18:00:00.000Z"'],
+  ["time", "eq", " 2026-12-24", '"net price" eq "2026-12-24"'],
+  ["reference", "co", "Ann", '"net price" co "Ann"'],
   ["number", "missing", "not a number", '"net price" eq null'],
 ] as const)("compares a %s column with %s %s", (type, operator, text, condition) => {
   expect(columnCondition({ name: "net price", type, text }, operator)).toEqual({ value: condition });

@@ -1,5 +1,6 @@
 import { type Field, type FieldType, type Reading, readField } from "./field.js";
 import { OPERATORS, pathText } from "./filter-completion.js";
+import { periodOf } from "./period.js";
 import { isObject } from "./value.js";
 
 /** A comparison that a column's filter offers. `missing` stands for `eq null`. */
@@ -11,18 +12,22 @@ export interface Comparison {
 const COMPARISONS: Readonly<Record<FieldType, readonly string[]>> = {
   text: ["co", "eq", "ne", "sw", "ew", "gt", "lt"],
   number: ["eq", "ne", "gt", "ge", "lt", "le"],
-  time: ["ge", "lt", "eq"],
+  time: ["eq", "ge", "le", "gt", "lt"],
+  day: ["eq", "ge", "le", "gt", "lt"],
   boolean: ["eq"],
-  reference: ["eq", "ne"],
+  reference: ["eq", "ne", "co"],
   set: ["eq", "ne"],
+  map: [],
   json: [],
 };
 
 const TIME_WORDS: Readonly<Record<string, string>> = {
+  eq: "is on",
+  ne: "is not on",
   gt: "is after",
-  ge: "is at or after",
+  ge: "is on or after",
   lt: "is before",
-  le: "is at or before",
+  le: "is on or before",
 };
 
 export const operatorWords = (operator: string, isTime: boolean): string =>
@@ -32,17 +37,22 @@ export const operatorWords = (operator: string, isTime: boolean): string =>
 export const comparisonsFor = (type: FieldType): readonly Comparison[] =>
   [...COMPARISONS[type], "pr", "missing"].map((operator) => ({
     operator,
-    words: operatorWords(operator, type === "time"),
+    words: operatorWords(operator, type === "time" || type === "day"),
   }));
 
 export const takesOperand = (operator: string): boolean => operator !== "pr" && operator !== "missing";
 
-/** Returns the condition in filter syntax, or the problem with the typed value. */
+/**
+ * Returns the condition in filter syntax, or the problem with the typed value. A local time and the name of a
+ * referenced entry stay as they were typed, for `meantFilter` to translate.
+ */
 export const columnCondition = (field: Pick<Field, "name" | "type" | "text">, operator: string): Reading => {
   const path = pathText(field.name);
   if (!takesOperand(operator)) return { value: `${path} ${operator === "pr" ? "pr" : "eq null"}` };
-  if (field.text === "" && field.type === "text") return { problem: "Enter a value." };
-  const reading = readField(field);
+  const isText = field.type === "text" || field.type === "reference";
+  if (field.text === "" && isText) return { problem: "Enter a value." };
+  const period = field.type === "time" && periodOf(field.text.trim()) ? field.text.trim() : undefined;
+  const reading = isText || period ? { value: period ?? field.text } : readField(field);
   if ("problem" in reading) return reading;
   const { value } = reading;
   return {

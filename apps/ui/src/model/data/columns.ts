@@ -1,5 +1,7 @@
+import type { RuleJson } from "@concordat/daemon";
 import type { AttributeRulesJson, EntryJson, Json, JsonObject, SchemaJson } from "@concordat/http-api/json";
-import { ownValue, shownValue, UUID } from "./value.js";
+import { NAME_ATTRIBUTES, nameAttributeOf } from "@concordat/http-api/names";
+import { ownValue } from "./value.js";
 
 export interface Column {
   readonly name: string;
@@ -16,14 +18,24 @@ export const kindIn = (attributes: JsonObject): string | undefined => {
 
 /**
  * Returns the schema for entries of a kind. If `kind` is undefined, combines the schemas of all kinds, without
- * `ordered`, `required`, `initial` and `belongs`, which apply only within a kind.
+ * `ordered`, `required`, `initial`, `default` and `belongs`, which apply only within a kind.
  */
 export const schemaFor = ({ attributes, kinds = {} }: SchemaJson, kind: string | undefined): SchemaJson => {
-  if (kind !== undefined) return { attributes: { ...attributes, ...(Object.hasOwn(kinds, kind) && kinds[kind]) } };
+  const ofKind = kind !== undefined && Object.hasOwn(kinds, kind) ? kinds[kind] : {};
+  // The kind's own attributes come first, and their settings take precedence.
+  if (kind !== undefined) return { attributes: { ...ofKind, ...attributes, ...ofKind } };
   const ofKinds = Object.values(kinds).flatMap((own) =>
-    Object.entries(own).map(
-      ([name, { ordered: _, required: __, initial: ___, belongs: ____, ...rules }]) => [name, rules] as const,
-    ),
+    Object.entries(own).map(([name, all]) => {
+      const {
+        ordered: _ordered,
+        required: _required,
+        initial: _initial,
+        default: _default,
+        belongs: _belongs,
+        ...rules
+      } = all;
+      return [name, rules] as const;
+    }),
   );
   return { attributes: { ...Object.fromEntries(ofKinds), ...attributes } };
 };
@@ -42,40 +54,90 @@ export const columnsOf = (schema: SchemaJson, entries: readonly Pick<EntryJson, 
   return [...declared, ...[...present].sort()].map((name) => ({ name, rules: rulesOf(schema, name) }));
 };
 
+/**
+ * Returns the columns of a kind: every attribute that the schema declares for it, even if no entry has a value, and the
+ * other attributes of the entries.
+ */
+export const columnsFor = (
+  schema: SchemaJson,
+  kind: string | undefined,
+  entries: readonly Pick<EntryJson, "attributes">[],
+): readonly Column[] => {
+  const own = schemaFor(schema, kind);
+  const declared = Object.keys((kind === undefined ? schema : own).attributes);
+  const columns = columnsOf(own, [...entries, { attributes: Object.fromEntries(declared.map((name) => [name, ""])) }]);
+  if (kind === undefined) return columns;
+  // An attribute of every kind is often meant for only some kinds, so it comes last until one of the entries uses it.
+  const ofKind = schemaFor({ ...schema, attributes: {} }, kind);
+  const isUnused = ({ name }: Column): boolean => !rulesOf(ofKind, name) && exampleIn(entries, name) === undefined;
+  return columns.toSorted((one, other) => Number(isUnused(one)) - Number(isUnused(other)));
+};
+
+/**
+ * Orders the attributes of each kind by the time at which they were declared. A daemon lists them by name, because its
+ * schema is merged from the declarations of many nodes.
+ */
+export const inDeclaredOrder = (
+  schema: SchemaJson,
+  rules: readonly Pick<RuleJson, "name" | "statedAt">[],
+): SchemaJson => {
+  if (schema.kinds === undefined || rules.length === 0) return schema;
+  const times = new Map(rules.map(({ name, statedAt }) => [name, statedAt]));
+  const kinds = Object.entries(schema.kinds).map(([kind, own]) => {
+    const rankOf = (name: string): string =>
+      `${times.get(`${kind}.${name}`) ?? "~"}${NAME_ATTRIBUTES.includes(name) ? 0 : 1}`;
+    const compare = (one: string, other: string): number => Number(one > other) - Number(one < other);
+    return [
+      kind,
+      Object.fromEntries(Object.entries(own).sort(([one], [other]) => compare(rankOf(one), rankOf(other)))),
+    ];
+  });
+  return { ...schema, kinds: Object.fromEntries(kinds) };
+};
+
 /** Returns the first value of an attribute among the entries, as a sample of its type. */
 export const exampleIn = (entries: readonly Pick<EntryJson, "attributes">[], name: string): Json | undefined =>
   entries.map(({ attributes }) => ownValue(attributes, name)).find((value) => value !== undefined);
 
-/** Orders the attributes of one entry for its page and its form: its name first, and its kind last. */
+/**
+ * Orders the attributes of one entry for its page and its form: the declared order, with the kind last. An undeclared
+ * name comes first.
+ */
 export const nameFirst = (columns: readonly Column[]): readonly Column[] => {
-  const naming = NAMES.find((name) => columns.some((column) => column.name === name));
-  const rank = ({ name }: Column): number => (name === naming ? -1 : name === KIND ? 1 : 0);
+  const naming = NAME_ATTRIBUTES.find((name) => columns.some((column) => column.name === name));
+  const rank = ({ name, rules }: Column): number => (name === naming && !rules ? -1 : name === KIND ? 1 : 0);
   return columns.toSorted((one, other) => rank(one) - rank(other));
 };
 
-const NAMES = ["name", "title", "label", "subject", "number", "key", "email", "id"];
-
 /**
  * Returns a display name for an entry: its name, its title or another text attribute. Falls back to the start of its
- * UUID.
+ * UUID. A duplicate of a unique value is hidden, but still names its entry.
  */
-export const labelOf = ({ uuid, attributes }: Pick<EntryJson, "uuid" | "attributes">, schema?: SchemaJson): string => {
-  const name = labelNameOf(attributes, schema);
-  return name === undefined ? shortUuid(uuid) : shortened(String(attributes[name]), 60);
+export const labelOf = (
+  { uuid, attributes, hiddenValues }: Pick<EntryJson, "uuid" | "attributes" | "hiddenValues">,
+  schema?: SchemaJson,
+): string => {
+  const values = { ...hiddenValues, ...attributes };
+  const name = labelNameOf(values, schema);
+  return name === undefined ? shortUuid(uuid) : shortened(String(values[name]), 60);
 };
 
 export const shortUuid = (uuid: string): string => uuid.slice(0, 8);
 
 /** Returns the name of the attribute that `labelOf` displays. */
-export const labelNameOf = (attributes: JsonObject, schema?: SchemaJson): string | undefined => {
-  const names = [...NAMES, ...Object.keys(schema?.attributes ?? {}), ...Object.keys(attributes)];
-  return names.find((one) => one !== KIND && one !== "area" && isLabel(attributes, one));
-};
+export const labelNameOf = (attributes: JsonObject, schema?: SchemaJson): string | undefined =>
+  nameAttributeOf(attributes, schema && schemaFor(schema, kindIn(attributes)).attributes);
 
-const isLabel = (attributes: JsonObject, name: string): boolean => {
-  const value = Object.hasOwn(attributes, name) ? attributes[name] : undefined;
-  if (typeof value === "number") return NAMES.includes(name);
-  return typeof value === "string" && value.trim() !== "" && shownValue(value).type === "text" && !UUID.test(value);
+/** Returns the attribute that names the entries of one kind, as far as the kind's schema tells. */
+export const declaredNameOf = ({ attributes }: SchemaJson): string | undefined => {
+  const samples = Object.entries(attributes).flatMap<readonly [string, Json]>(
+    ([name, { merge, type, format, reference }]) => {
+      if (merge !== "register" || reference || format !== undefined) return [];
+      if (type === "integer" || type === "number") return [[name, 1] as const];
+      return type === "string" || (type === undefined && NAME_ATTRIBUTES.includes(name)) ? [[name, name] as const] : [];
+    },
+  );
+  return nameAttributeOf(Object.fromEntries(samples), attributes);
 };
 
 export const shortened = (text: string, length: number): string =>

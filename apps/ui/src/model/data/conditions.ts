@@ -2,6 +2,7 @@ import { type Filter, FilterError, parseFilter } from "@concordat/http-api/filte
 import type { Json } from "@concordat/http-api/json";
 import { operatorWords } from "./column-filter.js";
 import { OPERATORS, pathText } from "./filter-completion.js";
+import { periodOf } from "./period.js";
 import { isObject, shownValue } from "./value.js";
 
 /** One of the conditions that the listed entries must match. */
@@ -17,7 +18,7 @@ export const conditionsOf = (filter: string | undefined): readonly Condition[] =
   if (filter === undefined) return [];
   const parsed = parsedFilter(filter);
   if (parsed?.kind !== "and") return [{ text: filter, filter: parsed }];
-  return parsed.filters.map((one) => ({ text: filterText(one), filter: one }));
+  return parsed.filters.flatMap((one) => conditionsOf(filterText(one)));
 };
 
 /** Combines filters with `and`. */
@@ -31,6 +32,19 @@ export const joined = (...filters: readonly (string | undefined)[]): string | un
 export const isFilter = (typed: string, attributes: readonly string[]): boolean => {
   const parsed = parsedFilter(typed);
   return parsed !== undefined && pathsIn(parsed).every((path) => attributes.some((name) => isIn(path, name)));
+};
+
+/** Returns the attributes that a filter reads. A path with dots may be an attribute, or lead into one. */
+export const filteredAttributes = (filter: string | undefined): readonly string[] =>
+  conditionsOf(filter)
+    .flatMap((condition) => (condition.filter ? pathsIn(condition.filter) : []))
+    .flatMap((path) => path.split(".").map((_, at, parts) => parts.slice(0, at + 1).join(".")));
+
+/** Returns whether a filter has a condition on referenced entries, so that a change to one of those can end a match. */
+export const followsReferences = (filter: string | undefined): boolean => {
+  const follows = (one: Filter): boolean =>
+    "filters" in one ? one.filters.some(follows) : one.kind === "not" ? follows(one.filter) : one.kind === "reference";
+  return conditionsOf(filter).some((condition) => condition.filter && follows(condition.filter));
 };
 
 const isIn = (path: string, name: string): boolean => path === name || path.startsWith(`${name}.`);
@@ -55,7 +69,8 @@ export const mistakeIn = (filter: string): string | undefined => {
 const parsedFilter = (text: string): Filter | undefined =>
   mistakeIn(text) === undefined ? parseFilter(text) : undefined;
 
-const filterText = (filter: Filter): string => {
+/** Formats a parsed filter in filter syntax. */
+export const filterText = (filter: Filter): string => {
   switch (filter.kind) {
     case "and":
     case "or":
@@ -66,6 +81,10 @@ const filterText = (filter: Filter): string => {
       return `${pathText(filter.path)} pr`;
     case "compare":
       return `${pathText(filter.path)} ${filter.operator} ${operandText(filter.operand)}`;
+    case "reference":
+      return `${pathText(filter.path)}[${filterText(filter.filter)}]`;
+    case "meta":
+      return `@${filter.field} ${filter.operator} ${operandText(filter.operand)}`;
     case "search":
       return filter.words;
   }
@@ -77,12 +96,16 @@ const operandText = (operand: unknown): string =>
 /** Describes a condition in plain words. `nameOf` returns the display name for a UUID in the condition. */
 export const conditionWords = ({ text, filter }: Condition, nameOf: (value: string) => string | undefined): string => {
   if (filter?.kind === "present") return `${filter.path} ${OPERATORS.pr}`;
+  if (filter?.kind === "reference" && ["compare", "present"].includes(filter.filter.kind))
+    return `${filter.path} → ${conditionWords({ text, filter: filter.filter }, nameOf)}`;
+  if (filter?.kind === "meta" && filter.field !== "uuid")
+    return conditionWords({ text, filter: { ...filter, kind: "compare", path: `@${filter.field}` } }, nameOf);
   if (filter?.kind !== "compare") return text;
   const { path, operator, operand } = filter;
   if (operand === null) return `${path} ${operator === "eq" ? "has no value" : OPERATORS.pr}`;
   if (typeof operand !== "string") return `${path} ${OPERATORS[operator]} ${operand}`;
   const shown = shownValue(operand);
-  return `${path} ${operatorWords(operator, shown.type === "time")} ${nameOf(operand) ?? shown.text}`;
+  return `${path} ${operatorWords(operator, shown.type === "time" || periodOf(operand) !== undefined)} ${nameOf(operand) ?? shown.text}`;
 };
 
 /** Returns the condition that an attribute equals or contains `value`, or `undefined` if a filter cannot express it. */

@@ -110,10 +110,7 @@ const uniqueOutcomes: Outcomes = ({ decision, entries, loser }) => {
   const [text = ""] = sideTexts(losers, entries);
   const value = text.length <= LABEL_CHARACTERS ? text : `the ${attribute}`;
   const uuids = uuidsOf(decision);
-  const names = uuids.map((uuid) => nameIn(decision, uuid, entries));
-  // The unique value is often the name itself, and then the UUID tells the entries apart.
-  const nameOf = (uuid: string): string =>
-    new Set(names).size < names.length ? labelOf({ uuid, attributes: {} }) : nameIn(decision, uuid, entries);
+  const nameOf = (uuid: string): string => nameIn(decision, uuid, entries);
   const givenTo = (verb: string, uuid: string | undefined): Outcome | undefined =>
     uuid === undefined
       ? undefined
@@ -134,7 +131,7 @@ const referenceOutcomes: Outcomes = ({ decision: { conflicts }, entries, schema 
   // The node removes only a reference that is hidden and optional.
   const stays = isRequired || (referrer !== undefined && !referrer.hidden?.includes(attribute));
   const references = conflicts.length === 1 ? "reference" : "references";
-  const name = target && labelOf({ attributes: {}, ...target });
+  const name = target && labelOf({ attributes: {}, ...target }, schema);
   return {
     "keep-winner": {
       label: stays ? `Keep the broken ${references}` : `Remove the ${references}`,

@@ -19,3 +19,10 @@ export const withDecimals = (text: string, decimals = 0): string => {
   const [, whole, fraction = ""] = /^(-?\d+)(?:\.(\d+))?$/.exec(text) ?? [];
   return whole === undefined || fraction.length >= decimals ? text : `${whole}.${fraction.padEnd(decimals, "0")}`;
 };
+
+/** Returns the number of characters of the longest number among the values, once their decimals are aligned. */
+export const numberWidthOf = (values: readonly (Json | undefined)[]): number => {
+  const decimals = decimalsOf(values);
+  const numbers = values.map((value) => shownValue(value ?? "")).filter(({ type }) => type === "number");
+  return Math.max(0, ...numbers.map(({ text }) => withDecimals(text, decimals).length));
+};

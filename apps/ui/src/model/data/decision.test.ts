@@ -124,7 +124,7 @@ it("names both entries that have the same unique value", () => {
   const named = (...names: readonly string[]): Entries =>
     new Map(["first", "second"].map((uuid, at) => [uuid, { attributes: { name: names[at] ?? "" } }]));
   expect(labels(unique, named("Punch", "Box"))).toEqual(["Keep T-2 on Punch", "Move T-2 to Box"]);
-  expect(labels(unique, named("Box", "Box"))).toEqual(["Keep T-2 on first", "Move T-2 to second"]);
+  expect(labels(unique, named("Box", "Box"))).toEqual(["Keep T-2 on Box (first)", "Move T-2 to Box (second)"]);
 });
 
 it("does not promise to remove a reference that the node keeps", () => {

@@ -1,10 +1,10 @@
-import type { ConflictJson, ConflictSideJson, EntryJson, JsonObject } from "@concordat/http-api/json";
+import type { ConflictJson, ConflictSideJson, EntryJson, JsonObject, SchemaJson } from "@concordat/http-api/json";
 import { formatCount } from "../quantity.js";
 import { sentence, withStop } from "../sentence.js";
 import { siteName } from "./areas.js";
 import { KIND, labelOf } from "./columns.js";
 import { decimalsOf, withDecimals } from "./decimals.js";
-import { ownValue, shownValue } from "./value.js";
+import { isEqual, ownValue, shownValue } from "./value.js";
 
 /** A group of conflicts that have the same cause and are resolved together. */
 export interface Decision {
@@ -26,8 +26,20 @@ export const decisionsOf = (conflicts: readonly ConflictJson[]): readonly Decisi
   return [...decisions.values()];
 };
 
-/** The entries that have been loaded so far, by UUID. */
-export type Entries = ReadonlyMap<string, Pick<EntryJson, "attributes" | "hidden"> | undefined>;
+/**
+ * Returns whether resolving the conflicts in `now` would decide on anything that `shown` did not include.
+ *
+ * @param isPartial whether the card said that it shows only some of the conflicts with its cause
+ */
+export const hasUnseen = (shown: Decision, now: readonly ConflictJson[], isPartial: boolean): boolean => {
+  const seen = new Map(shown.conflicts.map((conflict) => [conflict.id, JSON.stringify(sidesOf(conflict))]));
+  return now.some((one) => (seen.has(one.id) ? seen.get(one.id) !== JSON.stringify(sidesOf(one)) : !isPartial));
+};
+
+/** The entries that have been loaded so far, by UUID, and the schema by which they are named. */
+export type Entries = ReadonlyMap<string, Pick<EntryJson, "attributes" | "hidden" | "hiddenValues"> | undefined> & {
+  readonly schema?: SchemaJson;
+};
 
 export const sidesOf = ({ winner, losers }: ConflictJson): readonly ConflictSideJson[] => [
   ...(winner ? [winner] : []),
@@ -44,8 +56,20 @@ export const attributesIn = ({ conflicts }: Decision, uuid: string, entries: Ent
   entries.get(uuid)?.attributes ??
   conflicts.flatMap(sidesOf).find((side) => side.uuid === uuid && side.attributes)?.attributes;
 
-export const nameIn = (decision: Decision, uuid: string, entries: Entries): string =>
-  labelOf({ uuid, attributes: attributesIn(decision, uuid, entries) ?? {} });
+/** Returns the name of an entry in a conflict. Entries that share a unique value and a name are told apart. */
+export const nameIn = (decision: Decision, uuid: string, entries: Entries): string => {
+  const { schema } = entries;
+  const valuesOf = (one: string) => ({ ...entries.get(one)?.hiddenValues, ...attributesIn(decision, one, entries) });
+  const values = valuesOf(uuid);
+  const name = labelOf({ uuid, attributes: values }, schema);
+  const rivals = decision.conflicts[0].kind === "unique" ? uuidsOf(decision).filter((one) => one !== uuid) : [];
+  const namesakes = rivals.filter((one) => labelOf({ uuid: one, attributes: valuesOf(one) }, schema) === name);
+  if (namesakes.length === 0) return name;
+  const own = Object.entries(values).filter(([key, value]) =>
+    namesakes.every((one) => !isEqual(ownValue(valuesOf(one), key), value)),
+  );
+  return `${name} (${labelOf({ uuid, attributes: Object.fromEntries(own) }, schema)})`;
+};
 
 const TITLES: Readonly<Record<string, string>> = {
   overwrite: "Concurrent edit",
@@ -114,7 +138,7 @@ const uniqueText = (decision: Decision, entries: Entries): string => {
 const referenceText = (conflicts: Decision["conflicts"], entries: Entries): string => {
   const [{ target }] = conflicts;
   const what = target
-    ? `${labelOf({ attributes: {}, ...target })} was deleted`
+    ? `${labelOf({ attributes: {}, ...target }, entries.schema)} was deleted`
     : "The referenced entry has been purged or has not been replicated yet";
   const referrers = [...new Set(conflicts.map(({ uuid }) => uuid))];
   const [kind, ...others] = new Set(referrers.map((uuid) => ownValue(entries.get(uuid)?.attributes ?? {}, KIND)));
@@ -143,6 +167,8 @@ export const sideTexts = (sides: readonly ConflictSideJson[], entries: Entries =
     if (value === undefined) return "no value";
     if (types.size > 1 || types.has("object")) return JSON.stringify(value, undefined, 2);
     const target = typeof value === "string" ? entries.get(value) : undefined;
-    return target ? labelOf({ uuid: String(value), ...target }) : withDecimals(shownValue(value).text, decimals);
+    return target
+      ? labelOf({ uuid: String(value), ...target }, entries.schema)
+      : withDecimals(shownValue(value).text, decimals);
   });
 };

@@ -5,11 +5,13 @@ import type { EntryChange } from "./entry-change.js";
 export interface DoneAct {
   /** A description of the action for the user. */
   readonly words: string;
+  /** Says what the action has left alone. */
+  readonly warning?: string | undefined;
   /** The equivalent command, if a single command can do the same. */
   readonly command?: string | undefined;
   /** The changes, as far as this page knows them. They update the displayed entries before those are read again. */
   readonly changes: readonly EntryChange[];
-  readonly undoing: Revert | WriteBack;
+  readonly undoing: Revert | ImportUndo | WriteBack;
 }
 
 /** Undoes an action that the history has recorded. */
@@ -18,13 +20,19 @@ export interface Revert {
   readonly transactions: readonly string[];
 }
 
+/** Undoes an import, of which the node keeps a record even if the history is off. */
+export interface ImportUndo {
+  readonly kind: "import";
+  readonly id: string;
+}
+
 /** Undoes an action that has no record in the history, by writing the earlier values again. */
 export interface WriteBack {
   readonly kind: "write-back";
   /** Returns whether an entry still has the values that the action wrote. */
   readonly holds: (change: EntryChange, now: EntryJson | undefined) => boolean;
-  /** Rejects if someone else has overwritten the action. */
-  readonly write: () => Promise<void>;
+  /** Resolves to the number of entries that someone else has changed since. Rejects if that is all of them. */
+  readonly write: () => Promise<number>;
 }
 
 /** The error of an action that needed several transactions and failed after some of them. */
@@ -47,12 +55,17 @@ const KEPT_MAX = 50;
 /** The undo history, oldest action first. */
 export type DoneActs = readonly DoneAct[];
 
-export const withAct = (acts: DoneActs, act: DoneAct): DoneActs => [...acts, act].slice(-KEPT_MAX);
+/**
+ * Returns the undo history after a write. A write that cannot be undone clears the history, because Ctrl+Z would
+ * otherwise undo an earlier action in its place.
+ */
+export const withAct = (acts: DoneActs, act: DoneAct | undefined): DoneActs =>
+  act === undefined ? [] : [...acts, act].slice(-KEPT_MAX);
 
 /** Serializes the actions that can still be undone after a reload. It omits the values of the entries. */
 export const storedActs = (acts: DoneActs): string =>
   JSON.stringify(
     acts
-      .slice(acts.findLastIndex(({ undoing }) => undoing.kind !== "revert") + 1)
+      .slice(acts.findLastIndex(({ undoing }) => undoing.kind === "write-back") + 1)
       .map(({ words, undoing }): DoneAct => ({ words, changes: [], undoing })),
   );

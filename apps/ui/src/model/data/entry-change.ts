@@ -1,5 +1,5 @@
 import type { EntryJson, Json, JsonObject } from "@concordat/http-api/json";
-import { isEqual, ownValue } from "./value.js";
+import { changedKeys, ownValue } from "./value.js";
 
 /** An entry's content before and after a change. A side is `undefined` if the entry does not exist at that point. */
 export interface EntryChange {
@@ -13,23 +13,19 @@ export type EntryContent = Pick<EntryJson, "attributes" | "hiddenValues">;
 /** The parts of an entry that are needed to change it. */
 export type ChangedEntry = EntryContent & Pick<EntryJson, "uuid">;
 
-export const changedNames = ({ before, after }: EntryChange): readonly string[] => {
-  const had = before?.attributes ?? {};
-  const has = after?.attributes ?? {};
-  return [...new Set([...Object.keys(had), ...Object.keys(has)])].filter(
-    (name) => !isEqual(ownValue(had, name), ownValue(has, name)),
-  );
-};
+export const changedNames = ({ before, after }: EntryChange): readonly string[] =>
+  changedKeys(before?.attributes, after?.attributes);
 
 export const reversed = ({ uuid, before, after }: EntryChange): EntryChange => ({ uuid, before: after, after: before });
 
 /**
- * Returns the transaction operation that applies a change. The server rejects the operation if someone else has
- * modified one of the changed values, or the entry that is to be deleted.
+ * Returns the transaction operation that applies a change. The node rejects the operation if someone else has replaced
+ * one of the changed values, or if the entry does not have the values in `ifValues`.
  */
-export const operationOf = (change: EntryChange, version: string | undefined): object => {
+export const operationOf = (change: EntryChange, ifValues: JsonObject = {}): object => {
   const { uuid, before, after } = change;
-  if (after === undefined) return { op: "delete", uuid, ...(version !== undefined && { ifMatch: version }) };
+  const condition = Object.keys(ifValues).length > 0 && { ifValues };
+  if (after === undefined) return { op: "delete", uuid, ...condition };
   if (before === undefined) {
     const { attributes, hiddenValues } = after;
     return { op: "create", uuid, attributes, ...(hiddenValues && { hiddenValues }), again: true };
@@ -44,29 +40,13 @@ export const operationOf = (change: EntryChange, version: string | undefined): o
     uuid,
     attributes: Object.fromEntries(names.map((name) => [name, storedValue(after, name) ?? null])),
     seen: Object.fromEntries(seen),
+    ...condition,
   };
 };
 
 /** Returns the stored value of an attribute, even if it is hidden, such as a reference to a deleted entry. */
-const storedValue = ({ attributes, hiddenValues = {} }: EntryContent, name: string): Json | undefined =>
+export const storedValue = ({ attributes, hiddenValues = {} }: EntryContent, name: string): Json | undefined =>
   ownValue(attributes, name) ?? ownValue(hiddenValues, name);
-
-/**
- * Returns whether an entry still has the values that the change wrote. Attributes for which `isMerged` is true are
- * ignored, because other people may add to them.
- */
-export const holds = (
-  change: EntryChange,
-  now: EntryContent | undefined,
-  isMerged: (name: string) => boolean,
-): boolean => {
-  const { before, after } = change;
-  if (now === undefined || after === undefined) return now === after;
-  const names = before === undefined ? changedNames({ ...change, after: now, before: after }) : changedNames(change);
-  return names.every(
-    (name) => isMerged(name) || isEqual(ownValue(now.attributes, name), ownValue(after.attributes, name)),
-  );
-};
 
 /** Applies a change to a copy of an entry that was read before the change. */
 export const withChange = (entry: EntryJson, change: EntryChange): EntryJson => {

@@ -1,7 +1,7 @@
 import type { AttributeRulesJson, Json } from "@concordat/http-api/json";
 import { describe, expect, it } from "vitest";
 import { formatTime } from "../quantity.js";
-import { fieldOf, plainNumber, readField, readForm } from "./field.js";
+import { fieldOf, type MapRow, plainNumber, readField, readForm, rebasedField } from "./field.js";
 
 const REGISTER: AttributeRulesJson = { merge: "register" };
 
@@ -17,6 +17,8 @@ describe("entry forms", () => {
     ["2026-12-24T17:00:00.123456Z", { ...REGISTER, type: "date" }],
     [["a", { b: 1 }], { merge: "set" }],
     [{ $bytes: "eA==" }, undefined],
+    [{ a: "5", b: 5, c: false, d: [1], e: { $integer: "9223372036854775807" } }, { merge: "map" }],
+    ["written before it was a map", { merge: "map" }],
     [{ $object: null }, { ...REGISTER, type: "json" }],
   ];
 
@@ -42,6 +44,7 @@ describe("entry forms", () => {
         name: "name",
         type,
         text: "",
+        isUnset: true,
         types: ["text", "number", "boolean", "time", "json"],
       })),
     );
@@ -94,4 +97,21 @@ it.each([
   ["1.2.3", ".", "1.2.3"],
 ])("parses %s with the decimal separator %s as %s", (text, sign, plain) => {
   expect(plainNumber(text, sign)).toBe(plain);
+});
+
+describe("the field of a map", () => {
+  const readRows = (...rows: readonly MapRow[]) => readField({ type: "map", text: JSON.stringify(rows) });
+  const small: MapRow = { key: "small", type: "number", text: "1" };
+
+  it("ignores a blank row, and rejects a missing key, a repeated key and an invalid value", () => {
+    expect(readRows(small, { ...small, key: "", text: "" })).toEqual({ value: { small: 1 } });
+    for (const wrong of [{ ...small, key: "" }, small, { ...small, key: "large", text: "2o" }])
+      expect(readRows(small, wrong)).toHaveProperty("problem");
+  });
+
+  it("keeps the user's keys, and adopts the other keys, after someone else's change", () => {
+    const typed = fieldOf("sizes", { s: 9, l: 3 }, { merge: "map" });
+    const field = rebasedField(typed, { s: 1, m: 2, l: 3 }, { s: 5, m: 2, l: 4, xl: 6 });
+    expect(readField(field)).toEqual({ value: { s: 9, l: 4, xl: 6 } });
+  });
 });

@@ -1,16 +1,19 @@
 import type { AttributeRulesJson, Json, JsonObject } from "@concordat/http-api/json";
 import { formatTime } from "../quantity.js";
-import { isEqual, isObject, isTagged, shownValue, UUID } from "./value.js";
+import { isDay } from "./period.js";
+import { changedKeys, isEqual, isObject, isTagged, ownValue, shownValue, UUID } from "./value.js";
 
-export type FieldType = "text" | "number" | "boolean" | "time" | "reference" | "set" | "json";
+export type FieldType = "text" | "number" | "boolean" | "time" | "day" | "reference" | "set" | "map" | "json";
 
 export const FIELD_TYPES: Readonly<Record<FieldType, string>> = {
   text: "text",
   number: "number",
   boolean: "yes or no",
   time: "time",
+  day: "day",
   reference: "entry",
   set: "set",
+  map: "map",
   json: "JSON",
 };
 
@@ -24,6 +27,8 @@ export interface Field {
    * set.
    */
   readonly types: readonly FieldType[];
+  /** Whether the entry has no value here, so that an empty field is not written as an empty string. */
+  readonly isUnset?: boolean;
 }
 
 /**
@@ -36,19 +41,25 @@ export const fieldOf = (
   rules: AttributeRulesJson | undefined,
   example?: Json,
 ): Field => {
-  const type = typeOf(value ?? example, rules);
+  const declared = typeOf(value ?? example, rules);
+  // A value that was written before the attribute became a map may have any shape.
+  const type = declared === "map" && value !== undefined && (!isObject(value) || isTagged(value)) ? "json" : declared;
   const isFixed = rules !== undefined && (rules.type !== undefined || rules.merge !== "register" || !!rules.reference);
   const types = isFixed ? [type, ...(type === "set" ? (["json"] as const) : [])] : FREE_TYPES;
-  return { name, type, text: value === undefined ? "" : textOf(value, type), types };
+  return { name, type, types, ...(value === undefined ? { text: "", isUnset: true } : { text: textOf(value, type) }) };
 };
 
 const FREE_TYPES: readonly FieldType[] = ["text", "number", "boolean", "time", "json"];
 
-const typeOf = (value: Json | undefined, { merge, type, reference }: Partial<AttributeRulesJson> = {}): FieldType => {
+const typeOf = (
+  value: Json | undefined,
+  { merge, type, format, reference }: Partial<AttributeRulesJson> = {},
+): FieldType => {
   if (merge === "counter") return "number";
-  if (merge === "set") return "set";
+  if (merge === "set" || merge === "map") return merge;
   if (merge !== undefined && merge !== "register") return "json";
   if (type === "date") return "time";
+  if (format === "day") return "day";
   if (type === "integer" || type === "number" || type === "boolean") return type === "boolean" ? type : "number";
   if (reference) return "reference";
   if (type === "string" || type === "uuid") return "text";
@@ -60,6 +71,7 @@ const typeOf = (value: Json | undefined, { merge, type, reference }: Partial<Att
 
 /** Formats a value for an input field. Times have the same format as elsewhere in the web UI. */
 export const textOf = (value: Json, type: FieldType): string => {
+  if (type === "map") return JSON.stringify(Object.entries(value ?? {}).map(([key, one]) => mapRowOf(key, one)));
   if (type === "json" || type === "set") return JSON.stringify(value, undefined, 2);
   if (type === "time" && typeof value === "string" && !Number.isNaN(Date.parse(value))) return formatTime(value);
   return typeof value === "object" ? shownValue(value).text : String(value);
@@ -83,6 +95,10 @@ export const readField = ({ type, text }: Pick<Field, "type" | "text">): Reading
       const isTime = !Number.isNaN(time.getTime());
       return isTime ? { value: time.toISOString() } : { problem: "Enter a time such as 2026-12-24 18:00." };
     }
+    case "day":
+      return isDay(text.trim()) ? { value: text.trim() } : { problem: "Enter a day such as 2026-12-24." };
+    case "map":
+      return readMap(mapRowsIn(text));
     case "set":
     case "json":
       try {
@@ -92,6 +108,49 @@ export const readField = ({ type, text }: Pick<Field, "type" | "text">): Reading
         return { problem: `Invalid JSON: ${error instanceof Error ? error.message : error}` };
       }
   }
+};
+
+/** One key of a map, as the user edits it. The text of a map's field is the JSON of its rows. */
+export interface MapRow extends Pick<Field, "type" | "text"> {
+  readonly key: string;
+}
+
+export const MAP_ROW_TYPES: readonly FieldType[] = ["text", "number", "boolean", "json"];
+
+export const mapRowsIn = (text: string): readonly MapRow[] => JSON.parse(text || "[]");
+
+/** Gives a row the simplest type that preserves its value exactly. */
+const mapRowOf = (key: string, value: Json): MapRow => {
+  const type = MAP_ROW_TYPES.find((one) => canBe(value, one)) ?? "json";
+  return { key, type, text: textOf(value, type) };
+};
+
+const readMap = (rows: readonly MapRow[]): Reading => {
+  const values = new Map<string, Json>();
+  for (const { key, ...row } of rows.filter(({ key, text }) => key !== "" || text !== "")) {
+    if (key === "") return { problem: "Enter a key for every value." };
+    if (values.has(key)) return { problem: `The key “${key}” occurs twice.` };
+    const reading = readField(row);
+    if ("problem" in reading) return { problem: `${key}: ${reading.problem}` };
+    values.set(key, reading.value);
+  }
+  return { value: Object.fromEntries(values) };
+};
+
+/**
+ * Returns a field that the user has edited, after someone else has changed its value from `before` to `now`. A map
+ * adopts the other person's keys, except those that the user has changed.
+ */
+export const rebasedField = (field: Field, before: Json | undefined, now: Json | undefined): Field => {
+  const reading = readField(field);
+  if (field.type !== "map" || !("value" in reading) || !isObject(reading.value)) return field;
+  const values = new Map(Object.entries(isObject(now) ? now : {}));
+  for (const key of changedKeys(before, reading.value)) {
+    const typed = ownValue(reading.value, key);
+    if (typed === undefined) values.delete(key);
+    else values.set(key, typed);
+  }
+  return { ...field, text: textOf(Object.fromEntries(values), "map") };
 };
 
 /**

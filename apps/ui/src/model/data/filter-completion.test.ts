@@ -5,13 +5,22 @@ import { completionsOf } from "./filter-completion.js";
 const words = {
   attributes: ["title", "price", "first name", "not"],
   valuesOf: (name: string) => (name === "title" ? ["Tea", 'a "quoted" one', "Tea"] : [5, null]),
+  referredBy: (name: string) =>
+    name === "first name" ? { attributes: ["town"], valuesOf: () => ["Bern"] } : undefined,
 };
 
 const offered = (text: string): readonly string[] => completionsOf(text, words).options.map((option) => option.text);
 
 describe("filter autocompletion", () => {
   it.each([
-    ["", ["title", "price", '"first name"', "not"]],
+    ["", ["title", "price", '"first name"', "not", "@createdAt", "@modifiedAt", "@uuid"]],
+    ["@m", ["@modifiedAt"]],
+    ["@createdAt ", ["eq", "ne", "gt", "ge", "lt", "le"]],
+    ['"first name" ', expect.arrayContaining(["eq", "["])],
+    ['"first name"[t', ["town"]],
+    ['"first name" [ town eq ', ['"Bern"']],
+    ['"first name"[town eq "Bern" ', ["and", "or", "]"]],
+    ['"first name"[town pr] and t', ["title"]],
     ["ti", ["title"]],
     ["fir", ['"first name"']],
     ["title s", ["sw"]],

@@ -15,6 +15,8 @@ export interface FilterWords {
   readonly attributes: readonly string[];
   /** Returns sample values of an attribute, most useful first. */
   readonly valuesOf: (attribute: string) => readonly Json[];
+  /** Returns the words of the entries that an attribute refers to, or `undefined` if it is not a reference. */
+  readonly referredBy?: (attribute: string) => FilterWords | undefined;
 }
 
 type Place = "name" | "operator" | "value" | "joint";
@@ -34,19 +36,30 @@ export const OPERATORS: Readonly<Record<string, string>> = {
 
 const OPTIONS_MAX = 12;
 
-const TOKEN = /"(?:[^"\\]|\\.)*"?|[()]|[^\s()"]+/g;
+const TOKEN = /"(?:[^"\\]|\\.)*"?|[()[\]]|[^\s()[\]"]+/g;
+
+/** The names that a filter has for an entry's metadata, with their hints. */
+const METADATA: Readonly<Record<string, string>> = {
+  "@createdAt": "when the entry was created",
+  "@modifiedAt": "when the entry was last changed",
+  "@uuid": "the UUID of the entry",
+};
+
+/** The operators that metadata does not have. */
+const OF_STRINGS = ["co", "sw", "ew", "pr"];
 
 /** Returns the completions for `before`, which is the input up to the caret. */
-export const completionsOf = (before: string, { attributes, valuesOf }: FilterWords): Completions => {
+export const completionsOf = (before: string, words: FilterWords): Completions => {
   const tokens = [...before.matchAll(TOKEN)];
   const last = tokens.at(-1);
-  const isOpen = last !== undefined && last.index + last[0].length === before.length && !/[()]/.test(last[0]);
-  const { place, name } = placeAfter(tokens.slice(0, isOpen ? -1 : undefined).map(([token]) => token));
+  const isOpen = last !== undefined && last.index + last[0].length === before.length && !/^[()[\]]$/.test(last[0]);
+  const position = positionAfter(
+    tokens.slice(0, isOpen ? -1 : undefined).map(([token]) => token),
+    words,
+  );
   const typed = isOpen ? last[0] : "";
   const from = before.length - typed.length;
-  const options = optionsAt(place, name, attributes, valuesOf).filter(
-    ({ text }) => text !== typed && startsWith(text, typed),
-  );
+  const options = optionsAt(position).filter(({ text }) => text !== typed && startsWith(text, typed));
   return { from, options: options.slice(0, OPTIONS_MAX) };
 };
 
@@ -55,17 +68,30 @@ const startsWith = (text: string, typed: string): boolean => {
   return plain(text).startsWith(plain(typed));
 };
 
-const placeAfter = (tokens: readonly string[]): { readonly place: Place; readonly name: string } => {
-  let [place, name]: [Place, string] = ["name", ""];
-  for (const token of tokens) {
-    if (token === "(" || token === ")") place = token === "(" ? "name" : "joint";
-    else if (place === "name") {
-      if (token.toLowerCase() === "not") continue;
-      [place, name] = ["operator", unquoted(token)];
-    } else if (place === "operator") place = token.toLowerCase() === "pr" ? "joint" : "value";
-    else place = place === "value" ? "joint" : "name";
-  }
-  return { place, name };
+interface Position {
+  readonly place: Place;
+  /** The last name, as it was typed. */
+  readonly name: string;
+  /** The words of the entry that the filter is about at this point. */
+  readonly words: FilterWords;
+  /** The position of the reference whose brackets are open. */
+  readonly outer?: Position | undefined;
+}
+
+const NO_WORDS: FilterWords = { attributes: [], valuesOf: () => [] };
+
+const positionAfter = (tokens: readonly string[], words: FilterWords): Position =>
+  tokens.reduce(nextPosition, { place: "name", name: "", words });
+
+const nextPosition = (at: Position, token: string): Position => {
+  const word = token.toLowerCase();
+  if (token === "[")
+    return { place: "name", name: "", words: at.words.referredBy?.(unquoted(at.name)) ?? NO_WORDS, outer: at };
+  if (token === "]") return { ...(at.outer ?? at), place: "joint" };
+  if (token === "(" || token === ")") return { ...at, place: token === "(" ? "name" : "joint" };
+  if (at.place === "name") return word === "not" ? at : { ...at, place: "operator", name: token };
+  if (at.place === "operator") return { ...at, place: word === "pr" ? "joint" : "value" };
+  return { ...at, place: at.place === "value" ? "joint" : "name" };
 };
 
 const unquoted = (token: string): string => {
@@ -76,25 +102,28 @@ const unquoted = (token: string): string => {
   }
 };
 
-const optionsAt = (
-  place: Place,
-  name: string,
-  attributes: readonly string[],
-  valuesOf: FilterWords["valuesOf"],
-): readonly Completion[] => {
+const optionsAt = ({ place, name, words, outer }: Position): readonly Completion[] => {
+  const isMetadata = Object.hasOwn(METADATA, name);
   switch (place) {
     case "name":
-      return attributes.map((attribute) => ({ text: pathText(attribute), hint: "attribute" }));
-    case "operator":
-      return Object.entries(OPERATORS).map(([text, hint]) => ({ text, hint }));
+      return [
+        ...words.attributes.map((attribute) => ({ text: pathText(attribute), hint: "attribute" })),
+        ...Object.entries(METADATA).map(([text, hint]) => ({ text, hint })),
+      ];
+    case "operator": {
+      const operators = Object.entries(OPERATORS).filter(([text]) => !isMetadata || !OF_STRINGS.includes(text));
+      const through = words.referredBy?.(unquoted(name)) ? [{ text: "[", hint: "refers to an entry where" }] : [];
+      return [...operators.map(([text, hint]) => ({ text, hint })), ...through];
+    }
     case "value": {
-      const values = valuesOf(name).filter((value) => value !== null && typeof value !== "object");
+      const values = words.valuesOf(unquoted(name)).filter((value) => value !== null && typeof value !== "object");
       return [...new Set(values.map((value) => JSON.stringify(value)))].map((text) => ({ text, hint: "value" }));
     }
     case "joint":
       return [
         { text: "and", hint: "both conditions must match" },
         { text: "or", hint: "either condition must match" },
+        ...(outer ? [{ text: "]", hint: `ends the conditions on ${outer.name}` }] : []),
       ];
   }
 };

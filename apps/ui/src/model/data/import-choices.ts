@@ -71,6 +71,14 @@ export const importAction = ({ created, updated }: Pick<UploadOutcome, "created"
   return created === 0 ? `Replace ${replaces}` : `Create ${formatCount(created)} and replace ${replaces}`;
 };
 
+/** Returns whether two plans of the same file would write the same rows over the same values. */
+export const isSamePlan = (one: UploadOutcome | undefined, other: UploadOutcome | undefined): boolean => {
+  const effectOf = ({ created, updated, needsReplace, replacedHash, edits }: UploadOutcome): string =>
+    // A daemon up to version 0.5.0 computes no hash, so only the listed values can be compared.
+    JSON.stringify([created, updated, needsReplace, replacedHash || edits]);
+  return one !== undefined && other !== undefined && effectOf(one) === effectOf(other);
+};
+
 /** Explains the numbers of a plan, with one sentence or two per topic. */
 export const outcomeNotes = (outcome: UploadOutcome): readonly string[] => {
   const { key, created, updated, unchanged, skipped, missing } = outcome;

@@ -1,10 +1,52 @@
+import type { AttributeRulesJson, EntryJson, SchemaJson } from "@concordat/http-api/json";
+import { NAME_ATTRIBUTES } from "@concordat/http-api/names";
+import { declaredNameOf, KIND, rulesOf, schemaFor } from "./columns.js";
+import { namingAttribute } from "./grid-columns.js";
+
 export const parseSort = (sort: string): { readonly name: string; readonly isReverse: boolean } => ({
   name: sort.replace(/^-/, ""),
   isReverse: sort.startsWith("-"),
 });
 
-/** Returns the sort order after a click on a column header, cycling through ascending, descending and unsorted. */
-export const nextSort = (sort: string | undefined, name: string): string | undefined => {
+/** Returns the sort order after a click on a column header, cycling through ascending, descending and the default. */
+export const nextSort = (sort: string | undefined, name: string, isDefault: boolean): string | undefined => {
   if (sort === name) return `-${name}`;
-  return sort === `-${name}` ? undefined : name;
+  return sort === `-${name}` && !isDefault ? undefined : name;
+};
+
+/** Returns whether sorting by a column gives an order that can be seen. A reference would be sorted by its UUID. */
+export const isSortable = (rules: AttributeRulesJson | undefined): boolean =>
+  !rules?.reference && rules?.merge !== "map";
+
+/** The order of a list whose user has not chosen one. If it is empty, the list is in the order of the UUIDs. */
+export interface DefaultOrder {
+  readonly sort?: string;
+  readonly isNewestFirst?: boolean;
+}
+
+/** Without an index, the node reads all entries for each page. That takes about 0.1 s for this many. */
+const UNINDEXED_SORT_MAX = 20_000;
+
+/**
+ * Returns the order in which the entries of a kind are listed at first: by name, or else with the newest first. A large
+ * kind gets only an order for which it has an index.
+ *
+ * @param count at least the number of the kind's entries
+ */
+export const defaultOrder = (
+  schema: SchemaJson,
+  kind: string | undefined,
+  samples: readonly Pick<EntryJson, "uuid" | "attributes">[],
+  count: number,
+): DefaultOrder => {
+  const own = schemaFor(schema, kind);
+  const isSmall = count <= UNINDEXED_SORT_MAX;
+  const name = namingAttribute(samples, own, kind === undefined) ?? (kind === undefined ? kind : declaredNameOf(own));
+  const rules = name === undefined ? name : rulesOf(own, name);
+  const isName = name !== undefined && (NAME_ATTRIBUTES.includes(name) || rules?.unique);
+  if (isName && (isSmall || rules?.ordered)) return { sort: name };
+  if (isSmall) return { isNewestFirst: true };
+  const [ordered, { type = "" } = {}] =
+    Object.entries(own.attributes).find(([one, rules]) => one !== KIND && rules.ordered && isSortable(rules)) ?? [];
+  return ordered === undefined ? {} : { sort: type === "date" ? `-${ordered}` : ordered };
 };

@@ -107,3 +107,15 @@ export const skipText = ({ reason, attributes, message }: RevertOutcomeJson["ski
       : `${kept}, because the history has no record of the earlier value.`;
   return reason === "referenced" ? "is not deleted, because other entries refer to it." : `${kept}. ${message}`;
 };
+
+/** The words with which the actors of tokens, commands, the web UI and applications begin. */
+const ACTOR_PREFIXES = ["app", "token", "cli", "ui"];
+
+/** Returns the actors that the user may have meant by `typed`: those with a usual prefix, and similar recent ones. */
+export const actorCandidates = (typed: string, recent: readonly string[]): readonly string[] => {
+  const similar = recent.filter((actor) => actor.toLowerCase().includes(typed.toLowerCase()));
+  const candidates = new Set([...similar, ...ACTOR_PREFIXES.map((prefix) => `${prefix} ${typed}`)]);
+  return [...candidates].filter((actor) => actor !== typed).slice(0, CANDIDATES_MAX);
+};
+
+const CANDIDATES_MAX = 10;

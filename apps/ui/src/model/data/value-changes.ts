@@ -1,6 +1,6 @@
 import type { Json, JsonObject } from "@concordat/http-api/json";
-import { KIND } from "./columns.js";
-import { isEqual, ownValue } from "./value.js";
+import { KIND, shortened } from "./columns.js";
+import { isEqual, ownValue, shownValue } from "./value.js";
 
 /** One attribute's value before and after a change. A side is `undefined` if the attribute has no value. */
 export interface ValueChange {
@@ -18,3 +18,14 @@ export const changesBetween = (before: JsonObject, after: JsonObject): readonly 
     .filter((change) => !isEqual(change.before, change.after))
     // The kind of a new or a deleted entry is shown next to its name.
     .filter((change) => change.name !== KIND || (change.before !== undefined && change.after !== undefined));
+
+const VALUE_CHARACTERS = 200;
+
+/** Names the changed attributes with their new values, as in "price (12), note (removed)". */
+export const changesText = (changes: readonly ValueChange[]): string =>
+  changes
+    .map(
+      ({ name, after }) =>
+        `${name} (${after === undefined ? "removed" : shortened(shownValue(after).text, VALUE_CHARACTERS)})`,
+    )
+    .join(", ");

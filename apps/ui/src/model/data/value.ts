@@ -72,3 +72,11 @@ export const isEqual = (one: Json | undefined, other: Json | undefined): boolean
     names.every((name) => Object.hasOwn(other, name) && isEqual(one[name], other[name]))
   );
 };
+
+/** Returns the keys in which two objects differ. Any other value counts as an empty object. */
+export const changedKeys = (one: Json | undefined, other: Json | undefined): readonly string[] => {
+  const [had, has] = [isObject(one) ? one : {}, isObject(other) ? other : {}];
+  return [...new Set([...Object.keys(had), ...Object.keys(has)])].filter(
+    (key) => !isEqual(ownValue(had, key), ownValue(has, key)),
+  );
+};

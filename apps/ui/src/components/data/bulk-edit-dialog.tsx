@@ -1,0 +1,115 @@
+import type { EntryJson } from "@concordat/http-api/json";
+import type { ComponentChildren } from "preact";
+import { useId, useState } from "preact/hooks";
+import type { SelectedFrom } from "../../daemon/conditional-write.js";
+import { isOutdated } from "../../daemon/daemon-problem.js";
+import { areaChoices } from "../../model/data/areas.js";
+import { type Column, exampleIn, KIND } from "../../model/data/columns.js";
+import { withValue } from "../../model/data/entry-change.js";
+import { type Field, fieldOf, readForm } from "../../model/data/field.js";
+import { isEqual, ownValue } from "../../model/data/value.js";
+import { formatEntries } from "../../model/quantity.js";
+import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
+import { SelectField } from "../form-field.js";
+import { AreaReach } from "./area-control.js";
+import { lockOf, useData } from "./data-context.js";
+import { FieldControl } from "./field-control.js";
+
+export interface BulkEditDialogProps {
+  /** The entries as the user selected them. */
+  readonly entries: readonly EntryJson[];
+  readonly list: SelectedFrom;
+  /** The rows of the page, which provide sample values for choosing an input type. */
+  readonly rows: readonly EntryJson[];
+  readonly columns: readonly Column[];
+  /** Called if someone else has changed some of the entries, so that the user has to select them again. */
+  readonly onOutdated: () => void;
+  readonly onClose: () => void;
+  readonly children: ComponentChildren;
+}
+
+/** Renders the dialog that sets or removes one attribute in all selected entries. */
+export const BulkEditDialog = (props: BulkEditDialogProps) => {
+  const { entries, list, rows, columns, onOutdated, onClose, children } = props;
+  const data = useData();
+  const { writer, acts, areas } = data;
+  const [field, setField] = useState<Field | undefined>();
+  const id = useId();
+  const rulesOf = (name: string) => columns.find((column) => column.name === name)?.rules;
+  const names = columns.map(({ name }) => name).filter((name) => name !== KIND);
+  const editable = names.filter((name) => entries[0] === undefined || lockOf(data, entries[0], name) === undefined);
+  const change = async (typed: Field): Promise<ActionOutcome> => {
+    const { name, text } = typed;
+    const read = readForm(text === "" ? [] : [typed]);
+    if (read.kind === "wrong") throw new Error([...read.problems.values()].join(" "));
+    const value = ownValue(read.attributes, name);
+    const changes = entries
+      .filter(({ attributes, hidden }) => hidden?.includes(name) || !isEqual(ownValue(attributes, name), value))
+      .map((entry) => [entry, withValue(entry.attributes, name, value)] as const);
+    if (changes.length === 0) return "close";
+    await acts.perform(async () => {
+      const done = await writer.changeAll(changes, list).catch((error: unknown) => {
+        if (isOutdated(error)) onOutdated();
+        throw error;
+      });
+      if (done.changes.length < changes.length) onOutdated();
+      return done;
+    });
+    return "close";
+  };
+  const all = formatEntries(entries.length);
+  const actionOf = ({ name, text }: Field): string | undefined => {
+    if (text !== "") return `Replace ${name} in ${all}`;
+    const isNeeded = rulesOf(name)?.required || (name === areas?.attribute && !areaChoices(areas, false).allowsNone);
+    return isNeeded ? undefined : `Remove ${name} from ${all}`;
+  };
+  return (
+    <ActionDialog
+      isForm
+      title={`Edit ${all}`}
+      action={field && actionOf(field)}
+      isDangerous={field?.text === ""}
+      run={async () => (field ? change(field) : "stay")}
+      onClose={onClose}
+    >
+      <SelectField
+        label="Attribute"
+        value={field?.name ?? ""}
+        choices={[{ value: "", label: "Choose…" }, ...editable.map((name) => ({ value: name, label: name }))]}
+        onValue={(name) =>
+          setField(name === "" ? undefined : fieldOf(name, undefined, rulesOf(name), exampleIn(rows, name)))
+        }
+      />
+      {field && (
+        // biome-ignore lint/a11y/noStaticElementInteractions: the key belongs to the input inside
+        <div class="form-field" onKeyDown={field.type === "text" ? submitOnEnter : undefined}>
+          <label for={id}>New value</label>
+          <FieldControl
+            key={field.name}
+            id={id}
+            field={field}
+            rules={rulesOf(field.name)}
+            problem={undefined}
+            onText={(text) => setField({ ...field, text })}
+          />
+          <p class="hint" id={`${id}-problem`}>
+            {field.name === areas?.attribute ? (
+              <AreaReach areas={areas} area={field.text || undefined} />
+            ) : (
+              !rulesOf(field.name)?.required && "Leave it empty to remove the attribute."
+            )}
+          </p>
+        </div>
+      )}
+      {children}
+    </ActionDialog>
+  );
+};
+
+/** As in a cell, Enter confirms a string instead of adding an invisible line break. Shift+Enter adds a line. */
+const submitOnEnter = (event: KeyboardEvent): void => {
+  const { target, key, shiftKey, isComposing } = event;
+  if (key !== "Enter" || shiftKey || isComposing || !(target instanceof HTMLTextAreaElement)) return;
+  event.preventDefault();
+  target.form?.requestSubmit();
+};

@@ -1,0 +1,33 @@
+import type { EntryJson } from "@concordat/http-api/json";
+import type { DataApi, ListQuery } from "./data-api.js";
+
+/** The entries that a query has found so far. */
+export interface SearchedPage {
+  readonly rows: readonly EntryJson[];
+  /** The cursor of the next page. */
+  readonly next: string | undefined;
+  /** The number of entries that have been checked against the filter. */
+  readonly searched: number;
+  readonly isReading: boolean;
+}
+
+const REQUEST_ENTRIES_MAX = 5_000;
+
+/** Fetches entries until the page is full or no entries are left, and yields the results so far after each request. */
+export async function* searchedPages(
+  api: DataApi,
+  { limit, cursor, ...query }: ListQuery,
+  signal?: AbortSignal,
+): AsyncGenerator<SearchedPage> {
+  const rows = new Map<string, EntryJson>();
+  let next = cursor;
+  let searched = 0;
+  do {
+    const wanted = Math.min(limit - rows.size, REQUEST_ENTRIES_MAX);
+    const page = await api.list({ ...query, limit: wanted, cursor: next }, signal);
+    for (const entry of page.entries) rows.set(entry.uuid, entry);
+    searched += page.searched ?? 0;
+    next = page.next;
+    yield { rows: [...rows.values()], next, searched, isReading: next !== undefined && rows.size < limit };
+  } while (next !== undefined && rows.size < limit);
+}

@@ -1,0 +1,82 @@
+import type { EntryJson, Json, JsonObject, SchemaJson } from "@concordat/http-api/json";
+import { formatCount, formatEntries } from "../quantity.js";
+import { kindIn, labelOf, rulesOf, schemaFor } from "./columns.js";
+import { listed } from "./decision.js";
+import { changedNames, type EntryChange, type EntryContent, storedValue } from "./entry-change.js";
+import { changedKeys, isEqual, isObject, ownValue } from "./value.js";
+
+/**
+ * Returns the attributes in which a change would destroy a value that its author has not seen, if the entry is now
+ * `now`. Increments and set elements merge, and so do different keys of a map. A deletion destroys every attribute.
+ */
+export const overwrittenBy = (change: EntryChange, now: EntryContent, schema: SchemaJson): readonly string[] => {
+  const { before, after } = change;
+  if (before === undefined) return [];
+  const own = schemaFor(schema, kindIn(now.attributes));
+  return changedNames(after === undefined ? { ...change, after: now } : change).filter((name) => {
+    const merge = rulesOf(own, name)?.merge;
+    const [seen, current, written] = [before, now, after].map((content) => content && storedValue(content, name));
+    if (written === undefined) return !isSameAs(merge, seen, current);
+    if (merge === "counter" || merge === "set") return false;
+    if (merge !== "map" || !isObject(written)) return !isEqual(seen, current);
+    const theirs = changedKeys(seen, current);
+    return changedKeys(seen, written).some((key) => theirs.includes(key));
+  });
+};
+
+/** The node returns a set in an order of its own, and does not store a merged value to which nothing was added. */
+const isSameAs = (merge: string | undefined, one: Json | undefined, other: Json | undefined): boolean => {
+  if (merge === "counter") return isEqual(one ?? 0, other ?? 0);
+  if (merge === "map") return isEqual(one ?? {}, other ?? {});
+  if (merge !== "set") return isEqual(one, other);
+  const elementsOf = (set: Json = []): Json =>
+    Array.isArray(set) ? set.map((element) => JSON.stringify(element)).sort() : set;
+  return isEqual(elementsOf(one), elementsOf(other));
+};
+
+/**
+ * Returns the values of `now` that must not change between this read and the write. The node itself compares the
+ * registers that a change replaces.
+ *
+ * @param filtered the attributes that decide whether the entry is in the list from which it was selected
+ */
+export const guardedValues = (
+  change: EntryChange,
+  now: Pick<EntryJson, "attributes" | "hidden">,
+  schema: SchemaJson,
+  filtered: readonly string[],
+): JsonObject => {
+  const own = schemaFor(schema, kindIn(now.attributes));
+  const mergeOf = (name: string): string | undefined => rulesOf(own, name)?.merge;
+  const names =
+    change.after === undefined
+      ? [...Object.keys(now.attributes), ...Object.keys(own.attributes), ...filtered]
+      : [
+          ...changedNames(change).filter((name) => mergeOf(name) === "map"),
+          // A counter that is incremented all the time would otherwise fail every attempt.
+          ...filtered.filter((name) => mergeOf(name) !== "counter"),
+        ];
+  // A transaction sees hidden values as part of the attribute, so they cannot be compared with what a read returns.
+  const comparable = names.filter((name) => !now.hidden?.includes(name));
+  return Object.fromEntries(comparable.map((name) => [name, ownValue(now.attributes, name) ?? null]));
+};
+
+/** A change that was not written, because its entry is no longer what the user saw. */
+export interface SkippedChange {
+  readonly change: EntryChange;
+  readonly reason: "changed" | "deleted" | "unmatched";
+}
+
+const REASONS = { deleted: "deleted", unmatched: "no longer in this list" } as const;
+const ENTRIES_NAMED = 3;
+
+/** Says which entries an action has left alone, and why. */
+export const skippedText = (skipped: readonly SkippedChange[], schema: SchemaJson): string => {
+  const names = skipped.slice(0, ENTRIES_NAMED).map(({ change: { uuid, before }, reason }) => {
+    const label = labelOf({ attributes: {}, ...before, uuid }, schema);
+    return reason === "changed" ? label : `${label} (${REASONS[reason]})`;
+  });
+  const more = skipped.length > names.length ? [`${formatCount(skipped.length - names.length)} more`] : [];
+  const [were, them] = skipped.length === 1 ? ["was", "it"] : ["were", "them"];
+  return `${formatEntries(skipped.length)} ${were} left alone, because someone else has changed ${them} in the meantime: ${listed([...names, ...more])}.`;
+};

@@ -1,0 +1,56 @@
+import type { SchemaJson } from "@concordat/http-api/json";
+import { expect, it } from "vitest";
+import { inDeclaredOrder, labelOf } from "./columns.js";
+import { readForm } from "./field.js";
+import { formFields, hasValue, rebasedForm, startingValues, withDeclared } from "./form-fields.js";
+
+const text = { merge: "register", type: "string" };
+const product = {
+  sku: text,
+  name: text,
+  state: { ...text, default: "draft" },
+  stock: { merge: "counter", default: 0 },
+  supplier: text,
+};
+const schema: SchemaJson = { attributes: { note: text }, kinds: { product, order: { number: text } } };
+const namesOf = (fields: readonly { readonly name: string }[]) => fields.map(({ name }) => name).join(" ");
+
+it("offers every declared attribute in the declared order, and writes none that is left empty", () => {
+  const attributes = { kind: "product", name: "", colour: "red" };
+  const fields = formFields(schema, attributes);
+  expect(namesOf(fields)).toBe("sku name state stock supplier colour note kind");
+  expect(readForm(fields.filter(hasValue), attributes)).toEqual({ kind: "read", attributes });
+});
+
+it("starts a new entry with the defaults of its kind", () => {
+  expect(startingValues(schema, "product")).toEqual({ kind: "product", state: "draft" });
+  expect(startingValues(schema, undefined)).toEqual({});
+});
+
+it("adds an attribute that is declared while the form is open", () => {
+  const fields = formFields({ attributes: {} }, { kind: "order", total: 5 });
+  expect(namesOf(withDeclared(fields, schema))).toBe("total number note kind");
+});
+
+it("keeps the user's input and adopts the other values after someone else's change", () => {
+  const base = { kind: "product", name: "Tea", stock: 5 };
+  const typed: Readonly<Record<string, string>> = { name: "Green tea", stock: "7" };
+  const fields = formFields(schema, base).map((field) => ({ ...field, text: typed[field.name] ?? field.text }));
+  const form = rebasedForm(schema, { base, fields }, { ...base, name: "Chai", stock: 4, supplier: "Ada" });
+  expect(form.base).toMatchObject({ name: "Chai", stock: 5 });
+  expect(readForm(form.fields.filter(hasValue))).toMatchObject({
+    attributes: { name: "Green tea", stock: 7, supplier: "Ada" },
+  });
+});
+
+it("orders the attributes of a daemon's kinds by the time of their declaration", () => {
+  const rules = ["supplier", "stock", "sku"].map((name, at) => ({ name: `product.${name}`, statedAt: `202${at}` }));
+  expect(Object.keys(inDeclaredOrder(schema, rules).kinds?.product ?? {}).join(" ")).toBe(
+    "supplier stock sku name state",
+  );
+});
+
+it("names an entry by its kind's schema, even if its name is a hidden duplicate", () => {
+  expect(labelOf({ uuid: "u", attributes: { kind: "product", colour: "red", sku: "T-1" } }, schema)).toBe("T-1");
+  expect(labelOf({ uuid: "u", attributes: { colour: "red" }, hiddenValues: { name: "Tea" } })).toBe("Tea");
+});

@@ -1,0 +1,64 @@
+import type { EntryJson, JsonObject, SchemaJson } from "@concordat/http-api/json";
+import { columnsFor, exampleIn, KIND, kindIn, nameFirst, rulesOf, schemaFor } from "./columns.js";
+import { withValue } from "./entry-change.js";
+import { type Field, fieldOf, rebasedField } from "./field.js";
+import { ownValue } from "./value.js";
+
+type Examples = readonly Pick<EntryJson, "attributes">[];
+
+/**
+ * Returns the fields of an entry's form: one for each attribute that its kind declares, and one for each other
+ * attribute of the entry or of the examples.
+ */
+export const formFields = (schema: SchemaJson, attributes: JsonObject, examples: Examples = []): readonly Field[] =>
+  nameFirst(columnsFor(schema, kindIn(attributes), [...examples, { attributes }])).map(({ name, rules }) =>
+    fieldOf(name, ownValue(attributes, name), rules, exampleIn(examples, name)),
+  );
+
+/** Returns the values with which the form of a new entry starts. Sets, maps and counters always start empty. */
+export const startingValues = (schema: SchemaJson, kind: string | undefined): JsonObject => {
+  const declared = Object.entries((kind === undefined ? schema : schemaFor(schema, kind)).attributes);
+  const values = declared.flatMap(([name, rules]) => {
+    const value = rules.initial ?? rules.default;
+    return value === undefined || rules.merge !== "register" ? [] : [[name, value] as const];
+  });
+  return { ...Object.fromEntries(values), ...(kind !== undefined && { [KIND]: kind }) };
+};
+
+/** Adds the declared attributes that a form lacks, because the schema or its kind has changed since it opened. */
+export const withDeclared = (fields: readonly Field[], schema: SchemaJson): readonly Field[] => {
+  const kind = fields.find(({ name }) => name === KIND)?.text;
+  const added = columnsFor(schema, kind, [])
+    .filter((column) => fields.every(({ name }) => name !== column.name))
+    .map(({ name, rules }) => fieldOf(name, undefined, rules));
+  return fields.toSpliced(fields.at(-1)?.name === KIND ? -1 : fields.length, 0, ...added);
+};
+
+/** Returns whether a field gives its attribute a value. An emptied text field holds an empty string. */
+export const hasValue = ({ type, text, isUnset }: Field): boolean => text !== "" || (type === "text" && !isUnset);
+
+/** A form, with the values to which the user's input refers. */
+export interface EditedForm {
+  readonly base: JsonObject;
+  readonly fields: readonly Field[];
+}
+
+/** Moves a form onto the latest values of its entry. The fields that the user has edited keep their input. */
+export const rebasedForm = (schema: SchemaJson, { base, fields }: EditedForm, latest: JsonObject): EditedForm => {
+  const [old, now] = [formFields(schema, base), formFields(schema, latest)];
+  const find = (among: readonly Field[], name: string) => among.find((field) => field.name === name);
+  const isEdited = ({ name, text }: Field): boolean => text !== find(old, name)?.text;
+  const kept = fields.flatMap((field) =>
+    isEdited(field)
+      ? rebasedField(field, ownValue(base, field.name), ownValue(latest, field.name))
+      : (find(now, field.name) ?? []),
+  );
+  const added = now.filter(({ name }) => !find(fields, name) && !find(old, name));
+  // Set elements and increments merge, so such an edit stays relative to the value that the user started from.
+  const merging = fields.filter((field) => {
+    const merge = rulesOf(schemaFor(schema, kindIn(base)), field.name)?.merge;
+    return isEdited(field) && hasValue(field) && (merge === "set" || merge === "counter");
+  });
+  const values = merging.reduce((all, { name }) => withValue(all, name, ownValue(base, name)), latest);
+  return { base: values, fields: [...kept, ...added] };
+};

@@ -1,0 +1,82 @@
+import type { Filter } from "@concordat/http-api/filter";
+import type { SchemaJson } from "@concordat/http-api/json";
+import { declaredNameOf, rulesOf, schemaFor } from "./columns.js";
+import { conditionsOf, filterText, joined } from "./conditions.js";
+import { periodOf } from "./period.js";
+import { UUID } from "./value.js";
+
+/** How the table displays an attribute, if that differs from the stored value. */
+export type Display =
+  | { readonly as: "time" }
+  /** A reference, which is displayed as this attribute of its target. */
+  | { readonly as: "name"; readonly attribute: string; readonly isNumber: boolean };
+
+export type DisplayOf = (path: string) => Display | undefined;
+
+/** Returns how the attributes of a kind are displayed, as far as the schema tells. */
+export const declaredDisplay =
+  (schema: SchemaJson, kind: string | undefined): DisplayOf =>
+  (path) => {
+    const rules = rulesOf(schemaFor(schema, kind), path);
+    if (rules?.type === "date") return { as: "time" };
+    const target = rules?.target === undefined ? undefined : schemaFor(schema, rules.target);
+    const attribute = target && declaredNameOf(target);
+    if (target === undefined || attribute === undefined) return undefined;
+    return { as: "name", attribute, isNumber: ["integer", "number"].includes(rulesOf(target, attribute)?.type ?? "") };
+  };
+
+/**
+ * Translates a filter on what the table displays into a filter on what the node stores. A local day, minute or second
+ * stands for that whole period, and a reference is compared by the name of its target.
+ */
+export const meantFilter = (filter: string | undefined, displayOf: DisplayOf): string | undefined => {
+  const conditions = conditionsOf(filter);
+  const texts = conditions.map(({ text, filter: parsed }) => {
+    const meant = parsed && filterText(translated(parsed, displayOf));
+    return parsed === undefined || meant === filterText(parsed) ? text : meant;
+  });
+  return texts.every((text, at) => text === conditions[at]?.text) ? filter : joined(...texts);
+};
+
+type Comparing = Extract<Filter, { readonly kind: "compare" }>;
+
+const translated = (filter: Filter, displayOf: DisplayOf): Filter => {
+  if (filter.kind === "and" || filter.kind === "or")
+    return { ...filter, filters: filter.filters.map((one) => translated(one, displayOf)) };
+  if (filter.kind === "not") return { ...filter, filter: translated(filter.filter, displayOf) };
+  if (filter.kind !== "compare") return filter;
+  const display = displayOf(filter.path);
+  if (display === undefined) return filter;
+  return display.as === "time" ? overPeriod(filter) : byName(filter, display);
+};
+
+const overPeriod = (filter: Comparing): Filter => {
+  const period = typeof filter.operand === "string" ? periodOf(filter.operand) : undefined;
+  if (period === undefined) return filter;
+  const from = (operand: string): Filter => ({ ...filter, operator: "ge", operand });
+  const before = (operand: string): Filter => ({ ...filter, operator: "lt", operand });
+  const during: Filter = { kind: "and", filters: [from(period.start), before(period.end)] };
+  const meanings: Partial<Record<Comparing["operator"], Filter>> = {
+    eq: during,
+    ne: { kind: "not", filter: during },
+    ge: from(period.start),
+    gt: from(period.end),
+    le: before(period.end),
+    lt: before(period.start),
+  };
+  return meanings[filter.operator] ?? filter;
+};
+
+const byName = (filter: Comparing, { attribute, isNumber }: Extract<Display, { readonly as: "name" }>): Filter => {
+  const { path, operator, operand } = filter;
+  if (operand === null || (typeof operand === "string" && UUID.test(operand))) return filter;
+  // An entry without a reference also counts as "is not Ann".
+  if (operator === "ne")
+    return { kind: "not", filter: byName({ ...filter, operator: "eq" }, { as: "name", attribute, isNumber }) };
+  const isDigits = isNumber && typeof operand === "string" && /^-?\d{1,15}$/.test(operand);
+  // A number has no parts, so "contains" looks for the whole number.
+  const ofNumber =
+    isDigits &&
+    ({ operand: Number(operand), operator: ["co", "sw", "ew"].includes(operator) ? "eq" : operator } as const);
+  return { kind: "reference", path, filter: { ...filter, path: attribute, ...ofNumber } };
+};
