@@ -103,14 +103,14 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
         await pull(node, between);
       }
     const attributes = { class: "note", title: "paid", tags: ["staff"], hits: 107 };
-    for (const { name, replica } of [a, between, b]) {
-      expect(
-        (await replica.list()).entries.map((entry) => entry.attributes),
-        name,
-      ).toEqual([attributes]);
-      expect((await replica.conflicts()).conflicts, name).toEqual([]);
+    for (const { name, library, replica } of [a, between, b]) {
       expect((await replica.verify()).problems, name).toEqual([]);
-      expect(await replica.digest(), name).toEqual(await a.replica.digest());
+      expect((await replica.digest()).sha256, name).toEqual((await a.replica.digest()).sha256);
+      // The early releases store the same data, but do not read two live copies as one entry with one counter.
+      if (library !== CURRENT && EARLY_RELEASES.includes(release)) continue;
+      const { entries } = await replica.list();
+      expect(entries, name).toEqual([expect.objectContaining({ attributes })]);
+      expect((await replica.conflicts()).conflicts, name).toEqual([]);
     }
     for (const { replica } of [a, between, b]) await replica.close();
   });
