@@ -3,6 +3,7 @@ import { Command, Option } from "commander";
 import { compareVersions } from "./against/compare-versions.js";
 import { checkAgainstBaseline, takeBaseline } from "./check.js";
 import { measureFleet } from "./fleet/measure-fleet.js";
+import { measureRows } from "./fleet/measure-rows.js";
 import { measureGrowth } from "./growth/measure-growth.js";
 import { measureLookup } from "./growth/measure-lookup.js";
 import type { Measurement } from "./report/measurement.js";
@@ -117,21 +118,26 @@ bench
 bench
   .command("fleet")
   .description("Measure what live sites cost their hub, over TLS.")
-  .option("--sites <numbers>", "The numbers of sites, in ascending order.", "20,100,1000")
+  .option("--sites <numbers>", "The numbers of sites, in ascending order, or `none`.", "20,100,1000")
   .option("--rows <number>", "Add this many former writers to the version vector.", Number, 0)
+  .option("--vector-rows <numbers>", "The sizes of the version vector to measure, or `none`.", "50000,365000,3650000")
   .option("--busy-share <fraction>", "The share of a core that the hub gets on a busy machine.", Number, 0.5)
   .action(
     async ({
       sites,
       rows,
       busyShare,
+      vectorRows,
     }: {
       readonly sites: string;
       readonly rows: number;
       readonly busyShare: number;
+      readonly vectorRows: string;
     }) => {
-      const table = await measureFleet(sites.split(",").map(Number), { formerWriters: rows, busyShare });
-      process.stdout.write(`${table}\n`);
+      const numbersIn = (list: string): number[] => list.split(",").map(Number);
+      if (sites !== "none")
+        process.stdout.write(`${await measureFleet(numbersIn(sites), { formerWriters: rows, busyShare })}\n\n`);
+      if (vectorRows !== "none") process.stdout.write(`${await measureRows(numbersIn(vectorRows))}\n`);
     },
   );
 

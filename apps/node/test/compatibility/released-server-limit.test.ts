@@ -128,23 +128,20 @@ describe("version 0.5", () => {
     expect((await b.replica.verify()).problems).toEqual([]);
   });
 
-  it(
-    "is rejected beyond 100,000 rows, and delivers its writes after an upgrade",
-    async () => {
-      const a = await open("a", CURRENT);
-      const old = await copyOf(a, "old", released);
-      await a.replica.raiseServerLimit({ force: true });
-      await addWriters(a, protocol.PARTED_SERVERS_MAX);
-      const uuid = await old.replica.create({ from: "old" });
-      const rejection = /supports only 100000\. Upgrade the node/;
-      await expect(pull(old, a)).rejects.toThrow(rejection);
-      await expect(pull(a, old)).rejects.toThrow(rejection);
+  it("is rejected beyond 100,000 rows, and delivers its writes after an upgrade", async () => {
+    const a = await open("a", CURRENT);
+    const old = await copyOf(a, "old", released);
+    await a.replica.raiseServerLimit({ force: true });
+    await addWriters(a, protocol.PARTED_SERVERS_MAX);
+    const uuid = await old.replica.create({ from: "old" });
+    const rejection = /supports only 100000\. Upgrade the node/;
+    await expect(pull(old, a)).rejects.toThrow(rejection);
+    await expect(pull(a, old)).rejects.toThrow(rejection);
 
-      await restart(old, CURRENT);
-      await pull(a, old);
-      await pull(old, a);
-      expect((await a.replica.get(uuid))?.attributes).toEqual({ from: "old" });
-      expect(old.replica.ruv().size).toBe(a.replica.ruv().size);
-    },
-  );
+    await restart(old, CURRENT);
+    await pull(a, old);
+    await pull(old, a);
+    expect((await a.replica.get(uuid))?.attributes).toEqual({ from: "old" });
+    expect(old.replica.ruv().size).toBe(a.replica.ruv().size);
+  });
 });
