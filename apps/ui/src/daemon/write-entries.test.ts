@@ -1,7 +1,10 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { PartlyDone } from "../model/data/done-acts.js";
 import type { DataApi } from "./data-api.js";
 import { EntryWriter } from "./write-entries.js";
+
+// Comparing this many entries can take longer than the default of five seconds on a busy machine.
+vi.setConfig({ testTimeout: 60_000 });
 
 const entries = Array.from({ length: 25_000 }, (_, at) => ({ uuid: `u${at}`, attributes: { price: 1 } }));
 
