@@ -145,7 +145,7 @@ export const applyOperation = async (transaction: Transaction, operation: EntryO
       const mustExist = seen !== undefined && Object.keys(seen).length > 0 && !again;
       if (seen && (mustExist || (await transaction.get(uuid)))) {
         const removed = mapMembers<Value, undefined>(seen, () => undefined);
-        await transaction.modify(uuid, { ...removed, ...attributes }, { seen });
+        await transaction.modify(uuid, { ...removed, ...attributes }, { seen, areValues: true });
         return { uuid, outcome: "replaced" };
       }
       return { uuid, outcome: await transaction.put(uuid, attributes, { hiddenValues, exported, again }) };

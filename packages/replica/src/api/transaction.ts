@@ -107,6 +107,12 @@ export interface ModifyOptions extends WriteOptions {
    * the change is a `ClientCount`.
    */
   readonly seen?: GivenAttributes | undefined;
+  /**
+   * With `seen`, says that each change is a complete value, even a map that looks like `{ set: … }`.
+   *
+   * @internal
+   */
+  readonly areValues?: boolean | undefined;
 }
 
 /** The options of `Replica.transact` and `Replica.resolveConflict`. */

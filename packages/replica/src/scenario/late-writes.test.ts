@@ -1,5 +1,5 @@
 import { memoryStorage } from "@concordat/storage";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { defineKinds, openReplica, type Replica, type Uuid } from "../index.js";
 
 /** What a web client had read before it went offline, and the values that it writes afterwards. */
@@ -69,4 +69,62 @@ test("a kind accepts `seen` values under its declared attribute names", async ()
   await task.modify(id, { ...seen, name: "b" }, { seen });
   expect((await task.get(id))?.attributes).toEqual({ name: "b", due: new Date("2026-12-25") });
   await program.close();
+});
+
+describe("late writes through a kind", () => {
+  const kinds = defineKinds({
+    task: {
+      title: { type: "string" },
+      status: { type: "string", default: "open", stored: "state" },
+      due: { type: "date", default: new Date(0) },
+      tags: { merge: "set", default: [] },
+      notes: { merge: "map", default: {} },
+      votes: { merge: "counter", default: 0 },
+    },
+  });
+  const openTasks = async () => {
+    const db = await openReplica({ storage: memoryStorage(), kinds });
+    onTestFinished(() => db.close());
+    return db.kinds.task;
+  };
+
+  test.for([
+    ["status", "done"],
+    ["due", new Date(5)],
+    ["tags", ["urgent"]],
+    ["notes", { a: 1 }],
+    ["votes", 1],
+  ] as const)("the first change of the default of %s is applied", async ([name, value]) => {
+    const task = await openTasks();
+    const id = await task.create({ title: "Call back" });
+    const seen = (await task.get(id))?.attributes;
+    await task.modify(id, { ...seen, [name]: value }, { seen });
+    expect((await task.get(id))?.attributes).toEqual({ ...seen, [name]: value });
+  });
+
+  test("a change of a default is rejected if another writer has changed it first", async () => {
+    const task = await openTasks();
+    const id = await task.create({});
+    const seen = (await task.get(id))?.attributes;
+    await task.modify(id, { status: "blocked" });
+    await expect(task.modify(id, { status: "done" }, { seen })).rejects.toMatchObject({ code: "version_mismatch" });
+  });
+
+  test("operations on sets, maps and counters are applied as operations", async () => {
+    const task = await openTasks();
+    const id = await task.create({ tags: ["a"], notes: { a: 1, b: 2 }, votes: 1 });
+    const seen = (await task.get(id))?.attributes;
+    await task.modify(id, { tags: { add: ["b"] }, notes: { set: { c: 3 } }, votes: { increment: 1 } });
+    const changes = { tags: { add: ["c"] }, notes: { set: { d: 4 }, remove: ["a"] }, votes: { increment: 1 } };
+    await task.modify(id, changes, { seen });
+    const { tags, notes, votes } = (await task.get(id))?.attributes ?? {};
+    expect({ tags, notes, votes }).toEqual({ tags: ["a", "b", "c"], notes: { b: 2, c: 3, d: 4 }, votes: 3 });
+  });
+});
+
+test("a map whose only key has the name of an operation can still be written whole", async () => {
+  await replica.modify(uuid, { rooms: { set: 1 } }, { seen: SEEN });
+  expect(await shown()).toEqual({ ...SEEN, rooms: { set: 1 } });
+  await replica.modify(uuid, { rooms: { set: { a: 1 } } }, { seen: { rooms: { set: 1 } }, areValues: true });
+  expect(await shown()).toEqual({ ...SEEN, rooms: { set: { a: 1 } } });
 });

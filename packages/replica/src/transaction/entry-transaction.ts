@@ -196,11 +196,11 @@ export class EntryTransaction extends QuerySource implements Transaction {
   }
 
   async modify(given: Uuid, changes: AttributeChanges, options: ModifyOptions = {}, rules = this.#rules) {
-    expectOnlyOptions(options, { ifVersion: true, seen: true });
+    expectOnlyOptions(options, { ifVersion: true, seen: true, areValues: true });
     expectMembers(changes, "changes");
     const { ifVersion, seen } = options;
     const changed = (existing: LiveEntry, mask: Mask): LiveEntry => {
-      const meant = seen ? meantChanges(existing, changes, seen, this.constraints.merges) : changes;
+      const meant = seen ? meantChanges(existing, changes, options, rules.kind, this.constraints) : changes;
       return this.#changed(existing, meant, changedAttribute, rules, { hidden: unnamed(mask, changes) });
     };
     const written = this.#replace(given, ifVersion, rules, changed, Object.values(changes).some(Array.isArray));

@@ -1,16 +1,19 @@
-import type { EntryState, LiveEntry, Uuid } from "@concordat/crdt";
-import { elementKey, type MergeKind, type NamedKind, type Value, visibleKind } from "@concordat/crdt";
+import type { AttributeState, EntryState, LiveEntry, Uuid } from "@concordat/crdt";
+import { elementKey, type NamedKind, type Value, visibleKind } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import { ofAttribute } from "../api/arguments.js";
 import type { AttributeChange, AttributeChanges, Attributes, GivenAttributes } from "../api/entry.js";
 import { type EntryKind, KIND } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
 import { isRecord } from "../api/is-record.js";
+import { isDefinedKind } from "../api/merge-kind.js";
 import { ReplicaError } from "../api/replica-error.js";
+import type { AttributeSchema } from "../api/schema.js";
+import type { ModifyOptions } from "../api/transaction.js";
 import type { Mask } from "../constraint/mask.js";
-import type { DeclaredMerges } from "../database/constraint-index.js";
+import type { Constraints, DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
 import { visibleState } from "../merge-type/visible-state.js";
-import { mergeInEntry, visibleValue } from "../merge-type/visible-value.js";
+import { kindOfEntry, mergeInEntry, stateFor, visibleValue } from "../merge-type/visible-value.js";
 import { entryVersion, isAtVersion } from "../view/entry-version.js";
 import { withheldOf } from "../view/entry-view.js";
 import { isNamed } from "../view/kind-view.js";
@@ -70,30 +73,52 @@ export const expectVersion = (
 /**
  * Works out what a client meant to change, by comparing the complete values that it wrote with those that it had
  * `seen`. The write is then safe to apply late. It is also safe to apply twice, unless it changes a counter by a number
- * or an increment.
+ * or an increment. An operation on a set, map or counter already says what was meant, and is returned unchanged.
  *
  * @throws ReplicaError `version_mismatch` if another writer has changed the same register to a different value since.
  */
 export const meantChanges = (
   { uuid, attributes }: LiveEntry,
   given: AttributeChanges,
-  seen: GivenAttributes,
-  merges: DeclaredMerges,
+  { seen = {}, areValues }: ModifyOptions,
+  writerKind: EntryKind | undefined,
+  constraints: Constraints,
 ): AttributeChanges => {
+  const entryKind = writerKind ?? kindOfEntry(attributes, constraints);
   const meant = (name: string, whole: AttributeChange): (readonly [string, AttributeChange])[] => {
-    const [state, declared, had] = [attributes.get(name), mergeInEntry(attributes, name, merges), seen[name]];
-    const now = state && visibleValue(state, declared);
-    const kind =
-      (state && visibleKind(visibleState(state, declared))) ?? (typeof declared === "string" ? declared : undefined);
+    const [state, had, inKind] = [attributes.get(name), seen[name], entryKind?.byStored.get(name)];
+    const declared = mergeInEntry(attributes, name, constraints.merges);
+    const merge = inKind?.rules.merge ?? (state && visibleKind(visibleState(state, declared))) ?? declared;
     if (isSame(had, whole)) return [];
-    const part = partsBetween(had, whole, kind);
+    const part = !areValues && isOperation(whole, merge) ? whole : partsBetween(had, whole, merge);
     if (part) return [[name, part]];
-    if (isSame(now, whole)) return [];
-    if (isSame(now, had)) return [[name, whole]];
+    const now = state && valueForWriter(state, declared, writerKind && inKind?.rules);
+    // A reader gets the default or the placeholder where no value is stored.
+    const isVisible = (value: unknown): boolean =>
+      isSame(now, value) || (now === undefined && isSame(inKind?.absent, value));
+    if (isVisible(had)) return [[name, whole]];
+    if (isVisible(whole)) return [];
     const message = `Attribute ${JSON.stringify(name)} of entry ${uuid} has changed since it was read. Read the entry again.`;
     throw new ReplicaError("version_mismatch", message);
   };
   return Object.fromEntries(Object.entries(given).flatMap(([name, one]) => ofAttribute(name, () => meant(name, one))));
+};
+
+type Merge = DeclaredMerge | NamedKind;
+
+/** Returns the value that a writer reads. A writer with a kind reads the newest value that matches its `rules`. */
+const valueForWriter = (state: AttributeState, declared: DeclaredMerge, rules?: AttributeSchema): Value | undefined => {
+  if (rules === undefined || isDefinedKind(rules.merge)) return visibleValue(state, declared);
+  return visibleValue(stateFor(state, rules) ?? {}, undefined);
+};
+
+/** Returns whether `change` is an operation, such as `{ add }` or `{ set }`, and not a complete value. */
+const isOperation = (change: AttributeChange, merge: Merge): boolean => {
+  if (!isRecord(change)) return false;
+  if (merge !== "map") return merge === "set" || merge === "counter";
+  const isPart = ([name, part]: [string, unknown]): boolean =>
+    name === "set" ? isRecord(part ?? {}) : name === "remove" && Array.isArray(part ?? []);
+  return Object.keys(change).length > 0 && Object.entries(change).every(isPart);
 };
 
 const isSame = (one: unknown, other: unknown): boolean => nameOf(one) === nameOf(other);
@@ -104,7 +129,7 @@ const nameOf = (value: unknown): string =>
 const partsBetween = (
   had: GivenAttributes[string],
   whole: AttributeChange,
-  kind: MergeKind | NamedKind | undefined,
+  kind: Merge,
 ): AttributeChange => {
   if (kind === "counter" && isRecord(whole)) return whole;
   if (kind === "counter" && typeof whole === "number") return { increment: whole - Number(had ?? 0) };
