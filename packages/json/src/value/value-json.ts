@@ -1,4 +1,5 @@
 import type { Value } from "@concordat/crdt";
+import { base64Of, bytesOfBase64 } from "@concordat/replica/portable";
 import { isJsonObject, type Json, type JsonObject } from "./json.js";
 import { pointerTo } from "./json-pointer.js";
 
@@ -78,14 +79,11 @@ const numberToJson = (value: number): Json =>
 
 const containerToJson = (value: Exclude<Value, string | number | bigint | boolean> | null): Json => {
   if (value === null) return { $object: null };
-  if (value instanceof Uint8Array) return { $bytes: base64(value) };
+  if (value instanceof Uint8Array) return { $bytes: base64Of(value) };
   if (isArray(value)) return (value as readonly Value[]).map(valueToJson);
   const object = mapMembers(value as Readonly<Record<string, Value>>, (member) => valueToJson(member));
   return isTagged(object) ? { $object: object } : object;
 };
-
-const base64 = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64");
 
 const tagOf = (json: JsonObject): string | undefined => {
   let only: string | undefined;
@@ -111,7 +109,7 @@ const tagged = (tag: string, content: Json, pointer: string): Value => {
 const bytesOf = (text: string, pointer: string): Uint8Array => {
   const digits = text.replace(/=+$/, "");
   if (!BASE64.test(text) || digits.length % 4 === 1) throw new InvalidValue(pointer, "$bytes must be valid base64.");
-  return new Uint8Array(Buffer.from(digits, "base64"));
+  return bytesOfBase64(digits);
 };
 
 const integerOf = (text: string, pointer: string): number | bigint => {

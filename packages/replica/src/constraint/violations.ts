@@ -68,7 +68,8 @@ const problemsOf = (
   return [...(problem ? [problem] : []), ...rejectionsOf(value, rules)];
 };
 
-const problemsInKind = (
+/** Returns why a kind does not accept `value` for one of its attributes, or an empty list if it does. */
+export const problemsInKind = (
   value: Value | undefined,
   { rules, default: instead }: Pick<EntryAttribute, "default" | "rules">,
 ): readonly string[] => {

@@ -8,6 +8,7 @@ import { acceptedBy, isMetByNone, meets, positionInResult } from "./matching.js"
 import type { ParsedQuery } from "./parsed-query.js";
 import type { ParsedCondition } from "./parsed-where.js";
 import { type QueryContext, storedRowsOf } from "./query-context.js";
+import { rowRejectionOf } from "./row-rejection.js";
 import type { Candidate } from "./sorted-source.js";
 
 /** The maximum number of entries that are read at once. The first read is sized to the page. */
@@ -26,11 +27,12 @@ export const matchesAmong = async (
   // Nearly all candidates meet the conditions that the index has answered, so it does not pay to test those twice.
   const isOpen = ({ attribute }: ParsedCondition): boolean => !answered.includes(attribute);
   const failsCondition = rowRejection(query, query.conditions.filter(isOpen));
+  const rejectsRow = rowRejectionOf(query);
   let [failed, skipped] = [0, 0];
   const left = (await storedRowsOf(context, candidates)).map((row) => {
     if (row === undefined) return undefined;
     if (failsCondition?.(row)) failed += 1;
-    else if (query.rejectsRow?.(row)) skipped += 1;
+    else if (rejectsRow?.(row)) skipped += 1;
     else return row;
     return undefined;
   });

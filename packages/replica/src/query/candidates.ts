@@ -41,6 +41,7 @@ import {
   type ParsedWhere,
   soughtValues,
 } from "./parsed-where.js";
+import { rowRejectionOf } from "./row-rejection.js";
 import { type Candidate, type CandidatePage, type CandidateSource, listSource, mergedSource } from "./sorted-source.js";
 import { combinationCount, combinationsOf, distinctBy, rangesOf } from "./value-ranges.js";
 
@@ -217,11 +218,12 @@ export const membersKey = ({ constraints, createHash }: RowRules, of: EntryKind)
 export const sourceOfAll = async (
   database: Database,
   snapshot: Snapshot,
-  { of, rejectsRow }: ParsedQuery,
+  query: ParsedQuery,
 ): Promise<CandidateSource> => {
-  const key = of && membersKey(database.index, of);
+  const key = query.of && membersKey(database.index, query.of);
   // A full scan reads an entry in half the time of an index lookup, so the index pays off only for smaller kinds.
   if (key && 2 * (await countIn(snapshot, [key])) <= database.scannedEntries) return indexedSource(key);
+  const rejectsRow = rowRejectionOf(query);
   return rejectsRow ? searchedSource(rejectsRow) : entrySource;
 };
 

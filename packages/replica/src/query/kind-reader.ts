@@ -1,19 +1,14 @@
-import { settleUnique, type Uuid, type Value } from "@concordat/crdt";
+import type { Uuid, Value } from "@concordat/crdt";
 import { expectKnownOptions } from "../api/arguments.js";
-import { columnName } from "../api/column.js";
 import type { Entry } from "../api/entry.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
 import type { QueryPage, Where } from "../api/query.js";
 import { ReplicaError } from "../api/replica-error.js";
-import { encodeIndexed } from "../constraint/indexed-values.js";
 import { isDecodable } from "../constraint/ordered-value.js";
-import { valueKeyOf } from "../constraint/ruled-values.js";
-import { readUniqueRows } from "../constraint/unique-index.js";
 import { actualValue, kindView } from "../view/kind-view.js";
 import { hasOneValue } from "./candidates.js";
 import type { KindQueryOptions, ParsedQuery } from "./parsed-query.js";
-import type { ParsedCondition } from "./parsed-where.js";
 import type { IncludingEntry, QuerySource } from "./query-source.js";
 import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
 
@@ -60,7 +55,7 @@ export class KindReader<S extends QuerySource = QuerySource> {
       mayEndEarly: false,
       hasTotal: false,
     });
-    const holder = unique && entries.length > 1 ? await this.#holderOf(unique) : undefined;
+    const holder = unique && entries.length > 1 ? await this.source.holderOf(this.kind, unique) : undefined;
     return (entries.find(({ uuid }) => uuid === holder) ?? entries[0]) as IncludingEntry | undefined;
   }
 
@@ -141,15 +136,6 @@ export class KindReader<S extends QuerySource = QuerySource> {
     if (by === undefined) return figureOf(rows[0] as TotalsRow);
     const figures = rows.map((row) => [row.group[by], figureOf(row)] as const);
     return new Map(figures.filter((pair): pair is [Value | undefined, T] => pair[1] !== undefined));
-  }
-
-  /** Returns the entry that had a unique value first. */
-  async #holderOf({ attribute, eq }: ParsedCondition): Promise<Uuid | undefined> {
-    const { store, index } = this.source.database;
-    const column = columnName("unique", this.kind.name, attribute);
-    const key = valueKeyOf({ attribute: column, bytes: encodeIndexed(eq ?? "") }, index.createHash);
-    const claims = (await readUniqueRows(store, [key])).get(key);
-    return settleUnique([...(claims?.values() ?? [])], "earliest").holder?.uuid;
   }
 }
 

@@ -2,6 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 import type { Entry } from "../api/entry.js";
 import type { LiveResult } from "../api/query.js";
 import type { Change } from "../api/reading.js";
+import { ReplicaError } from "../api/replica-error.js";
 import { type FeedPosition, newestPosition } from "../database/feed-position.js";
 import { changePagesFrom } from "../read/change-feed.js";
 import { AbortScope } from "../runtime/abort-scope.js";
@@ -102,8 +103,14 @@ export class LiveQuery {
   }
 }
 
+/** Returns `query`, or throws ReplicaError `invalid_argument` if it cannot be followed. */
+export const expectLiveQuery = (query: ParsedQuery): ParsedQuery => {
+  if (!query.hasTotal) return query;
+  throw new ReplicaError("invalid_argument", "A live query cannot have a total. Follow it with liveTotals().");
+};
+
 /** Computes the differences between the result `now` and the result `before` that a reader last received. */
-const resultAfter = (before: readonly Match[], now: readonly Match[]): LiveResult => {
+export const resultAfter = (before: readonly Match[], now: readonly Match[]): LiveResult => {
   // A change leaves most of a result intact, so skip the common prefix and suffix.
   let first = 0;
   while (first < now.length && before[first] === now[first]) first += 1;
@@ -132,7 +139,7 @@ const includedIn = (entry: Entry): readonly Entry[] =>
   Object.values((entry as Partial<IncludingEntry>).included ?? {}).flatMap((one) => one ?? []);
 
 /** Holds the matches of a live query, up to its limit. */
-class LiveWindow {
+export class LiveWindow {
   readonly #limit: number;
   #matches: Match[] = [];
   readonly #positions = new Map<Uuid, OrderPosition>();

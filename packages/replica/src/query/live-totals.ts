@@ -102,7 +102,7 @@ class TrackedTotals implements MatchSink {
 }
 
 /** Compares totals, or rows of them. A date equals its stored string. */
-const isSame = (one: unknown, other: unknown): boolean => textOf(one) === textOf(other);
+export const isSame = (one: unknown, other: unknown): boolean => textOf(one) === textOf(other);
 
 const textOf = (totals: unknown): string =>
   JSON.stringify(storedValue(totals), (_, value) => (typeof value === "bigint" ? { bigint: String(value) } : value));

@@ -8,7 +8,7 @@ import { ReplicaError } from "../api/replica-error.js";
 import { rulesOf, type Schema } from "../api/schema.js";
 import { storedChange } from "../api/stored-change.js";
 import { isSameValue } from "../constraint/indexed-values.js";
-import { searchRejection, searchTest } from "../read/search.js";
+import { searchTest } from "../read/search.js";
 import { type OrderPosition, positionOfNext } from "./order-position.js";
 import { attributesOfOrder, type ParsedOrder, parseOrder } from "./parsed-order.js";
 import {
@@ -35,8 +35,8 @@ export interface ParsedQuery extends ParsedWhere, ParsedOrder {
   readonly limit: number | undefined;
   readonly after: OrderPosition | undefined;
   readonly filter: AnyQueryOptions["filter"];
-  /** Returns true for some of the stored rows whose entries `filter` would reject, without building them. */
-  readonly rejectsRow: ((row: Uint8Array) => boolean) | undefined;
+  /** The words that `filter` looks for, if it includes a search. */
+  readonly search: string | undefined;
   /** Whether a page may end before it is full if `filter` rejects very many entries. */
   readonly mayEndEarly: boolean;
   /** Whether entries that fail a condition also count as rejected, like those that fail `filter`. */
@@ -81,7 +81,6 @@ export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: 
   const filter: ParsedQuery["filter"] = isFound
     ? (entry) => isFound(entry.attributes) && (options.filter?.(entry) ?? true)
     : options.filter;
-  const rejectsRow = isFound && of && searchRejection(search as string, of);
   const include = Object.keys(included).filter((name) => included[name]);
   const { conditions, tests } = parseWhere(where, { schema, isOfKind: of !== undefined });
   const isOrdered = (attribute: string): boolean => rulesOf(schema, attribute)?.ordered === true;
@@ -103,7 +102,7 @@ export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: 
     limit,
     after,
     filter,
-    rejectsRow,
+    search: isFound && search,
     mayEndEarly: limit !== undefined,
   };
 };

@@ -16,16 +16,18 @@ import { readEntries, readEntry } from "../read/entry-reader.js";
 import { endedByReturn } from "../runtime/abort-scope.js";
 import type { Group } from "./group-totals.js";
 import { countEntries, countsInIndex, onlyMatch } from "./index-answers.js";
-import { LiveQuery } from "./live-query.js";
+import { expectLiveQuery, LiveQuery } from "./live-query.js";
 import { followTotals } from "./live-totals.js";
 import type { MatchPage } from "./match-page.js";
 import type { MatchSink } from "./match-sink.js";
 import { type KindQueryOptions, nameOfQuery, type ParsedQuery, parseQuery } from "./parsed-query.js";
+import type { ParsedCondition } from "./parsed-where.js";
 import { type QueryContext, readingEntries } from "./query-context.js";
 import { QuerySource } from "./query-source.js";
 import { runQuery } from "./run-query.js";
 import { SnapshotSource } from "./snapshot-source.js";
 import { type TotalsOptions, TotalsQuery } from "./totals-query.js";
+import { uniqueHolderOf } from "./unique-holder.js";
 
 const FIND = { after: true, limit: true, filter: true, attribute: true, value: true };
 
@@ -121,6 +123,10 @@ export class Queries extends QuerySource {
     return this.byIndex((context) => read(new SnapshotSource(context)));
   }
 
+  override holderOf(of: EntryKind, condition: ParsedCondition): Promise<Uuid | undefined> {
+    return uniqueHolderOf(this.database, of, condition);
+  }
+
   override storedCounts(of: EntryKind, attribute: string): Promise<readonly Group[] | undefined> {
     return this.byIndex((context) => countsInIndex(context, of, attribute));
   }
@@ -140,9 +146,7 @@ export class Queries extends QuerySource {
   /** Creates a live query. Like any generator, it starts only when its first result is requested. */
   live(options?: KindQueryOptions, signal?: AbortSignal, of?: EntryKind): AsyncGenerator<LiveResult> {
     if (this.context.closing.aborted) throw closedError();
-    const query = this.parsed(options, of);
-    if (query.hasTotal)
-      throw new ReplicaError("invalid_argument", "A live query cannot have a total. Follow it with liveTotals().");
+    const query = expectLiveQuery(this.parsed(options, of));
     return endedByReturn((returned) => this.#follow(query, [signal, returned]));
   }
 

@@ -13,7 +13,7 @@ import { conditionOn, isSortable, positionInResult, sortableTest } from "./match
 import { nextOf, type OrderPosition } from "./order-position.js";
 import { BY_UUID } from "./parsed-order.js";
 import { type KindQueryOptions, type ParsedQuery, parseQuery, secondReading } from "./parsed-query.js";
-import { hasTest, type ReferenceTest } from "./parsed-where.js";
+import { hasTest, type ParsedCondition, type ReferenceTest } from "./parsed-where.js";
 import { resolveReferences, type TargetFinder } from "./resolve-references.js";
 
 /** An entry of a kind, with the related entries that the query includes. */
@@ -42,6 +42,11 @@ export abstract class QuerySource implements TargetFinder {
 
   /** Returns the number of entries for each value of an attribute, or `undefined` if no index stores those numbers. */
   async storedCounts(_of: EntryKind, _attribute: string): Promise<readonly Group[] | undefined> {
+    return undefined;
+  }
+
+  /** Returns the entry that had a unique value first, or `undefined` if the source does not know. */
+  async holderOf(_of: EntryKind, _condition: ParsedCondition): Promise<Uuid | undefined> {
     return undefined;
   }
 

@@ -8,6 +8,7 @@ import { attributesOfWhere } from "./parsed-where.js";
 import { planScan } from "./plan-scan.js";
 import { type QueryContext, storedRowsOf } from "./query-context.js";
 import { rowProjection } from "./row-projection.js";
+import { rowRejectionOf } from "./row-rejection.js";
 import { scanIndex } from "./scan-index.js";
 import { type CandidateSource, candidatePages, isEmpty } from "./sorted-source.js";
 
@@ -57,7 +58,8 @@ const scanEntries = async (
   names: readonly string[],
   sink: MatchSink,
 ): Promise<void> => {
-  const { filter, of, rejectsRow } = query;
+  const { filter, of } = query;
+  const rejectsRow = rowRejectionOf(query);
   const needed = [...new Set([...names, ...attributesOfWhere(query)])];
   const project = needsEntries(query) ? undefined : rowProjection(context.database.index.constraints, of, needed);
   for await (const candidates of candidatePages(source, context.snapshot, ENTRIES_TOGETHER)) {

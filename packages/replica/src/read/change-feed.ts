@@ -8,7 +8,7 @@ import {
   newestPosition,
   parseFeedPosition,
 } from "../database/feed-position.js";
-import { isHistoryRecord } from "../database/history-record.js";
+import { isBookkeeping } from "../database/receipt.js";
 import { feedPagesBetween } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
 import { AbortScope, endedByReturn } from "../runtime/abort-scope.js";
@@ -96,7 +96,7 @@ const pageAfter = (database: Database, position: FeedPosition): Promise<FeedPage
         const [value, entry, text] = [values[at], entries[at], feedPositionText({ ...newest, sequence })];
         if (entry) return { kind: "put", position: text, uuid: entry.uuid, attributes: entry.attributes, entry };
         const state = value && stateOf(database, value);
-        return state && !isHistoryRecord(state)
+        return state && !isBookkeeping(state)
           ? { kind: "delete", position: text, uuid: state.conflictOf ?? state.uuid }
           : [];
       });

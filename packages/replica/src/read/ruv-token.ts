@@ -1,4 +1,5 @@
 import {
+  type ChangeId,
   claimedRows,
   latestWriterRows,
   PartedRuv,
@@ -44,11 +45,13 @@ export interface TokenRow {
  *
  * The token must fit into an HTTP header, so it omits the rows that this node's last write already implies.
  */
-export const tokenOf = (database: Database): string => {
-  const parts = rowsOf(database).flatMap(([server, { seen }]) => [
-    uuidToBytes(server),
-    numberBytes(seen).subarray(-TIME_BYTES),
-  ]);
+export const tokenOf = (database: Database): string => encodeToken(rowsOf(database));
+
+/** Returns a token for one change. A replica that covers the token has all writes of that change. */
+export const tokenOfChange = ({ server, ts }: ChangeId): string => encodeToken([[server, { seen: ts }]]);
+
+const encodeToken = (rows: readonly (readonly [ServerUuid, Pick<RuvRow, "seen">])[]): string => {
+  const parts = rows.flatMap(([server, { seen }]) => [uuidToBytes(server), numberBytes(seen).subarray(-TIME_BYTES)]);
   return bufferOf(joinedBytes([Uint8Array.of(FORMAT), ...parts])).toString("base64url");
 };
 

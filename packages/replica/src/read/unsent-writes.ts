@@ -4,9 +4,9 @@ import { ReplicaError } from "../api/replica-error.js";
 import type { SentOutcome, UnsentWrites, WaitUntilSentOptions } from "../api/unsent-writes.js";
 import { sentThrough } from "../database/acknowledgements.js";
 import type { Database } from "../database/database.js";
-import { isHistoryRecord } from "../database/history-record.js";
 import { entryKey, feedBetween } from "../database/key-space.js";
 import { ownChangesOf } from "../database/own-changes.js";
+import { isBookkeeping } from "../database/receipt.js";
 import type { ReplicaContext } from "../database/replica-context.js";
 import { storedEntryOf } from "../database/rows.js";
 import { pagesOf } from "../database/snapshot-reads.js";
@@ -26,7 +26,7 @@ export const countUnsent = async (database: Database): Promise<UnsentWrites> => 
       for (const row of await snapshot.getMany(rows.map(({ value }) => entryKey(uuidFromBytes<Uuid>(value))))) {
         if (row === undefined) continue;
         const state = withoutElsewhere(readEntry(storedEntryOf(row).record, database.table.servers));
-        if (isHistoryRecord(state)) continue;
+        if (isBookkeeping(state)) continue;
         const unsent = [...newestChangesByServer(state)].filter(([server, ts]) => ts > sentThrough(sent, own, server));
         if (unsent.length === 0) continue;
         const writtenMicros = Math.max(...unsent.map(([, ts]) => ts));

@@ -168,7 +168,7 @@ const writeValue = (
  * Applies the schema's transform to every part of a change, except those that the attribute already holds. A stored
  * value is the transform's output, so transforming it again would turn 480 cents into 48000.
  */
-const exceptUnchanged = (current: () => Value | undefined, merge: MergeKind | DefinedKind): ConvertPart => {
+export const exceptUnchanged = (current: () => Value | undefined, merge: MergeKind | DefinedKind): ConvertPart => {
   let held: { readonly value: Value | undefined } | undefined;
   return (type, part, key) => {
     held ??= { value: current() };

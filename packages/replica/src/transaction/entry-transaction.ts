@@ -36,9 +36,11 @@ import { countedIn } from "../merge-type/client-counts.js";
 import { withKeptTombstones, withPlainValue } from "../merge-type/merge-type-writes.js";
 import type { MatchPage } from "../query/match-page.js";
 import type { ParsedQuery } from "../query/parsed-query.js";
+import type { ParsedCondition } from "../query/parsed-where.js";
 import { QuerySource } from "../query/query-source.js";
 import { countStaged, queryStaged, scanStaged, WrittenEntries } from "../query/query-staged.js";
 import type { MatchSink } from "../query/scan-matches.js";
+import { uniqueHolderOf } from "../query/unique-holder.js";
 import { entryView, lookupView } from "../view/entry-view.js";
 import { changedEntry, type Modification, replacing, type SchemaRules } from "./changed-entry.js";
 import { expectFitting } from "./entry-size.js";
@@ -145,6 +147,10 @@ export class EntryTransaction extends QuerySource implements Transaction {
       await scanStaged(this.database, this.written, query, names, sink);
       return sink;
     });
+  }
+
+  override holderOf(of: EntryKind, condition: ParsedCondition): Promise<Uuid | undefined> {
+    return uniqueHolderOf(this.database, of, condition);
   }
 
   get database(): Database {

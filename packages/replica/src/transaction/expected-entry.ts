@@ -126,11 +126,7 @@ const nameOf = (value: unknown): string =>
   value === undefined ? "" : elementKey(encodeValue(storedValue(value) as Value));
 
 /** Returns the change from `had` to `whole` for a set, map or counter, or `undefined` for any other value. */
-const partsBetween = (
-  had: GivenAttributes[string],
-  whole: AttributeChange,
-  kind: Merge,
-): AttributeChange => {
+const partsBetween = (had: GivenAttributes[string], whole: AttributeChange, kind: Merge): AttributeChange => {
   if (kind === "counter" && isRecord(whole)) return whole;
   if (kind === "counter" && typeof whole === "number") return { increment: whole - Number(had ?? 0) };
   if (kind === "set" && Array.isArray(whole)) {

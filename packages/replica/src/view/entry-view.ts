@@ -15,11 +15,13 @@ import {
 import { readValue } from "@concordat/protocol";
 import type { Attributes, Entry, EntryContent, Lookup, UnreadAttribute } from "../api/entry.js";
 import { withDates } from "../api/given-value.js";
+import { isDefinedKind } from "../api/merge-kind.js";
 import { type Mask, maskedAttributes, NO_MASK } from "../constraint/mask.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import { isAlone, visibleState } from "../merge-type/visible-state.js";
-import { mergeInEntry, setOwn, unreadView, visibleValue } from "../merge-type/visible-value.js";
+import { mergeInEntry, setOwn, stateFor, unreadView, visibleValue } from "../merge-type/visible-value.js";
 import { entryVersion, withheldVersion } from "./entry-version.js";
+import { type NewestMatching, SEVERAL_VALUES } from "./several-values.js";
 
 export const entryView = (state: LiveEntry, merges: DeclaredMerges, mask: Mask = NO_MASK): Entry => {
   const content = contentView(maskedAttributes(state.attributes, mask, merges), merges);
@@ -33,7 +35,7 @@ export const entryView = (state: LiveEntry, merges: DeclaredMerges, mask: Mask =
     hidden: [...mask.keys()].sort(),
     ...(mask.size > 0 && { hiddenValues: hiddenView(state, mask, merges) }),
   };
-  for (const one of state.attributes.values()) if (hasSeveral(one)) SEVERAL.set(view, state);
+  for (const one of state.attributes.values()) if (hasSeveral(one)) SEVERAL_VALUES.set(view, newestMatchingIn(state));
   return view;
 };
 
@@ -45,15 +47,13 @@ export const liveView = (state: EntryState | undefined, merges: DeclaredMerges, 
 export const hasSeveral = (state: AttributeState): boolean =>
   !isAlone(state, undefined) || !!state.register?.siblings.length;
 
-/** The full states of the entries that have an attribute with several merge types or values. */
-const SEVERAL = new WeakMap<Entry, LiveEntry>();
-
-/**
- * Returns all written values of an entry, for a kind that cannot read the newest ones. Returns `undefined` if there are
- * no other values.
- */
-export const allWritten = (entry: Entry): ReadonlyMap<string, AttributeState> | undefined =>
-  SEVERAL.get(entry)?.attributes;
+const newestMatchingIn =
+  ({ attributes }: LiveEntry): NewestMatching =>
+  ({ rules, stored }) => {
+    const state = attributes.get(stored);
+    const visible = state && !isDefinedKind(rules.merge) ? stateFor(state, rules) : undefined;
+    return visible && visibleValue(visible, undefined);
+  };
 
 export const withheldOf = ({ attributes }: LiveEntry, merges: DeclaredMerges, mask: Mask): string =>
   withheldVersion(mask, contentView(attributes, merges));

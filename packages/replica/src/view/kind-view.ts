@@ -2,9 +2,8 @@ import type { Value } from "@concordat/crdt";
 import type { Attributes, Entry, UnreadAttribute } from "../api/entry.js";
 import { type EntryAttribute, type EntryKind, KIND } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
-import { isDefinedKind } from "../api/merge-kind.js";
-import { setOwn, stateFor, visibleValue } from "../merge-type/visible-value.js";
-import { allWritten } from "./entry-view.js";
+import { setOwn } from "../merge-type/visible-value.js";
+import { SEVERAL_VALUES } from "./several-values.js";
 
 /**
  * Returns an entry as it is read through a kind, or `undefined` if it is of another kind.
@@ -15,13 +14,13 @@ import { allWritten } from "./entry-view.js";
 export const kindView = (entry: Entry, kind: EntryKind): Entry | undefined => {
   if (!isOfKind(entry, kind)) return undefined;
   const values = valuesOf(entry);
-  const written = allWritten(entry);
+  const newestMatching = SEVERAL_VALUES.get(entry);
   const attributes: Record<string, Value> = {};
   let known = Object.hasOwn(values, KIND) ? 1 : 0;
   for (const attribute of kind.attributes.values()) {
     const newest = visibleOf(ownOf(values, attribute.stored), attribute);
     if (newest !== undefined) known += 1;
-    setVisible(attributes, attribute, ownVisible(written, attribute) ?? newest);
+    setVisible(attributes, attribute, visibleOf(newestMatching?.(attribute), attribute) ?? newest);
   }
   const isWhole = known === Object.keys(values).length;
   return { ...entry, attributes, unread: isWhole ? entry.unread : withOthers(entry.unread, values, kind) };
@@ -71,7 +70,8 @@ export const isNamed = ({ isUnnamed, name }: EntryKind, named: Value | undefined
 
 /** Returns the stored value of an attribute, or `undefined` if there is none that matches the attribute's rules. */
 export const acceptedOf = (entry: Entry, attribute: EntryAttribute): Value | undefined =>
-  ownVisible(allWritten(entry), attribute) ?? visibleOf(ownOf(valuesOf(entry), attribute.stored), attribute);
+  visibleOf(SEVERAL_VALUES.get(entry)?.(attribute), attribute) ??
+  visibleOf(ownOf(valuesOf(entry), attribute.stored), attribute);
 
 /** Returns all values of an entry, including the hidden ones. */
 const valuesOf = ({ attributes, hiddenValues }: Entry): Attributes => {
@@ -86,12 +86,6 @@ const valuesOf = ({ attributes, hiddenValues }: Entry): Attributes => {
 
 export const ownOf = (values: Attributes, name: string): Value | undefined =>
   Object.hasOwn(values, name) ? values[name] : undefined;
-
-const ownVisible = (written: ReturnType<typeof allWritten>, attribute: EntryAttribute): Value | undefined => {
-  const state = written?.get(attribute.stored);
-  const visible = state && !isDefinedKind(attribute.rules.merge) ? stateFor(state, attribute.rules) : undefined;
-  return visible && visibleOf(visibleValue(visible, undefined), attribute);
-};
 
 /** Converts a value for the application, or returns `undefined` if it does not match the attribute's type. */
 const visibleOf = (value: Value | undefined, { visible }: EntryAttribute): Value | undefined =>

@@ -1,0 +1,146 @@
+import { type Uuid, uuidToBytes } from "@concordat/crdt";
+import { uuidArgument } from "../api/arguments.js";
+import type { Entry } from "../api/entry.js";
+import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
+import type { LiveResult } from "../api/query.js";
+import type { Change } from "../api/reading.js";
+import type { Constraints } from "../database/constraint-index.js";
+import type { Database } from "../database/database.js";
+import { AbortScope, endedByReturn } from "../runtime/abort-scope.js";
+import { CommitSignal } from "../runtime/commit-signal.js";
+import { listedView } from "../view/kind-view.js";
+import { expectLiveQuery, LiveWindow, resultAfter } from "./live-query.js";
+import { isSame } from "./live-totals.js";
+import { type Match, type MatchPage, pageOfMatches } from "./match-page.js";
+import type { MatchSink } from "./match-sink.js";
+import { matchesIn } from "./matching.js";
+import type { KindQueryOptions, ParsedQuery } from "./parsed-query.js";
+import { QuerySource } from "./query-source.js";
+import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
+
+/** Entries that are held in memory, under the stored names of their attributes. A changed entry is a new object. */
+export interface MemoryEntries {
+  get(uuid: Uuid): Entry | undefined;
+  ofKind(kind: string): readonly Entry[];
+}
+
+/** Calls `listener` with the UUIDs of the entries that change, until the returned function is called. */
+export type WatchEntries = (listener: (uuids: readonly Uuid[]) => void) => () => void;
+
+type Signals = readonly (AbortSignal | undefined)[];
+
+/** With more changes than this at once, a live query is faster if it reads its result again. */
+const SINGLE_CHANGES_MAX = 500;
+
+/** Runs the queries of kinds on entries in memory. It has no indexes, so every query scans its kind. */
+export class MemorySource extends QuerySource {
+  readonly #views = new WeakMap<Entry, Entry | undefined>();
+
+  constructor(
+    private readonly declared: EntryKinds,
+    private readonly entries: MemoryEntries,
+  ) {
+    super();
+  }
+
+  get database(): Database {
+    throw new TypeError("Entries in memory have no database.");
+  }
+
+  override get constraints(): Constraints {
+    // The queries of a kind use no other constraints.
+    return { declared: this.declared } as Constraints;
+  }
+
+  async get(uuid: Uuid): Promise<Entry | undefined> {
+    return this.entries.get(uuidArgument(uuid));
+  }
+
+  async getMany(uuids: readonly Uuid[]): Promise<readonly (Entry | undefined)[]> {
+    return uuids.map((uuid) => this.entries.get(uuidArgument(uuid)));
+  }
+
+  async matchesOf(query: ParsedQuery): Promise<MatchPage> {
+    return pageOfMatches(this.#matches(query), query);
+  }
+
+  protected async numberOf(query: ParsedQuery): Promise<number> {
+    return this.#matches(query).length;
+  }
+
+  async scan<S extends MatchSink>(query: ParsedQuery, _names: readonly string[], createSink: () => S): Promise<S> {
+    const sink = createSink();
+    for (const { entry } of this.#matches(query)) sink.add(entry.attributes, uuidToBytes(entry.uuid));
+    return sink;
+  }
+
+  /** Yields the result of a query, and then each changed result. Any of `signals` ends it. */
+  live(options: KindQueryOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
+    const window = new LiveWindow(expectLiveQuery(this.parsed(options, of)), this);
+    let told: readonly Match[] | undefined;
+    return this.#follow(watch, signals, async (changes): Promise<LiveResult | undefined> => {
+      const [before, now] = [told, await window.take(changes)];
+      const result = resultAfter(before ?? [], now);
+      told = now;
+      return !before || result.added.length + result.changed.length + result.removed.length > 0 ? result : undefined;
+    });
+  }
+
+  /** Yields the rows of `totals`, and then new rows whenever they change. Any of `signals` ends it. */
+  liveTotals(options: TotalsOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
+    const totals = new TotalsQuery(of, options);
+    let told: readonly TotalsRow[] | undefined;
+    return this.#follow(watch, signals, async () => {
+      const before = told;
+      const { all } = await this.resolving(totals.query, (_, query) =>
+        this.scan(query, [], () => totals.createTotals()),
+      );
+      told = totals.rowsOf(all);
+      return before && isSame(before, told) ? undefined : told;
+    });
+  }
+
+  #matches(query: ParsedQuery): readonly Match[] {
+    const of = query.of as EntryKind;
+    const viewOf = (entry: Entry): Entry | undefined => {
+      if (!this.#views.has(entry)) this.#views.set(entry, listedView(entry, of));
+      return this.#views.get(entry);
+    };
+    return matchesIn(this.entries.ofKind(of.name).map(viewOf), query);
+  }
+
+  /** Calls `take` at the start and after changes, and yields its results other than `undefined`. */
+  #follow<T>(
+    watch: WatchEntries,
+    signals: Signals,
+    take: (changes: readonly Change[]) => Promise<T | undefined>,
+  ): AsyncGenerator<T> {
+    const changesOf = (uuids: readonly Uuid[]): Change[] =>
+      uuids.length > SINGLE_CHANGES_MAX ? [{ kind: "reset", position: "" }] : uuids.map((one) => this.#changeOf(one));
+    return endedByReturn(async function* (returned) {
+      const [scope, news, changed] = [new AbortScope([...signals, returned]), new CommitSignal(), new Set<Uuid>()];
+      const stop = watch((uuids) => {
+        for (const uuid of uuids) changed.add(uuid);
+        news.notify();
+      });
+      try {
+        while (!scope.signal.aborted) {
+          const changes = changesOf([...changed]);
+          changed.clear();
+          const result = await take(changes);
+          if (result !== undefined && !scope.signal.aborted) yield result;
+          if (changed.size === 0) await news.next(scope.signal);
+        }
+      } finally {
+        stop();
+        scope.release();
+      }
+    });
+  }
+
+  #changeOf(uuid: Uuid): Change {
+    const entry = this.entries.get(uuid);
+    if (entry === undefined) return { kind: "delete", position: "", uuid };
+    return { kind: "put", position: "", uuid, attributes: entry.attributes, entry };
+  }
+}

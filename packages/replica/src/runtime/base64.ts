@@ -1,0 +1,19 @@
+/** Browsers have no `Buffer`. In Node.js, it is many times faster than `btoa` and `atob`. */
+const { Buffer: NodeBuffer } = globalThis as Partial<Pick<typeof globalThis, "Buffer">>;
+
+/** Encodes bytes in base64. The URL-safe form has no padding. */
+export const base64Of = (bytes: Uint8Array, form: "base64" | "base64url" = "base64"): string => {
+  if (NodeBuffer) return NodeBuffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString(form);
+  const text = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+  return form === "base64" ? text : text.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+};
+
+/** Decodes either form of base64. Malformed input gives arbitrary bytes, and does not throw. */
+export const bytesOfBase64 = (text: string): Uint8Array => {
+  if (NodeBuffer) return new Uint8Array(NodeBuffer.from(text, "base64"));
+  const digits = text
+    .replaceAll("-", "+")
+    .replaceAll("_", "/")
+    .replace(/[^A-Za-z0-9+/]/g, "");
+  return Uint8Array.from(atob(digits.length % 4 === 1 ? digits.slice(0, -1) : digits), (one) => one.charCodeAt(0));
+};

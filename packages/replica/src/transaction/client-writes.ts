@@ -1,0 +1,115 @@
+import { type ChangeId, deletedEntry, type EntryState, seenIn, type Uuid, writtenRegister } from "@concordat/crdt";
+import { encodeValue } from "@concordat/protocol";
+import type { Attributes, Entry } from "../api/entry.js";
+import type { Transaction } from "../api/transaction.js";
+import { parentOf } from "../areas/parents.js";
+import { referrersOf } from "../constraint/dangling-references.js";
+import { placementOf } from "../database/area.js";
+import { RECEIPT } from "../database/receipt.js";
+import { countedRowsOf } from "../merge-type/client-counts.js";
+import { visibleValue } from "../merge-type/visible-value.js";
+import { contentView, liveView } from "../view/entry-view.js";
+import { type EntryTransaction, ownTransaction } from "./entry-transaction.js";
+import { completeFamilies, currentIn } from "./family-writes.js";
+
+/** The proof that a node has applied one transaction of an offline client. */
+export interface Receipt {
+  readonly nonce: number;
+  readonly changeId: ChangeId;
+}
+
+/** What a transaction does to one entry. */
+export interface EntryEffect {
+  readonly before: Entry | undefined;
+  readonly after: Entry | undefined;
+}
+
+/** Reads the receipts with this UUID. There are several if several nodes have applied the transaction. */
+export const readReceipts = async (transaction: Transaction, uuid: Uuid): Promise<Receipt[]> => {
+  const own = ownTransaction(transaction);
+  if ((await own.stateOf(uuid)) === undefined) return [];
+  return own.batch.creationsOf(uuid).flatMap(({ attributes, createdAt }) => {
+    const nonce = visibleValue(attributes.get(RECEIPT) ?? {}, undefined);
+    return typeof nonce === "number" ? [{ nonce, changeId: createdAt }] : [];
+  });
+};
+
+/** Writes a receipt in the same commit as the other writes of `transaction`. */
+export const writeReceipt = async (transaction: Transaction, uuid: Uuid, nonce: number): Promise<void> => {
+  const own = ownTransaction(transaction);
+  const { changeId } = own;
+  await own.stateOf(uuid);
+  const attributes = new Map([[RECEIPT, { register: writtenRegister(undefined, changeId, encodeValue(nonce)) }]]);
+  const created = { kind: "live", uuid, createdAt: changeId, conflictOf: undefined, attributes } as const;
+  own.written.set(uuid, deletedEntry(created, changeId));
+};
+
+/** Returns whether `transaction` sees every write of the change `changeId`, and of all changes before it. */
+export const coversChange = (transaction: Transaction, { server, ts }: ChangeId): boolean => {
+  const { changeId, database } = ownTransaction(transaction);
+  // The version vector does not yet include the earlier transactions that share this commit.
+  return server === changeId.server || ts <= seenIn(database.state.ruv)(server);
+};
+
+/** Returns the latest running total that the client `by` has in a counter. The step is -1 if it has none. */
+export const clientCountOf = async (
+  transaction: Transaction,
+  uuid: Uuid,
+  attribute: string,
+  by: string,
+): Promise<{ readonly step: number; readonly total: number }> => {
+  const state = await ownTransaction(transaction).stateOf(uuid);
+  const [step, total] = countedRowsOf(state?.attributes.get(attribute) ?? {}).get(`+${by}`) ?? [-1, 0];
+  return { step, total };
+};
+
+/** Returns the last values of a deleted entry, or `undefined` if the entry is live or unknown. */
+export const deletedValuesOf = async (transaction: Transaction, uuid: Uuid): Promise<Attributes | undefined> => {
+  const own = ownTransaction(transaction);
+  const state = await own.stateOf(uuid);
+  return state?.kind === "tombstone" ? contentView(state.attributes, own.constraints.merges).attributes : undefined;
+};
+
+/**
+ * Applies the `belongs` rules, and returns what the transaction does to each entry. This includes the children that it
+ * deletes, and those that its commit will move to another area.
+ */
+export const effectsOf = async (transaction: Transaction): Promise<EntryEffect[]> => {
+  const own = ownTransaction(transaction);
+  const view = (state: EntryState | undefined): Entry | undefined => liveView(state, own.constraints.merges);
+  await own.calls.run(() => completeFamilies(own));
+  const moves = await own.calls.run(() => movesOfChildren(own));
+  return [...new Set([...own.written.keys(), ...moves.keys()])].map((uuid) => {
+    const [after, area] = [view(currentIn(own, uuid)), moves.get(uuid)];
+    const moved = after && area && { ...after, attributes: { ...after.attributes, ...area } };
+    return { before: view(own.batch.visible(uuid)), after: moved ?? after };
+  });
+};
+
+/** Returns the new area of each descendant of the entries that the transaction moves. */
+const movesOfChildren = async (transaction: EntryTransaction): Promise<Map<Uuid, Attributes>> => {
+  const { area: attribute, batch, written } = transaction;
+  const moves = new Map<Uuid, Attributes>();
+  if (attribute === undefined) return moves;
+  let parents = new Map<Uuid, Attributes>();
+  for (const [uuid, state] of written) {
+    const [before, { area }] = [batch.visible(uuid), placementOf(state, attribute)];
+    const hasMoved = state.kind === "live" && before && placementOf(before, attribute).area !== area;
+    if (hasMoved && area !== undefined) parents.set(uuid, { [attribute]: area });
+  }
+  while (parents.size > 0) {
+    // The reference rows do not yet include this transaction, or the earlier ones that share its commit.
+    const referrers = await referrersOf(batch.database, [...parents.keys()]);
+    const candidates = [...new Set([...referrers, ...batch.staged().keys(), ...written.keys()])];
+    await batch.load(candidates);
+    const children = new Map<Uuid, Attributes>();
+    for (const uuid of candidates) {
+      const parent = parentOf(batch.database, currentIn(transaction, uuid));
+      const area = parent && parents.get(parent.uuid);
+      if (area && !moves.has(uuid)) children.set(uuid, area);
+    }
+    for (const [uuid, area] of children) moves.set(uuid, area);
+    parents = children;
+  }
+  return moves;
+};
