@@ -43,7 +43,8 @@ const newProgram = (name) => {
 
 const PROGRAM = `
 import { connect, lmdbStorage, memoryStorage, openReplica, serve } from "concordat";
-import { createApi } from "concordat/http";
+import { openClient } from "concordat/client";
+import { createApi, createSync } from "concordat/http";
 import { createIdentity } from "concordat/parts";
 import { postgresStorage } from "concordat/postgres";
 
@@ -54,12 +55,14 @@ const api = createApi({ replica, version: "1.0.0" });
 const answer = await api.fetch(new Request("http://localhost/v1/entries/" + id));
 const { attributes } = await answer.json();
 await replica.close();
+if (typeof openClient !== "function" || typeof createSync !== "function") throw new Error("The client is missing.");
 console.log(attributes.title, typeof served.certificate, typeof createIdentity, typeof postgresStorage);
 `;
 
 const TYPED = `
 import { defineKinds, memoryStorage, openReplica, serve } from "concordat";
-import { createApi } from "concordat/http";
+import { openClient } from "concordat/client";
+import { createApi, createSync } from "concordat/http";
 import { createIdentity } from "concordat/parts";
 import { postgresStorage } from "concordat/postgres";
 
@@ -69,7 +72,10 @@ const id = await shop.kinds.product.create({ name: "Tea", stock: 3 });
 const name: string | undefined = (await shop.kinds.product.get(id))?.attributes.name;
 // @ts-expect-error: a string is not a number
 const price: number | undefined = (await shop.kinds.product.get(id))?.attributes.name;
-console.log(name, price, serve, createApi, createIdentity, postgresStorage);
+const client = await openClient({ url: "/sync", user: "ann", kinds });
+const cached: string | undefined = (await client.kinds.product.get(id))?.attributes.name;
+createSync(shop, { rightsOf: () => ({ user: "ann", reads: [], writes: [], kinds: ["product"] }) });
+console.log(cached, name, price, serve, createApi, createIdentity, postgresStorage);
 `;
 
 let port = 21_000 + (process.pid % 10_000);

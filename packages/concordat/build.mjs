@@ -15,6 +15,7 @@ import { root, sources, workspaceSources } from "../../scripts/bundle/workspace-
 const here = fileURLToPath(new URL(".", import.meta.url));
 const dist = join(here, "dist");
 const entryPoints = ["http", "index", "parts", "postgres"].map((name) => join(here, "src", `${name}.ts`));
+const clientEntryPoints = ["conformance", "index", "react"].map((name) => join(here, "src/client", `${name}.ts`));
 
 /** Bundles the library, and returns the source files that went into it. */
 const bundle = async () => {
@@ -32,6 +33,29 @@ const bundle = async () => {
     plugins: [importedBuiltins, workspaceSources],
   });
   return Object.keys(metafile.inputs);
+};
+
+/** Bundles the client for browsers. It shares no chunk with the library, and fails if it reaches a module of Node.js. */
+const bundleClient = async () => {
+  const { metafile } = await build({
+    entryPoints: clientEntryPoints,
+    outdir: join(dist, "client"),
+    bundle: true,
+    metafile: true,
+    format: "esm",
+    platform: "browser",
+    target: "es2022",
+    external: ["react"],
+    logLevel: "warning",
+    plugins: [withoutBuiltins, workspaceSources],
+  });
+  return Object.keys(metafile.inputs);
+};
+
+const withoutBuiltins = {
+  name: "without-builtins",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^node:/ }, ({ path }) => ({ errors: [{ text: `Browsers do not have ${path}.` }] })),
 };
 
 /** Copies the web UI into `dist/`, building it first if necessary. */
@@ -52,7 +76,7 @@ const copyWebUi = async () => {
 
 rmSync(dist, { recursive: true, force: true });
 await copyWebUi();
-const ofLibrary = await bundle();
-declare(entryPoints, join(dist, "types"));
+const ofLibrary = [...(await bundle()), ...(await bundleClient())];
+declare(entryPoints, clientEntryPoints, join(dist, "types"));
 const ofCommand = await buildCommand(dist);
 writeFileSync(join(dist, "third-party-notices.txt"), noticesOf([...ofLibrary, ...ofCommand]));

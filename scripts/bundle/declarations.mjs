@@ -10,10 +10,14 @@ const packages = join(root, "packages");
 const NPM_IMPORT = /^(?:import|export) .* from "(?!\.|node:)/gm;
 
 /** Matches an import from a workspace package in a doc comment's example. */
-const EXAMPLE_IMPORT = /^(\s*\* import .* from )"@concordat\/([\w-]+)[^"]*"/gm;
+const EXAMPLE_IMPORT = /^(\s*\* import .* from )"@concordat\/([\w-]+)([^"]*)"/gm;
 
 /** The entry point of the bundle that exports each workspace package, if it is not the main one. */
 const ENTRY_POINTS = {
+  client: "concordat/client",
+  "client/conformance": "concordat/client/conformance",
+  "client/react": "concordat/client/react",
+  sync: "concordat/http",
   "http-api": "concordat/http",
   identity: "concordat/parts",
   protocol: "concordat/parts",
@@ -22,13 +26,17 @@ const ENTRY_POINTS = {
 
 /** Makes examples import from the bundle, because its users have not installed the workspace packages. */
 const withBundleExamples = (text) =>
-  text.replace(EXAMPLE_IMPORT, (_, before, name) => `${before}"${ENTRY_POINTS[name] ?? "concordat"}"`);
+  text.replace(
+    EXAMPLE_IMPORT,
+    (_, before, name, path) => `${before}"${ENTRY_POINTS[name + path] ?? ENTRY_POINTS[name] ?? "concordat"}"`,
+  );
 
 /**
- * Writes the type declarations for `files` and everything that they import into the `types` directory, with relative
- * imports between them.
+ * Writes the type declarations for the entry points and everything that they import into the `types` directory,
+ * with relative imports between them.
  */
-export const declare = (files, types) => {
+export const declare = (nodeFiles, browserFiles, types) => {
+  const files = [...nodeFiles, ...browserFiles];
   compile(files, types);
   const declarationOf = (source) => join(types, relative(packages, source)).replace(/\.ts$/, ".d.ts");
   // Include valibot's types, because the JSON response types are derived from them and an application may not have
@@ -63,7 +71,7 @@ export const declare = (files, types) => {
   };
   for (const file of files) keep(declarationOf(file));
   // TypeScript 6 and later load the types of Node.js only if something asks for them.
-  for (const entry of files.map(declarationOf))
+  for (const entry of nodeFiles.map(declarationOf))
     writeFileSync(entry, `/// <reference types="node" />\n${readFileSync(entry, "utf8")}`);
   for (const file of readdirSync(types, { recursive: true, withFileTypes: true })) {
     const path = join(file.parentPath, file.name);

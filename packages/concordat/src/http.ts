@@ -1,2 +1,3 @@
 export * from "@concordat/http-api";
 export * from "@concordat/http-api/tokens";
+export * from "@concordat/sync";

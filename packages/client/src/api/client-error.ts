@@ -1,0 +1,36 @@
+import type { SyncProblemCode } from "./messages.js";
+
+/** The stable code of a `ClientError`. */
+export type ClientErrorCode =
+  | SyncProblemCode
+  /** The server could not be reached, or did not answer in time. */
+  | "offline"
+  /** The device has no storage space left for this application. */
+  | "storage_full"
+  /** The storage has failed for another reason, or was written by a newer version. */
+  | "storage_failed"
+  /** The transaction exceeds the size or the number of operations that a server accepts. */
+  | "transaction_too_large"
+  /** Erasing the storage would lose transactions that are unsent or rejected. */
+  | "unsent_writes"
+  /** The client was closed, or another tab has erased its storage. */
+  | "closed";
+
+/**
+ * An error of the client's storage or connection. An invalid read or write throws a `ReplicaError`, as in the library.
+ * Branch on `code`, because the wording of the message may change.
+ */
+export class ClientError extends Error {
+  override readonly name = "ClientError";
+
+  constructor(
+    readonly code: ClientErrorCode,
+    message: string,
+    options?: ErrorOptions,
+  ) {
+    super(message, options);
+  }
+}
+
+export const closedError = (): ClientError =>
+  new ClientError("closed", "The client is closed. Call openClient() to open it again.");

@@ -1,0 +1,153 @@
+import type {
+  Clock,
+  KindChanges,
+  KindOf,
+  KindWriter,
+  NewKindAttributes,
+  Random,
+  Uuid,
+} from "@concordat/replica/portable";
+import type { ClientError } from "./client-error.js";
+import type { ClientStorage } from "./client-storage.js";
+import type { RejectionCode } from "./messages.js";
+
+/** The options of `openClient`. */
+export interface ClientOptions<All> {
+  /** The address of the route that `createSync` serves, such as `"/sync"`. */
+  readonly url: string;
+  /** The ID of the signed-in user, as the server's `rightsOf` returns it. Each user has separate storage. */
+  readonly user: string;
+  /** The schema, from `defineKinds`. It may be older or newer than the server's. */
+  readonly kinds: All;
+  /** Where the cache and the outbox are kept. The default is `indexedDbStorage()`. */
+  readonly storage?: ClientStorage | undefined;
+  /** Sends the requests. Wrap the global `fetch` to add an `Authorization` header, or to choose among servers. */
+  readonly fetch?: ((url: string, init: SyncRequestInit) => Promise<Response>) | undefined;
+  /** With `false`, the client contacts the server only when you call `sync`. The default is true. */
+  readonly autoSync?: boolean | undefined;
+  /**
+   * Replaces the clock and the randomness in tests.
+   *
+   * @internal
+   */
+  readonly ports?: Partial<ClientPorts> | undefined;
+}
+
+/** The second argument with which the client calls `fetch`. */
+export interface SyncRequestInit {
+  readonly method: "POST";
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+  readonly signal: AbortSignal;
+}
+
+export interface ClientPorts {
+  readonly clock: Pick<Clock, "sleep" | "wallMicros">;
+  readonly random: Pick<Random, "bytes">;
+}
+
+/** Reads and writes the entries of one kind in a client's transaction. The reads are those of the library. */
+export interface ClientKindWriter<All, K, Name = never>
+  extends Omit<KindWriter<All, K, Name>, "create" | "modify" | "delete" | "put" | "save"> {
+  /** Creates an entry of this kind, and returns its UUID. */
+  create(attributes: NewKindAttributes<K>): Promise<Uuid>;
+  /**
+   * Changes the given attributes of an entry. The server rejects the transaction if somebody else has meanwhile changed
+   * the same register or map key to another value. Changes to sets and counters always merge.
+   */
+  modify(uuid: Uuid, changes: KindChanges<K>): Promise<void>;
+  /** Deletes an entry of this kind. */
+  delete(uuid: Uuid): Promise<void>;
+}
+
+/** The API of one kind, as in `client.kinds.task`. Each write is its own transaction. */
+export interface ClientKind<All, K, Name = never>
+  extends ClientKindWriter<All, K, Name>,
+    Pick<KindOf<All, K, Name>, "live" | "liveTotals"> {}
+
+/** The transaction object that `Client.transact` passes to its callback. */
+export interface ClientTransaction<All> {
+  readonly kinds: { readonly [K in keyof All]: ClientKindWriter<All, All[K], K> };
+}
+
+/** One write of a rejected transaction. */
+export interface RejectedWrite {
+  readonly op: "create" | "modify" | "delete";
+  readonly kind: string;
+  readonly uuid: Uuid;
+  /** The new value of each register, and the operation on each set, map and counter, by attribute name. */
+  readonly changes: Readonly<Record<string, unknown>>;
+}
+
+/** A transaction that the server has rejected. It stays on the device until it is retried or discarded. */
+export interface RejectedTransaction {
+  readonly id: string;
+  readonly code: RejectionCode;
+  /** Explains `code` in English. */
+  readonly message: string;
+  /** The entry whose write was rejected, if the server could tell. */
+  readonly entry: Uuid | undefined;
+  readonly writes: readonly RejectedWrite[];
+  /** When the transaction was made, by the clock of the device. */
+  readonly madeAt: Date;
+  /** Whether an earlier attempt may have reached another node, which may have applied the transaction. */
+  readonly mayHaveBeenApplied: boolean;
+}
+
+/** The state of a client. */
+export interface ClientStatus {
+  /** The number of transactions that no server has confirmed. They may exist only on this device. */
+  readonly unsent: number;
+  /** The rejected transactions, oldest first. Show them, because their writes are no longer visible. */
+  readonly rejected: readonly RejectedTransaction[];
+  /** Why the last attempt to sync has failed, or `undefined` if it has succeeded. */
+  readonly problem: ClientError | undefined;
+  /** Whether a server has ever answered. Until then, an empty result does not mean that there are no entries. */
+  readonly hasData: boolean;
+}
+
+/** The options of `Client.close`. */
+export interface CloseOptions {
+  /** Also removes the user's data from the device, and closes the client in the user's other tabs. */
+  readonly erase?: boolean | undefined;
+  /** Lets `erase` remove transactions that are unsent or rejected. They are lost. */
+  readonly discardUnsent?: boolean | undefined;
+}
+
+/** An offline-first client, as returned by `openClient`. It reads from its cache, and queues its writes. */
+export interface Client<All> {
+  readonly kinds: { readonly [K in keyof All]: ClientKind<All, All[K], K> };
+  /**
+   * Runs `work` as one transaction, which the server applies or rejects as a whole. The promise resolves when the
+   * transaction is stored on the device. If `work` throws, nothing is written.
+   *
+   * @throws ClientError `storage_full`, `storage_failed`, `transaction_too_large` or `closed`.
+   * @throws ReplicaError `entry_not_found`, `entry_invalid` or `invalid_change`.
+   */
+  transact<T>(work: (transaction: ClientTransaction<All>) => T | Promise<T>): Promise<{ readonly result: T }>;
+  /** Returns the current status. The result is the same object until the status changes. */
+  status(): ClientStatus;
+  /** Yields the current status, and then each changed status. It ends when `signal` aborts or the client closes. */
+  liveStatus(signal?: AbortSignal): AsyncIterable<ClientStatus>;
+  /**
+   * Syncs now. The promise resolves when the server has confirmed or rejected all earlier transactions, and the cache
+   * is up to date.
+   *
+   * @throws ClientError if a request fails. The transactions stay in the outbox.
+   */
+  sync(): Promise<void>;
+  /**
+   * Queues a rejected transaction again. This time it overwrites the values that the client shows now. It does nothing
+   * if the ID is unknown, because another tab may have retried or discarded the transaction.
+   */
+  retry(id: string): Promise<void>;
+  /** Removes a rejected transaction permanently. It does nothing if the ID is unknown. */
+  discard(id: string): Promise<void>;
+  /**
+   * Stops syncing, ends all live queries and closes the storage. Unsent transactions are sent after the next
+   * `openClient`.
+   *
+   * @throws ClientError `unsent_writes` if `erase` would lose transactions. The client then stays open.
+   */
+  close(options?: CloseOptions): Promise<void>;
+}

@@ -1,0 +1,137 @@
+import type { Json, JsonObject } from "@concordat/json/portable";
+import type { ServerUuid, Uuid } from "@concordat/replica/portable";
+
+/** The version that this client sends. A server must keep accepting it, because a cached page can be months old. */
+export const PROTOCOL_VERSION = 1;
+
+/** The limits that both ends know, so that a client never queues a transaction that no server would accept. */
+export const PROTOCOL_LIMITS = {
+  /** This is below the default limit of nginx. */
+  requestBytesMax: 1_000_000,
+  /** The limit for one transaction, and for all those in a request. The rest of a request is left for the tags. */
+  writeBytesMax: 500_000,
+  /** The server commits the transactions of a request one by one, so this bounds the time until it answers. */
+  writesMax: 100,
+  /** A transaction holds the write lock of its node. The steps of counters are also computed from this number. */
+  operationsMax: 1_000,
+  /** The tags of all parts must fit into a request. */
+  partsMax: 1_000,
+  /** Many proxies close a request after 30 seconds of silence. */
+  waitMsMax: 25_000,
+} as const;
+
+/** A change to one attribute. It names its merge type, so that a server with another schema cannot misread it. */
+export type ValueChange =
+  /** `value` is absent for a removal. `seen` is the stored value that the client had, if it had one. */
+  | { readonly merge: "register"; readonly value?: Json | undefined; readonly seen?: Json | undefined }
+  | { readonly merge: "set"; readonly add: readonly Json[]; readonly remove: readonly Json[] }
+  /** `seen` has the values that the client had for the keys in `set` and `remove`. */
+  | { readonly merge: "map"; readonly set: JsonObject; readonly remove: readonly string[]; readonly seen: JsonObject }
+  | { readonly merge: "counter"; readonly increment: number };
+
+/** One write to an entry. `changes` uses the stored names of the attributes. */
+export interface Operation {
+  readonly op: "create" | "modify" | "delete";
+  readonly kind: string;
+  readonly uuid: Uuid;
+  /** The random string from which the UUID of a new entry is derived. */
+  readonly salt?: string | undefined;
+  readonly changes: Readonly<Record<string, ValueChange>>;
+}
+
+/** One transaction in a request. */
+export interface Write {
+  readonly number: number;
+  /** A random number, which tells this transaction from one that a copy of the client has given the same number. */
+  readonly nonce: number;
+  /** If this is absent, the client only asks whether the transaction has been applied. */
+  readonly operations?: readonly Operation[] | undefined;
+  /** Whether an earlier request with this transaction may have reached a server. */
+  readonly isRetry?: boolean | undefined;
+  /** The token of the response that had confirmed the transaction, if the client has to repeat it. */
+  readonly token?: string | undefined;
+}
+
+/** Names a part, which is one kind in one area, and identifies its content. */
+export type PartTag = readonly [area: string, kind: string, tag: string];
+
+export interface SyncRequest {
+  readonly version: typeof PROTOCOL_VERSION;
+  readonly user: string;
+  readonly client: string;
+  /** The number of the last transaction that a server has confirmed. */
+  readonly last: number;
+  /** The number of the oldest transaction that the client can still repeat. */
+  readonly floor: number;
+  /** The token of the last response. */
+  readonly token?: string | undefined;
+  readonly tags: readonly PartTag[];
+  /** Consecutive transactions, starting with the one after `last`. */
+  readonly writes: readonly Write[];
+  /** How long the server may wait if it has nothing to say. */
+  readonly waitMs: number;
+}
+
+type Stamp = readonly [micros: number, server: ServerUuid];
+
+/** An entry in a response. `attributes` uses stored names, and has no defaults. */
+export interface EntryRow {
+  readonly uuid: Uuid;
+  readonly version: string;
+  readonly createdAt: Stamp;
+  /** It is absent if it equals `createdAt`. */
+  readonly modifiedAt?: Stamp;
+  readonly attributes: JsonObject;
+}
+
+/** How a part differs from the one that the client has. */
+export interface PartChange {
+  readonly area: string;
+  readonly kind: string;
+  readonly tag: string;
+  /** Whether `entries` replaces everything that the client has of this part. */
+  readonly isWhole: boolean;
+  readonly removed: readonly Uuid[];
+  readonly entries: readonly EntryRow[];
+}
+
+export interface SyncResponse {
+  /** The number of the last transaction that this node has. It is lower than the request's if the node lacks some. */
+  readonly last: number;
+  readonly token: string;
+  /** The attribute that holds the area of an entry. */
+  readonly areaAttribute: string;
+  /** Why the transaction after `last` was not applied. `entry` is always one that the transaction names. */
+  readonly rejected?: { readonly code: RejectionCode; readonly entry?: Uuid | undefined } | undefined;
+  /** Says that a copy of the client has already used the number after `last`. */
+  readonly fork?: "certain" | "suspected" | undefined;
+  /** The parts in the request that the user may no longer read. */
+  readonly dropped: readonly (readonly [area: string, kind: string])[];
+  readonly parts: readonly PartChange[];
+}
+
+export const REJECTION_CODES = [
+  "version_mismatch",
+  "entry_not_found",
+  "area_not_writable",
+  "not_allowed",
+  "unique_violation",
+  "entry_invalid",
+  "invalid_change",
+  "entry_too_large",
+] as const;
+
+/** The reason for which a server has rejected a transaction. */
+export type RejectionCode = (typeof REJECTION_CODES)[number];
+
+/** The reason for which a server has not handled a request. The client keeps its transactions, and tries again. */
+export type SyncProblemCode =
+  | "unauthorized"
+  | "wrong_user"
+  | "invalid_request"
+  | "unsupported_version"
+  | "request_too_large"
+  | "too_many_clients"
+  | "server_busy"
+  | "not_replicated"
+  | "server_error";

@@ -1,0 +1,1 @@
+export { checkClientStorage } from "./storage/check-client-storage.js";

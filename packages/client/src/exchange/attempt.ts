@@ -1,0 +1,89 @@
+import { PROTOCOL_LIMITS, PROTOCOL_VERSION, type SyncRequest, type Write } from "../api/messages.js";
+import type { LocalState } from "../local/local-state.js";
+import type { Rows } from "../local/shared-rows.js";
+import { HEAD, type Head, OUTBOX, type QueuedTransaction } from "../local/stored-rows.js";
+import { bytesOf } from "../write/draft.js";
+
+/** A confirmed transaction is kept for a day, so that it can be repeated if its node dies before it has replicated. */
+const KEEP_MICROS = 86_400_000_000;
+
+/** One request, with the state that it was made from. */
+export interface Attempt {
+  readonly request: SyncRequest;
+  readonly head: Head;
+  /** The transactions whose operations are in the request. */
+  readonly sent: readonly QueuedTransaction[];
+}
+
+export interface AttemptOptions {
+  readonly user: string;
+  readonly nowMicros: number;
+  /**
+   * Whether the last request has succeeded. If not, the client only asks what became of its earlier attempts. A device
+   * that is offline therefore does not come to doubt transactions that never left it.
+   */
+  readonly isReachable: boolean;
+  readonly writesMax: number;
+  readonly waitMs: number;
+}
+
+export const isExpired = ({ confirmed }: QueuedTransaction, nowMicros: number): boolean =>
+  confirmed !== undefined && confirmed.micros < nowMicros - KEEP_MICROS;
+
+/**
+ * Builds the next request.
+ *
+ * @param uncounted the nonces of the transactions that have had an attempt which the store does not know of.
+ */
+export const attemptOf = (state: LocalState, options: AttemptOptions, uncounted: ReadonlySet<number>): Attempt => {
+  const { isReachable, nowMicros, user, waitMs, writesMax } = options;
+  const { head } = state;
+  const pending = state
+    .pending()
+    .slice(0, PROTOCOL_LIMITS.writesMax)
+    .map((one) => (uncounted.has(one.nonce) ? { ...one, attempts: one.attempts + 1 } : one));
+  const sent = isReachable ? fitting(pending.slice(0, writesMax)) : [];
+  const doubted = pending.slice(0, pending.findLastIndex(({ attempts }) => attempts > 0) + 1);
+  const writeOf = ({ number, nonce, operations, attempts, confirmed }: QueuedTransaction, at: number): Write => ({
+    number,
+    nonce,
+    token: confirmed?.token,
+    ...(at < sent.length && { operations, isRetry: attempts > 0 }),
+  });
+  const request: SyncRequest = {
+    version: PROTOCOL_VERSION,
+    user,
+    client: head.client,
+    last: head.last,
+    floor: state.confirmed().find((one) => !isExpired(one, nowMicros))?.number ?? head.last + 1,
+    token: head.token,
+    tags: head.tags,
+    writes: (doubted.length > sent.length ? doubted : sent).map(writeOf),
+    waitMs: isReachable && pending.length === 0 ? waitMs : 0,
+  };
+  return { request, head, sent };
+};
+
+/** Returns the rows that count an attempt. They are written before the request, in case its response never arrives. */
+export const rowsBeforeSending = ({ head, sent }: Attempt): Rows =>
+  new Map<string, unknown>([
+    ...sent.map((one) => [OUTBOX + one.number, { ...one, attempts: one.attempts + 1 }] as const),
+    ...(sent.length > 0 ? [[HEAD, { ...head, sends: head.sends + 1 }] as const] : []),
+  ]);
+
+/** Returns the rows that take an attempt out of the count again, for the transactions after `last`. */
+export const rowsOfUnapplied = (state: LocalState, { head, sent }: Attempt, last: number): Map<string, unknown> => {
+  const unapplied = state.head.client === head.client ? sent.filter(({ number }) => number > last) : [];
+  const queued = unapplied.flatMap(({ number }) => state.queued(number) ?? []);
+  return new Map(queued.map((one) => [OUTBOX + one.number, { ...one, attempts: Math.max(one.attempts - 1, 0) }]));
+};
+
+/** Returns the first transactions that fit into one request. */
+const fitting = (transactions: readonly QueuedTransaction[]): readonly QueuedTransaction[] => {
+  let bytes = 0;
+  const end = transactions.findIndex(({ operations }) => {
+    bytes += bytesOf(operations);
+    return bytes > PROTOCOL_LIMITS.writeBytesMax;
+  });
+  return end < 0 ? transactions : transactions.slice(0, Math.max(end, 1));
+};

@@ -1,0 +1,135 @@
+import { AbortScope, CommitSignal, Mutex, messageOf } from "@concordat/replica/portable";
+import type { ClientPorts } from "../api/client.js";
+import { ClientError, closedError } from "../api/client-error.js";
+import type { ClientStore } from "../api/client-storage.js";
+import { PROTOCOL_LIMITS } from "../api/messages.js";
+import type { LocalState } from "../local/local-state.js";
+import type { Exchanger } from "./exchanger.js";
+
+const RETRY_MS_MIN = 500;
+const RETRY_MS_MAX = 15_000;
+
+/** How long a tab waits for the lock. A tab that works releases it after each request, and at once for a new write. */
+const PATIENCE_MS = { withWrites: 3_000, idle: PROTOCOL_LIMITS.waitMsMax + 10_000 };
+
+export interface LoopContext extends ClientPorts {
+  readonly state: LocalState;
+  readonly store: ClientStore;
+  readonly exchanger: Exchanger;
+  readonly closing: AbortSignal;
+}
+
+/** Decides when a tab talks to the server, and remembers why the last attempt has failed. */
+export class SyncLoop {
+  problem: ClientError | undefined;
+  readonly problemChanged = new CommitSignal();
+  readonly #mutex = new Mutex();
+  /** Ends the current wait for the lock or for news. */
+  #waiting = new AbortScope([]);
+  /** Ends the current pause after a failure. */
+  #pausing = new AbortScope([]);
+  #requestedSyncs = 0;
+  /** The number of failures since the last progress. */
+  #failures = 0;
+
+  constructor(private readonly context: LoopContext) {
+    const { state } = context;
+    let { last, next, responses } = state.head;
+    state.listen(() => {
+      const { head } = state;
+      if (head.next !== next) this.#waiting.abort();
+      // Another tab may have reached the server.
+      if (head.responses !== responses) this.#noteResponse(head.last > last);
+      ({ last, next, responses } = head);
+    });
+  }
+
+  /** Syncs continuously until the client closes. */
+  async run(): Promise<void> {
+    const { clock, closing, random } = this.context;
+    let isRoutine = false;
+    while (!closing.aborted) {
+      try {
+        await this.#mutex.run(() => this.#exchangeInTurn(isRoutine));
+        isRoutine = true;
+      } catch {
+        isRoutine = false;
+        // The random part keeps the clients of a restarted server from all returning at once.
+        const share = 0.5 + (random.bytes(1)[0] as number) / 512;
+        this.#pausing = new AbortScope([closing]);
+        await clock.sleep(share * Math.min(RETRY_MS_MIN * 2 ** this.#failures, RETRY_MS_MAX), this.#pausing.signal);
+        this.#pausing.release();
+        this.#failures += 1;
+      }
+    }
+  }
+
+  /** Makes the loop contact the server now, because the network may have changed. */
+  wake(): void {
+    this.#pausing.abort();
+    this.#waiting.abort();
+  }
+
+  /** Implements `Client.sync`. */
+  sync(): Promise<void> {
+    const { closing, state } = this.context;
+    this.#requestedSyncs += 1;
+    this.wake();
+    return this.#mutex.run(async () => {
+      this.#requestedSyncs -= 1;
+      await state.refresh();
+      const newest = state.queued(state.head.next - 1)?.nonce;
+      for (let isDone = false; !isDone; ) {
+        if (closing.aborted) throw closedError();
+        isDone = (await this.#exchange(0, closing)) && !state.pending().some(({ nonce }) => nonce === newest);
+      }
+    });
+  }
+
+  /**
+   * Makes one exchange. Tabs take turns, because they share what any of them receives. A tab that has just started or
+   * failed does not wait for its turn, so that its status is soon right.
+   */
+  async #exchangeInTurn(isRoutine: boolean): Promise<void> {
+    const { closing, state, store } = this.context;
+    if (this.#requestedSyncs > 0) return;
+    const waiting = new AbortScope([closing]);
+    this.#waiting = waiting;
+    const patienceMs = state.pending().length > 0 ? PATIENCE_MS.withWrites : PATIENCE_MS.idle;
+    const release = isRoutine ? await store.lock?.(patienceMs, waiting.signal) : undefined;
+    try {
+      if (!waiting.signal.aborted) await this.#exchange(isRoutine ? PROTOCOL_LIMITS.waitMsMax : 0, waiting.signal);
+    } finally {
+      release?.();
+      waiting.release();
+    }
+  }
+
+  async #exchange(waitMs: number, interruption: AbortSignal): Promise<boolean> {
+    try {
+      const isStored = await this.context.exchanger.exchange(waitMs, interruption, this.context.closing);
+      if (isStored) this.#noteResponse(false);
+      return isStored;
+    } catch (cause) {
+      const error = cause instanceof ClientError ? cause : new ClientError("server_error", messageOf(cause), { cause });
+      this.#setProblem(error);
+      throw error;
+    }
+  }
+
+  /** Notes a response. A server that answers may still fail at each write, so only progress ends the backoff. */
+  #noteResponse(hasConfirmed: boolean): void {
+    const { last, next } = this.context.state.head;
+    const hasProgressed = hasConfirmed || last === next - 1;
+    if (hasProgressed || this.problem?.code === "offline") this.#setProblem(undefined);
+    if (!hasProgressed) return;
+    this.#failures = 0;
+    this.#pausing.abort();
+  }
+
+  #setProblem(problem: ClientError | undefined): void {
+    if (problem?.message === this.problem?.message) return;
+    this.problem = problem;
+    this.problemChanged.notify();
+  }
+}

@@ -1,0 +1,30 @@
+export {
+  type Entry,
+  type KindAttributes,
+  type KindChanges,
+  type KindEntry,
+  type KindQuery,
+  type KindWhere,
+  type NewKindAttributes,
+  ReplicaError,
+  type Uuid,
+} from "@concordat/replica/portable";
+export type {
+  Client,
+  ClientKind,
+  ClientKindWriter,
+  ClientOptions,
+  ClientStatus,
+  ClientTransaction,
+  CloseOptions,
+  RejectedTransaction,
+  RejectedWrite,
+  SyncRequestInit,
+} from "./api/client.js";
+export { ClientError, type ClientErrorCode } from "./api/client-error.js";
+export type { ClientStorage, ClientStore } from "./api/client-storage.js";
+export { defineKinds } from "./api/define-kinds.js";
+export type { RejectionCode, SyncProblemCode } from "./api/messages.js";
+export { openClient } from "./open-client.js";
+export { indexedDbStorage } from "./storage/indexed-db-storage.js";
+export { memoryClientStorage } from "./storage/memory-storage.js";

@@ -1,0 +1,151 @@
+import { AREA } from "@concordat/replica/portable";
+import { ClientError, closedError } from "../api/client-error.js";
+import type { ClientStore } from "../api/client-storage.js";
+import { type Rows, SharedRows } from "./shared-rows.js";
+import {
+  type Bucket,
+  ENTRIES,
+  HEAD,
+  type Head,
+  type LocalTransaction,
+  OUTBOX,
+  type QueuedTransaction,
+  REJECTED,
+  STORAGE_FORMAT,
+  type StoredRejection,
+} from "./stored-rows.js";
+
+/** Gives typed access to the rows of a client's store. */
+export class LocalState {
+  readonly #shared: SharedRows;
+  readonly #listeners = new Set<(former: Rows) => void>();
+  #head: Head;
+  /** The rows that a browser has evicted while this tab had them in memory. The next write restores them. */
+  #evicted: Rows = new Map();
+
+  constructor(
+    store: ClientStore,
+    readonly randomId: () => string,
+  ) {
+    this.#head = newHead(randomId());
+    this.#shared = new SharedRows(store, randomId, (former) => this.#noteChange(former));
+  }
+
+  get head(): Head {
+    return this.#head;
+  }
+
+  /** Returns the transactions after `head.last`, in order. */
+  pending(): QueuedTransaction[] {
+    const { last, next } = this.head;
+    return Array.from({ length: next - last - 1 }, (_, at) => this.queued(last + 1 + at) as QueuedTransaction);
+  }
+
+  queued(number: number): QueuedTransaction | undefined {
+    return this.#row(OUTBOX + number) as QueuedTransaction | undefined;
+  }
+
+  /** Returns the confirmed transactions that are still in the outbox, oldest first. */
+  confirmed(): QueuedTransaction[] {
+    const found: QueuedTransaction[] = [];
+    for (let one = this.queued(this.head.last); one; one = this.queued(one.number - 1)) found.push(one);
+    return found.reverse();
+  }
+
+  rejections(): (readonly [id: string, StoredRejection])[] {
+    const found = this.keys(REJECTED).map(
+      (key) => [key.slice(REJECTED.length), this.#row(key) as StoredRejection] as const,
+    );
+    return found.sort(([, one], [, other]) => one.madeMicros - other.madeMicros);
+  }
+
+  bucket(key: string): Bucket {
+    return (this.#row(key) as Bucket | undefined) ?? {};
+  }
+
+  keys(prefix: string): string[] {
+    return [...this.#shared.rows.keys(), ...this.#evicted.keys()].filter((key) => key.startsWith(prefix));
+  }
+
+  /** Calls `listener` with the former values of the rows that this tab or another one has changed. */
+  listen(listener: (former: Rows) => void): void {
+    this.#listeners.add(listener);
+  }
+
+  /** Reads the store. If the user's data was erased, the client starts again with a new identity. */
+  async load(): Promise<void> {
+    await this.#shared.refresh();
+    await this.#shared.update(() => new Map(this.head.isErased ? [[HEAD, newHead(this.randomId())]] : []));
+    this.#expectUsable();
+  }
+
+  /** Reads what other tabs have written. */
+  async refresh(): Promise<void> {
+    await this.#shared.refresh();
+    if (this.#evicted.size > 0) await this.update(() => new Map([[HEAD, this.head]]));
+  }
+
+  /** Writes the rows that `change` returns. See `SharedRows.update`. */
+  update(change: () => Rows): Promise<void> {
+    return this.#shared.update(() => {
+      this.#expectUsable();
+      const rows = change();
+      return rows.size === 0 ? rows : new Map([[HEAD, this.head], ...this.#evicted, ...rows]);
+    });
+  }
+
+  /** Returns the rows that append a transaction to the outbox. */
+  appended({ nonce, madeMicros, operations }: LocalTransaction): Map<string, unknown> {
+    const number = this.head.next;
+    return new Map<string, unknown>([
+      [HEAD, { ...this.head, next: number + 1 }],
+      [OUTBOX + number, { number, nonce, madeMicros, operations, attempts: 0 } satisfies QueuedTransaction],
+    ]);
+  }
+
+  /** Returns the rows that remove all data, and tell the other tabs to close. */
+  erased(): Rows {
+    return new Map<string, unknown>([
+      ...this.keys("").map((key) => [key, undefined] as const),
+      [HEAD, { ...newHead(""), isErased: true }],
+    ]);
+  }
+
+  close(): Promise<void> {
+    return this.#shared.close();
+  }
+
+  #row(key: string): unknown {
+    return this.#shared.rows.get(key) ?? this.#evicted.get(key);
+  }
+
+  #expectUsable(): void {
+    if (this.head.isErased) throw closedError();
+    if (this.head.format <= STORAGE_FORMAT) return;
+    throw new ClientError("storage_failed", "A newer version of the application wrote this storage. Reload the page.");
+  }
+
+  #noteChange(former: Rows): void {
+    const stored = this.#shared.rows.get(HEAD) as Head | undefined;
+    if (stored) {
+      this.#head = stored;
+      this.#evicted = new Map();
+    } else if (former.get(HEAD) !== undefined) {
+      // The cache can be downloaded again, but unsent and rejected transactions exist nowhere else.
+      this.#head = { ...this.#head, tags: [] };
+      this.#evicted = new Map([...former].filter(([key]) => key !== HEAD && !key.startsWith(ENTRIES)));
+    }
+    if (this.head.format <= STORAGE_FORMAT) for (const listener of this.#listeners) listener(former);
+  }
+}
+
+const newHead = (client: string): Head => ({
+  format: STORAGE_FORMAT,
+  client,
+  next: 1,
+  last: 0,
+  tags: [],
+  areaAttribute: AREA,
+  responses: 0,
+  sends: 0,
+});

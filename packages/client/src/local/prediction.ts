@@ -1,0 +1,135 @@
+import { type Json, type JsonObject, mapMembers, valueFromJson } from "@concordat/json/portable";
+import {
+  type Attributes,
+  type Entry,
+  type EntryAttribute,
+  type EntryKinds,
+  elementKey,
+  encodeValue,
+  exceptUnchanged,
+  isRecord,
+  KIND,
+  type MemoryEntries,
+  type ServerUuid,
+  storedChange,
+  type Uuid,
+  type Value,
+} from "@concordat/replica/portable";
+import type { Operation, ValueChange } from "../api/messages.js";
+import type { LocalTransaction } from "./stored-rows.js";
+
+/** The server in the change IDs of writes that no server has confirmed. */
+const NO_SERVER = "00000000-0000-0000-0000-000000000000" as ServerUuid;
+
+/** Lays the expected results of unconfirmed operations over other entries. The server's response replaces them. */
+export class Prediction implements MemoryEntries {
+  /** The entries that the operations have written. A deleted entry is `undefined`. */
+  readonly written = new Map<Uuid, Entry | undefined>();
+
+  constructor(
+    private readonly base: MemoryEntries,
+    private readonly kinds: EntryKinds,
+    private readonly areaAttribute: string,
+  ) {}
+
+  get(uuid: Uuid): Entry | undefined {
+    return this.written.has(uuid) ? this.written.get(uuid) : this.base.get(uuid);
+  }
+
+  ofKind(kind: string): readonly Entry[] {
+    if (this.written.size === 0) return this.base.ofKind(kind);
+    const own = [...this.written.values()].filter((entry): entry is Entry => entry?.attributes[KIND] === kind);
+    return [...this.base.ofKind(kind).filter(({ uuid }) => !this.written.has(uuid)), ...own];
+  }
+
+  /** Applies one operation of a transaction, and returns the UUIDs of the entries that it has changed. */
+  apply({ op, kind, uuid, changes }: Operation, made: Omit<LocalTransaction, "operations">): Uuid[] {
+    const before = this.get(uuid);
+    if (op === "create" ? before !== undefined : before === undefined) return [];
+    if (op === "delete") return this.#write(uuid, undefined, made);
+    const declared = this.kinds.byName.get(kind);
+    const values = new Map(Object.entries(before?.attributes ?? {}));
+    if (op === "create")
+      for (const [name, value] of [...(declared?.initial ?? []), [KIND, kind] as const]) values.set(name, value);
+    for (const [name, change] of Object.entries(changes)) {
+      const value = changedValue(values.get(name), change, declared?.byStored.get(name));
+      if (value === undefined) values.delete(name);
+      else values.set(name, value);
+    }
+    const reference = [...(declared?.attributes.values() ?? [])].find(({ rules }) => rules.belongs);
+    const area = reference && this.get(values.get(reference.stored) as Uuid)?.attributes[this.areaAttribute];
+    if (area !== undefined && !Object.hasOwn(changes, this.areaAttribute)) values.set(this.areaAttribute, area);
+    return this.#write(uuid, Object.fromEntries(values), made);
+  }
+
+  /** Writes or deletes an entry, and lets its children follow it. */
+  #write(uuid: Uuid, attributes: Attributes | undefined, made: Omit<LocalTransaction, "operations">): Uuid[] {
+    const before = this.get(uuid);
+    const modifiedAt = { ts: made.madeMicros, server: NO_SERVER };
+    const version = `${before?.version.split("+")[0] ?? ""}+${made.nonce}`;
+    const createdAt = before?.createdAt ?? modifiedAt;
+    this.written.set(uuid, attributes && entryWith({ uuid, attributes, version, createdAt, modifiedAt }));
+    const area = attributes?.[this.areaAttribute];
+    if (before === undefined || (attributes && area === before.attributes[this.areaAttribute])) return [uuid];
+    const followers = this.#childrenOf(before, attributes === undefined).flatMap((child) => {
+      if (attributes === undefined) return this.#write(child.uuid, undefined, made);
+      if (area === undefined || child.attributes[this.areaAttribute] === area) return [];
+      return this.#write(child.uuid, { ...child.attributes, [this.areaAttribute]: area }, made);
+    });
+    return [uuid, ...followers];
+  }
+
+  #childrenOf({ attributes, uuid }: Entry, isDeleted: boolean): Entry[] {
+    const referrers = this.kinds.byName.get(attributes[KIND] as string)?.referrers.values() ?? [];
+    return [...referrers].flatMap(({ kind, attribute }) => {
+      const { rules, stored = attribute } = this.kinds.byName.get(kind)?.attributes.get(attribute) ?? {};
+      const follows = isDeleted ? rules?.belongs === "cascade" : rules?.belongs;
+      return follows ? this.ofKind(kind).filter((child) => child.attributes[stored] === uuid) : [];
+    });
+  }
+}
+
+/** Completes an entry. A client has no hidden values, and none of an unknown merge type. */
+export const entryWith = (known: Omit<Entry, "conflictOf" | "hidden" | "unread">): Entry => ({
+  uuid: known.uuid,
+  attributes: known.attributes,
+  unread: {},
+  createdAt: known.createdAt,
+  modifiedAt: known.modifiedAt,
+  conflictOf: undefined,
+  version: known.version,
+  hidden: [],
+});
+
+export const decodeValue = (json: Json): Value => valueFromJson(json, "");
+
+export const decodeValues = (json: JsonObject): Attributes => mapMembers(json, decodeValue);
+
+/** Returns a string that identifies a value. The library sorts the elements of a set by it. */
+export const keyOf = (value: Value): string => elementKey(encodeValue(value));
+
+const changedValue = (had: Value | undefined, change: ValueChange, attribute?: EntryAttribute): Value | undefined => {
+  // The outbox holds what the application wrote, because the server applies the transform of a validator itself.
+  const converted = <T extends Value>(value: T): T => {
+    if ((attribute?.rules.merge ?? "register") !== change.merge || value === null) return value;
+    const convert = exceptUnchanged(() => had, change.merge);
+    return storedChange(value, attribute?.rules, convert) as T;
+  };
+  switch (change.merge) {
+    case "register":
+      return change.value === undefined ? undefined : converted(decodeValue(change.value));
+    case "counter":
+      return (typeof had === "number" ? had : 0) + change.increment;
+    case "set": {
+      const elements = new Map((Array.isArray(had) ? had : []).map((element) => [keyOf(element), element]));
+      for (const element of converted(change.remove.map(decodeValue))) elements.delete(keyOf(element));
+      for (const element of converted(change.add.map(decodeValue))) elements.set(keyOf(element), element);
+      return elements.size === 0 ? undefined : [...elements.keys()].sort().map((key) => elements.get(key));
+    }
+    case "map": {
+      const kept = Object.entries(isRecord(had) ? had : {}).filter(([key]) => !change.remove.includes(key));
+      const entries = [...kept, ...Object.entries(converted(decodeValues(change.set)))];
+      return entries.length === 0 ? undefined : (Object.fromEntries(entries) as Attributes);
+    }
+  }
+};

@@ -1,0 +1,117 @@
+import { Mutex, messageOf } from "@concordat/replica/portable";
+import { ClientError, closedError } from "../api/client-error.js";
+import type { ClientStore } from "../api/client-storage.js";
+
+/** Values that can be written as JSON, by key. `undefined` stands for a missing row. */
+export type Rows = ReadonlyMap<string, unknown>;
+
+/** The row that every write replaces and compares. It also tells other tabs which rows they have to read again. */
+const REVISION = "revision";
+
+interface Revision {
+  readonly id: string;
+  /** The latest writes, oldest first. Each has the ID of the revision that it replaced, and the keys that it wrote. */
+  readonly journal: readonly (readonly [before: string, keys: readonly string[]])[];
+}
+
+/** A tab that is further behind than the journal reaches reads all rows again. */
+const JOURNAL_KEYS_MAX = 128;
+
+/**
+ * A copy in memory of all rows in a store that other tabs write to as well. An update is computed from the copy, and is
+ * computed again if another tab has written first. No tab ever waits for another.
+ */
+export class SharedRows {
+  readonly #rows = new Map<string, unknown>();
+  readonly #mutex = new Mutex();
+  #revision: string | undefined;
+  #isClosed = false;
+
+  /** @param onChange receives the former values of the rows that have changed. */
+  constructor(
+    private readonly store: ClientStore,
+    private readonly randomId: () => string,
+    private readonly onChange: (former: Rows) => void,
+  ) {}
+
+  get rows(): Rows {
+    return this.#rows;
+  }
+
+  /** Reads what other tabs have written. */
+  refresh(): Promise<void> {
+    return this.#run(() => this.#refresh());
+  }
+
+  /** Writes the rows that `change` returns. It may be called several times, and must not have lasting effects. */
+  update(change: () => Rows): Promise<void> {
+    return this.#run(async () => {
+      for (let rows = change(); rows.size > 0; rows = change()) {
+        if (await this.#write(rows)) return;
+        await this.#refresh();
+      }
+    });
+  }
+
+  /** Closes the store after all earlier calls have finished. */
+  close(): Promise<void> {
+    return this.#mutex.run(async () => {
+      if (this.#isClosed) return;
+      this.#isClosed = true;
+      await this.store.close();
+    });
+  }
+
+  #run(work: () => Promise<void>): Promise<void> {
+    return this.#mutex.run(() => (this.#isClosed ? Promise.reject(closedError()) : work()));
+  }
+
+  async #write(rows: Rows): Promise<boolean> {
+    const before = parseRevision(this.#revision);
+    const journal = before ? [...before.journal, [before.id, [...rows.keys()]] as const] : [];
+    while (journal.flatMap(([, keys]) => keys).length > JOURNAL_KEYS_MAX) journal.shift();
+    const revision = JSON.stringify({ id: this.randomId(), journal });
+    const texts = new Map<string, string | undefined>([...rows].map(([key, value]) => [key, JSON.stringify(value)]));
+    const expected = { key: REVISION, value: this.#revision };
+    if (!(await this.store.write(texts.set(REVISION, revision), expected).catch(throwStorageError))) return false;
+    this.#apply(rows, revision);
+    return true;
+  }
+
+  async #refresh(): Promise<void> {
+    const read = (keys?: readonly string[]) => this.store.read(keys).catch(throwStorageError);
+    const own = parseRevision(this.#revision);
+    const revision = own && (await read([REVISION])).get(REVISION);
+    if (own && revision === this.#revision) return;
+    const journal = parseRevision(revision)?.journal ?? [];
+    const start = journal.findIndex(([before]) => before === own?.id);
+    const keys = start < 0 ? undefined : [...new Set(journal.slice(start).flatMap(([, written]) => written))];
+    const found = await read(keys && [REVISION, ...keys]);
+    // Another tab has written between the two reads, so the list of keys is incomplete.
+    if (keys && found.get(REVISION) !== revision) return this.#refresh();
+    const changed = keys ?? [...new Set([...this.#rows.keys(), ...found.keys()])].filter((key) => key !== REVISION);
+    const parsed = (text: string | undefined): unknown => (text === undefined ? undefined : JSON.parse(text));
+    this.#apply(new Map(changed.map((key) => [key, parsed(found.get(key))])), found.get(REVISION));
+  }
+
+  #apply(rows: Rows, revision: string | undefined): void {
+    const former = new Map([...rows.keys()].map((key) => [key, this.#rows.get(key)]));
+    for (const [key, value] of rows) {
+      if (value === undefined) this.#rows.delete(key);
+      else this.#rows.set(key, value);
+    }
+    this.#revision = revision;
+    this.onChange(former);
+  }
+}
+
+const parseRevision = (text: string | undefined): Revision | undefined => (text ? JSON.parse(text) : undefined);
+
+/** Converts an error of a storage adapter to a `ClientError`, and throws it. */
+export const throwStorageError = (cause: unknown): never => {
+  if (cause instanceof ClientError) throw cause;
+  if (Object(cause).name !== "QuotaExceededError")
+    throw new ClientError("storage_failed", `The storage on this device has failed: ${messageOf(cause)}`, { cause });
+  const message = "The storage on this device is full, so nothing was written. Free some space, and try again.";
+  throw new ClientError("storage_full", message, { cause });
+};

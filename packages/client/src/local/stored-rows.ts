@@ -1,0 +1,68 @@
+import type { Uuid } from "@concordat/replica/portable";
+import type { EntryRow, Operation, PartTag, RejectionCode } from "../api/messages.js";
+
+/*
+ * The rows of a client's store, each of which is JSON:
+ *
+ *     head            the client's identity, and how far it has synced
+ *     outbox/NUMBER   one transaction that is unsent, or was confirmed less than a day ago
+ *     rejected/ID     one transaction that a server has rejected
+ *     entries/XX      the cached entries whose UUIDs start with two hexadecimal digits
+ *
+ * The entries are grouped because reading one row for each entry would dominate the start of a page.
+ */
+
+export const STORAGE_FORMAT = 1;
+
+export const HEAD = "head";
+export const OUTBOX = "outbox/";
+export const REJECTED = "rejected/";
+export const ENTRIES = "entries/";
+
+export const bucketKeyOf = (uuid: Uuid): string => ENTRIES + uuid.slice(0, 2);
+
+export interface Head {
+  readonly format: number;
+  readonly client: string;
+  /** The number that the next transaction gets. */
+  readonly next: number;
+  /** The number of the last transaction whose writes are in the cached entries. */
+  readonly last: number;
+  /** The token of the last response. It is absent until there has been one. */
+  readonly token?: string | undefined;
+  readonly tags: readonly PartTag[];
+  readonly areaAttribute: string;
+  /** Counts the responses that any tab has stored. */
+  readonly responses: number;
+  /** Counts the requests with operations that any tab has sent. */
+  readonly sends: number;
+  /** Tells the other tabs that the user's data was erased. */
+  readonly isErased?: boolean;
+}
+
+export interface LocalTransaction {
+  readonly nonce: number;
+  readonly madeMicros: number;
+  readonly operations: readonly Operation[];
+}
+
+export interface QueuedTransaction extends LocalTransaction {
+  readonly number: number;
+  /** The number of requests with this transaction that may have led to its being applied. */
+  readonly attempts: number;
+  /** The token and the time of the response that confirmed the transaction. */
+  readonly confirmed?: { readonly token: string; readonly micros: number } | undefined;
+}
+
+export interface StoredRejection extends LocalTransaction {
+  readonly code: RejectionCode;
+  readonly entry?: Uuid | undefined;
+  readonly mayHaveBeenApplied: boolean;
+}
+
+export interface CachedEntry extends EntryRow {
+  readonly area: string;
+  readonly kind: string;
+}
+
+export type Bucket = Readonly<Record<Uuid, CachedEntry>>;

@@ -1,0 +1,50 @@
+// The browser APIs that the client uses. They are declared here because the other packages are compiled without the
+// types of the DOM. Each one is optional, as workers, Node.js and React Native lack some of them.
+
+export interface IdbRequest<T> {
+  readonly result: T;
+  readonly error: unknown;
+  onsuccess: (() => void) | null;
+  onerror: (() => void) | null;
+}
+
+export interface IdbObjectStore {
+  get(key: string): IdbRequest<string | undefined>;
+  getAll(): IdbRequest<string[]>;
+  getAllKeys(): IdbRequest<string[]>;
+  put(value: string, key: string): unknown;
+  delete(key: string): unknown;
+}
+
+export interface IdbTransaction {
+  readonly error: unknown;
+  objectStore(name: string): IdbObjectStore;
+  abort(): void;
+  oncomplete: (() => void) | null;
+  onabort: (() => void) | null;
+}
+
+export interface IdbDatabase {
+  createObjectStore(name: string): unknown;
+  transaction(name: string, mode: "readonly" | "readwrite", options: { durability: "strict" }): IdbTransaction;
+  close(): void;
+  onversionchange: (() => void) | null;
+}
+
+interface Browser {
+  readonly indexedDB?: {
+    open(name: string, version: number): IdbRequest<IdbDatabase> & { onupgradeneeded: (() => void) | null };
+  };
+  readonly navigator?: {
+    readonly locks?: {
+      request(name: string, options: { signal: AbortSignal } | { steal: true }, hold: () => unknown): Promise<unknown>;
+    };
+  };
+  readonly document?: EventTarget & { readonly visibilityState: string };
+  readonly BroadcastChannel?: new (
+    name: string,
+  ) => { onmessage: (() => void) | null; postMessage(message: unknown): void; close(): void };
+  readonly addEventListener?: EventTarget["addEventListener"];
+}
+
+export const browser = globalThis as unknown as Browser;

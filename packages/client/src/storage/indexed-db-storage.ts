@@ -1,0 +1,128 @@
+import { ClientError } from "../api/client-error.js";
+import type { ClientStorage, ClientStore } from "../api/client-storage.js";
+import { browser, type IdbDatabase, type IdbObjectStore } from "./browser.js";
+import { webLock } from "./web-lock.js";
+
+const ROWS = "rows";
+
+/**
+ * Creates storage in the browser's IndexedDB, with one database for each URL and user. This is the default storage.
+ * The tabs of a browser see each other's writes, even while they are offline.
+ *
+ * @example
+ * ```ts
+ * import { defineKinds, indexedDbStorage, openClient } from "@concordat/client";
+ *
+ * const kinds = defineKinds({ note: { area: { type: "string" }, text: { type: "string" } } });
+ * export const open = (user: string) => openClient({ url: "/sync", user, kinds, storage: indexedDbStorage() });
+ * ```
+ */
+export const indexedDbStorage = (): ClientStorage => ({ open: async (name) => new IndexedDbStore(name) });
+
+class IndexedDbStore implements ClientStore {
+  #connection: Promise<IdbDatabase> | undefined;
+  readonly #tabs;
+
+  constructor(private readonly name: string) {
+    if (browser.indexedDB === undefined)
+      throw new ClientError("storage_failed", "IndexedDB is not available here. Pass another adapter as `storage`.");
+    this.#tabs = browser.BroadcastChannel && new browser.BroadcastChannel(name);
+  }
+
+  read(keys?: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    return this.#transact("readonly", (store) => {
+      if (keys === undefined) {
+        const [names, values] = [store.getAllKeys(), store.getAll()];
+        return () => rowsOf(names.result, values.result);
+      }
+      const requests = keys.map((key) => store.get(key));
+      return () =>
+        rowsOf(
+          keys,
+          requests.map(({ result }) => result),
+        );
+    });
+  }
+
+  async write(...[rows, expected]: Parameters<ClientStore["write"]>): Promise<boolean> {
+    const isWritten = await this.#transact("readwrite", (store, fail) => {
+      const current = store.get(expected.key);
+      current.onsuccess = () => {
+        if (current.result !== expected.value) return;
+        try {
+          for (const [key, value] of rows) {
+            if (value === undefined) store.delete(key);
+            else store.put(value, key);
+          }
+        } catch (error) {
+          fail(error);
+        }
+      };
+      return () => current.result === expected.value;
+    });
+    if (isWritten) this.#tabs?.postMessage(undefined);
+    return isWritten;
+  }
+
+  watch(listener: () => void): void {
+    if (this.#tabs) this.#tabs.onmessage = listener;
+  }
+
+  lock(patienceMs: number, signal: AbortSignal): Promise<() => void> {
+    return webLock(this.name, patienceMs, signal);
+  }
+
+  async close(): Promise<void> {
+    this.#tabs?.close();
+    this.#disconnect();
+  }
+
+  /** Runs one transaction. `start` makes the requests, and returns a function that gives the result after the commit. */
+  async #transact<T>(
+    mode: "readonly" | "readwrite",
+    start: (store: IdbObjectStore, fail: (error: unknown) => void) => () => T,
+  ): Promise<T> {
+    const begin = async () => {
+      this.#connection ??= this.#connect();
+      return (await this.#connection).transaction(ROWS, mode, { durability: "strict" });
+    };
+    // Browsers close connections without notice, Safari especially in the background. Nothing has been written yet.
+    const transaction = await begin().catch(() => {
+      this.#disconnect();
+      return begin();
+    });
+    return new Promise((resolve, reject) => {
+      const resultOf = start(transaction.objectStore(ROWS), (error) => {
+        reject(error);
+        transaction.abort();
+      });
+      transaction.oncomplete = () => resolve(resultOf());
+      transaction.onabort = () => {
+        this.#disconnect();
+        reject(transaction.error);
+      };
+    });
+  }
+
+  #connect(): Promise<IdbDatabase> {
+    return new Promise((resolve, reject) => {
+      const opening = (browser.indexedDB as NonNullable<typeof browser.indexedDB>).open(this.name, 1);
+      opening.onupgradeneeded = () => opening.result.createObjectStore(ROWS);
+      opening.onerror = () => reject(opening.error);
+      opening.onsuccess = () => {
+        // An open connection would block whoever deletes the database.
+        opening.result.onversionchange = () => opening.result.close();
+        resolve(opening.result);
+      };
+    });
+  }
+
+  #disconnect(): void {
+    // A connection that has failed to open has already been reported.
+    this.#connection?.then((database) => database.close()).catch(() => undefined);
+    this.#connection = undefined;
+  }
+}
+
+const rowsOf = (keys: readonly string[], values: readonly (string | undefined)[]): Map<string, string> =>
+  new Map(keys.flatMap((key, at) => (values[at] === undefined ? [] : [[key, values[at]]])));

@@ -1,0 +1,29 @@
+import { AbortScope } from "@concordat/replica/portable";
+import { browser } from "./browser.js";
+
+/**
+ * Implements `ClientStore.lock` with a Web Lock. A browser may freeze a background tab while it holds the lock, so a
+ * visible tab takes the lock once its patience has run out. Where Web Locks are not available, every tab goes ahead.
+ */
+export const webLock = (name: string, patienceMs: number, signal: AbortSignal): Promise<() => void> => {
+  const locks = browser.navigator?.locks;
+  if (locks === undefined) return Promise.resolve(() => undefined);
+  return new Promise((resolve) => {
+    const waiting = new AbortScope([signal]);
+    let isStealing = false;
+    const grant = (release: () => void): void => {
+      clearInterval(timer);
+      waiting.release();
+      resolve(release);
+    };
+    const hold = (): Promise<void> => new Promise((release) => grant(release));
+    const goAhead = (): void => grant(() => undefined);
+    const timer = setInterval(() => {
+      if (isStealing || browser.document?.visibilityState === "hidden") return;
+      isStealing = true;
+      waiting.abort();
+      locks.request(name, { steal: true }, hold).catch(goAhead);
+    }, patienceMs);
+    locks.request(name, { signal: waiting.signal }, hold).catch(() => isStealing || goAhead());
+  });
+};

@@ -1,0 +1,23 @@
+import { onAbort } from "@concordat/replica/portable";
+import type { ClientPorts } from "./api/client.js";
+
+/** The clock and the randomness of the device. */
+export const systemPorts: ClientPorts = {
+  clock: {
+    wallMicros: () => Date.now() * 1_000,
+    sleep: (ms, signal) =>
+      new Promise((resolve) => {
+        const timer = setTimeout(() => {
+          release?.();
+          resolve();
+        }, ms);
+        const release =
+          signal &&
+          onAbort(signal, () => {
+            clearTimeout(timer);
+            resolve();
+          });
+      }),
+  },
+  random: { bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
+};

@@ -1,0 +1,183 @@
+import {
+  type AttributeChanges,
+  type Entry,
+  type EntryKind,
+  type EntryKinds,
+  expectMembers,
+  expectOnlyOptions,
+  isSameGiven,
+  KIND,
+  KindReader,
+  type MemoryEntries,
+  MemorySource,
+  ofAttribute,
+  problemsInKind,
+  ReplicaError,
+  TransactionCalls,
+  type Uuid,
+  unknownAttribute,
+  uuidArgument,
+  type Value,
+  violationText,
+  type Where,
+} from "@concordat/replica/portable";
+import { ClientError } from "../api/client-error.js";
+import { deriveEntryUuid } from "../api/entry-uuid.js";
+import { type Operation, PROTOCOL_LIMITS, type ValueChange } from "../api/messages.js";
+import { Prediction } from "../local/prediction.js";
+import type { LocalTransaction } from "../local/stored-rows.js";
+import { valueChangeOf } from "./value-change.js";
+
+export interface DraftContext {
+  readonly user: string;
+  readonly kinds: EntryKinds;
+  readonly visible: MemoryEntries;
+  readonly areaAttribute: string;
+  readonly randomId: () => string;
+}
+
+/** A transaction that the application is still making. It collects the operations, and reads its own writes. */
+export class Draft {
+  readonly calls = new TransactionCalls();
+  readonly entries: Prediction;
+  readonly kinds: Readonly<Record<string, DraftKind>>;
+  readonly #operations: Operation[] = [];
+
+  constructor(
+    readonly context: DraftContext,
+    private readonly made: Omit<LocalTransaction, "operations">,
+  ) {
+    const { areaAttribute, kinds, visible } = context;
+    this.entries = new Prediction(visible, kinds, areaAttribute);
+    const source = new MemorySource(kinds, this.entries);
+    this.kinds = Object.fromEntries([...kinds.byName].map(([name, kind]) => [name, new DraftKind(kind, source, this)]));
+  }
+
+  add(operation: Operation): void {
+    this.entries.apply(operation, this.made);
+    this.#operations.push(operation);
+  }
+
+  /**
+   * Ends the transaction, and checks what can be checked without the server.
+   *
+   * @throws ReplicaError `entry_invalid`, or ClientError `transaction_too_large`.
+   */
+  finish(): LocalTransaction {
+    this.calls.end();
+    for (const operation of this.#operations) this.#validate(operation);
+    expectSendable(this.#operations);
+    return { ...this.made, operations: this.#operations };
+  }
+
+  #validate({ op, kind, uuid, changes }: Operation): void {
+    const entry = this.entries.get(uuid);
+    for (const attribute of (entry && this.context.kinds.byName.get(kind)?.attributes.values()) ?? []) {
+      if (op !== "create" && !Object.hasOwn(changes, attribute.stored)) continue;
+      const [message] = problemsInKind(storedValueOf(entry, attribute.stored), attribute);
+      if (message === undefined) continue;
+      const problem = violationText({ attribute: attribute.name, message });
+      throw new ReplicaError("entry_invalid", `Invalid entry ${uuid}: ${problem}.`, { entry: uuid });
+    }
+  }
+}
+
+/** Reads and writes the entries of one kind in a transaction. */
+export class DraftKind extends KindReader {
+  constructor(
+    kind: EntryKind,
+    source: MemorySource,
+    private readonly draft: Draft,
+  ) {
+    super(kind, source);
+  }
+
+  create(attributes: AttributeChanges, options?: object): Promise<Uuid> {
+    return this.#run(options, async () => {
+      const [salt, changes] = [this.draft.context.randomId(), this.#changesOf(attributes)];
+      const uuid = await deriveEntryUuid(this.draft.context.user, salt);
+      this.draft.add({ op: "create", kind: this.kind.name, uuid, salt, changes });
+      return uuid;
+    });
+  }
+
+  modify(uuid: Uuid, given: AttributeChanges, options?: object): Promise<void> {
+    return this.#run(options, () => {
+      const entry = this.#existing(uuid);
+      const changes = this.#changesOf(given, entry);
+      if (Object.keys(changes).length === 0) return;
+      this.draft.add({ op: "modify", kind: this.kind.name, uuid: entry.uuid, changes });
+    });
+  }
+
+  delete(uuid: Uuid, options?: object): Promise<void> {
+    return this.#run(options, () =>
+      this.draft.add({ op: "delete", kind: this.kind.name, uuid: this.#existing(uuid).uuid, changes: {} }),
+    );
+  }
+
+  modifyAll(where: Where, changes: AttributeChanges): Promise<number> {
+    return this.#each(where, (uuid) => this.modify(uuid, changes));
+  }
+
+  deleteAll(where: Where): Promise<number> {
+    // A match may already have been deleted together with its parent.
+    return this.#each(where, async (uuid) => this.draft.entries.get(uuid) && this.delete(uuid));
+  }
+
+  async #each(where: Where, write: (uuid: Uuid) => Promise<unknown>): Promise<number> {
+    expectMembers(where, "conditions");
+    const { entries } = await this.query({ where });
+    for (const { uuid } of entries) await write(uuid);
+    return entries.length;
+  }
+
+  /** Runs a write. The library's options, such as `ifVersion`, are rejected so that they are not silently ignored. */
+  #run<T>(options: object | undefined, write: () => T | Promise<T>): Promise<T> {
+    return this.draft.calls.run(() => {
+      expectOnlyOptions(options, {});
+      return write();
+    });
+  }
+
+  #existing(uuid: Uuid): Entry {
+    const entry = this.draft.entries.get(uuidArgument(uuid));
+    if (entry?.attributes[KIND] === this.kind.name) return entry;
+    throw new ReplicaError("entry_not_found", `There is no ${this.kind.name} with the UUID ${uuid}.`);
+  }
+
+  #changesOf(given: AttributeChanges, entry?: Entry): Record<string, ValueChange> {
+    expectMembers(given, "attributes");
+    const changes = Object.entries(given).flatMap(([name, change]) => {
+      const attribute = this.kind.attributes.get(name);
+      if (attribute === undefined) throw unknownAttribute(this.kind, name, "invalid_change");
+      const had = storedValueOf(entry, attribute.stored);
+      // A form that writes all its fields back must not collide with changes to the fields that the user has left alone.
+      const isUnchanged =
+        change === undefined
+          ? had === undefined
+          : entry && isSameGiven(had === undefined ? attribute.default : had, change);
+      if (isUnchanged) return [];
+      return [[attribute.stored, ofAttribute(name, () => valueChangeOf(change, had, attribute, !entry))] as const];
+    });
+    return Object.fromEntries(changes);
+  }
+}
+
+export const storedValueOf = (entry: Entry | undefined, name: string): Value | undefined =>
+  entry && Object.hasOwn(entry.attributes, name) ? entry.attributes[name] : undefined;
+
+/** Returns the size of operations in a request. */
+export const bytesOf = (operations: readonly Operation[]): number =>
+  new TextEncoder().encode(JSON.stringify(operations)).length;
+
+/** Throws ClientError `transaction_too_large` unless a server would accept a request with these operations. */
+export const expectSendable = (operations: readonly Operation[]): void => {
+  const { operationsMax, writeBytesMax } = PROTOCOL_LIMITS;
+  const bytes = bytesOf(operations);
+  if (operations.length <= operationsMax && bytes <= writeBytesMax) return;
+  throw new ClientError(
+    "transaction_too_large",
+    `The transaction has ${operations.length} writes and ${bytes} bytes, but the limits are ${operationsMax} writes and ${writeBytesMax} bytes. Split it into smaller transactions.`,
+  );
+};

@@ -1,0 +1,49 @@
+import type { EntryAttribute, EntryKinds } from "@concordat/replica/portable";
+import type { RejectedTransaction } from "../api/client.js";
+import type { RejectionCode, ValueChange } from "../api/messages.js";
+import { decodeValue, decodeValues } from "../local/prediction.js";
+import type { StoredRejection } from "../local/stored-rows.js";
+
+/** A server sends only the code, because its own messages may name entries that the user must not see. */
+const MESSAGES: Readonly<Record<RejectionCode, string>> = {
+  version_mismatch: "Somebody else has changed the same value.",
+  entry_not_found: "The entry, or one that it refers to, was deleted or is no longer available to you.",
+  area_not_writable: "You may not write to the area of this entry.",
+  not_allowed: "You are not allowed to make this change.",
+  unique_violation: "Another entry already has a value that must be unique.",
+  entry_invalid: "A value is missing, or is not valid.",
+  invalid_change: "The change does not fit the schema on the server.",
+  entry_too_large: "The entry or the transaction is too large.",
+};
+
+/** Describes a stored rejection for the application, with the attribute names that the application declares. */
+export const rejectedTransactionOf = (id: string, stored: StoredRejection, kinds: EntryKinds): RejectedTransaction => ({
+  id,
+  code: stored.code,
+  message: MESSAGES[stored.code] ?? "The server has rejected the change.",
+  entry: stored.entry,
+  writes: stored.operations.map(({ op, kind, uuid, changes }) => {
+    const named = Object.entries(changes).map(([name, change]) => {
+      const attribute = kinds.byName.get(kind)?.byStored.get(name);
+      return [attribute?.name ?? name, describeChange(change, attribute)];
+    });
+    return { op, kind, uuid, changes: Object.fromEntries(named) };
+  }),
+  madeAt: new Date(stored.madeMicros / 1_000),
+  mayHaveBeenApplied: stored.mayHaveBeenApplied,
+});
+
+const describeChange = (change: ValueChange, attribute: EntryAttribute | undefined): unknown => {
+  switch (change.merge) {
+    case "register": {
+      const value = change.value === undefined ? undefined : decodeValue(change.value);
+      return value && (attribute?.visible(value) ?? value);
+    }
+    case "set":
+      return { add: change.add.map(decodeValue), remove: change.remove.map(decodeValue) };
+    case "map":
+      return { set: decodeValues(change.set), remove: change.remove };
+    case "counter":
+      return { increment: change.increment };
+  }
+};

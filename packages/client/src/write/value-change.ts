@@ -1,0 +1,116 @@
+import { type Json, type JsonObject, mapMembers, valueToJson } from "@concordat/json/portable";
+import {
+  type AttributeChange,
+  type Attributes,
+  type EntryAttribute,
+  encodeValue,
+  isRecord,
+  ReplicaError,
+  storedChange,
+  type Value,
+} from "@concordat/replica/portable";
+import type { ValueChange } from "../api/messages.js";
+import { keyOf } from "../local/prediction.js";
+
+/**
+ * Converts what the application has written to the change that the server applies. A complete set, map or counter
+ * becomes its difference from `had`, so that it merges with the changes of others.
+ *
+ * @param had the stored value that the client shows.
+ * @param isNew whether the entry is being created. Everything is a complete value then, as in the library.
+ * @throws ReplicaError `invalid_change`.
+ */
+export const valueChangeOf = (
+  given: AttributeChange,
+  had: Value | undefined,
+  { rules }: EntryAttribute,
+  isNew: boolean,
+): ValueChange => {
+  // Validators are left to the prediction and to the server, so that each applies a transform only once.
+  const change = given === undefined ? undefined : storable(storedChange(given, rules, (_, part) => part));
+  const isOperation = (...names: string[]): boolean =>
+    !isNew &&
+    isRecord(change) &&
+    Object.keys(change).length > 0 &&
+    Object.keys(change).every((one) => names.includes(one));
+  const members = change as Attributes;
+  switch (rules.merge) {
+    case undefined:
+    case "register":
+      if (rules.type === undefined && (isOperation("add", "remove") || isOperation("increment")))
+        throw invalid("The attribute is a register, so it needs a plain value.");
+      return withSeen({ merge: "register", value: change === undefined ? undefined : valueToJson(change) }, had);
+    case "set":
+      return setChange(isOperation("add", "remove") ? members : elementsBetween(had, change ?? []));
+    case "map":
+      return withSeen(mapChange(isOperation("set", "remove") ? members : keysBetween(had, change ?? {})), had);
+    case "counter": {
+      const whole = change ?? 0;
+      const difference = typeof whole === "number" ? whole - (typeof had === "number" ? had : 0) : undefined;
+      const increment = isOperation("increment") ? members.increment : difference;
+      if (Number.isSafeInteger(increment)) return { merge: "counter", increment: increment as number };
+      throw invalid("A counter must be written as an integer. modify also accepts { increment: n }.");
+    }
+    default:
+      throw invalid("A client cannot write a custom merge type. Write the attribute on the server.");
+  }
+};
+
+/** Notes in a change which values it replaces. The server rejects the change if it has other values. */
+export const withSeen = (change: ValueChange, had: Value | undefined): ValueChange => {
+  if (change.merge === "register") return { ...change, seen: had === undefined ? undefined : valueToJson(had) };
+  if (change.merge !== "map") return change;
+  const isNamed = ([key]: [string, unknown]): boolean => Object.hasOwn(change.set, key) || change.remove.includes(key);
+  return { ...change, seen: jsonOf(Object.fromEntries(Object.entries(keysOf(had)).filter(isNamed))) };
+};
+
+/** Rejects what no node could store, such as NaN, and drops the members that are `undefined`. */
+const storable = (change: AttributeChange): Value => {
+  encodeValue(change as Value);
+  return withoutUndefined(change) as Value;
+};
+
+const withoutUndefined = (value: unknown): unknown => {
+  if (Array.isArray(value)) return value.map(withoutUndefined);
+  if (!isRecord(value)) return value;
+  const members = Object.entries(value).filter(([, member]) => member !== undefined);
+  return mapMembers(Object.fromEntries(members), withoutUndefined);
+};
+
+const setChange = ({ add = [], remove = [] }: Attributes): ValueChange => {
+  if (!Array.isArray(add) || !Array.isArray(remove)) throw invalid("`add` and `remove` must be arrays.");
+  return { merge: "set", add: add.map(valueToJson), remove: remove.map(valueToJson) };
+};
+
+const mapChange = ({ set = {}, remove = [] }: Attributes): ValueChange => {
+  const areKeys = Array.isArray(remove) && remove.every((key) => typeof key === "string");
+  if (!isRecord(set) || !areKeys) throw invalid("`set` must be an object, and `remove` must be an array of keys.");
+  return { merge: "map", set: jsonOf(set as Attributes), remove, seen: {} };
+};
+
+const elementsBetween = (had: Value | undefined, whole: Value): Attributes => {
+  if (!Array.isArray(whole)) throw invalid("A set must be written as an array. modify also accepts { add, remove }.");
+  const before = Array.isArray(had) ? had : [];
+  const without = (some: readonly Value[], others: readonly Value[]): Value[] => {
+    const keys = new Set(others.map(keyOf));
+    return some.filter((element) => !keys.has(keyOf(element)));
+  };
+  return { add: without(whole, before), remove: without(before, whole) };
+};
+
+const keysBetween = (had: Value | undefined, whole: Value): Attributes => {
+  if (!isRecord(whole)) throw invalid("A map must be written as an object. modify also accepts { set, remove }.");
+  const before = keysOf(had);
+  const isChanged = ([key, value]: [string, Value]): boolean =>
+    !Object.hasOwn(before, key) || keyOf(before[key] as Value) !== keyOf(value);
+  return {
+    set: Object.fromEntries(Object.entries(whole as Attributes).filter(isChanged)),
+    remove: Object.keys(before).filter((key) => !Object.hasOwn(whole, key)),
+  };
+};
+
+const keysOf = (map: Value | undefined): Attributes => (isRecord(map) ? (map as Attributes) : {});
+
+const jsonOf = (values: Attributes): JsonObject => mapMembers(values, (value): Json => valueToJson(value));
+
+const invalid = (message: string): ReplicaError => new ReplicaError("invalid_change", message);

@@ -1,0 +1,78 @@
+import { PROTOCOL_LIMITS, type SyncRequest } from "@concordat/client/protocol";
+import type { Clock } from "@concordat/replica";
+import { AbortScope } from "@concordat/replica/portable";
+import type { EncodedResponse } from "./parts/encode-response.js";
+import type { Lease, PartCache } from "./parts/part-cache.js";
+import { SyncProblem } from "./request/sync-problem.js";
+import { keyOfPart, type UserRights } from "./request/user-rights.js";
+import { Push, type PushContext, type PushOutcome } from "./write/push.js";
+
+export interface ExchangeContext extends PushContext {
+  readonly cache: PartCache;
+  readonly clock: Clock;
+  readonly waitForReplication: boolean;
+}
+
+/** Answers one request: it applies the client's transactions, and then returns what has changed in the user's parts. */
+export const exchange = async (
+  context: ExchangeContext,
+  request: SyncRequest,
+  rights: UserRights,
+): Promise<EncodedResponse> => {
+  const push = new Push(context, request, rights);
+  try {
+    const outcome = await push.run();
+    if (context.waitForReplication && outcome.last > request.last) {
+      await expectReplicated(context);
+      push.rights = await context.authorize();
+    }
+    const isQuiet = request.writes.length === 0 && outcome.last === request.last;
+    const waitMs = isQuiet ? Math.min(request.waitMs, PROTOCOL_LIMITS.waitMsMax) : 0;
+    return await respond(context, request, push.rights, outcome, waitMs);
+  } catch (error) {
+    // A status below 500 would tell the client that nothing was written.
+    throw push.hasWritten && error instanceof SyncProblem ? new SyncProblem(error.code, error.message, 503) : error;
+  }
+};
+
+const expectReplicated = async ({ replica, replicationTimeoutMs, signal }: ExchangeContext): Promise<void> => {
+  if ((await replica.waitUntilSent({ timeoutMs: replicationTimeoutMs, signal })).kind === "sent") return;
+  throw new SyncProblem("not_replicated", "No other node has stored the writes yet. They will be sent again.");
+};
+
+/** Builds the response. If it has no news, it first waits up to `waitMs` for some, and then reads the rights again. */
+const respond = async (
+  context: ExchangeContext,
+  request: SyncRequest,
+  rights: UserRights,
+  outcome: PushOutcome,
+  waitMs: number,
+): Promise<EncodedResponse> => {
+  const lease = await context.cache.lease(rights.parts);
+  try {
+    const tags = new Map(request.tags.map((tag) => [keyOfPart(tag), tag[2]]));
+    const readable = new Set(rights.parts.map(keyOfPart));
+    const dropped = request.tags
+      .filter((tag) => !readable.has(keyOfPart(tag)))
+      .map(([area, kind]) => [area, kind] as const);
+    const parts = lease.parts.flatMap((part) => {
+      const known = tags.get(keyOfPart([part.area, part.kind.name]));
+      return known === part.tag ? [] : [part.changeSince(known)];
+    });
+    if (waitMs === 0 || parts.length + dropped.length > 0)
+      return { ...outcome, token: context.replica.token(), areaAttribute: rights.layout.areaAttribute, dropped, parts };
+    await waitForNews(context, lease, waitMs);
+    context.signal.throwIfAborted();
+    return await respond(context, request, await context.authorize(), outcome, 0);
+  } finally {
+    lease.release();
+  }
+};
+
+const waitForNews = async ({ clock, signal }: ExchangeContext, lease: Lease, waitMs: number): Promise<void> => {
+  const waiting = new AbortScope([signal]);
+  const stops = lease.parts.map(({ changed }) => changed.listen(() => waiting.abort()));
+  if (lease.isValid()) await clock.sleep(waitMs, waiting.signal);
+  waiting.abort();
+  for (const stop of stops) stop();
+};

@@ -1,0 +1,69 @@
+import { PROTOCOL_LIMITS } from "@concordat/client/protocol";
+import type { SyncLimits } from "./sync-options.js";
+import { busy, SyncProblem } from "./sync-problem.js";
+
+/** Counts the open requests and their bodies, and rejects those beyond the limits. */
+export class OpenRequests {
+  readonly #countByUser = new Map<string, number>();
+  #count = 0;
+  #bodyBytes = 0;
+
+  constructor(private readonly limits: SyncLimits) {}
+
+  /** Runs `work` as one open request. */
+  async admit<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#count >= this.limits.requestsMax) throw busy("open requests");
+    this.#count += 1;
+    try {
+      return await work();
+    } finally {
+      this.#count -= 1;
+    }
+  }
+
+  /** Reads the body of a request by `user`, and counts both until `work` has finished. */
+  async withBody<T>(request: Request, user: string, work: (body: Uint8Array) => Promise<T>): Promise<T> {
+    const { bodyBytesMax, requestsPerUserMax } = this.limits;
+    if (Number(request.headers.get("content-length")) > PROTOCOL_LIMITS.requestBytesMax) throw tooLarge();
+    if ((this.#countByUser.get(user) ?? 0) >= requestsPerUserMax)
+      throw new SyncProblem(
+        "too_many_clients",
+        `This user has ${requestsPerUserMax} open requests. Close some clients.`,
+      );
+    this.#addToUser(user, 1);
+    let bytes = 0;
+    try {
+      const chunks: Uint8Array[] = [];
+      for await (const chunk of chunksOf(request)) {
+        bytes += chunk.length;
+        this.#bodyBytes += chunk.length;
+        if (bytes > PROTOCOL_LIMITS.requestBytesMax) throw tooLarge();
+        if (this.#bodyBytes > bodyBytesMax) throw busy("memory for requests");
+        chunks.push(chunk);
+      }
+      return await work(Buffer.concat(chunks.splice(0)));
+    } finally {
+      this.#bodyBytes -= bytes;
+      this.#addToUser(user, -1);
+    }
+  }
+
+  #addToUser(user: string, change: number): void {
+    const count = (this.#countByUser.get(user) ?? 0) + change;
+    if (count === 0) this.#countByUser.delete(user);
+    else this.#countByUser.set(user, count);
+  }
+}
+
+async function* chunksOf({ body, bodyUsed }: Request): AsyncGenerator<Uint8Array> {
+  if (bodyUsed) throw new TypeError("The body of the request has already been read. Pass the request on unread.");
+  try {
+    // Cancelling the body would close the connection before the client has received the reason.
+    if (body) yield* body.values({ preventCancel: true });
+  } catch {
+    throw new SyncProblem("invalid_request", "The body of the request was truncated.");
+  }
+}
+
+const tooLarge = (): SyncProblem =>
+  new SyncProblem("request_too_large", `A sync request may have at most ${PROTOCOL_LIMITS.requestBytesMax} bytes.`);

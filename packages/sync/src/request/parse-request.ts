@@ -1,0 +1,100 @@
+import { PROTOCOL_LIMITS, PROTOCOL_VERSION, type SyncRequest } from "@concordat/client/protocol";
+import { isJsonObject } from "@concordat/json/portable";
+import { parseUuid } from "@concordat/replica";
+import * as v from "valibot";
+import { SyncProblem } from "./sync-problem.js";
+
+/** Deeper than any value that can be stored, even with every level escaped, and shallow enough for recursion. */
+const DEPTH_MAX = 300;
+
+/** The steps of counters are computed from the numbers of transactions, and must be safe integers. */
+const NUMBER_MAX = 2 ** 40;
+
+const integerUpTo = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
+const listOf = <S extends v.GenericSchema>(item: S, max: number) =>
+  v.pipe(
+    v.custom<unknown[]>((list) => Array.isArray(list) && list.length <= max),
+    v.array(item),
+  );
+const shortString = v.pipe(v.string(), v.minLength(1), v.maxLength(100));
+const anyObject = v.custom<Readonly<Record<string, unknown>>>(isJsonObject);
+const anyList = v.custom<readonly unknown[]>(Array.isArray);
+
+const valueChange = v.variant("merge", [
+  v.object({ merge: v.literal("register") }),
+  v.object({ merge: v.literal("set"), add: anyList, remove: anyList }),
+  v.object({ merge: v.literal("map"), set: anyObject, remove: v.array(v.string()), seen: anyObject }),
+  v.object({ merge: v.literal("counter"), increment: v.pipe(v.number(), v.safeInteger()) }),
+]);
+
+const operation = v.object({
+  op: v.picklist(["create", "modify", "delete"]),
+  kind: v.string(),
+  uuid: v.custom<string>((uuid) => typeof uuid === "string" && parseUuid(uuid) === uuid),
+  salt: v.optional(shortString),
+  // `v.record` would skip attributes with names such as "constructor".
+  changes: v.pipe(
+    anyObject,
+    v.check((changes) => Object.values(changes).every((change) => v.is(valueChange, change))),
+  ),
+});
+
+const syncRequest = v.object({
+  user: v.string(),
+  client: shortString,
+  last: integerUpTo(NUMBER_MAX),
+  floor: v.pipe(integerUpTo(NUMBER_MAX), v.minValue(1)),
+  token: v.optional(v.string()),
+  tags: listOf(v.strictTuple([v.string(), v.string(), shortString]), PROTOCOL_LIMITS.partsMax),
+  writes: listOf(
+    v.object({
+      number: integerUpTo(NUMBER_MAX),
+      nonce: integerUpTo(Number.MAX_SAFE_INTEGER),
+      operations: v.optional(listOf(operation, PROTOCOL_LIMITS.operationsMax)),
+      isRetry: v.optional(v.boolean()),
+      token: v.optional(v.string()),
+    }),
+    PROTOCOL_LIMITS.writesMax,
+  ),
+  waitMs: integerUpTo(Number.MAX_SAFE_INTEGER),
+});
+
+/**
+ * Parses the body of a request. Unknown members are ignored, so that a newer client can add optional ones. The values
+ * of attributes are checked later, because a wrong value rejects only its own transaction.
+ *
+ * @throws SyncProblem `invalid_request` or `unsupported_version`.
+ */
+export const parseRequest = (body: Uint8Array): SyncRequest => {
+  const json = parseJson(body);
+  if (!isJsonObject(json) || typeof json.version !== "number") throw invalid("It must be an object with a version.");
+  if (json.version !== PROTOCOL_VERSION)
+    throw new SyncProblem(
+      "unsupported_version",
+      `The client speaks version ${json.version} of the sync protocol, but the server only knows version ${PROTOCOL_VERSION}. Upgrade the server.`,
+    );
+  if (isTooDeep(json, DEPTH_MAX)) throw invalid("It is nested too deeply.");
+  const [issue] = v.safeParse(syncRequest, json, { abortEarly: true }).issues ?? [];
+  if (issue) throw invalid(`"${v.getDotPath(issue)}" is missing or malformed, or exceeds its limit.`);
+  const request = json as unknown as SyncRequest;
+  if (request.floor > request.last + 1) throw invalid('"floor" must not be greater than "last" plus one.');
+  if (request.writes.some(({ number }, at) => number !== request.last + 1 + at))
+    throw invalid('The numbers of the writes must follow "last" without a gap.');
+  return request;
+};
+
+const parseJson = (body: Uint8Array): unknown => {
+  try {
+    return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(body));
+  } catch {
+    throw invalid("It must be JSON in UTF-8.");
+  }
+};
+
+const isTooDeep = (json: unknown, depthMax: number): boolean =>
+  typeof json === "object" &&
+  json !== null &&
+  (depthMax === 0 || Object.values(json).some((member) => isTooDeep(member, depthMax - 1)));
+
+const invalid = (problem: string): SyncProblem =>
+  new SyncProblem("invalid_request", `Invalid sync request. ${problem}`);

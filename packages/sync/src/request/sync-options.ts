@@ -1,0 +1,84 @@
+import type { Clock, Entry, KindAttributes } from "@concordat/replica";
+
+/** What a write does to one entry. `before` is `undefined` for a creation, and `after` for a deletion. */
+export type SyncChange<All> = {
+  readonly [K in keyof All]: {
+    readonly kind: K;
+    readonly before: Entry<KindAttributes<All[K]>> | undefined;
+    readonly after: Entry<KindAttributes<All[K]>> | undefined;
+  };
+}[keyof All];
+
+/** What one user may read and write. */
+export interface Rights<All> {
+  /** The user's permanent ID. The client must have been opened with the same one. The history records it. */
+  readonly user: string;
+  /** The areas whose entries the user receives, with all attributes that their kinds declare. */
+  readonly reads: readonly string[];
+  /** The areas in which the user may create entries. To change or delete an entry, the user must also read it. */
+  readonly writes: readonly string[];
+  /** The kinds that the user may read and write in those areas. */
+  readonly kinds: readonly (keyof All & string)[];
+  /**
+   * Restricts the writes further. A transaction is rejected unless this returns true for each of its writes, and for
+   * each child that it deletes or moves. It runs while the node's write lock is held, so it must be quick.
+   */
+  readonly allows?: ((change: SyncChange<All>) => boolean | Promise<boolean>) | undefined;
+}
+
+/** The limits of one route in one process. Beyond them, the route responds at once with status 429 or 503. */
+export interface SyncLimits {
+  /** How many of a user's clients may write within a day. The default is 100. */
+  readonly clientsPerUserMax: number;
+  /** How many requests of one user may be open at once. The default is 50. */
+  readonly requestsPerUserMax: number;
+  /** How many requests may be open at once. Each online client has one. The default is 10,000. */
+  readonly requestsMax: number;
+  /** The total size of the bodies of all open requests. The default is 64 MiB. */
+  readonly bodyBytesMax: number;
+  /** The estimated memory for the entries that clients are using. The default is 256 MiB. */
+  readonly cacheBytesMax: number;
+}
+
+export const DEFAULT_LIMITS: SyncLimits = {
+  clientsPerUserMax: 100,
+  requestsPerUserMax: 50,
+  requestsMax: 10_000,
+  bodyBytesMax: 64 * 2 ** 20,
+  cacheBytesMax: 256 * 2 ** 20,
+};
+
+/** The options of `createSync`. */
+export interface SyncOptions<All> {
+  /**
+   * Authenticates a request, and returns the user's rights, or `undefined` if nobody is signed in. It is called for
+   * each request, and again after the request has waited. It must not read the body.
+   */
+  readonly rightsOf: (request: Request) => Rights<All> | undefined | Promise<Rights<All> | undefined>;
+  /** The kinds that any user can be given. By default, these are all kinds. */
+  readonly kinds?: readonly (keyof All & string)[] | undefined;
+  /**
+   * Confirms a transaction only once another full node has stored it. While no other full node can be reached, the
+   * writes of clients stay unsent. The default is false.
+   */
+  readonly waitForReplication?: boolean | undefined;
+  /**
+   * How long a request waits for replication, in milliseconds. It waits if the client has seen writes that this node
+   * lacks, and with `waitForReplication`. The default, which is also the maximum, is 30,000.
+   */
+  readonly replicationTimeoutMs?: number | undefined;
+  readonly limits?: Partial<SyncLimits> | undefined;
+  /** Receives the warnings about the schema. By default, they are printed to the console. */
+  readonly onWarning?: ((message: string) => void) | undefined;
+  /** Receives the errors whose details clients do not see. By default, they are printed to the console. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+  /**
+   * Replaces the clock in tests.
+   *
+   * @internal
+   */
+  readonly clock?: Clock | undefined;
+}
+
+/** The client gives up a request after two minutes, and a request can wait for replication three times. */
+export const REPLICATION_TIMEOUT_MS_MAX = 30_000;

@@ -1,0 +1,36 @@
+import type { SyncProblemCode } from "@concordat/client/protocol";
+
+const STATUSES: Readonly<Record<SyncProblemCode, number>> = {
+  invalid_request: 400,
+  unsupported_version: 400,
+  unauthorized: 401,
+  wrong_user: 403,
+  request_too_large: 413,
+  too_many_clients: 429,
+  server_error: 500,
+  server_busy: 503,
+  not_replicated: 503,
+};
+
+/** The reason for which a request is not handled. Its message goes to the client, so it must not reveal any data. */
+export class SyncProblem extends Error {
+  override readonly name = "SyncProblem";
+
+  constructor(
+    readonly code: SyncProblemCode,
+    message: string,
+    /** A status below 500 promises the client that the request has written nothing. */
+    readonly status = STATUSES[code],
+  ) {
+    super(message);
+  }
+
+  toResponse(): Response {
+    const { code, message, status } = this;
+    const headers = { "cache-control": "no-store", ...(status === 405 && { allow: "POST" }) };
+    return Response.json({ type: "concordat-sync", code, message }, { status, headers });
+  }
+}
+
+export const busy = (what: string): SyncProblem =>
+  new SyncProblem("server_busy", `The server has reached its limit of ${what}. Try again later.`);

@@ -1,0 +1,98 @@
+import { PROTOCOL_LIMITS } from "@concordat/client/protocol";
+import type { Attributes, Entry } from "@concordat/replica";
+import { type EntryKind, type EntryKinds, KIND, kindNamed, kindView } from "@concordat/replica/portable";
+import type { Rights } from "./sync-options.js";
+
+/** What decides the part that an entry is in. */
+export interface Layout {
+  readonly kinds: EntryKinds;
+  readonly areaAttribute: string;
+}
+
+/** The name of a part: one kind in one area. */
+export type PartName = readonly [area: string, kind: string];
+
+/** Returns the part that an entry with these stored attributes is in. Like a site, it ignores a default area. */
+export const partOf = (attributes: Attributes, { areaAttribute, kinds }: Layout): PartName | undefined => {
+  const [area, kind] = [attributes[areaAttribute], kindNamed(kinds, attributes[KIND])];
+  return typeof area === "string" && kind ? [area, kind.name] : undefined;
+};
+
+export const keyOfPart = ([area, kind]: readonly [string, string, ...unknown[]]): string => `${kind}\0${area}`;
+
+type Change = { readonly kind: string; readonly before: Entry | undefined; readonly after: Entry | undefined };
+
+/** The validated rights of a user. */
+export class UserRights {
+  readonly user: string;
+  readonly #reads: ReadonlySet<string>;
+  readonly #writes: ReadonlySet<string>;
+  readonly #kinds: ReadonlySet<string>;
+  readonly #allows: ((change: Change) => unknown) | undefined;
+
+  /**
+   * @param served the kinds that the route serves, if it is restricted to some.
+   * @throws TypeError if the application has returned malformed rights. A string instead of a list would otherwise be
+   * taken for a list of its characters.
+   */
+  constructor(
+    rights: Rights<Record<string, never>>,
+    readonly layout: Layout,
+    served: readonly string[] | undefined,
+  ) {
+    const { allows, kinds, reads, user, writes } = rights;
+    if (typeof user !== "string" || user.trim() === "" || user.length > 400 || /[\p{Cc}\p{Cs}]/u.test(user))
+      throw new TypeError(`rightsOf must return a user of 1 to 400 printable characters, but got ${String(user)}.`);
+    this.user = user;
+    this.#reads = setOf("reads", reads);
+    this.#writes = setOf("writes", writes);
+    this.#kinds = setOf("kinds", kinds);
+    this.#allows = allows as ((change: Change) => unknown) | undefined;
+    const unknown = kinds.find((name) => !layout.kinds.byName.has(name) || served?.includes(name) === false);
+    if (unknown !== undefined)
+      throw new TypeError(
+        `rightsOf returned the kind "${unknown}", which is not declared or not served by this route.`,
+      );
+    const count = this.#reads.size * this.#kinds.size;
+    if (count > PROTOCOL_LIMITS.partsMax)
+      throw new TypeError(
+        `rightsOf returned ${count} combinations of area and kind, but the limit is ${PROTOCOL_LIMITS.partsMax}. Use fewer, larger areas.`,
+      );
+  }
+
+  /** The parts that the user receives. */
+  get parts(): PartName[] {
+    return [...this.#reads].flatMap((area) => [...this.#kinds].map((kind) => [area, kind] as const));
+  }
+
+  /** Returns the kind with this name, if the user may use it. */
+  kindNamed(name: string): EntryKind | undefined {
+    return this.#kinds.has(name) ? this.layout.kinds.byName.get(name) : undefined;
+  }
+
+  mayRead(attributes: Attributes | undefined): boolean {
+    return this.#isIn(this.#reads, attributes);
+  }
+
+  mayWrite(attributes: Attributes): boolean {
+    return this.#isIn(this.#writes, attributes);
+  }
+
+  /** Asks the application's `allows` about a write to an entry that is within the user's areas and kinds. */
+  async allows(before: Entry | undefined, after: Entry | undefined): Promise<boolean> {
+    const kind = kindNamed(this.layout.kinds, (before ?? after)?.attributes[KIND]);
+    if (this.#allows === undefined || kind === undefined) return true;
+    const change = { kind: kind.name, before: before && kindView(before, kind), after: after && kindView(after, kind) };
+    return (await this.#allows(change)) === true;
+  }
+
+  #isIn(areas: ReadonlySet<string>, attributes: Attributes | undefined): boolean {
+    const part = attributes && partOf(attributes, this.layout);
+    return part !== undefined && areas.has(part[0]) && this.#kinds.has(part[1]);
+  }
+}
+
+const setOf = (name: string, list: unknown): ReadonlySet<string> => {
+  if (Array.isArray(list) && list.every((one) => typeof one === "string")) return new Set(list);
+  throw new TypeError(`rightsOf must return "${name}" as an array of strings, but got ${JSON.stringify(list)}.`);
+};

@@ -1,0 +1,240 @@
+// What becomes of a client's transactions when responses are lost, nodes die and return, and devices are restored.
+import type { Client, Uuid } from "@concordat/client";
+import { expect, onTestFinished, test } from "vitest";
+import { type Board, DAY_MS, Device, SyncWorld, type WorldOptions } from "../testing/sync-world.js";
+
+const setUp = async (options?: WorldOptions) => {
+  const world = new SyncWorld({
+    replica: { history: true, chunk: { entriesMax: 1, bytesMax: 1_000_000 } },
+    ...options,
+  });
+  onTestFinished(() => world.close());
+  const a = await world.addNode();
+  const id = await a.db.kinds.task.create({ area: "north", title: "x", votes: 10 });
+  const b = await world.addNode();
+  world.grant("ann", ["north"]);
+  const device = new Device(world, "ann");
+  const db = await device.openTab();
+  await db.sync();
+  const read = async (from: Pick<Client<Board>, "kinds">, uuid = id) => (await from.kinds.task.get(uuid))?.attributes;
+  return { world, a, b, id, device, db, read };
+};
+
+const sell = async (db: Client<Board>, id: Uuid): Promise<Uuid> => {
+  const { result } = await db.transact(async ({ kinds }) => {
+    await kinds.task.modify(id, { votes: { increment: -1 }, title: "y", tags: { add: ["sold"] } });
+    return kinds.task.create({ area: "north", title: "order", votes: 3 });
+  });
+  return result;
+};
+
+const vote = async (db: Client<Board>, id: Uuid, times = 1): Promise<void> => {
+  for (let at = 0; at < times; at += 1) await db.kinds.task.modify(id, { votes: { increment: 1 } });
+};
+
+const OFFLINE = { code: "offline" };
+
+test("a retry on another node does not undo somebody's undo", async () => {
+  const { world, a, b, id, device, db, read } = await setUp();
+  await sell(db, id);
+  device.failNextWrite("lose-response");
+  await expect(db.sync()).rejects.toMatchObject(OFFLINE);
+  await a.db.kinds.task.modify(id, { title: "x", tags: [] });
+  await world.meet();
+  device.node = b;
+  await db.sync();
+  for (const one of [db, b.db]) expect(await read(one)).toMatchObject({ title: "x", votes: 9, tags: [] });
+  expect(db.status()).toEqual({ unsent: 0, rejected: [], problem: undefined, hasData: true });
+});
+
+test("a retry after the purge has removed the receipts does not bring back a deleted entry", async () => {
+  const { world, a, id, device, db, read } = await setUp();
+  const order = await sell(db, id);
+  await vote(db, id);
+  device.failNextWrite("lose-response");
+  await expect(db.sync()).rejects.toMatchObject(OFFLINE);
+  await a.db.kinds.task.delete(order);
+  await world.meet();
+  world.nowMs += 60 * DAY_MS;
+  await world.meet();
+  await a.db.purge();
+  expect(a.db.status().totals.tombstones).toBe(0);
+  await db.sync();
+  expect([await read(a.db, order), (await read(db))?.votes, db.status().rejected]).toEqual([undefined, 10, []]);
+});
+
+test("a write whose response was lost is never shown twice", async () => {
+  const { id, device, db, read } = await setUp();
+  await vote(db, id);
+  device.failNextWrite("lose-response");
+  await expect(db.sync()).rejects.toMatchObject(OFFLINE);
+  const shown: unknown[] = [];
+  device.faultOf = () => void shown.push(read(db).then((task) => task?.votes));
+  await vote(db, id);
+  await db.sync();
+  expect(await Promise.all(shown)).toEqual([12, 12]);
+});
+
+test.for(["confirmed", "unconfirmed"])(
+  "a write that is %s survives its node, and counts once when that returns",
+  async (state) => {
+    const { world, a, b, id, device, db, read } = await setUp();
+    const order = await sell(db, id);
+    if (state === "unconfirmed") device.failNextWrite("lose-response");
+    await db.sync().catch(() => undefined);
+    device.node = b;
+    await db.kinds.task.modify(order, { votes: { increment: 1 }, title: "paid" });
+    await db.sync();
+    const expectDone = async (one: Pick<Client<Board>, "kinds">): Promise<void> => {
+      expect(await read(one)).toMatchObject({ title: "y", votes: 9 });
+      expect(await read(one, order)).toMatchObject({ title: "paid", votes: 4 });
+    };
+    await expectDone(b.db);
+    await world.meet();
+    await db.sync();
+    for (const one of [a.db, b.db, db]) await expectDone(one);
+    expect(db.status().rejected).toEqual([]);
+    expect((await a.db.conflicts()).conflicts.filter(({ uuid }) => uuid !== id && uuid !== order)).toEqual([]);
+  },
+);
+
+test.for(["confirmed", "unconfirmed"])(
+  "the receipt of a write that is %s does not count before its entries",
+  async (state) => {
+    const { world, a, b, id, device, db, read } = await setUp();
+    const order = await sell(db, id);
+    if (state === "unconfirmed") device.failNextWrite("lose-response");
+    await db.sync().catch(() => undefined);
+    // A pull sends entries in the order of their last change, so these writes put the receipt far ahead of the others.
+    for (let at = 0; at < 60; at += 1) await a.db.kinds.salary.create({});
+    for (const uuid of [id, order]) await a.db.kinds.task.modify(uuid, { tags: { add: ["seen"] } });
+    await world.pull(b, a, 40);
+    expect([await b.db.kinds.salary.count(), await read(b.db, order)]).toEqual([expect.toSatisfy(Boolean), undefined]);
+
+    device.node = b;
+    await db.kinds.task.modify(order, { title: "paid" });
+    await db.sync();
+    expect(db.status().rejected).toEqual([]);
+    await world.meet();
+    expect([(await read(a.db))?.votes, await read(a.db, order)]).toMatchObject([9, { title: "paid", votes: 3 }]);
+  },
+);
+
+test("a node waits for the writes that its client has seen, instead of repeating them", async () => {
+  const { world, a, b, id, device, db } = await setUp({ sync: { replicationTimeoutMs: 30_000 } });
+  await vote(db, id);
+  await db.sync();
+  device.node = b;
+  const syncing = db.sync();
+  await world.pull(b, a);
+  await syncing;
+  expect(device.heard.map((text) => JSON.parse(text).last)).toEqual([0, 1, 1]);
+});
+
+test("a rejection is marked if another node may have applied the transaction", async () => {
+  const { b, id, device, db } = await setUp();
+  await sell(db, id);
+  device.failNextWrite("lose-response");
+  await expect(db.sync()).rejects.toMatchObject(OFFLINE);
+  await db.kinds.task.modify(id, { title: "z" });
+  device.node = undefined;
+  await expect(db.sync()).rejects.toMatchObject(OFFLINE);
+  await b.db.kinds.task.modify(id, { title: "other" });
+  device.node = b;
+  await db.sync();
+  expect(db.status().rejected).toMatchObject([
+    { code: "version_mismatch", mayHaveBeenApplied: true },
+    { code: "version_mismatch", mayHaveBeenApplied: false },
+  ]);
+});
+
+test.for([0, 60])("a device that is restored from a backup %i days old loses no votes", async (days) => {
+  const { world, a, b, id, device, db, read } = await setUp();
+  await vote(db, id);
+  await db.sync();
+  const backup = await device.backUp();
+  await vote(db, id, 2);
+  await db.sync();
+  await world.meet();
+  world.nowMs += days * DAY_MS;
+  await world.meet();
+  await b.db.purge();
+  expect(b.db.status().totals.tombstones > 0).toBe(days === 0);
+  const restored = await Object.assign(new Device(world, "ann", b), { storage: backup }).openTab();
+  await vote(restored, id, 4);
+  await restored.sync();
+  await world.meet();
+  for (const one of [a.db, restored]) expect((await read(one))?.votes).toBe(17);
+});
+
+test("a restored device does not take its own write for one that the lost device has made", async () => {
+  const { world, a, id, device, db, read } = await setUp();
+  const backup = await device.backUp();
+  await db.kinds.task.modify(id, { status: "done" });
+  await db.sync();
+  const restored = await Object.assign(new Device(world, "ann"), { storage: backup }).openTab();
+  await restored.kinds.task.modify(id, { title: "restored" });
+  await restored.sync();
+  expect(await read(a.db)).toMatchObject({ status: "done", title: "restored" });
+});
+
+test("a client repeats the writes that a restore of the server has undone", async () => {
+  const { a, id, db, read } = await setUp();
+  const backup: Uint8Array[] = [];
+  for await (const bytes of a.db.backup()) backup.push(bytes.slice());
+  await vote(db, id, 2);
+  await db.sync();
+  await a.db.restore({ backup: ReadableStream.from(backup), discardLocalChanges: true });
+  expect((await read(a.db))?.votes).toBe(10);
+  await db.sync();
+  for (const one of [a.db, db]) expect((await read(one))?.votes).toBe(12);
+});
+
+test("with waitForReplication, a write stays unsent until another node has it", async () => {
+  const { world, a, b, id, db, read } = await setUp({ sync: { waitForReplication: true } });
+  await vote(db, id);
+  for (const _attempt of [1, 2]) await expect(db.sync()).rejects.toMatchObject({ code: "not_replicated" });
+  expect(db.status()).toMatchObject({ unsent: 1, problem: { code: "not_replicated" } });
+  await world.meet();
+  await db.sync();
+  expect([db.status().unsent, (await read(a.db))?.votes, (await read(b.db))?.votes]).toEqual([0, 11, 11]);
+});
+
+test("a failover or a restart downloads nothing that has not changed", async () => {
+  const { world, a, b, id, device, db } = await setUp();
+  await a.db.kinds.task.modify(id, { notes: { set: { z: 1 } } });
+  await b.db.kinds.task.modify(id, { notes: { set: { a: 1 } } });
+  await world.meet();
+  await db.sync();
+  await a.restart();
+  for (const node of [b, a]) {
+    device.node = node;
+    await db.sync();
+    expect(JSON.parse(device.heard.at(-1) as string).parts).toEqual([]);
+  }
+});
+
+test("receipts appear in no list, total, feed or history, and a revert leaves them alone", async () => {
+  const { world, a, b, id, device, db, read } = await setUp();
+  const [feed, before] = [b.db.changes()[Symbol.asyncIterator](), a.db.status().totals.liveEntries];
+  await vote(db, id);
+  device.failNextWrite("lose-response");
+  await expect(db.sync()).rejects.toMatchObject(OFFLINE);
+  expect((await a.db.unsent()).entries).toBe(1);
+  await world.meet();
+  const last = await b.db.kinds.salary.create({});
+  expect([(await feed.next()).value.uuid, (await feed.next()).value.uuid]).toEqual([id, last]);
+  await feed.return?.();
+
+  expect([(await a.db.list()).entries.length, await a.db.count(), a.db.status().totals.liveEntries]).toEqual([
+    1,
+    1,
+    before,
+  ]);
+  expect((await a.db.deletedEntries()).entries).toEqual([]);
+  const { transactions } = await a.db.history({ by: "user ann" });
+  expect(transactions).toMatchObject([{ by: "user ann", entries: [{ uuid: id }] }]);
+  await a.db.revert({ by: "user ann" });
+  await db.sync();
+  expect((await read(db))?.votes).toBe(10);
+});

@@ -1,0 +1,227 @@
+import { createHash } from "node:crypto";
+import {
+  type Client,
+  type ClientOptions,
+  type ClientStorage,
+  memoryClientStorage,
+  openClient,
+} from "@concordat/client";
+import { PROTOCOL_LIMITS, type SyncRequest } from "@concordat/client/protocol";
+import { channelPair } from "@concordat/protocol";
+import {
+  type Clock,
+  type KindReplica,
+  type Kinds,
+  openReplica,
+  type Random,
+  type ReplicaOptions,
+  systemClock,
+} from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+import { createSync, type Rights, type SyncOptions } from "../index.js";
+import { KINDS } from "./board-kinds.js";
+
+export type Board = typeof KINDS;
+
+/** What the network does to one request. A delayed request fails, and reaches its node at `deliverDelayed`. */
+export type Fault = "lose-request" | "lose-response" | "delay";
+
+export const DAY_MS = 86_400_000;
+
+/** Creates a source of randomness that depends only on `seed`. */
+export const seededRandom = (seed: string): Random => {
+  let count = 0;
+  const bytes = (length: number): Uint8Array => {
+    count += 1;
+    return new Uint8Array(createHash("shake256", { outputLength: length }).update(`${seed} ${count}`).digest());
+  };
+  return { bytes, fraction: () => Buffer.from(bytes(4)).readUInt32BE() / 2 ** 32 };
+};
+
+export interface WorldOptions {
+  readonly replica?: Partial<Pick<ReplicaOptions, "history" | "chunk">> & { readonly kinds?: Kinds };
+  readonly sync?: Partial<SyncOptions<Board>>;
+}
+
+/** Nodes and devices in one process. Nodes replicate only when the test says so, and the wall clock moves likewise. */
+export class SyncWorld {
+  readonly nodes: TestNode[] = [];
+  readonly rights = new Map<string, Rights<Board>>();
+  readonly logged: unknown[] = [];
+  readonly delayed: (() => Promise<unknown>)[] = [];
+  readonly clock: Clock = {
+    ...systemClock,
+    wallMicros: () => this.nowMs * 1_000,
+    sleep: async (ms, ...rest) => {
+      const count = ms === PROTOCOL_LIMITS.waitMsMax ? 1 : 0;
+      this.waitingRequests += count;
+      await systemClock.sleep(ms, ...rest);
+      this.waitingRequests -= count;
+    },
+  };
+  /** The number of requests that are waiting for news. */
+  waitingRequests = 0;
+  readonly clients: Pick<Client<Board>, "close">[] = [];
+  nowMs = 1_800_000_000_000;
+  #seeds = 0;
+
+  constructor(readonly options: WorldOptions = {}) {}
+
+  random(): Random {
+    this.#seeds += 1;
+    return seededRandom(`${this.#seeds}`);
+  }
+
+  /** Adds a node, which joins the cluster of the first one. */
+  async addNode(): Promise<TestNode> {
+    const [first, node] = [this.nodes[0], new TestNode(this)];
+    await node.start(this.options.replica?.kinds ?? KINDS);
+    this.nodes.push(node);
+    if (first) {
+      const connect = async () => {
+        const [near, far] = channelPair({ partners: ["repl://from", "repl://to"] });
+        void first.db.accept(far);
+        return near;
+      };
+      const remove = node.db.addPartner({ origin: "repl://from", type: "pull", automaticRefresh: false, connect });
+      await node.db.refresh({ from: "repl://from", discardLocalChanges: true });
+      remove();
+    }
+    return node;
+  }
+
+  grant(user: string, reads: readonly string[], more: Partial<Rights<Board>> = {}): void {
+    this.rights.set(user, { user, reads, writes: reads, kinds: ["task", "comment", "project"], ...more });
+  }
+
+  /** Lets `to` pull from `from`. The connection breaks after `messagesMax` messages. */
+  async pull(to: TestNode, from: TestNode, messagesMax = Number.POSITIVE_INFINITY): Promise<void> {
+    const [near, far] = channelPair({ partners: ["repl://from", "repl://to"] });
+    const [receive, accepted] = [near.receive.bind(near), from.db.accept(far)];
+    let messages = 0;
+    near.receive = async (options) => {
+      messages += 1;
+      return messages > messagesMax ? undefined : receive(options);
+    };
+    await to.db.pullFrom(near).catch((error: unknown) => {
+      if (messages <= messagesMax) throw error;
+    });
+    await accepted;
+  }
+
+  /** Replicates until all nodes have the same data. A pull can itself move children, so it takes two rounds. */
+  async meet(): Promise<void> {
+    for (const to of [...this.nodes, ...this.nodes])
+      for (const from of this.nodes) if (from !== to) await this.pull(to, from);
+  }
+
+  async deliverDelayed(): Promise<void> {
+    for (const deliver of this.delayed.splice(0)) await deliver();
+  }
+
+  async close(): Promise<void> {
+    for (const client of this.clients) await client.close();
+    for (const { db } of this.nodes) await db.close();
+  }
+}
+
+export class TestNode {
+  db!: KindReplica<Board>;
+  handle!: (request: Request) => Promise<Response>;
+  readonly #storage = memoryStorage();
+
+  constructor(private readonly world: SyncWorld) {}
+
+  async start(kinds: Kinds): Promise<void> {
+    const { clock, logged, options, rights } = this.world;
+    const random = this.world.random();
+    this.db = await openReplica({ ...options.replica, storage: this.#storage, kinds: kinds as Board, clock, random });
+    this.handle = createSync(this.db, {
+      rightsOf: ({ headers }) => rights.get(headers.get("x-session") ?? ""),
+      replicationTimeoutMs: 0,
+      onWarning: (message) => logged.push(message),
+      onError: (error) => logged.push(error),
+      clock,
+      ...options.sync,
+    });
+  }
+
+  async restart(kinds: Kinds = KINDS): Promise<void> {
+    await this.db.close();
+    await this.start(kinds);
+  }
+
+  /** Sends a request by hand, as a modified page could. */
+  post(user: string, body: Partial<Record<keyof SyncRequest, unknown>>, init: RequestInit = {}): Promise<Response> {
+    const whole = { version: 1, user, client: "by hand", last: 0, floor: 1, tags: [], writes: [], waitMs: 0, ...body };
+    const headers = { "content-type": "application/json", "x-session": user };
+    return this.handle(new Request(URL, { method: "POST", headers, body: JSON.stringify(whole), ...init }));
+  }
+}
+
+const URL = "http://localhost/sync";
+
+/** A browser with one user's storage, and its connection to a node. */
+export class Device {
+  storage: ClientStorage = memoryClientStorage();
+  /** The user who is signed in. */
+  session: string;
+  /** Decides what happens to each request. */
+  faultOf: (request: SyncRequest) => Fault | undefined = () => undefined;
+  /** The bodies of all responses. */
+  readonly heard: string[] = [];
+
+  constructor(
+    private readonly world: SyncWorld,
+    readonly user: string,
+    public node: TestNode | undefined = world.nodes[0],
+  ) {
+    this.session = user;
+  }
+
+  async openTab<const All extends Kinds = Board>(options: Partial<ClientOptions<All>> = {}): Promise<Client<All>> {
+    const { storage, user, world } = this;
+    const ports = { clock: world.clock, random: world.random() };
+    const defaults = {
+      url: URL,
+      user,
+      kinds: KINDS as Kinds as All,
+      storage,
+      fetch: this.fetch,
+      autoSync: false,
+      ports,
+    };
+    const client = await openClient<All>({ ...defaults, ...options });
+    world.clients.push(client);
+    return client;
+  }
+
+  /** Applies `fault` to the next request that has operations. */
+  failNextWrite(fault: Fault): void {
+    this.faultOf = ({ writes }) => {
+      if (!writes.some(({ operations }) => operations)) return undefined;
+      this.faultOf = () => undefined;
+      return fault;
+    };
+  }
+
+  /** Returns a copy of the storage, as a backup of the device has it. */
+  async backUp(): Promise<ClientStorage> {
+    const [name, copy] = [`concordat ${JSON.stringify([URL, this.user])}`, memoryClientStorage()];
+    const rows = await (await this.storage.open(name)).read();
+    await (await copy.open(name)).write(rows, { key: "revision", value: undefined });
+    return copy;
+  }
+
+  readonly fetch: NonNullable<ClientOptions<Board>["fetch"]> = async (url, { signal, ...init }) => {
+    const [{ node }, fault] = [this, this.faultOf(JSON.parse(init.body))];
+    const headers = { ...init.headers, "x-session": this.session };
+    if (node && fault === "delay") this.world.delayed.push(() => node.handle(new Request(url, { ...init, headers })));
+    if (!node || fault === "lose-request" || fault === "delay") throw new TypeError("The request was lost.");
+    const response = await node.handle(new Request(url, { ...init, headers, signal }));
+    const text = await response.text();
+    this.heard.push(text);
+    if (fault === "lose-response") throw new TypeError("The response was lost.");
+    return new Response(text, response);
+  };
+}

@@ -1,0 +1,141 @@
+import { type Operation, PROTOCOL_LIMITS, type ValueChange, type Write } from "@concordat/client/protocol";
+import {
+  type AttributeChange,
+  type AttributeChanges,
+  type ClientCount,
+  type Entry,
+  parseUuid,
+  type Transaction,
+  type Uuid,
+} from "@concordat/replica";
+import { acceptedOf, type EntryAttribute, type EntryKind, KIND, kindNamed } from "@concordat/replica/portable";
+import { clientCountOf, deletedValuesOf, effectsOf } from "@concordat/replica/sync";
+import type { UserRights } from "../request/user-rights.js";
+import { checkedChange } from "./attribute-change.js";
+import { entryUuidOf } from "./hashed-uuid.js";
+import { Rejection, rejectionOf, SuspectedFork } from "./rejection.js";
+
+/** The writes of one kind in a transaction, without the types that an application's schema gives them. */
+interface KindWrites {
+  create(attributes: AttributeChanges, options: { readonly uuid: Uuid }): Promise<Uuid>;
+  modify(uuid: Uuid, changes: AttributeChanges): Promise<void>;
+  delete(uuid: Uuid): Promise<void>;
+}
+
+export interface WriteContext {
+  readonly transaction: Transaction;
+  readonly rights: UserRights;
+  /** The name under which counters keep this client's running totals. A client cannot choose it. */
+  readonly by: string;
+}
+
+/**
+ * Applies the operations of a client's transaction, within the user's rights.
+ *
+ * @throws Rejection, SuspectedFork
+ */
+export const applyOperations = async (context: WriteContext, write: Write): Promise<void> => {
+  const { operations = [] } = write;
+  for (const [at, operation] of operations.entries()) {
+    const step = { step: write.number * PROTOCOL_LIMITS.operationsMax + at, isRetry: write.isRetry === true };
+    await applyOperation({ ...context, ...step }, operation).catch((error: unknown) => {
+      throw rejectionOf(error, operation.uuid) ?? error;
+    });
+  }
+  // The rules for parents and children may have changed further entries, and may have moved the written ones.
+  const { rights, transaction } = context;
+  for (const { before, after } of await effectsOf(transaction)) {
+    const isInRights = [before, after].every((entry) => entry === undefined || rights.mayWrite(entry.attributes));
+    if (!isInRights || (before && !rights.mayRead(before.attributes))) throw new Rejection("not_allowed");
+    if ((before || after) && !(await rights.allows(before, after))) throw new Rejection("not_allowed");
+  }
+};
+
+interface OperationContext extends WriteContext {
+  readonly step: number;
+  readonly isRetry: boolean;
+}
+
+const applyOperation = async (context: OperationContext, operation: Operation): Promise<void> => {
+  const { rights, transaction } = context;
+  const { op, salt, uuid } = operation;
+  const kind = rights.kindNamed(operation.kind);
+  if (kind === undefined) throw new Rejection("not_allowed");
+  const [before, deleted] = [await transaction.get(uuid), await deletedValuesOf(transaction, uuid)];
+  // Creating an entry again and deleting it again do nothing, because a node may be repeating what it partly has.
+  if (op === "create") {
+    if (salt === undefined || uuid !== entryUuidOf(rights.user, salt)) throw new Rejection("not_allowed");
+    if (before || deleted) return;
+  } else if (op === "delete" && rights.mayRead(deleted)) return;
+  else if (!before || !rights.mayRead(before.attributes) || kindOf(before, rights) !== kind)
+    throw new Rejection("entry_not_found");
+  else if (!rights.mayWrite(before.attributes)) throw new Rejection("area_not_writable");
+
+  const writes = (transaction as Transaction & { kinds: Record<string, KindWrites> }).kinds[kind.name] as KindWrites;
+  if (op === "delete") await writes.delete(uuid);
+  else if (op === "modify") await writes.modify(uuid, await changesOf(context, operation, kind, before));
+  else await writes.create(await changesOf(context, operation, kind, before), { uuid });
+
+  const after = await transaction.get(uuid);
+  if (after && !rights.mayWrite(after.attributes)) throw new Rejection("area_not_writable");
+  const area = rights.layout.areaAttribute;
+  if (before && before.attributes[area] !== after?.attributes[area]) expectChildKinds(rights, kind, op === "delete");
+  if (!(await rights.allows(before, after))) throw new Rejection("not_allowed");
+};
+
+const kindOf = ({ attributes }: Entry, { layout }: UserRights) => kindNamed(layout.kinds, attributes[KIND]);
+
+/**
+ * Rejects a deletion or a move that would carry along children of a kind that the user may not use. The schema alone
+ * decides, because the answer would otherwise reveal whether such children exist.
+ */
+const expectChildKinds = (rights: UserRights, parent: EntryKind, isDeleted: boolean): void => {
+  const family = new Set([parent]);
+  for (const { referrers } of family) {
+    for (const { kind, attribute } of referrers.values()) {
+      const belongs = rights.layout.kinds.byName.get(kind)?.schema[attribute]?.belongs;
+      if (isDeleted ? belongs !== "cascade" : !belongs) continue;
+      const child = rights.kindNamed(kind);
+      if (child === undefined) throw new Rejection("not_allowed");
+      family.add(child);
+    }
+  }
+};
+
+/** Converts the changes of an operation to those of the library, under the names that the server's kind declares. */
+const changesOf = async (
+  context: OperationContext,
+  { changes, uuid }: Operation,
+  kind: EntryKind,
+  before: Entry | undefined,
+): Promise<AttributeChanges> => {
+  const named: (readonly [string, AttributeChange])[] = [];
+  for (const [stored, change] of Object.entries(changes)) {
+    const attribute = kind.byStored.get(stored);
+    if (!attribute || (attribute.rules.merge ?? "register") !== change.merge) throw new Rejection("invalid_change");
+    named.push([attribute.name, await changeOf(context, uuid, attribute, change, before)]);
+  }
+  return Object.fromEntries(named);
+};
+
+const changeOf = async (
+  { by, isRetry, rights, step, transaction }: OperationContext,
+  uuid: Uuid,
+  attribute: EntryAttribute,
+  given: ValueChange,
+  before: Entry | undefined,
+): Promise<AttributeChange> => {
+  if (given.merge === "counter") {
+    // A running total counts once, even if two nodes apply the transaction.
+    const known = await clientCountOf(transaction, uuid, attribute.stored, by);
+    if (known.step >= step && !isRetry) throw new SuspectedFork();
+    return { by, step, total: known.total + given.increment } satisfies ClientCount;
+  }
+  const { added, change } = checkedChange(given, before && acceptedOf(before, attribute), attribute, !before);
+  for (const value of attribute.rules.reference ? added : []) {
+    const target = typeof value === "string" ? parseUuid(value) : undefined;
+    if (target === undefined) throw new Rejection("entry_invalid");
+    if (!rights.mayRead((await transaction.get(target))?.attributes)) throw new Rejection("entry_not_found");
+  }
+  return change;
+};

@@ -1,0 +1,10 @@
+import { createHash } from "node:crypto";
+import { uuidOfDigest } from "@concordat/client/protocol";
+import type { Uuid } from "@concordat/replica";
+
+/** Derives a UUID from a list of values. The first value names the purpose, so that no two purposes share a UUID. */
+export const hashedUuid = (...values: readonly (string | number)[]): Uuid =>
+  uuidOfDigest(createHash("sha256").update(JSON.stringify(values)).digest());
+
+/** Returns the UUID that a client derives for a new entry. The client's own function is asynchronous. */
+export const entryUuidOf = (user: string, salt: string): Uuid => hashedUuid("entry", user, salt);

@@ -1,0 +1,94 @@
+import type { Write } from "@concordat/client/protocol";
+import { type ChangeId, notesIn, type Transaction } from "@concordat/replica";
+import { coversChange, type Receipt, readReceipts, writeReceipt } from "@concordat/replica/sync";
+import { SyncProblem } from "../request/sync-problem.js";
+import { hashedUuid } from "./hashed-uuid.js";
+
+const DAY_MICROS = 86_400_000_000;
+
+/** How long a node remembers the last transaction of a client that has stopped writing. */
+const REMEMBERED_MICROS = 90 * DAY_MICROS;
+
+/** The last transaction of one client that this node has applied. */
+interface LastWrite extends Receipt {
+  readonly by: string;
+  readonly number: number;
+}
+
+/** What a node knows about one transaction. */
+export type Finding =
+  | { readonly kind: "applied" | "unknown" | "forked" }
+  /** The receipt has arrived from another node, but the rest of the transaction may not have. */
+  | { readonly kind: "arriving"; readonly changeId: ChangeId };
+
+/**
+ * Records which transactions of one client have been applied, in the same commits as their writes.
+ *
+ * Each transaction leaves a receipt, which replicates and lasts until the purge. The node that applies it also notes it
+ * as the client's last one. That note is local, and serves a client that returns after the receipts have been purged.
+ */
+export class Receipts {
+  /** Names the client in counters and notes. It includes the user, so that nobody can act as another's client. */
+  readonly by: string;
+
+  constructor(
+    private readonly user: string,
+    private readonly client: string,
+    private readonly clientsMax: number,
+  ) {
+    this.by = hashedUuid("client", user, client).replaceAll("-", "").slice(-24);
+  }
+
+  async find(transaction: Transaction, { number, nonce }: Write): Promise<Finding> {
+    const all = await readReceipts(transaction, this.#uuidOf(number));
+    const own = all.filter((receipt) => receipt.nonce === nonce);
+    if (own.some(({ changeId }) => coversChange(transaction, changeId))) return { kind: "applied" };
+    if (own[0]) return { kind: "arriving", changeId: own[0].changeId };
+    return { kind: all.length > 0 ? "forked" : "unknown" };
+  }
+
+  /** Returns the number of the last of `writes` that this node has noted as applied, if there is one. */
+  async lastNoted(transaction: Transaction, writes: readonly Write[]): Promise<number | undefined> {
+    const last = (await this.#lastWrites(transaction)).find(({ by }) => by === this.by);
+    const isAmong = writes.some(({ number, nonce }) => number === last?.number && nonce === last.nonce);
+    // A restore keeps the notes, but may have undone the transaction.
+    return last && isAmong && coversChange(transaction, last.changeId) ? last.number : undefined;
+  }
+
+  /** Returns whether this node has all writes of the transaction with this number. */
+  async isCovered(transaction: Transaction, number: number): Promise<boolean> {
+    const receipts = await readReceipts(transaction, this.#uuidOf(number));
+    return receipts.some(({ changeId }) => coversChange(transaction, changeId));
+  }
+
+  /** @throws SyncProblem `too_many_clients`, because each client leaves a permanent row in the counters it changes. */
+  async record(transaction: Transaction, { number, nonce }: Write): Promise<void> {
+    const { by, clientsMax } = this;
+    const { changeId } = transaction;
+    const isYoungerThan = (micros: number) => (one: LastWrite) => one.changeId.ts > changeId.ts - micros;
+    const all = await this.#lastWrites(transaction);
+    const others = all.filter((one) => one.by !== by).filter(isYoungerThan(REMEMBERED_MICROS));
+    if (others.filter(isYoungerThan(DAY_MICROS)).length >= clientsMax)
+      throw new SyncProblem(
+        "too_many_clients",
+        `This user has written from ${clientsMax} other clients within a day. The writes will be sent later.`,
+      );
+    const latest: LastWrite[] = [{ by, number, nonce, changeId }, ...others].slice(0, clientsMax);
+    notesIn(transaction).write(this.#noteName, JSON.stringify(latest));
+    await writeReceipt(transaction, this.#uuidOf(number), nonce);
+  }
+
+  /** Reads the last writes of the user's clients, newest first. */
+  async #lastWrites(transaction: Transaction): Promise<readonly LastWrite[]> {
+    const [text = "[]"] = await notesIn(transaction).read([this.#noteName]);
+    return JSON.parse(text);
+  }
+
+  get #noteName(): string {
+    return `clients ${hashedUuid("user", this.user)}`;
+  }
+
+  #uuidOf(number: number) {
+    return hashedUuid("receipt", this.user, this.client, number);
+  }
+}

@@ -1,0 +1,30 @@
+import { REJECTION_CODES, type RejectionCode } from "@concordat/client/protocol";
+import { InvalidValue } from "@concordat/json/portable";
+import { ReplicaError, type Uuid } from "@concordat/replica";
+
+/** Rolls back a client's transaction that can never succeed as it is. Only the code and the entry go to the client. */
+export class Rejection extends Error {
+  override readonly name = "Rejection";
+
+  constructor(
+    readonly code: RejectionCode,
+    readonly entry?: Uuid,
+  ) {
+    super(code);
+  }
+}
+
+/** Rolls back a transaction whose number a copy of the client seems to have used already. */
+export class SuspectedFork extends Error {
+  override readonly name = "SuspectedFork";
+}
+
+/** Returns the rejection that an error stands for, or `undefined` if the transaction may succeed at a later attempt. */
+export const rejectionOf = (error: unknown, entry?: Uuid): Rejection | undefined => {
+  if (error instanceof Rejection) return new Rejection(error.code, error.entry ?? entry);
+  if (error instanceof InvalidValue) return new Rejection("invalid_change", entry);
+  if (!(error instanceof ReplicaError)) return undefined;
+  const isOfChange = error.code === "unknown_merge_kind" || error.code === "invalid_argument";
+  const code = isOfChange ? "invalid_change" : REJECTION_CODES.find((one) => one === error.code);
+  return code && new Rejection(code, entry ?? error.entry);
+};
