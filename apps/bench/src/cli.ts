@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { Command, Option } from "commander";
 import { compareVersions } from "./against/compare-versions.js";
 import { checkAgainstBaseline, takeBaseline } from "./check.js";
+import { measureClient } from "./client/measure-client.js";
 import { measureFleet } from "./fleet/measure-fleet.js";
 import { measureRows } from "./fleet/measure-rows.js";
 import { measureGrowth } from "./growth/measure-growth.js";
@@ -140,6 +141,14 @@ bench
       if (vectorRows !== "none") process.stdout.write(`${await measureRows(numbersIn(vectorRows))}\n`);
     },
   );
+
+bench
+  .command("client")
+  .description("Measure the client for browsers, and the route that serves it.")
+  .option("--chromium <path>", "The browser in which the start is measured.", "/usr/bin/chromium")
+  .action(async ({ chromium }: { readonly chromium: string }) => {
+    process.stdout.write(`${await measureClient(chromium)}\n`);
+  });
 
 bench
   .command("sizes")

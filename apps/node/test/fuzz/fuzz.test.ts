@@ -4,6 +4,7 @@ import { CERTIFICATE_TARGETS } from "./certificate-targets.js";
 import { CONFIG_TARGETS } from "./config-targets.js";
 import { openRequestTargets } from "./request-targets.js";
 import { type FuzzFigures, RESIDENT_BYTES_MAX, runFuzz } from "./run-fuzz.js";
+import { openSyncTarget } from "./sync-target.js";
 import { TEXT_TARGETS } from "./text-targets.js";
 import { WIRE_TARGETS } from "./wire-targets.js";
 
@@ -35,7 +36,7 @@ const table = (figures: readonly FuzzFigures[]): string =>
 it("every parser accepts or rejects any input without crashing, hanging or using excessive memory", {
   timeout: 6 * 3_600_000,
 }, async () => {
-  const opened = [...(await openRequestTargets()), await openBackupTarget()];
+  const opened = [...(await openRequestTargets()), await openBackupTarget(), await openSyncTarget()];
   say(`fuzz: ${cases} cases from ${first} on, seed ${seed}`);
   const targets = [...WIRE_TARGETS, ...CERTIFICATE_TARGETS, ...CONFIG_TARGETS, ...TEXT_TARGETS, ...opened];
   const startedAtMs = performance.now();

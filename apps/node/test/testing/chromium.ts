@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { type Browser, chromium, type Page } from "playwright-core";
+import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
 
 const SCRIPT = fileURLToPath(new URL("../../../../scripts/chromium.mjs", import.meta.url));
 
@@ -19,18 +19,21 @@ if (!hasChromium) {
 /** The CPU throttling factor. `CONCORDAT_BROWSER_SLOWDOWN=6` simulates a machine that is six times slower. */
 const SLOWDOWN = Number(process.env.CONCORDAT_BROWSER_SLOWDOWN ?? 1);
 
+const LAUNCH_OPTIONS = { executablePath: found.stdout.trim(), args: process.getuid?.() === 0 ? ["--no-sandbox"] : [] };
+
 /**
  * Launches Chromium. The sandbox does not work for root and is disabled in that case, which is safe because the tests
  * load only the web UI.
  */
 export const launchChromium = async (): Promise<Browser> => {
-  const browser = await chromium.launch({
-    executablePath: found.stdout.trim(),
-    args: process.getuid?.() === 0 ? ["--no-sandbox"] : [],
-  });
+  const browser = await chromium.launch(LAUNCH_OPTIONS);
   if (SLOWDOWN > 1) browser.on("context", (context) => context.on("page", slowDown));
   return browser;
 };
+
+/** Launches Chromium with a profile in `directory`. Without a profile, it keeps IndexedDB only in memory. */
+export const launchChromiumWithProfile = (directory: string): Promise<BrowserContext> =>
+  chromium.launchPersistentContext(directory, LAUNCH_OPTIONS);
 
 const slowDown = async (page: Page): Promise<void> => {
   const tools = await page.context().newCDPSession(page);

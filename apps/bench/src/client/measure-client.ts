@@ -1,0 +1,243 @@
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { request as httpRequest, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
+import { memoryClientStorage, openClient, type SyncRequestInit } from "@concordat/client";
+import { defineKinds, type KindReplica, openReplica, type Uuid } from "@concordat/replica";
+import { lmdbStorage } from "@concordat/storage-lmdb";
+import { createSync } from "@concordat/sync";
+import { serve } from "@hono/node-server";
+import { build } from "esbuild";
+import { chromium } from "playwright-core";
+
+const kinds = defineKinds({
+  task: {
+    area: { type: "string", index: true },
+    title: { type: "string", required: true },
+    status: { type: "string", default: "open" },
+    due: { type: "date", ordered: true },
+    votes: { merge: "counter", default: 0 },
+    tags: { merge: "set", default: [] },
+  },
+});
+
+type Db = KindReplica<typeof kinds>;
+type Row = readonly [measurement: string, result: string];
+
+/** The areas, each named after its number of entries. */
+const AREAS = [0, 1, 5_000, 50_000];
+const WAITING_CLIENTS = 1_000;
+const STARTS = 9;
+
+/** Measures the client for browsers and the route that serves it, and returns a table. */
+export const measureClient = async (browserPath: string): Promise<string> => {
+  const directory = await mkdtemp(join(process.env.CONCORDAT_BENCH_DIRECTORY ?? tmpdir(), "concordat-client-"));
+  const db = await openReplica({ storage: lmdbStorage(join(directory, "data")), kinds });
+  const script = await bundleClient();
+  const site = new Site(db, script);
+  try {
+    for (const size of AREAS) await fill(db, size);
+    await site.start();
+    const rows: readonly Row[] = [
+      ["The client, minified and gzipped", kilobytes(gzipSync(script).length)],
+      ...(await measureStarts(site, browserPath, join(directory, "profile"))),
+      ...(await measureWaiting(site)),
+      ...(await measureTraffic(site)),
+    ];
+    return ["| Measurement | Result |", "|---|---|", ...rows.map((row) => `| ${row.join(" | ")} |`)].join("\n");
+  } finally {
+    site.stop();
+    await db.close();
+    await rm(directory, { recursive: true, force: true });
+  }
+};
+
+const bundleClient = async (): Promise<string> => {
+  const stdin = {
+    contents: 'export * from "@concordat/client";',
+    resolveDir: fileURLToPath(new URL(".", import.meta.url)),
+  };
+  const { outputFiles } = await build({
+    stdin,
+    bundle: true,
+    minify: true,
+    format: "esm",
+    target: "es2022",
+    logLevel: "error",
+    write: false,
+  });
+  return outputFiles[0]?.text ?? "";
+};
+
+const fill = async (db: Db, size: number): Promise<void> => {
+  for (let from = 0; from < size; from += 1_000)
+    await db.transact(async (transaction) => {
+      for (let at = from; at < Math.min(from + 1_000, size); at += 1) {
+        const due = new Date(1.7e12 + ((at * 7_919) % size) * 3.6e6);
+        await transaction.kinds.task.create({
+          area: `${size}`,
+          title: `Task ${at}`,
+          due,
+          votes: at % 7,
+          tags: ["new"],
+        });
+      }
+    });
+};
+
+/** A web server for the client and the route. A user's name starts with the area that the user may read. */
+class Site {
+  url = "";
+  openRequests = 0;
+  #sync!: ReturnType<typeof createSync>;
+  #server: Server | undefined;
+
+  constructor(
+    readonly db: Db,
+    private readonly script: string,
+  ) {
+    this.forgetParts();
+  }
+
+  /** Replaces the route, which then knows as little as after a restart. */
+  forgetParts(): void {
+    this.#sync = createSync(this.db, {
+      rightsOf: ({ url }) => {
+        const user = new URL(url).search.slice(1);
+        const areas = user.split("-", 1);
+        return { user, reads: areas, writes: areas, kinds: ["task"] };
+      },
+    });
+  }
+
+  async start(): Promise<void> {
+    const fetch = (request: Request) => this.#respond(request);
+    this.#server = serve({ fetch, hostname: "127.0.0.1", port: 0, overrideGlobalObjects: false }) as Server;
+    await once(this.#server, "listening");
+    this.url = `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  }
+
+  stop(): void {
+    this.#server?.close().closeAllConnections();
+  }
+
+  async vote(area: string): Promise<void> {
+    const task = await this.db.kinds.task.first({ where: { area } });
+    await this.db.kinds.task.modify(task?.uuid as Uuid, { votes: { increment: 1 } });
+  }
+
+  async #respond(request: Request): Promise<Response> {
+    if (request.method === "GET") {
+      const [type, body] = request.url.endsWith(".js") ? ["javascript", this.script] : ["html", "<!doctype html>"];
+      return new Response(body, { headers: { "content-type": `text/${type}` } });
+    }
+    this.openRequests += 1;
+    return this.#sync(request).finally(() => {
+      this.openRequests -= 1;
+    });
+  }
+}
+
+/** Measures the time from a navigation until the first page of a sorted query, with IndexedDB on disk. */
+const measureStarts = async ({ url }: Site, executablePath: string, profile: string): Promise<Row[]> => {
+  const args = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
+  const context = await chromium.launchPersistentContext(profile, { executablePath, args });
+  try {
+    const page = await context.newPage();
+    const start = async (user: string, last: string): Promise<number> => {
+      const options = JSON.stringify({ url: `/sync?${user}`, user, kinds, autoSync: false });
+      await page.goto(url);
+      return page.evaluate(`import("/client.js").then(async ({ openClient }) => {
+        const db = await openClient(${options});
+        await ${last};
+        return performance.now();
+      })`);
+    };
+    const times = new Map<string, number[]>([
+      ["0", []],
+      ["5000", []],
+    ]);
+    for (const user of times.keys()) await start(user, "db.sync()");
+    for (let round = 0; round < STARTS; round += 1)
+      for (const [user, all] of times)
+        all.push(await start(user, 'db.kinds.task.query({ orderBy: "due", limit: 50 })'));
+    const [empty = 0, full = 0] = [...times.values()].map((all) => all.sort((a, b) => a - b)[STARTS >> 1]);
+    return [
+      [
+        "A start with 5,000 cached entries, and with none",
+        `${full.toFixed(0)} ms and ${empty.toFixed(0)} ms, a ratio of ${(full / empty).toFixed(2)}`,
+      ],
+    ];
+  } finally {
+    await context.close();
+  }
+};
+
+/** Measures the bodies of the request and the response with which a client receives a change. */
+const measureTraffic = async (site: Site): Promise<Row[]> => {
+  const rows: Row[] = [];
+  for (const user of ["5000", "50000"]) {
+    let bytes = 0;
+    const counting = async (url: string, init: SyncRequestInit): Promise<Response> => {
+      const response = await fetch(url, { ...init, headers: { ...init.headers, connection: "close" } });
+      const text = await response.text();
+      bytes += init.body.length + (response.headers.has("content-encoding") ? gzipSync(text) : text).length;
+      return new Response(text);
+    };
+    const options = { url: `${site.url}/sync?${user}`, user, kinds, fetch: counting, autoSync: false };
+    const client = await openClient({ ...options, storage: memoryClientStorage() });
+    const measure = async (what: string, isRestarted: boolean, isChanged: boolean): Promise<void> => {
+      if (isChanged) await site.vote(user);
+      if (isRestarted) site.forgetParts();
+      bytes = 0;
+      await client.sync();
+      rows.push([`${Number(user).toLocaleString("en")} entries: ${what}`, kilobytes(bytes)]);
+    };
+    await measure("the first download", false, false);
+    await measure("one change", false, true);
+    await measure("a restart of the server", true, false);
+    await measure("a restart, and one change that the client has missed", true, true);
+    await client.close();
+  }
+  return rows;
+};
+
+/** Measures one change that wakes many clients. The CPU time includes their end of the HTTP connections. */
+const measureWaiting = async (site: Site): Promise<Row[]> => {
+  const post = (user: string, tags: readonly unknown[]): Promise<{ parts: { tag: string }[] }> =>
+    new Promise((resolve, reject) => {
+      const options = { agent: false, method: "POST", headers: { "content-type": "application/json" } };
+      httpRequest(`${site.url}/sync?${user}`, options, async (response) =>
+        resolve(JSON.parse((await response.toArray()).join(""))),
+      )
+        .on("error", reject)
+        .end(JSON.stringify({ version: 1, user, client: "c", last: 0, floor: 1, tags, writes: [], waitMs: 25_000 }));
+    });
+  const tags = [["1", "task", (await post("1", [])).parts[0]?.tag]];
+  const poll = async (user: string): ReturnType<typeof post> => {
+    const response = await post(user, tags);
+    return response.parts.length > 0 ? response : poll(user);
+  };
+  const responses: ReturnType<typeof post>[] = [];
+  while (responses.length < WAITING_CLIENTS) {
+    // Connecting all at once would overflow the listener's backlog.
+    for (let at = 0; at < 200; at += 1) responses.push(poll(`1-${responses.length}`));
+    while (site.openRequests < responses.length) await new Promise((resolve) => setTimeout(resolve, 20));
+  }
+  const before = process.cpuUsage();
+  await site.vote("1");
+  const told = (await Promise.all(responses)).filter(({ parts }) => parts.length === 1).length;
+  const { system, user } = process.cpuUsage(before);
+  return [
+    [
+      "One change for 1,000 waiting clients",
+      `${told} received it, in ${((system + user) / 1e6).toFixed(2)} s of CPU time`,
+    ],
+  ];
+};
+
+const kilobytes = (bytes: number): string => `${(bytes / 1_000).toFixed(bytes < 100_000 ? 1 : 0)} KB`;

@@ -1,0 +1,344 @@
+// The bundled client in real browsers, with IndexedDB, tabs and HTTP. All scenarios share two pages of one browser. A
+// device is a client with a URL of its own, and therefore with its own database.
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Uuid } from "@concordat/client";
+import type { Browser, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { hasChromium, launchChromium, launchChromiumWithProfile } from "../testing/chromium.js";
+import { hasFirefox, launchFirefox } from "../testing/firefox.js";
+import { type Db, type SiteNode, SyncSite, Tab, type TestPage } from "./sync-site.js";
+
+/** Opens a browser whose pages share their storage. */
+type OpenBrowser = () => Promise<{ newPage(): Promise<TestPage>; close(): Promise<void> }>;
+
+const openChromium: OpenBrowser = async () => {
+  const browser = await launchChromium();
+  const context = await browser.newContext();
+  return { newPage: () => context.newPage(), close: () => browser.close() };
+};
+
+const BROWSERS: readonly { readonly name: string; readonly open: OpenBrowser }[] = [
+  ...(hasChromium ? [{ name: "Chromium", open: openChromium }] : []),
+  ...(hasFirefox ? [{ name: "Firefox", open: launchFirefox }] : []),
+];
+
+const site = new SyncSite();
+beforeAll(() => site.start());
+afterAll(() => site.stop());
+
+let scenarios = 0;
+/** The area of the current scenario, which is also the name of its user. */
+let area: string;
+let id: Uuid;
+
+beforeEach(async () => {
+  scenarios += 1;
+  area = `team ${scenarios}`;
+  site.areas.set(area, [area]);
+  id = await site.a.db.kinds.task.create({ area, title: "x", votes: 10, notes: { a: 1, b: 1 } });
+  await site.meet();
+});
+
+const onNode = async ({ db }: SiteNode, uuid = id) => (await db.kinds.task.get(uuid))?.attributes;
+
+const deviceIn = async (page: TestPage): Promise<Tab> => {
+  const tab = await new Tab(page, ...site.addLine(area)).open();
+  await tab.isSynced();
+  return tab;
+};
+
+const sell = (tab: Tab): Promise<Uuid> =>
+  tab.run(
+    async (db, given) => {
+      const { result } = await db.transact(async ({ kinds }) => {
+        await kinds.task.modify(given.id, { votes: { increment: -1 }, title: "y", tags: { add: ["sold"] } });
+        return kinds.task.create({ area: given.area, title: "order", votes: 3 });
+      });
+      return result;
+    },
+    { area, id },
+  );
+
+const modify = (tab: Tab, uuid: Uuid, changes: Parameters<Db["kinds"]["task"]["modify"]>[1], times = 1) =>
+  tab.run(
+    async (db, given) => {
+      for (let at = 0; at < given.times; at += 1) await db.kinds.task.modify(given.uuid, given.changes);
+    },
+    { uuid, changes, times },
+  );
+
+const vote = (tab: Tab, times: number) => modify(tab, id, { votes: { increment: 1 } }, times);
+
+describe.for(BROWSERS)("in $name", ({ name, open }) => {
+  let browser: Awaited<ReturnType<OpenBrowser>> | undefined;
+  let first: TestPage;
+  let second: TestPage;
+  let ann: Tab;
+  const errors: unknown[] = [];
+
+  beforeAll(async () => {
+    browser = await open();
+    [first, second] = [await browser.newPage(), await browser.newPage()];
+    for (const page of [first, second]) {
+      page.setDefaultTimeout(200_000);
+      page.on("pageerror", (error) => errors.push(error));
+      await page.goto(site.url);
+    }
+  });
+  afterAll(() => browser?.close());
+
+  beforeEach(async () => {
+    ann = await deviceIn(first);
+  });
+  afterEach(async () => {
+    for (const page of [first, second])
+      await page.evaluate("Promise.all(Object.values(globalThis.clients ?? {}).map((db) => db.close()))");
+    expect(errors.splice(0)).toEqual([]);
+  });
+
+  it("the IndexedDB storage conforms", async () => {
+    const checking = `Promise.all([import("/index.js"), import("/conformance.js")]).then(
+      ([{ indexedDbStorage }, { checkClientStorage }]) => checkClientStorage(indexedDbStorage()))`;
+    expect(await first.evaluate(checking)).toContain("a watcher is told of the writes of others");
+  });
+
+  it("two devices merge their changes, although one was offline and reloaded", async () => {
+    const bob = await deviceIn(second);
+    const seeing = bob.run(async (db) => {
+      for await (const { entries } of db.kinds.task.live({ orderBy: "title" }))
+        if (entries.length === 2) return entries.map(({ attributes }) => attributes.title);
+      return [];
+    });
+    await ann.route(undefined);
+    await sell(ann);
+    await ann.run(
+      (db, uuid) =>
+        db.kinds.task.modify(uuid, { notes: { set: { a: 2 } }, due: new Date(5), photo: Uint8Array.of(255, 0) }),
+      id,
+    );
+    await modify(bob, id, { votes: { increment: 5 }, tags: { add: ["bob"] }, notes: { set: { b: 3 } } });
+    await bob.isSynced();
+    await ann.reload();
+    expect(await ann.read(id)).toMatchObject({ title: "y", votes: 9 });
+    await expect.poll(() => ann.status()).toMatchObject({ unsent: 2, problem: "offline" });
+    await ann.route(site.a);
+    const merged = { title: "y", due: new Date(5), votes: 14, tags: ["bob", "sold"], notes: { a: 2, b: 3 } };
+    for (const tab of [ann, bob]) await expect.poll(() => tab.read(id)).toMatchObject(merged);
+    expect(await onNode(site.a)).toMatchObject({ ...merged, photo: Uint8Array.of(255, 0) });
+    expect(await seeing).toEqual(["order", "y"]);
+  });
+
+  it("rejected writes survive a reload, and the queue continues", async () => {
+    await ann.route(undefined);
+    await modify(ann, id, { title: "mine" });
+    await ann.run(async ({ kinds }, team) => {
+      await kinds.comment.create({ task: await kinds.task.create({ area: team, title: "twin", code: "c" }) });
+    }, area);
+    await vote(ann, 1);
+    await site.a.db.kinds.task.modify(id, { title: "theirs", code: "c" });
+    await ann.route(site.a);
+    await ann.isSynced();
+    await ann.reload();
+    expect((await ann.status()).rejected).toEqual(["version_mismatch", "unique_violation", "entry_not_found"]);
+    expect(await ann.read(id)).toMatchObject({ title: "theirs", votes: 11 });
+  });
+
+  it("two tabs share one outbox, and one continues when the other closes", async () => {
+    const other = await new Tab(second, ann.url, ann.line).open();
+    await ann.route(undefined);
+    await Promise.all([vote(ann, 5), vote(other, 5)]);
+    for (const tab of [ann, other]) await expect.poll(() => tab.read(id)).toMatchObject({ votes: 20 });
+    await ann.route(site.a);
+    await Promise.all([vote(ann, 5), vote(other, 5)]);
+    await first.reload();
+    await expect.poll(() => onNode(site.a)).toMatchObject({ votes: 30 });
+    await other.isSynced();
+    expect(await other.read(id)).toMatchObject({ votes: 30 });
+  });
+
+  it("a visible tab takes the lock from a frozen one", async () => {
+    await first.bringToFront();
+    await second.evaluate(`new Promise((held) => {
+      navigator.locks.request(${JSON.stringify(ann.storeName)}, { steal: true }, () => new Promise(() => held())).catch(() => {});
+    })`);
+    await vote(ann, 1);
+    await expect.poll(() => onNode(site.a)).toMatchObject({ votes: 11 });
+  });
+
+  it("a retry on the other node after a lost response does not undo an undo", async () => {
+    await Promise.all([ann.losesNextResponse(), sell(ann)]);
+    await site.a.db.kinds.task.modify(id, { title: "x", tags: [] });
+    await site.meet();
+    await ann.route(site.b);
+    await ann.isSynced();
+    for (const task of [await ann.read(id), await onNode(site.b)])
+      expect(task).toMatchObject({ title: "x", votes: 9, tags: [] });
+    expect((await ann.status()).rejected).toEqual([]);
+  });
+
+  it.for(["confirmed", "unconfirmed", "partly replicated"])("a write that is %s survives a failover", async (state) => {
+    const [, order] = await Promise.all([state === "unconfirmed" && ann.losesNextResponse(), sell(ann)]);
+    if (state !== "unconfirmed") await ann.isSynced();
+    await ann.route(undefined);
+    if (state === "partly replicated") {
+      // A pull sends entries in the order of their last change, so the receipt arrives, and the two tasks do not.
+      for (let at = 0; at < 60; at += 1) await site.a.db.kinds.salary.create({});
+      for (const uuid of [id, order]) await site.a.db.kinds.task.modify(uuid, { status: "seen" });
+      await site.pullPartly(40);
+    }
+    expect(await onNode(site.b, order)).toBeUndefined();
+    await modify(ann, order, { votes: { increment: 1 }, title: "paid" });
+    await ann.route(site.b);
+    await ann.isSynced();
+    const expected = [
+      { title: "y", votes: 9 },
+      { title: "paid", votes: 4 },
+    ];
+    expect([await onNode(site.b), await onNode(site.b, order)]).toMatchObject(expected);
+    await site.meet();
+    expect([await onNode(site.a), await onNode(site.a, order)]).toMatchObject(expected);
+    expect((await ann.status()).rejected).toEqual([]);
+  });
+
+  it("entries leave the device when they move or the rights shrink", async () => {
+    const { task, salary } = site.a.db.kinds;
+    const [shared, moved] = [
+      await task.create({ area: `${area} b`, title: "s" }),
+      await task.create({ area, title: "m" }),
+    ];
+    const hidden = [await salary.create({ area }), await task.create({ area: "secret", title: "h" })];
+    site.areas.set(area, [area, `${area} b`]);
+    await ann.run((db) => db.sync());
+    await ann.route(undefined);
+    for (const uuid of [shared, moved, id]) await modify(ann, uuid, { title: "edited" });
+    site.areas.set(area, [area]);
+    await task.modify(moved, { area: "secret" });
+    await ann.route(site.a);
+    await ann.isSynced();
+    await ann.reload();
+    expect(await ann.run(async (db) => (await db.kinds.task.query()).entries.map(({ uuid }) => uuid))).toEqual([id]);
+    expect((await ann.status()).rejected).toEqual(["entry_not_found", "entry_not_found"]);
+    expect(hidden.filter((uuid) => ann.line.heard.join().includes(uuid))).toEqual([]);
+  });
+
+  it("writes outside the rights are rejected", async () => {
+    await modify(ann, id, { area: "secret" });
+    await ann.run((db, team) => db.kinds.salary.create({ area: team }), area);
+    await ann.isSynced();
+    expect((await ann.status()).rejected).toEqual(["area_not_writable", "not_allowed"]);
+    expect(await ann.read(id)).toMatchObject({ area });
+  });
+
+  it("the queue waits while another user is signed in", async () => {
+    site.areas.set("bob", [area]);
+    ann.line.session = "bob";
+    await modify(ann, id, { title: "by Ann" });
+    await expect.poll(() => ann.status()).toMatchObject({ problem: "wrong_user", unsent: 1 });
+    ann.line.session = ann.user;
+    await expect.poll(() => onNode(site.a)).toMatchObject({ title: "by Ann" });
+  });
+
+  it("a device that is restored from an older copy loses no votes", async () => {
+    await vote(ann, 1);
+    await ann.isSynced();
+    const restored = new Tab(second, ...site.addLine(area));
+    await first.evaluate(`import("/index.js").then(async ({ indexedDbStorage }) => {
+      const [from, to] = await Promise.all(${JSON.stringify([ann.storeName, restored.storeName])}.map(indexedDbStorage().open));
+      await to.write(await from.read(), { key: "revision" });
+    })`);
+    await vote(ann, 2);
+    await ann.isSynced();
+    await vote(await restored.open(), 4);
+    await restored.isSynced();
+    expect(await onNode(site.a)).toMatchObject({ votes: 17 });
+  });
+
+  it("an open tab reconnects to a database that was deleted, and keeps its unsent writes", async () => {
+    await ann.route(undefined);
+    await vote(ann, 1);
+    await second.evaluate(
+      `new Promise((done) => { indexedDB.deleteDatabase(${JSON.stringify(ann.storeName)}).onsuccess = () => done(); })`,
+    );
+    await ann.route(site.a);
+    await expect.poll(() => onNode(site.a)).toMatchObject({ votes: 11 });
+    await expect.poll(() => ann.read(id)).toMatchObject({ votes: 11 });
+  });
+
+  it("each transaction of three tabs counts once, while responses are lost and the node changes", async () => {
+    const tabs = [ann, await new Tab(second, ann.url, ann.line).open(), await deviceIn(second)];
+    let responses = 0;
+    for (const { line } of tabs) line.losesResponse = () => ++responses % 3 === 0;
+    for (let round = 0; round < 8; round += 1)
+      await Promise.all(
+        tabs.map(async (tab, at) => {
+          await vote(tab, 2);
+          await tab.route([site.a, site.b, undefined][(round + at) % 3]);
+        }),
+      );
+    for (const tab of tabs) await tab.route(site.a);
+    for (const tab of tabs) await tab.isSynced();
+    await site.meet();
+    for (const tab of tabs) await expect.poll(() => tab.read(id)).toMatchObject({ votes: 58 });
+  });
+
+  it("5,000 cached entries give the server's results after a reload offline", async () => {
+    if ((await site.a.db.kinds.task.count({ area: "many" })) === 0)
+      await site.a.db.transact(async ({ kinds }) => {
+        for (let at = 0; at < 5_000; at += 1)
+          await kinds.task.create({ area: "many", title: `Task ${at}`, due: new Date(((at * 7_919) % 5_000) * 1e6) });
+      });
+    site.areas.set(area, ["many"]);
+    await ann.run((db) => db.sync());
+    await ann.route(undefined);
+    await ann.reload();
+    const secondPage = async ({ kinds }: Pick<Db, "kinds">) => {
+      const options = { where: { area: "many", title: { contains: "7" } }, orderBy: "due", limit: 50 } as const;
+      const { entries } = await kinds.task.query({ ...options, after: (await kinds.task.query(options)).next });
+      return [await kinds.task.count({ area: "many" }), ...entries.map(({ uuid }) => uuid)];
+    };
+    expect(await ann.run(secondPage)).toEqual(await secondPage(site.a.db));
+  });
+
+  // Only Chromium lets a test set the quota.
+  if (name !== "Chromium") return;
+  it("a full quota fails the write", async () => {
+    const tools = await (first as Page).context().newCDPSession(first as Page);
+    const origin = site.url.replace("127.0.0.1", "localhost");
+    await tools.send("Storage.overrideQuotaForOrigin", { origin, quotaSize: 200_000 });
+    await second.goto(origin);
+    onTestFinished(async () => void (await second.goto(site.url)));
+    const tab = await deviceIn(second);
+    const code = await tab.run((db, uuid) => {
+      const title = Array.from({ length: 12_000 }, () => crypto.randomUUID()).join("");
+      return db.kinds.task.modify(uuid, { title }).catch((error) => error.code);
+    }, id);
+    expect([code, (await tab.status()).unsent, (await tab.read(id))?.title]).toEqual(["storage_full", 0, "x"]);
+  });
+});
+
+it.runIf(hasChromium)("a write survives when Chromium is killed while offline", async () => {
+  const profile = join(await mkdtemp(join(tmpdir(), "concordat-profile-")), "profile");
+  const startTab = async (tabOf: (page: Page) => Promise<Tab>) => {
+    const context = await launchChromiumWithProfile(profile);
+    onTestFinished(() => context.close().catch(() => undefined));
+    const [page = await context.newPage()] = context.pages();
+    await page.goto(site.url);
+    return tabOf(page);
+  };
+  onTestFinished(() => rm(join(profile, ".."), { recursive: true, force: true, maxRetries: 5 }));
+  const before = await startTab(deviceIn);
+  const context = (before.page as Page).context();
+  const tools = await (context.browser() as Browser).newBrowserCDPSession();
+  const { processInfo } = await tools.send("SystemInfo.getProcessInfo");
+  const killed = context.waitForEvent("close", { timeout: 0 });
+  await before.route(undefined);
+  await sell(before);
+  process.kill(-(processInfo.find(({ type }) => type === "browser") as { id: number }).id, "SIGKILL");
+  await killed;
+
+  before.line.node = site.a;
+  await startTab((page) => new Tab(page, before.url, before.line).open());
+  await expect.poll(() => onNode(site.a)).toMatchObject({ title: "y", votes: 9 });
+});

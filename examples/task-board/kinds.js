@@ -1,0 +1,13 @@
+import { defineKinds } from "concordat/client";
+
+/** The schema, which the server and the page share. The area of a task is the team that it belongs to. */
+export const kinds = defineKinds({
+  task: {
+    area: { type: "string", required: true, index: true },
+    title: { type: "string", required: true },
+    status: { type: "string", default: "todo" },
+    author: { type: "string", required: true },
+    addedAt: { type: "date", required: true },
+    votes: { merge: "counter", default: 0 },
+  },
+});
