@@ -9,7 +9,9 @@ const GROUPS = [...new Set(SITE_PAGES.map(({ group }) => group))];
 /** @type {import("typedoc").TypeDocOptions} */
 export default {
   name: "Concordat",
-  entryPoints: ["index", "http", "postgres", "parts"].map((name) => join(DECLARATIONS, `${name}.d.ts`)),
+  entryPoints: ["index", "http", "postgres", "parts", "client/index", "client/react", "client/conformance"].map(
+    (name) => join(DECLARATIONS, `${name}.d.ts`),
+  ),
   tsconfig: "tsconfig.site.json",
   readme: join(ROOT, "README.md"),
   projectDocuments: SITE_PAGES.map(({ path }) => path),
@@ -32,6 +34,7 @@ export default {
     "http",
     "javascript",
     "json",
+    "jsx",
     "nginx",
     "python",
     "sql",
