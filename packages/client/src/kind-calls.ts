@@ -31,11 +31,11 @@ export class ClientKindCalls extends KindReader<MemorySource> {
   readonly modifyAll = this.#alone("modifyAll");
   readonly deleteAll = this.#alone("deleteAll");
 
-  live(options?: KindQueryOptions, signal?: AbortSignal) {
+  live(options?: KindQueryOptions, signal?: AbortSignal): ReturnType<MemorySource["live"]> {
     return this.source.live(options, this.kind, this.context.watch, [signal, this.context.closing]);
   }
 
-  liveTotals(options?: TotalsOptions, signal?: AbortSignal) {
+  liveTotals(options?: TotalsOptions, signal?: AbortSignal): ReturnType<MemorySource["liveTotals"]> {
     return this.source.liveTotals(options, this.kind, this.context.watch, [signal, this.context.closing]);
   }
 
