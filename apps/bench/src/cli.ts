@@ -147,7 +147,7 @@ bench
   .description("Measure the client for browsers, and the route that serves it.")
   .option("--chromium <path>", "The browser in which the start is measured.", "/usr/bin/chromium")
   .action(async ({ chromium }: { readonly chromium: string }) => {
-    process.stdout.write(`${await measureClient(chromium)}\n`);
+    await measureClient(chromium, (text) => process.stdout.write(text));
   });
 
 bench

@@ -28,27 +28,26 @@ const kinds = defineKinds({
 type Db = KindReplica<typeof kinds>;
 type Row = readonly [measurement: string, result: string];
 
-/** The areas, each named after its number of entries. */
-const AREAS = [0, 1, 5_000, 50_000];
 const WAITING_CLIENTS = 1_000;
 const STARTS = 9;
 
-/** Measures the client for browsers and the route that serves it, and returns a table. */
-export const measureClient = async (browserPath: string): Promise<string> => {
+/** Measures the client for browsers and the route that serves it, and prints a table. */
+export const measureClient = async (browserPath: string, print: (text: string) => void): Promise<void> => {
   const directory = await mkdtemp(join(process.env.CONCORDAT_BENCH_DIRECTORY ?? tmpdir(), "concordat-client-"));
   const db = await openReplica({ storage: lmdbStorage(join(directory, "data")), kinds });
   const script = await bundleClient();
   const site = new Site(db, script);
   try {
-    for (const size of AREAS) await fill(db, size);
     await site.start();
-    const rows: readonly Row[] = [
-      ["The client, minified and gzipped", kilobytes(gzipSync(script).length)],
-      ...(await measureStarts(site, browserPath, join(directory, "profile"))),
-      ...(await measureWaiting(site)),
-      ...(await measureTraffic(site)),
-    ];
-    return ["| Measurement | Result |", "|---|---|", ...rows.map((row) => `| ${row.join(" | ")} |`)].join("\n");
+    const show = (rows: readonly Row[]): void => print(rows.map((row) => `| ${row.join(" | ")} |\n`).join(""));
+    print("| Measurement | Result |\n|---|---|\n");
+    show([["The client, minified and gzipped", kilobytes(gzipSync(script).length)]]);
+    for (const size of [1, 5_000]) await fill(db, size);
+    show(await measureStarts(site, browserPath, join(directory, "profile")));
+    show(await measureWaiting(site));
+    show(await measureTraffic(site, "5000"));
+    await fill(db, 50_000);
+    show(await measureTraffic(site, "50000"));
   } finally {
     site.stop();
     await db.close();
@@ -73,6 +72,7 @@ const bundleClient = async (): Promise<string> => {
   return outputFiles[0]?.text ?? "";
 };
 
+/** Creates an area that is named after its number of entries. */
 const fill = async (db: Db, size: number): Promise<void> => {
   for (let from = 0; from < size; from += 1_000)
     await db.transact(async (transaction) => {
@@ -178,31 +178,30 @@ const measureStarts = async ({ url }: Site, executablePath: string, profile: str
 };
 
 /** Measures the bodies of the request and the response with which a client receives a change. */
-const measureTraffic = async (site: Site): Promise<Row[]> => {
+const measureTraffic = async (site: Site, user: string): Promise<Row[]> => {
   const rows: Row[] = [];
-  for (const user of ["5000", "50000"]) {
-    let bytes = 0;
-    const counting = async (url: string, init: SyncRequestInit): Promise<Response> => {
-      const response = await fetch(url, { ...init, headers: { ...init.headers, connection: "close" } });
-      const text = await response.text();
-      bytes += init.body.length + (response.headers.has("content-encoding") ? gzipSync(text) : text).length;
-      return new Response(text);
-    };
-    const options = { url: `${site.url}/sync?${user}`, user, kinds, fetch: counting, autoSync: false };
-    const client = await openClient({ ...options, storage: memoryClientStorage() });
-    const measure = async (what: string, isRestarted: boolean, isChanged: boolean): Promise<void> => {
-      if (isChanged) await site.vote(user);
-      if (isRestarted) site.forgetParts();
-      bytes = 0;
-      await client.sync();
-      rows.push([`${Number(user).toLocaleString("en")} entries: ${what}`, kilobytes(bytes)]);
-    };
-    await measure("the first download", false, false);
-    await measure("one change", false, true);
-    await measure("a restart of the server", true, false);
-    await measure("a restart, and one change that the client has missed", true, true);
-    await client.close();
-  }
+  let bytes = 0;
+  const counting = async (url: string, init: SyncRequestInit): Promise<Response> => {
+    const response = await fetch(url, { ...init, headers: { ...init.headers, connection: "close" } });
+    const text = await response.text();
+    bytes += init.body.length + (response.headers.has("content-encoding") ? gzipSync(text) : text).length;
+    return new Response(text);
+  };
+  const options = { url: `${site.url}/sync?${user}`, user, kinds, fetch: counting, autoSync: false };
+  const client = await openClient({ ...options, storage: memoryClientStorage() });
+  const measure = async (what: string, isRestarted: boolean, isChanged: boolean): Promise<void> => {
+    if (isChanged) await site.vote(user);
+    if (isRestarted) site.forgetParts();
+    bytes = 0;
+    // On a busy machine, loading a large part can outlast a request. The server continues, and the retry finds it.
+    await client.sync().catch(() => client.sync());
+    rows.push([`${Number(user).toLocaleString("en")} entries: ${what}`, kilobytes(bytes)]);
+  };
+  await measure("the first download", false, false);
+  await measure("one change", false, true);
+  await measure("a restart of the server", true, false);
+  await measure("a restart, and one change that the client has missed", true, true);
+  await client.close();
   return rows;
 };
 
