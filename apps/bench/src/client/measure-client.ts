@@ -55,13 +55,11 @@ export const measureClient = async (browserPath: string, print: (text: string) =
   }
 };
 
+/** Bundles `concordat/client` as an application would. The path starts at the built benchmark. */
 const bundleClient = async (): Promise<string> => {
-  const stdin = {
-    contents: 'export * from "@concordat/client";',
-    resolveDir: fileURLToPath(new URL(".", import.meta.url)),
-  };
+  const entryPoints = [fileURLToPath(new URL("../../../packages/concordat/dist/client/index.js", import.meta.url))];
   const { outputFiles } = await build({
-    stdin,
+    entryPoints,
     bundle: true,
     minify: true,
     format: "esm",
