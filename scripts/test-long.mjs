@@ -22,6 +22,7 @@ const PARTS = {
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },
   kills: { times: 200, run: (cycles) => pnpm("run", "chaos", "--cycles", String(cycles), "--cuts", String(cycles)) },
   failover: { run: () => testFailover() },
+  conditions: { run: () => testSiteConditions() },
   fleet: { times: 1_000, run: (sites) => testFleet(String(sites)) },
   fuzz: { times: 1_000_000, run: (cases) => pnpm("run", "fuzz", "--cases", String(cases)) },
   nodes: { run: () => testOnOtherNodes() },
@@ -38,6 +39,13 @@ const stressMembership = (rounds) => {
   process.env.CONCORDAT_STRESS_ROUNDS = rounds;
   pnpm("--filter", "@concordat/membership", "exec", "vitest", "run", "--no-isolate", "src/service/stress.test.ts");
   delete process.env.CONCORDAT_STRESS_ROUNDS;
+};
+
+/** Gives a site each condition that it can have, and follows the remedy that headquarters shows. */
+const testSiteConditions = () => {
+  process.env.CONCORDAT_SITE_CONDITIONS = "all";
+  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/remedies/site-remedies.test.ts");
+  delete process.env.CONCORDAT_SITE_CONDITIONS;
 };
 
 /** Runs the PostgreSQL failover tests with Patroni's default timeouts, so that each failover takes real time. */

@@ -1,4 +1,4 @@
-import { expect } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import { createCaller, createNode } from "../testing/nodes.js";
@@ -58,4 +58,23 @@ export const startChain = async ({ hasTwoHubs, beforeHub, beforeShop }: ChainOpt
   const sale = await shop.put({ title: "precious" });
   await eventually(() => headquarters.has(sale), Boolean);
   return { shop, hub, headquarters };
+};
+
+let chainAheadMs = 0;
+
+/**
+ * Installs a clock for all nodes that start in this process during the test. Unlike `advanceClock`, advancing it also
+ * affects the parts of a running node that have kept a reference to `Date.now`, such as its membership.
+ */
+export const installChainClock = (): void => {
+  const { now } = Date;
+  chainAheadMs = 0;
+  Date.now = () => now() + chainAheadMs;
+  onTestFinished(() => {
+    Date.now = now;
+  });
+};
+
+export const advanceChainClock = (ms: number): void => {
+  chainAheadMs += ms;
 };

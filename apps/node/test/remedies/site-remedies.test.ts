@@ -1,0 +1,130 @@
+// Gives a shop each condition that a site can have, reads the remedy at headquarters, and follows it.
+import { NodeMembership } from "@concordat/daemon/testing";
+import type { ConditionJson, SiteHealthJson } from "@concordat/http-api/json";
+import { afterEach, beforeEach, expect, it, type MockInstance, vi } from "vitest";
+import { eventually } from "../testing/eventually.js";
+import { fetchOnce } from "../testing/http.js";
+import type { TestNode } from "../testing/node.js";
+import { holdsItsPart, siteIs } from "../testing/sites.js";
+import { findingsOf, followRemedy } from "./follow-remedy.js";
+import { advanceChainClock, type Chain, installChainClock, type SiteSituation, startChain } from "./site-situation.js";
+import { SITE_SITUATIONS } from "./site-situations.js";
+
+let attach: MockInstance<NodeMembership["attach"]>;
+
+beforeEach(() => {
+  installChainClock();
+  attach = vi.spyOn(NodeMembership.prototype, "attach");
+});
+
+afterEach(() => attach.mockRestore());
+
+/** Makes a shop in this process report now, instead of within ten seconds. */
+const hurry = ({ origin, clock, lastWords }: TestNode): void => {
+  const membership = (attach.mock.contexts as NodeMembership[]).findLast((one) => one.origin === origin);
+  const tell = (): void => membership?.tellOfItself();
+  if (lastWords === undefined) return;
+  if (clock) clock.run(tell);
+  else tell();
+};
+
+const hasCondition = async (node: TestNode, code: string): Promise<boolean> =>
+  (await node.status()).conditions?.some((one) => one.code === code) === true;
+
+type Shown = Pick<SiteHealthJson["conditions"][number], "code" | "message" | "severity"> &
+  Pick<ConditionJson, "remedies">;
+
+const shownAtHeadquarters = async (situation: SiteSituation, code: string): Promise<Shown | undefined> => {
+  const { headquarters, isFoundAtHeadquarters, shop } = situation;
+  hurry(shop);
+  const conditions: readonly Shown[] | undefined = isFoundAtHeadquarters
+    ? (await headquarters.status()).conditions
+    : (await siteIs(headquarters, shop.origin, () => true)).health?.conditions;
+  return conditions?.find((one) => one.code === code);
+};
+
+/**
+ * Advances the clock during the wait. A site reports a transient condition only after 15 seconds, and the sites of a
+ * stopped hub count as online for a minute.
+ */
+const appearsAtHeadquarters = async (situation: SiteSituation, code: string): Promise<Shown> => {
+  await eventually(() => hasCondition(situation.shop, code), Boolean);
+  let advances = 0;
+  const look = async (): Promise<Shown | undefined> => {
+    const shown = await shownAtHeadquarters(situation, code);
+    if (shown === undefined && advances < 10 && !situation.shop.isProcess) advanceChainClock(10_000);
+    advances += 1;
+    return shown;
+  };
+  return (await eventually(look, Boolean)) as Shown;
+};
+
+const expectAlarm = async ({ headquarters, shop }: Chain): Promise<void> => {
+  expect((await headquarters.status()).conditions).toContainEqual(
+    expect.objectContaining({ partner: shop.origin, severity: "degraded" }),
+  );
+  const { body } = await fetchOnce({ socketPath: headquarters.socketPath, path: "/metrics" });
+  expect(body).toMatch(/^concordat_site_problems\{.*site="shop-1",code="[a-z-]+"\} [1-9]/m);
+};
+
+/** `npm test` runs one case of each sort, and `npm run test:long` runs them all. */
+const SAMPLE = ["disk-full", "clock-skew", "certificate-not-pinned", "read-only"];
+
+const cases = Object.entries(SITE_SITUATIONS)
+  .flatMap(([code, plant]) => (typeof plant === "string" ? [] : [[code, plant] as const]))
+  .filter(([code]) => process.env.CONCORDAT_SITE_CONDITIONS === "all" || SAMPLE.includes(code));
+
+it.for(cases)("headquarters shows a site's condition, and its remedy works: %s", async ([code, plant], { skip }) => {
+  const situation = await plant();
+  if (situation === undefined) return skip("This problem cannot be set up on this machine.");
+  const { headquarters, hub, isFoundAtHeadquarters, shop, way = 0 } = situation;
+  const { remedies = [], severity } = await appearsAtHeadquarters(situation, code);
+  if (!isFoundAtHeadquarters) {
+    expect((await headquarters.run("members", "show", shop.origin)).stdout).toContain(`\n  ${code}\n`);
+    if (severity !== "note") await expectAlarm(situation);
+  }
+
+  expect(remedies[way]?.steps.length).toBeGreaterThan(0);
+  await followRemedy(remedies, way, { ...situation, node: headquarters, others: [shop, hub, headquarters] });
+  await eventually(
+    () => hasCondition(shop, code),
+    (has) => !has,
+  );
+  await eventually(
+    () => shownAtHeadquarters(situation, code),
+    (shown) => shown === undefined,
+  );
+  if (!isFoundAtHeadquarters) {
+    const sale = await shop.put({ title: "afterwards" });
+    await eventually(() => hub.has(sale), Boolean);
+    await holdsItsPart(shop, hub);
+  }
+  await situation.release?.();
+});
+
+it.each(["remove", "retire"])("after members %s, the shop's remedy lets it rejoin and sell again", async (act) => {
+  const { hub, shop } = await startChain();
+  await hub.json("members", act, shop.origin);
+  const ended = async () => {
+    hurry(shop);
+    return hasCondition(shop, "membership-ended");
+  };
+  await eventually(ended, Boolean);
+  const findings = (await findingsOf(shop)).filter(({ code }) => code !== "disk-low");
+  expect(findings.map(({ code }) => code)).toEqual(["membership-ended"]);
+
+  await followRemedy(findings[0]?.remedies ?? [], 0, { node: shop, others: [hub], words: { AREAS: shop.origin } });
+  const sale = await shop.put({ title: "afterwards" });
+  await eventually(() => hub.has(sale), Boolean);
+});
+
+it("site_partner_metrics omits the partner series of sites, and keeps those of full nodes and of the fleet", async () => {
+  const { headquarters, hub } = await startChain({ hasTwoHubs: true });
+  const metrics = async () => (await fetchOnce({ socketPath: hub.socketPath, path: "/metrics" })).body;
+  expect(await metrics()).toContain('concordat_partner_healthy{partner="shop-1"}');
+  await hub.editConfig((text) => `${text}\n[api]\nsite_partner_metrics = false\n`);
+  await hub.reload();
+  expect(await metrics()).not.toMatch(/^concordat_partner_.*shop-1/m);
+  expect(await metrics()).toContain(`concordat_partner_healthy{partner="${headquarters.origin}"}`);
+  expect(await metrics()).toMatch(/^concordat_site_disk_free_bytes\{.*shop-1/m);
+});

@@ -1,0 +1,80 @@
+// Follows or checks the messages about sites and read-only members that depend on what has really happened.
+import { cp, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { findingsOf, followRemedy } from "../remedies/follow-remedy.js";
+import { joined } from "../remedies/member-situations.js";
+import { exchangeBootMarker } from "../testing/boot-marker.js";
+import { eventually } from "../testing/eventually.js";
+import type { TestNode } from "../testing/node.js";
+import { createNode } from "../testing/nodes.js";
+import { commandLineOf, unpackProgram } from "../testing/released-program.js";
+import { startShop } from "../testing/sites.js";
+
+/** Takes a snapshot of a node's disk. The returned function rolls the disk back, and leaves the node stopped. */
+const snapshotOf = async (node: TestNode): Promise<() => Promise<void>> => {
+  const [data, snapshot] = [join(node.directory, "data"), join(node.directory, "snapshot")];
+  await node.stop();
+  await cp(data, snapshot, { recursive: true });
+  await node.start();
+  return async () => {
+    await node.stop();
+    await rm(data, { recursive: true });
+    await cp(snapshot, data, { recursive: true });
+  };
+};
+
+it("a site says why it takes a new copy, and that its lost writes have returned", async () => {
+  const hub = await createNode();
+  await hub.start();
+  const shop = await startShop(hub, "shop-1");
+  const rollBack = await snapshotOf(shop);
+  const sale = await shop.put({ title: "sale" });
+  await eventually(() => hub.has(sale), Boolean);
+  await rollBack();
+  await exchangeBootMarker(join(shop.directory, "data"), "");
+
+  const { stderr } = await hub.run("members", "areas", "shop-1", "--reads", "shop-1");
+  expect(stderr).toMatch(/entries of all, but their values stay .* `concordat compact` on shop-1/);
+  await shop.start();
+  expect((await shop.daemon.logged("refresh_started")).msg).toContain("the areas of this site have changed");
+  await eventually(() => shop.has(sale), Boolean);
+  expect((await shop.status()).rollback?.message).toMatch(/The lost writes have returned\.$/);
+  expect((await shop.run("members", "areas", "shop-2", "--reads", "all")).stderr).toContain("Only an administrator");
+});
+
+it("the remedy on a site recovers the changes that a rolled-back hub of version 0.4 has lost", async () => {
+  const released = await unpackProgram("700e82c");
+  onTestFinished(() => rm(released, { recursive: true }));
+  const hub = await createNode();
+  hub.program = commandLineOf(released);
+  await hub.start();
+  const shop = await startShop(hub, "shop-1");
+  const tea = await hub.put({ area: "all", price: 1 });
+  const rollBack = await snapshotOf(hub);
+  await hub.patch(tea, { price: 2 });
+  const cocoa = await hub.put({ area: "all", price: 3 });
+  await eventually(() => shop.has(cocoa), Boolean);
+  await rollBack();
+  await hub.start();
+  await hub.put({ area: "all", price: 4 });
+
+  const { path } = await shop.daemon.logged("discarded_exported");
+  const { remedies = [] } = (await findingsOf(shop)).find(({ code }) => code === "discarded-entries-kept") ?? {};
+  const command = remedies[1]?.steps.find(({ argv }) => argv?.[1] === "import");
+  expect(command?.on).toBe("that full node");
+  const args = command?.argv?.slice(1).map((word) => (word === "FILE" ? String(path) : word)) ?? [];
+  expect(await hub.run(...args)).toMatchObject({ exitCode: 0 });
+  await eventually(() => shop.has(cocoa), Boolean);
+  expect((await hub.entry(tea)).attributes.price).toBe(2);
+});
+
+it("the remedy on a read-only member lets it write", async () => {
+  const { node: administrator, others } = await joined(undefined, "--read-only");
+  const [reader] = others;
+  const { message, remedies = [] } = (await findingsOf(reader)).find(({ code }) => code === "read-only") ?? {};
+  expect(message).toContain("read-only invitation");
+  await followRemedy(remedies, 0, { node: reader, others: [administrator] });
+  const entry = await reader.put({ title: "afterwards" });
+  await eventually(() => administrator.has(entry), Boolean);
+});
