@@ -153,6 +153,7 @@ const hubWithoutDatabase = async (): Promise<SiteSituation> => {
 const FULL_NODES_ONLY = "Only a full node has it.";
 const OF_TABLES = "It concerns a partner's table in server.toml, and a site replicates only with members.";
 const OF_THE_CLUSTER = "Headquarters has the same condition at the same time.";
+const CANNOT_CONNECT = "The site cannot complete a TLS handshake, so headquarters sees only that it is silent.";
 const TAKES_A_COPY = "A site takes a new copy instead.";
 
 /**
@@ -250,28 +251,23 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
     await chain.shop.stop();
     await chain.shop.loseDatabase();
     await chain.shop.start();
+    await chain.shop.linkIs(chain.hub, "unwilling");
     return chain;
   },
   "version-differs": atShop(async (shop) => {
     await shop.start(ofOtherVersion());
     return { node: shop, acts: { "replace-program": () => shop.restart() } };
   }),
-  "own-certificate-expired": async () => withClock(await startChain(), (5 * YEAR_MS) / 1_000),
-  "own-certificate-not-yet-valid": async () => withClock(await startChain(), -HOURS_SECONDS),
+  "own-certificate-expired": CANNOT_CONNECT,
+  "own-certificate-not-yet-valid": async () =>
+    withClock(await startChain({ beforeHub: agedCertificate(DAY_MS) }), -HOURS_SECONDS),
   "own-certificate-expiring": async () => {
     const chain = await startChain();
     advanceChainClock(EXPIRING_AGE_MS);
     return chain;
   },
   "pin-expiring": () => startChain({ beforeHub: agedCertificate(EXPIRING_AGE_MS) }),
-  "pin-not-yet-valid": async () => {
-    const chain = await startChain();
-    // Only the hub's certificate is new, so the shop cannot tell that its own clock is behind.
-    advanceChainClock(DAY_MS);
-    await chain.hub.json("renew-replication-certificate");
-    await chain.hub.daemon.logged("certificate_renewed");
-    return withClock(chain, -HOURS_SECONDS);
-  },
+  "pin-not-yet-valid": CANNOT_CONNECT,
   "pin-expired": "A site always pulls from its hub, so it reports this as certificate-expired.",
   "own-certificate-pinned": OF_TABLES,
   "pin-outdated": OF_TABLES,
