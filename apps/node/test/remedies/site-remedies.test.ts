@@ -95,6 +95,10 @@ it.for(cases)("headquarters shows a site's condition, and its remedy works: %s",
     (shown) => shown === undefined,
   );
   if (!isFoundAtHeadquarters) {
+    await eventually(
+      () => shop.status(),
+      ({ partners }) => partners.some(({ state }) => state === "in-sync"),
+    );
     const sale = await shop.put({ title: "afterwards" });
     await eventually(() => hub.has(sale), Boolean);
     await holdsItsPart(shop, hub);

@@ -73,9 +73,9 @@ const hubImpersonated = async (kind: "tls" | "plain"): Promise<SiteSituation> =>
   return { ...chain, acts: { "replace-program": await impersonate(chain.hub, kind) } };
 };
 
-/** Puts a relay in front of the hub, which can hold back the data that the hub sends, or the shop's supply. */
+/** Puts a relay in front of the hub, which can hold back the data that the hub sends, or block one protocol. */
 const behindRelay = async () => {
-  const relay = { isSupplyBlocked: false, bytesLeft: Number.POSITIVE_INFINITY };
+  const relay = { blockedProtocol: "", bytesLeft: Number.POSITIVE_INFINITY };
   const sockets = new Set<Socket>();
   const beforeHub = async (hub: TestNode): Promise<void> => {
     const port = await freePort();
@@ -83,7 +83,7 @@ const behindRelay = async () => {
     const server = createServer((near) => {
       sockets.add(near.on("error", () => undefined));
       near.once("data", (hello) => {
-        if (relay.isSupplyBlocked && hello.includes("concordat-supply")) return void near.destroy();
+        if (relay.blockedProtocol !== "" && hello.includes(relay.blockedProtocol)) return void near.destroy();
         const far = connect(port, "127.0.0.1").on("error", () => undefined);
         let bytes = 0;
         far.on("close", () => near.destroy()).write(hello);
@@ -103,7 +103,7 @@ const behindRelay = async () => {
     for (const socket of sockets) socket.destroy();
   };
   const repair = async (): Promise<void> => {
-    Object.assign(relay, { isSupplyBlocked: false, bytesLeft: Number.POSITIVE_INFINITY });
+    Object.assign(relay, { blockedProtocol: "", bytesLeft: Number.POSITIVE_INFINITY });
     cut();
   };
   return { chain: await startChain({ beforeHub }), relay, repair };
@@ -234,7 +234,7 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
   "partner-behind": () => withoutHub(),
   "partner-does-not-pull": async () => {
     const { chain, relay, repair } = await behindRelay();
-    relay.isSupplyBlocked = true;
+    relay.blockedProtocol = "concordat-supply";
     await chain.shop.restart();
     await chain.shop.put({ title: "that nobody fetches" });
     advanceChainClock(LATE_MS);
@@ -246,13 +246,13 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
     return situation;
   },
   "nothing-pulled": async () => {
-    const chain = await startChain();
-    await chain.hub.pause(chain.shop);
+    const { chain, relay, repair } = await behindRelay();
     await chain.shop.stop();
     await chain.shop.loseDatabase();
+    relay.blockedProtocol = "concordat/1";
     await chain.shop.start();
-    await chain.shop.linkIs(chain.hub, "unwilling");
-    return chain;
+    await chain.shop.linkIs(chain.hub, "unreachable");
+    return { ...chain, acts: { "make-reachable": repair } };
   },
   "version-differs": atShop(async (shop) => {
     await shop.start(ofOtherVersion());
@@ -296,6 +296,12 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
     await shop.editConfig((text) => `${text}\nno_such_key = 1\n`);
     return { node: shop, acts: { "edit-configuration": () => shop.writeConfig(before) } };
   }),
+  "site-schema-differs": atShop(async (shop) => {
+    const before = await shop.config();
+    await shop.writeConfig(`${before}\n[attributes.receipt]\nunique = true\n`);
+    await shop.start();
+    return { node: shop, acts: { "edit-configuration": () => shop.writeConfig(before) } };
+  }, 1),
   "read-only": atShop(async (shop) => {
     const before = await shop.config();
     await shop.writeConfig(`read_only = true\n${before}`);
