@@ -512,7 +512,7 @@ const DATABASE = {
     cause: "The file of discarded entries has not been imported or renamed yet.",
     remedy:
       "Run `concordat import FILE`, with `--uuid` if you want only some of the entries. If you want none, rename " +
-      "the file as `doctor` suggests. Import the file of a site on a full node, with `--replace`.",
+      "the file as `doctor` suggests. On a site, follow the steps that `doctor` prints.",
   },
 };
 

@@ -26,6 +26,8 @@ export interface ChainOptions {
   readonly hasTwoHubs?: true;
   /** Prepares the hub before its first start. */
   readonly beforeHub?: (hub: TestNode) => Promise<unknown>;
+  /** Prepares the empty directory of the shop. */
+  readonly beforeJoin?: (shop: TestNode) => Promise<unknown>;
   /** Prepares the shop after it has joined, and before its first start. */
   readonly beforeShop?: (shop: TestNode) => Promise<unknown>;
 }
@@ -33,15 +35,21 @@ export interface ChainOptions {
 const REPLICATION = `${QUICK}certificate_renew_before = "never"\n`;
 
 /** Joins a shop to a running hub, without starting it. The shop never switches to another hub. */
-export const joinedShop = async (hub: TestNode): Promise<TestNode> => {
+export const joinedShop = async (hub: TestNode, beforeJoin?: ChainOptions["beforeJoin"]): Promise<TestNode> => {
   const shop = await createCaller("shop-1");
+  await beforeJoin?.(shop);
   expect(await shop.run("join", await shopToken(hub, shop.origin))).toMatchObject({ exitCode: 0 });
   await shop.addReplicationLines(`${REPLICATION}switch_after = "30d"\n`);
   return shop;
 };
 
 /** Starts a hub and a shop that has sent its first sale. */
-export const startChain = async ({ hasTwoHubs, beforeHub, beforeShop }: ChainOptions = {}): Promise<Chain> => {
+export const startChain = async ({
+  hasTwoHubs,
+  beforeHub,
+  beforeJoin,
+  beforeShop,
+}: ChainOptions = {}): Promise<Chain> => {
   const hub = await createNode();
   await hub.addReplicationLines(REPLICATION);
   await beforeHub?.(hub);
@@ -52,7 +60,7 @@ export const startChain = async ({ hasTwoHubs, beforeHub, beforeShop }: ChainOpt
     await headquarters.start();
     await headquarters.json("join", (await hub.json<{ token: string }>("invite")).token);
   }
-  const shop = await joinedShop(hub);
+  const shop = await joinedShop(hub, beforeJoin);
   await beforeShop?.(shop);
   await shop.start();
   const sale = await shop.put({ title: "precious" });

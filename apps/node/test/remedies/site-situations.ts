@@ -1,5 +1,5 @@
 import dns from "node:dns";
-import { cp, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, rm, writeFile } from "node:fs/promises";
 import { connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import type { REPORTED_KINDS } from "@concordat/http-api/json";
@@ -12,7 +12,7 @@ import type { TestNode } from "../testing/node.js";
 import { createCaller, createNode } from "../testing/nodes.js";
 import { servingWithCertificate } from "./certificate-situations.js";
 import type { Situation } from "./follow-remedy.js";
-import { identityOf, impersonate, LATE_MS, QUICK, YEAR_MS } from "./link-situations.js";
+import { identityOf, impersonate, LATE_MS, QUICK } from "./link-situations.js";
 import { ofOtherVersion, onFullDisk, usedToken, withoutSpaceForIndexes } from "./node-situations.js";
 import { advanceChainClock, type Chain, joinedShop, type SiteSituation, startChain } from "./site-situation.js";
 
@@ -34,10 +34,13 @@ const atShop =
   };
 
 /** Gives a node a certificate that was created `ageMs` ago. */
-const agedCertificate = (ageMs: number) => (node: TestNode) =>
-  saveIdentity(join(node.directory, "data"), identityOf(node.origin, Date.now() - ageMs));
+const agedCertificate = (ageMs: number) => async (node: TestNode) => {
+  const directory = join(node.directory, "data");
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  await saveIdentity(directory, identityOf(node.origin, Date.now() - ageMs));
+};
 
-const EXPIRING_AGE_MS = 4 * YEAR_MS - 10 * DAY_MS;
+const LIFETIME_MS = identityOf("repl://localhost:1").certificate.notAfterMs - Date.now();
 
 /** Restarts a shop with a wrong clock. */
 const withClock = async (chain: Chain, secondsAhead: number): Promise<SiteSituation> => {
@@ -136,7 +139,10 @@ const restartLoop = async (writers: number): Promise<SiteSituation> => {
     await shop.start();
     await shop.put({ title: "after a restart" });
   }
-  return { ...chain, acts: { "replace-program": () => shop.restart(), wait: async () => advanceChainClock(8 * DAY_MS) } };
+  return {
+    ...chain,
+    acts: { "replace-program": () => shop.restart(), wait: async () => advanceChainClock(8 * DAY_MS) },
+  };
 };
 
 /** Sets up a shop whose only hub has started again without its database. */
@@ -179,7 +185,10 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
     const mock = vi.spyOn(dns, "lookup").mockImplementation((name: string, ...rest: readonly unknown[]) => {
       if (name !== "hub.test" || isKnown)
         return Reflect.apply(lookup, dns, [name === "hub.test" ? "127.0.0.1" : name, ...rest]);
-      const error = Object.assign(new Error("getaddrinfo ENOTFOUND hub.test"), { code: "ENOTFOUND", syscall: "getaddrinfo" });
+      const error = Object.assign(new Error("getaddrinfo ENOTFOUND hub.test"), {
+        code: "ENOTFOUND",
+        syscall: "getaddrinfo",
+      });
       process.nextTick(rest.at(-1) as () => void, error);
     });
     onTestFinished(() => mock.mockRestore());
@@ -196,8 +205,7 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
   "certificate-not-pinned": () => hubLoses("identity.pem", "membership.json", "sites.json"),
   "certificate-expired": async () => {
     const leftMs = 120_000;
-    const lifetimeMs = identityOf("repl://localhost:1").certificate.notAfterMs - Date.now();
-    const chain = await startChain({ hasTwoHubs: true, beforeHub: agedCertificate(lifetimeMs - leftMs) });
+    const chain = await startChain({ hasTwoHubs: true, beforeHub: agedCertificate(LIFETIME_MS - leftMs) });
     advanceChainClock(leftMs);
     await chain.hub.restart();
     return chain;
@@ -262,11 +270,13 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
   "own-certificate-not-yet-valid": async () =>
     withClock(await startChain({ beforeHub: agedCertificate(DAY_MS) }), -HOURS_SECONDS),
   "own-certificate-expiring": async () => {
-    const chain = await startChain();
-    advanceChainClock(EXPIRING_AGE_MS);
+    // The join would renew a certificate that is already in its last 30 days.
+    const marginMs = 100_000;
+    const chain = await startChain({ beforeJoin: agedCertificate(LIFETIME_MS - 30 * DAY_MS - marginMs) });
+    advanceChainClock(marginMs);
     return chain;
   },
-  "pin-expiring": () => startChain({ beforeHub: agedCertificate(EXPIRING_AGE_MS) }),
+  "pin-expiring": () => startChain({ beforeHub: agedCertificate(LIFETIME_MS - 10 * DAY_MS) }),
   "pin-not-yet-valid": CANNOT_CONNECT,
   "pin-expired": "A site always pulls from its hub, so it reports this as certificate-expired.",
   "own-certificate-pinned": OF_TABLES,

@@ -1,5 +1,6 @@
 // Follows or checks the messages about sites and read-only members that depend on what has really happened.
-import { cp, rm } from "node:fs/promises";
+import { execFileSync } from "node:child_process";
+import { cp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { findingsOf, followRemedy } from "../remedies/follow-remedy.js";
@@ -63,10 +64,12 @@ it("the remedy on a site recovers the changes that a rolled-back hub of version 
   const { remedies = [] } = (await findingsOf(shop)).find(({ code }) => code === "discarded-entries-kept") ?? {};
   const command = remedies[1]?.steps.find(({ argv }) => argv?.[1] === "import");
   expect(command?.on).toBe("that full node");
-  const args = command?.argv?.slice(1).map((word) => (word === "FILE" ? String(path) : word)) ?? [];
+  const [, filter = ""] = /jq -c '(.*?)'/.exec(remedies[1]?.steps[0]?.words ?? "") ?? [];
+  await writeFile(join(hub.directory, "FILE"), execFileSync("jq", ["-c", filter, String(path)]));
+  const args = command?.argv?.slice(1) ?? [];
   expect(await hub.run(...args)).toMatchObject({ exitCode: 0 });
-  await eventually(() => shop.has(cocoa), Boolean);
   expect((await hub.entry(tea)).attributes.price).toBe(2);
+  expect(await hub.has(cocoa)).toBe(true);
 });
 
 it("the remedy on a read-only member lets it write", async () => {

@@ -20,6 +20,6 @@ export const copyReason = (
   if (site.follows !== origin) return `this site is switching over from ${site.follows}`;
   if (!isSameRights(site.rights, hello.site)) return "the areas of this site have changed";
   if (outcome.lags.length > 0)
-    return `this site has missed deletions that ${origin} has purged, or has withdrawn changes`;
+    return `${origin} has purged deletions that this site has missed, or has withdrawn changes after a rollback`;
   return `the database of ${origin} or of this site was restored, replaced or rolled back`;
 };
