@@ -13,7 +13,7 @@ export const load = (app) => {
   app.files = new ReadmeFileRegistry();
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
     for (const module of project.getChildrenByKind(ReflectionKind.Module)) {
-      module.name = module.name === "index" ? "concordat" : `concordat/${module.name}`;
+      module.name = module.name === "index" ? "concordat" : `concordat/${module.name.replace(/\/index$/, "")}`;
       module.comment = new Comment([], [new CommentTag("@group", [{ kind: "text", text: "API reference" }])]);
     }
     for (const document of project.documents ?? []) {
