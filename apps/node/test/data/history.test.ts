@@ -225,3 +225,16 @@ it("revert rejects a selection that is empty or matches nothing, and its own ID 
   await node.json("revert", revert?.shortId ?? "", "--yes");
   expect((await node.entry(uuid)).attributes).toEqual({ price: 0 });
 });
+
+it("history shows all entries of a transaction that needs several pages, and suggests similar actors", async () => {
+  const node = await startWithHistory();
+  const operations = Array.from({ length: 4 }, () => ({ op: "create", attributes: { data: "x".repeat(1_500_000) } }));
+  const { transactionId } = await node.ask<{ transactionId: string }>("POST", "/v1/transactions", { operations });
+  const { transactions } = await node.ask<HistoryPageJson>("GET", "/v1/history");
+  expect(transactions).toMatchObject([{ entriesNext: 3 }]);
+  const shown = await node.json<HistoryPageJson["transactions"][number]>("history", transactionId);
+  expect([shown.entries.length, shown.entriesNext]).toEqual([4, undefined]);
+
+  await node.json("entry", "put", "{}");
+  expect((await node.run("history", "--by", "CLI")).stderr).toContain('"cli"');
+});

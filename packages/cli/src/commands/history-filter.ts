@@ -1,6 +1,7 @@
 import type { NodeStatus } from "@concordat/daemon";
 import { CommandError } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
+import { printable } from "../terminal/printable.js";
 import { typedEndTime, typedTime } from "../terminal/typed-time.js";
 import { usageError } from "../terminal/usage-error.js";
 
@@ -31,3 +32,7 @@ export const statusWithHistory = async (daemon: DaemonClient): Promise<NodeStatu
     remedy: "To record future transactions, run: concordat history on",
   });
 };
+
+/** Returns the line that suggests other values for `--by`, if the node has found any. */
+export const similarActorLines = (actors: readonly string[] = []): string[] =>
+  actors.length === 0 ? [] : [`Similar actors: ${actors.map((actor) => printable(JSON.stringify(actor))).join(", ")}`];

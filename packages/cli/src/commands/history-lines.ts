@@ -102,10 +102,14 @@ const authorCells = (
 
 const purposeOf = ({ revert, resolvesConflict }: RecordedTransactionJson): string => {
   if (revert === undefined) return resolvesConflict ? "resolved a conflict: " : "";
-  const ids = (names: readonly TransactionNameJson[]): string => firstFew(names.map(({ shortId }) => shortId));
+  const ids = (names: readonly TransactionNameJson[], count = names.length): string =>
+    firstFew(
+      names.map(({ shortId }) => shortId),
+      count,
+    );
   const parts = [
-    ...(revert.undone.length > 0 ? [`reverted ${ids(revert.undone)}`] : []),
-    ...(revert.redone.length > 0 ? [`reapplied ${ids(revert.redone)}`] : []),
+    ...(revert.undone.length > 0 ? [`reverted ${ids(revert.undone, revert.undoneCount)}`] : []),
+    ...(revert.redone.length > 0 ? [`reapplied ${ids(revert.redone, revert.redoneCount)}`] : []),
   ];
   return `${parts.join(" and ") || `continued the revert ${revert.shortId}`}: `;
 };
@@ -168,8 +172,8 @@ const valueText = (value: Json | undefined): string =>
 
 const NAMES_MAX = 3;
 
-const firstFew = (names: readonly string[]): string => {
-  const more = names.length - NAMES_MAX;
+const firstFew = (names: readonly string[], count = names.length): string => {
+  const more = count - Math.min(names.length, NAMES_MAX);
   return `${names.slice(0, NAMES_MAX).join(", ")}${more > 0 ? ` and ${formatCount(more)} more` : ""}`;
 };
 

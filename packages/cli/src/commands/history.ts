@@ -11,7 +11,7 @@ import type { Terminal } from "../terminal/terminal.js";
 import { TIME_HELP } from "../terminal/typed-time.js";
 import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
-import { historyFilterOf, statusWithHistory } from "./history-filter.js";
+import { historyFilterOf, similarActorLines, statusWithHistory } from "./history-filter.js";
 import {
   cellsOf,
   changeText,
@@ -117,17 +117,37 @@ const listTransactions = async (listing: Listing): Promise<Answer> => {
   const { daemon, terminal, query } = listing;
   // The table names an entry only if the transaction wrote no other.
   const path = pathOf("", terminal.json ? query : { ...query, entries: "1" });
-  const { transactions, next } = await daemon.json<HistoryPageJson>({ method: "GET", path });
-  if (transactions.length === 0) return { json: [], says: ["No transactions found."], notes: nextPageNotes(next) };
+  const { transactions, next, similarActors } = await daemon.json<HistoryPageJson>({ method: "GET", path });
+  if (transactions.length === 0)
+    return {
+      json: [],
+      says: ["No transactions found.", ...similarActorLines(similarActors)],
+      notes: nextPageNotes(next),
+    };
   const names = await namesIn(transactions, listing);
   const rows = transactions.map((transaction) => rowOf(transaction, listing, names));
   return { json: transactions, ...listOf(rows, terminal), notes: nextPageNotes(next) };
 };
 
+/** Reads the selected transaction with up to `limit` of its entries, which take several pages if they are large. */
+const readTransaction = async (
+  daemon: DaemonClient,
+  query: Listing["query"],
+  limit: string,
+  from = 0,
+): Promise<readonly RecordedTransactionJson[]> => {
+  const paging = from === 0 ? { entries: limit } : { entries: String(Number(limit) - from), entriesFrom: String(from) };
+  const path = pathOf("", { ...query, ...paging });
+  const { transactions } = await daemon.json<HistoryPageJson>({ method: "GET", path });
+  const [first] = transactions;
+  if (first?.entriesNext === undefined) return transactions;
+  const [rest] = await readTransaction(daemon, query, limit, first.entriesNext);
+  return [{ ...(rest ?? first), entries: [...first.entries, ...(rest?.entries ?? [])] }];
+};
+
 const showTransaction = async (listing: Listing): Promise<Answer> => {
   const { limit = "100", ...query } = listing.query;
-  const path = pathOf("", { ...query, entries: limit });
-  const { transactions } = await listing.daemon.json<HistoryPageJson>({ method: "GET", path });
+  const transactions = await readTransaction(listing.daemon, query, limit);
   if (transactions.length === 0) return { json: [], says: ["No transactions found."] };
   const changes = transactions.flatMap(({ entries }) => entries);
   const total = transactions.reduce((sum, { summary }) => sum + summary.created + summary.changed + summary.deleted, 0);
