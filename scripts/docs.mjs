@@ -1,7 +1,12 @@
+// Builds the documentation site, and serves it for a browser.
+//
+//     npm run docs                                  builds the site and serves it
+//     npm run docs -- [--base PATH] [--source URL]  only builds the site, to be deployed
 import { pnpm } from "./lib/pnpm.mjs";
+
+const options = process.argv.slice(2);
 
 pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
 pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only");
-pnpm("--filter", "@concordat/docs", "run", "site");
-
-process.stdout.write(`\nOpen ${new URL("../apps/docs/dist/site/index.html", import.meta.url)} in your browser.\n`);
+pnpm("--filter", "@concordat/docs", "run", "site", ...options);
+if (options.length === 0) pnpm("--filter", "@concordat/docs", "run", "preview");

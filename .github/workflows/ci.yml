@@ -11,6 +11,10 @@ on:
         description: Publish the changed packages to npm after the tests pass
         type: boolean
         default: false
+      docs:
+        description: Deploy the documentation site to GitHub Pages
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -70,3 +74,31 @@ jobs:
       # Push after a partial failure too, so that the repository records the versions that were published.
       - if: ${{ !cancelled() }}
         run: git push --follow-tags
+
+  docs:
+    if: inputs.docs && github.ref == 'refs/heads/main'
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    concurrency: pages
+    permissions:
+      contents: read
+      pages: write
+      id-token: write # Proves to GitHub Pages that this workflow made the deployment.
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - id: pages
+        uses: actions/configure-pages@v5
+      - run: npm run docs -- --base "$BASE_PATH/" --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_SHA"
+        env:
+          BASE_PATH: ${{ steps.pages.outputs.base_path }}
+      - uses: actions/upload-pages-artifact@v3
+        with:
+          path: apps/docs/dist/site
+      - id: deployment
+        uses: actions/deploy-pages@v4

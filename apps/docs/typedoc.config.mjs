@@ -1,48 +1,41 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT, SITE_PAGES } from "./src/site-pages.mjs";
+import { GROUP_ORDER } from "./src/reference-groups.mjs";
+import { ROOT } from "./src/site-pages.mjs";
 
 /** The reference is generated from the declarations that users install, so the packages must be built first. */
-const DECLARATIONS = join(ROOT, "packages/concordat/dist/types/concordat/src");
+const { exports } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
-const GROUPS = [...new Set(SITE_PAGES.map(({ group }) => group))];
-
-/** @type {import("typedoc").TypeDocOptions} */
+/** @type {import("typedoc").TypeDocOptions & import("typedoc-plugin-markdown").PluginOptions} */
 export default {
-  name: "Concordat",
-  entryPoints: ["index", "http", "postgres", "parts", "client/index", "client/react", "client/conformance"].map(
-    (name) => join(DECLARATIONS, `${name}.d.ts`),
-  ),
+  name: "API reference",
+  entryPoints: Object.values(exports).map(({ types }) => join(ROOT, types)),
   tsconfig: "tsconfig.site.json",
-  readme: join(ROOT, "README.md"),
-  projectDocuments: SITE_PAGES.map(({ path }) => path),
-  plugin: ["./src/site-plugin.mjs"],
-  out: "dist/site",
+  readme: "none",
+  plugin: ["typedoc-plugin-markdown", "./src/reference-plugin.mjs"],
   treatWarningsAsErrors: true,
-  groupOrder: [...GROUPS.flatMap((group) => (group === "Reference" ? [group, "API reference"] : group)), "*"],
-  navigation: { includeGroups: true, includeFolders: false },
-  headings: { readme: false, document: false },
-  sort: ["kind", "alphabetical-ignoring-documents"],
+  groupOrder: GROUP_ORDER,
+  sort: ["source-order"],
   sortEntryPoints: false,
-  searchInComments: true,
-  searchInDocuments: true,
   excludeInternal: true,
+  excludeExternals: true,
   disableSources: true,
-  includeHierarchySummary: false,
-  highlightLanguages: [
-    "powershell",
-    "bash",
-    "http",
-    "javascript",
-    "json",
-    "jsx",
-    "nginx",
-    "python",
-    "sql",
-    "toml",
-    "typescript",
-    "yaml",
-  ],
-  ignoredHighlightLanguages: ["caddyfile", "exchange", "mermaid"],
   // Public types refer to helper types that are deliberately not exported.
   validation: { notExported: false },
+
+  entryFileName: "index",
+  // Each class and interface has a page. Functions and type aliases stay on the page of their entry point.
+  router: "member",
+  membersWithOwnFile: ["Class", "Interface"],
+  hidePageHeader: true,
+  hideBreadcrumbs: true,
+  useCodeBlocks: true,
+  useHTMLEncodedBrackets: true,
+  sanitizeComments: true,
+  indexFormat: "table",
+  parametersFormat: "table",
+  interfacePropertiesFormat: "table",
+  classPropertiesFormat: "table",
+  typeDeclarationFormat: "table",
+  tableColumnSettings: { hideModifiers: true, hideInherited: true, hideOverrides: true, hideSources: true },
 };

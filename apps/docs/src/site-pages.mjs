@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
@@ -7,14 +7,20 @@ export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 /**
  * @typedef {object} SitePage
  * @property {string} path The absolute path of the Markdown file.
+ * @property {string} route The path of the page in the site, such as `guides/schema.md`.
  * @property {string} title
  * @property {string} group The heading under which the navigation lists the page.
  */
 
+/** The two READMEs that would otherwise take the place of the front page. */
+const ROUTES = { "README.md": "overview.md", "docs/README.md": "contents.md" };
+
 /** @type {(path: string, group: string) => SitePage} */
 const pageAt = (path, group) => {
   const [, heading = path] = /^# (.*)/.exec(readFileSync(path, "utf8")) ?? [];
-  return { path, group, title: heading.replaceAll("`", "") };
+  const inRepository = relative(ROOT, path).replaceAll(sep, "/");
+  const route = (ROUTES[inRepository] ?? inRepository.replace(/^docs\//, "")).replace(/README\.md$/, "index.md");
+  return { path, route, group, title: heading.replaceAll("`", "") };
 };
 
 /** The pages of the manual, in the order and under the headings of its table of contents. */
@@ -36,11 +42,12 @@ const readmesIn = (parent, group) =>
     .map((path) => pageAt(path, group));
 
 /**
- * All pages of the site except its home page, in the order of the navigation.
+ * All pages of the site except its front page and the API reference, in the order of the navigation.
  *
  * @type {readonly SitePage[]}
  */
 export const SITE_PAGES = [
+  { ...pageAt(join(ROOT, "README.md"), "Getting started"), title: "What is Concordat?" },
   ...manual(),
   ...readmesIn("examples", "Examples"),
   ...readmesIn("packages", "Packages"),

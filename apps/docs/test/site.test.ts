@@ -1,45 +1,100 @@
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import { inflateSync } from "node:zlib";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import MiniSearch from "minisearch";
+import { beforeAll, describe, expect, it } from "vitest";
 
 const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
+const SITE = join(PACKAGE, "dist/site");
 
-let site = "";
+let files: string[] = [];
+const read = (file: string): string => readFileSync(join(SITE, file), "utf8");
 
 beforeAll(async () => {
-  site = await mkdtemp(join(tmpdir(), "concordat-site-"));
-  const args = ["node_modules/typedoc/bin/typedoc", "--out", site];
-  await promisify(execFile)(process.execPath, args, { cwd: PACKAGE });
+  // Vitest sets NODE_ENV, which would make this a development build.
+  const env = { ...process.env, NODE_ENV: "production" };
+  await promisify(execFile)(process.execPath, ["src/build-site.mjs"], { cwd: PACKAGE, env });
+  files = readdirSync(SITE, { recursive: true, encoding: "utf8" }).map((file) => file.replaceAll("\\", "/"));
 });
 
-afterAll(() => rm(site, { recursive: true, force: true }));
-
 it("every link and image in the site leads to an existing file and anchor", () => {
-  const names = readdirSync(site, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".html"));
-  const pages = new Map(names.map((name) => [join(site, name), readFileSync(join(site, name), "utf8")]));
-  const broken = [...pages].flatMap(([path, html]) =>
+  const pages = new Map(files.filter((file) => file.endsWith(".html")).map((file) => [`/${file}`, read(file)]));
+  const broken = [...pages].flatMap(([page, html]) =>
     [...html.matchAll(/<(?:a|img)\b[^>]*? (?:href|src)="(?!https?:)([^"]+)"/g)]
-      .map(([, link = ""]) => new URL(link, pathToFileURL(path)))
-      .filter((url) => {
-        const target = fileURLToPath(url);
-        const anchor = decodeURIComponent(url.hash.slice(1));
-        return !existsSync(target) || (anchor !== "" && pages.get(target)?.includes(` id="${anchor}"`) === false);
+      .map(([, link = ""]) => new URL(link, `http://localhost${page}`))
+      .filter(({ pathname, hash }) => {
+        const target = pathname.replace(/\/$/, "/index.html");
+        const anchor = decodeURIComponent(hash.slice(1));
+        const lacksAnchor = anchor !== "" && pages.get(target)?.includes(` id="${anchor}"`) === false;
+        return !existsSync(join(SITE, target)) || lacksAnchor;
       })
-      .map((url) => `${path} -> ${url.pathname}${url.hash}`.replaceAll(site, "")),
+      .map(({ pathname, hash }) => `${page} -> ${pathname}${hash}`),
   );
-  expect(pages.size).toBeGreaterThan(200);
+  expect(pages.size).toBeGreaterThan(100);
   expect([...new Set(broken)]).toEqual([]);
 });
 
-it("the search index covers the API and the text of the manual", () => {
-  const [, data = ""] = /"(.*)"/.exec(readFileSync(join(site, "assets/search.js"), "utf8")) ?? [];
-  const { rows, index } = JSON.parse(inflateSync(Buffer.from(data, "base64")).toString());
-  expect(rows.map(({ name }: { name: string }) => name)).toEqual(expect.arrayContaining(["openReplica", "Conflicts"]));
-  expect(index.invertedIndex.map(([term]: [string]) => term)).toContain("kubernetes");
+it("the site loads nothing from elsewhere", () => {
+  const external =
+    /<(?:script|link|img|iframe)\b[^>]*? (?:href|src)="(?:https?:)?\/\/|(?:@import|url\()\s*["']?https?:/;
+  expect(files.filter((file) => /\.(html|css)$/.test(file) && external.test(read(file)))).toEqual([]);
+});
+
+it("diagrams are rendered", () => {
+  for (const page of ["ARCHITECTURE.html", "getting-started/concepts.html"])
+    expect(read(page)).toMatch(/<div class="diagram"><svg/);
+});
+
+describe("the API reference", () => {
+  const pageAt = (route: string): string => readFileSync(join(PACKAGE, "dist/pages/api/concordat", route), "utf8");
+  const groupsIn = (page: string): string[] => page.match(/(?<=^## ).*/gm) ?? [];
+
+  it("starts with the functions that applications use, and leaves out internal exports", () => {
+    const page = pageAt("index.md");
+    expect(groupsIn(page)[0]).toBe("Start here");
+    expect(/^function .*/m.exec(page)?.[0]).toMatch(/^function openReplica</);
+    expect(page).not.toMatch(/notesIn|storedChange/);
+  });
+
+  it("puts every member of Replica into a group of reference-groups.mjs", () => {
+    const groups = groupsIn(pageAt("interfaces/Replica.md"));
+    expect(groups).toContain("Writing");
+    expect(groups.filter((group) => /^(Methods|Properties)$/.test(group))).toEqual([]);
+  });
+});
+
+describe("the search", () => {
+  let search: (phrase: string) => string[];
+
+  beforeAll(async () => {
+    const options = await import(pathToFileURL(join(PACKAGE, "src/search-options.mjs")).href);
+    const chunk = files.find((file) => /@localSearchIndexroot.*\.js$/.test(file)) ?? "";
+    const { default: json } = await import(`data:text/javascript,${encodeURIComponent(read(chunk))}`);
+    const index = MiniSearch.loadJSON(json, { fields: ["title", "titles", "text"], ...options.INDEX_OPTIONS });
+    search = (phrase) => index.search(phrase, options.SEARCH_OPTIONS).map(({ id }) => id.replace(/\.html.*/, ""));
+  });
+
+  const TASKS = [
+    ["undo an import", "import-and-export"],
+    ["restore a backup", "backup-and-recovery"],
+    ["renew a certificate", "administration"],
+    ["add a node behind NAT", "deployment"],
+    ["sum by month", "queries"],
+    ["resolve a conflict", "conflicts"],
+    ["rename an attribute", "schema-changes"],
+    ["who deleted an entry", "recover-from-a-mistake"],
+    ["prometheus alerts", "monitoring"],
+    ["give a shop only its own orders", "partial-replication"],
+  ] as const;
+
+  it("has the right guide among the first three hits for at least nine of ten tasks", () => {
+    const missed = TASKS.filter(([phrase, guide]) => !search(phrase).slice(0, 3).includes(`/guides/${guide}`));
+    expect(missed.length, JSON.stringify(missed)).toBeLessThanOrEqual(1);
+  });
+
+  it("covers the API reference", () => {
+    expect(search("waitUntilSent")).toContain("/api/concordat/interfaces/Replica");
+  });
 });

@@ -1,0 +1,23 @@
+// The site serializes these functions and runs them in the browser, so they must not refer to anything else.
+
+/** The options with which MiniSearch builds and loads the index. */
+export const INDEX_OPTIONS = {
+  /** Drops the filler words of a phrase, and reduces the others to a common stem, so that "undoing imports" matches. */
+  processTerm: (term) => {
+    const word = term.toLowerCase();
+    if (/^(?:an?|the|to|of|in|on|for|by|and|or|is|do|i|my|its?|how|with)$/.test(word)) return null;
+    return word.length > 4 ? word.replace(/(?:ing|ed|es|(?<!s)s|e)$/, "") : word;
+  },
+};
+
+/** The options of each search. */
+export const SEARCH_OPTIONS = {
+  fuzzy: 0.15,
+  prefix: true,
+  boost: { title: 4, titles: 2, text: 1 },
+  /** Ranks the guides first, because someone who types a task wants instructions. */
+  boostDocument: (id) => {
+    if (/\/(?:guides|getting-started)\//.test(id)) return 3;
+    return /\/(?:reference|errors)\//.test(id) ? 1 : 0.5;
+  },
+};
