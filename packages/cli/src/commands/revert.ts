@@ -9,7 +9,7 @@ import { interruptible } from "../terminal/interruptible.js";
 import { TIME_HELP } from "../terminal/typed-time.js";
 import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
-import { historyFilterOf, statusWithHistory } from "./history-filter.js";
+import { historyFilterOf, similarActorLines, statusWithHistory } from "./history-filter.js";
 import { gapLines, offlineLines, revertLines } from "./revert-lines.js";
 
 const EXAMPLE = "concordat revert 7c41e0a2\nconcordat revert --by 'token price-job' --since 10:00";
@@ -78,7 +78,10 @@ const revert = (daemon: DaemonClient, body: object): Promise<RevertOutcomeJson> 
 /** A revert that selects nothing fails, because the usual cause is a misspelt actor or a wrong time. */
 const noMatchAnswer = (outcome: RevertOutcomeJson): Answer => ({
   json: [outcome],
-  says: ["No transactions match, so nothing was changed. To list the transactions, run: concordat history"],
+  says: [
+    "No transactions match, so nothing was changed. To list the transactions, run: concordat history",
+    ...similarActorLines(outcome.similarActors),
+  ],
   notes: gapLines(outcome, new Date()),
   exitCode: EXIT_CODE.failed,
 });

@@ -110,6 +110,7 @@ export const revertOutcomeToJson = (outcome: RevertOutcome): RevertOutcomeJson =
     skipped,
     entries: entries.map(changeToJson),
     skippedEntries,
+    ...(outcome.similarActors && { similarActors: outcome.similarActors }),
   };
 };
 

@@ -138,6 +138,7 @@ export const revertOutcomeShape = shape({
   deleted: v.pipe(count, v.description("The number of entries that are deleted.")),
   skipped: v.pipe(count, v.description("The number of entries that are left alone, completely or in part.")),
   entries: v.pipe(listOf(recordedChangeShape), v.description("The changes to the first few entries.")),
+  similarActors,
   skippedEntries: listOf(
     shape({
       uuid: uuidShape,

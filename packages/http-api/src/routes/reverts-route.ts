@@ -61,7 +61,7 @@ export const registerRevertsRoute = (app: Hono, { replica, bodyBytesMax }: ApiCo
       throw new Problem("invalid_body", "The body selects no transactions. Add transactions, by, since or until.");
     const { signal } = context.req.raw;
     const outcome = await writerOf(replica, context.req.raw)
-      .revert(filter, { dryRun, entriesMax: entries, signal })
+      .revert(filter, { dryRun, entriesMax: entries, bytesMax: HTTP_LIMITS.pageValueBytesMax, signal })
       .catch((cause: unknown) => {
         // A client that disconnects is no server error, and must not be logged as one.
         if (signal.aborted) throw new Problem("request_timeout", "The client has cancelled the revert.", { cause });

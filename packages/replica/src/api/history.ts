@@ -216,6 +216,8 @@ export interface RevertOptions {
   readonly by?: string | undefined;
   /** The maximum length of `RevertOutcome.entries` and of `RevertOutcome.skippedEntries`. The default is 100. */
   readonly entriesMax?: number | undefined;
+  /** Ends `RevertOutcome.entries` early once its values have about this size. By default, there is no limit. */
+  readonly bytesMax?: number | undefined;
   /** Is called after each step, with the number of entries that are done and the number of all entries. */
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
   /** Stops the revert after the current step. Run the same revert again to finish it. */
@@ -245,6 +247,8 @@ export interface RevertOutcome<A = Attributes> {
   readonly entries: readonly RecordedChange<A>[];
   /** The first `entriesMax` of the skipped entries. */
   readonly skippedEntries: readonly SkippedEntry[];
+  /** If `by` matches no transaction, up to five similar actors that do. */
+  readonly similarActors?: readonly string[];
 }
 
 /** An entry that a revert left alone, completely or in part. */

@@ -46,6 +46,9 @@ export const combinedRowBytes = ({ later, extraLive }: Omit<CombinedRow, "visibl
     record,
   ]);
 
+/** Returns the length of `CombinedRow.later`, without decoding the row. */
+export const laterCountIn = (bytes: Uint8Array): number => ((bytes[0] as number) << 8) | (bytes[1] as number);
+
 export const combinedRowOf = (bytes: Uint8Array): CombinedRow => {
   const countAt = (at: number): number => ((bytes[at] as number) << 8) | (bytes[at + 1] as number);
   const end = COUNT_BYTES + countAt(0) * UUID_BYTES;

@@ -1,4 +1,5 @@
 // Reading the history is as safe as any other read: pages are bounded, and tombstones stay private without a record.
+import { memoryStorage, type Storage } from "@concordat/storage";
 import { describe, expect, it } from "vitest";
 import type { HistoryPage, RecordedTransaction } from "../index.js";
 import { historyNodes, writeAs } from "../testing/history-nodes.js";
@@ -61,6 +62,15 @@ describe("bytesMax", () => {
     const followed: RecordedTransaction[] = [];
     for await (const transaction of feed) if (followed.push(transaction) === ids.length) break;
     expect(followed.map(({ id, entriesNext }) => [id, entriesNext])).toEqual(ids.map((id) => [id, 2]));
+  });
+
+  it("ends the list of a revert early, which still counts and reverts everything", async () => {
+    const [a] = await historyNodes(1);
+    await writeAs(a, "job", async (tx) => {
+      for (let count = 0; count < 8; count += 1) await tx.create({ photo: PHOTO });
+    });
+    const { entries, deleted } = await a.replica.revert({ by: "app job" }, { bytesMax: BYTES_MAX });
+    expect([entries.length, deleted, await a.replica.count()]).toEqual([3, 8, 0]);
   });
 
   it("ends a page of conflicts early", async () => {
@@ -130,4 +140,62 @@ it.each([
   for (const actor of ["ann", "price-job nightly", "price-job weekly"]) await writeAs(a, actor, (tx) => tx.create({}));
   const { transactions, similarActors } = await a.replica.history({ by });
   expect([transactions, similarActors]).toEqual([[], similar]);
+  expect((await a.replica.revert({ by })).similarActors).toEqual(similar);
+});
+
+describe("an entry that was deleted and created again many times", () => {
+  /** Returns a storage that counts the rows that its snapshots look up. */
+  const countingStorage = (counter: { rows: number }): Storage => {
+    const storage = memoryStorage();
+    const openStore = storage.openStore.bind(storage);
+    storage.openStore = async (name) => {
+      const store = await openStore(name);
+      const snapshotOf = store.snapshot.bind(store);
+      store.snapshot = async () => {
+        const snapshot = await snapshotOf();
+        const getMany = snapshot.getMany.bind(snapshot);
+        snapshot.getMany = (keys) => {
+          counter.rows += keys.length;
+          return getMany(keys);
+        };
+        return snapshot;
+      };
+      return store;
+    };
+    return storage;
+  };
+
+  const afterLives = async (lives: number) => {
+    const counter = { rows: 0 };
+    const [{ replica }] = await historyNodes(1, { storage: countingStorage(counter) });
+    const uuid = await replica.create({});
+    await replica.delete(uuid);
+    for (let day = 0; day < lives; day += 1) {
+      await replica.create({ day, hits: 1, tags: ["new"] }, { uuid, again: true });
+      await replica.modify(uuid, { day: -day - 1, hits: { increment: 2 }, tags: { add: ["used"], remove: ["new"] } });
+      await replica.delete(uuid);
+    }
+    counter.rows = 0;
+    const { transactions } = await replica.history({ limit: 9 });
+    return { replica, uuid, rows: counter.rows, changes: transactions.flatMap(({ entries }) => entries) };
+  };
+
+  it.each([4, 12])("is listed with the values of each of its %i lives", async (lives) => {
+    const { replica, uuid, changes } = await afterLives(lives);
+    const day = lives - 3;
+    expect(changes.slice(-3)).toMatchObject([
+      { action: "deleted", before: { day: -day - 1, hits: 3, tags: ["used"] } },
+      { action: "changed", before: { day } },
+      { action: "created", after: { day, hits: 1, tags: ["new"] } },
+    ]);
+    const { transactions } = await replica.history({ entry: uuid, oldestFirst: true });
+    expect(transactions).toHaveLength(2 + 3 * lives);
+    expect(transactions.flatMap(({ entries }) => entries).slice(-9)).toEqual(changes.toReversed());
+  });
+
+  it("costs a page the same number of reads, however many lives it has had", async () => {
+    const { rows } = await afterLives(12);
+    expect(rows).toBeGreaterThan(0);
+    expect((await afterLives(40)).rows).toBe(rows);
+  });
 });

@@ -9,7 +9,7 @@ import type { EntryDiff } from "../record/entry-diff.js";
 import { everVisible, type HeldContent, heldContentOf } from "../record/fields.js";
 import type { EntryRules } from "../record/record-rules.js";
 import { countedChanges, type LoggedChange } from "./counted-changes.js";
-import type { HistoryLog } from "./history-log.js";
+import type { HistoryLog, TimeSpan } from "./history-log.js";
 
 /** One entry as this node holds it. */
 export interface HeldEntry {
@@ -40,17 +40,39 @@ export const heldEntryOf = (log: HistoryLog, uuid: Uuid, held: readonly EntrySta
   return { uuid, creations, content, rules: log.rules.forEntry(content), lines };
 };
 
+/** The entries with several creations that have been read from each log. One page may list such an entry many times. */
+const HELD_ENTRIES = new WeakMap<HistoryLog, Map<Uuid, HeldEntry>>();
+
+/** The complete logs of those entries. */
+const ENTRY_LOGS = new WeakMap<HeldEntry, EntryLog>();
+
 /** Reads an entry. The derived UUID of a later creation stands for the entry's real UUID. */
 export const readHeldEntry = async (log: HistoryLog, uuid: Uuid): Promise<HeldEntry> => {
+  const known = HELD_ENTRIES.get(log)?.get(uuid);
+  if (known) return known;
   const creations = await creationsOf(log.database, log.snapshot, uuid);
   const name = creations[0]?.conflictOf;
-  return name && name !== uuid ? readHeldEntry(log, name) : heldEntryOf(log, uuid, creations);
+  if (name && name !== uuid) return readHeldEntry(log, name);
+  const entry = heldEntryOf(log, uuid, creations);
+  if (creations.length > 1) HELD_ENTRIES.set(log, (HELD_ENTRIES.get(log) ?? new Map()).set(uuid, entry));
+  return entry;
 };
 
-/** Reads all records of an entry. The cost does not depend on the number of other records. */
-export const readEntryLog = async (log: HistoryLog, entry: HeldEntry): Promise<EntryLog> => {
-  const records = new Map((await creationRecordsOf(log, entry)).map((record) => [record.uuid, record]));
-  for await (const page of log.recordsMentioning(entry.uuid))
+/** Reads the records of an entry, by default all of them. The cost does not depend on the number of other records. */
+export const readEntryLog = async (log: HistoryLog, entry: HeldEntry, span?: TimeSpan): Promise<EntryLog> => {
+  if (span || HELD_ENTRIES.get(log)?.get(entry.uuid) !== entry) return readRecords(log, entry, span);
+  const entryLog = ENTRY_LOGS.get(entry) ?? (await readRecords(log, entry));
+  ENTRY_LOGS.set(entry, entryLog);
+  return entryLog;
+};
+
+const readRecords = async (log: HistoryLog, entry: HeldEntry, span?: TimeSpan): Promise<EntryLog> => {
+  const records = new Map<Uuid, HistoryRecord>();
+  for (const createdAt of originalsOf(entry)) {
+    const record = await log.creationRecord(entry.uuid, createdAt);
+    if (record) records.set(record.uuid, record);
+  }
+  for await (const page of log.recordsMentioning(entry.uuid, span))
     for (const record of page) records.set(record.uuid, record);
   const all: LoggedChange[] = [];
   for (const record of records.values()) {
@@ -82,17 +104,15 @@ export const joinedMicros = ({ lines }: HeldEntry): number => {
   return micros;
 };
 
-export const creationRecordsOf = async (
-  log: HistoryLog,
-  { uuid, creations, lines }: HeldEntry,
-): Promise<HistoryRecord[]> => {
-  const records: HistoryRecord[] = [];
-  for (const createdAt of [...creations.map((one) => one.createdAt), ...membersIn({ lines }, "original")]) {
-    const record = await log.creationRecord(uuid, createdAt);
-    if (record && !records.some((known) => known.uuid === record.uuid)) records.push(record);
-  }
-  return records;
-};
+/** Returns when the creations of an entry were made, other than its restored copies. */
+export const originalsOf = (entry: HeldEntry): ChangeId[] => [
+  ...new Map(
+    [...entry.creations.map(({ createdAt }) => createdAt), ...membersIn(entry, "original")].map((createdAt) => [
+      creationKeyOf(createdAt),
+      createdAt,
+    ]),
+  ).values(),
+];
 
 /** Leaves out the attributes with the rule `history: false`, which the writing node may not have known yet. */
 export const recordedPart = ({ fields, counts, ...others }: EntryDiff, rules: EntryRules): EntryDiff => ({

@@ -3,7 +3,7 @@ import { expectOnlyOptions, pageLimit, uuidArgument } from "../../api/arguments.
 import type { HistoryOptions, HistoryPage, RecordedTransaction } from "../../api/history.js";
 import type { HistoryRecord } from "../../database/history-record.js";
 import { parseBytesMax, ValueBudget } from "../../read/value-budget.js";
-import { creationRecordsOf, type HeldEntry, readEntryLog, readHeldEntry } from "./entry-log.js";
+import { type HeldEntry, originalsOf, readEntryLog, readHeldEntry } from "./entry-log.js";
 import {
   FILTER_OPTIONS,
   filterAfter,
@@ -14,8 +14,9 @@ import {
   type TransactionFilter,
 } from "./history-filter.js";
 import type { HistoryLog, LoggedTransaction } from "./history-log.js";
+import { listedChange } from "./listed-change.js";
 import { similarActorsOf } from "./similar-actors.js";
-import { changesOf, loggedChangeView, transactionView } from "./transaction-view.js";
+import { changesOf, transactionView } from "./transaction-view.js";
 
 export const PAGE_LIMIT = 100;
 const ENTRIES_MAX = 20;
@@ -101,7 +102,7 @@ export async function* matchesOf(log: HistoryLog, query: HistoryQuery): AsyncGen
       view: async (budget) =>
         budget.spend({
           ...(await transactionView(log, transaction, query.namesMax)),
-          entries: isListed ? [await loggedChangeView(log, entry, record, change)] : [],
+          entries: isListed ? [await listedChange(log, entry.uuid, record, change)] : [],
         }),
     };
   }
@@ -117,14 +118,29 @@ async function* candidatesFor(
     for await (const { records } of matchingTransactions(log, filter)) yield* records;
     return;
   }
+  const direction = filter.isNewestFirst ? -1 : 1;
   const isBefore = (left: HistoryRecord, right: HistoryRecord): boolean =>
     left.uuid < right.uuid !== filter.isNewestFirst;
-  const creations = (await creationRecordsOf(log, entry)).sort((left, right) => (isBefore(left, right) ? -1 : 1));
+  const unread = originalsOf(entry)
+    .filter(({ ts }) => ts >= filter.sinceMicros && ts <= filter.untilMicros)
+    .sort((left, right) => (right.ts - left.ts) * direction);
+  const creations: HistoryRecord[] = [];
+  // A creation has no mention row. Its record is looked up only when the page gets that far.
+  const readCreations = async (micros: number): Promise<void> => {
+    for (let next = unread.at(-1); next && (micros - next.ts) * direction >= 0; next = unread.at(-1)) {
+      unread.pop();
+      const record = await log.creationRecord(entry.uuid, next);
+      if (record && !creations.includes(record)) creations.push(record);
+    }
+    creations.sort((left, right) => (isBefore(left, right) ? -1 : 1));
+  };
   for await (const page of log.recordsMentioning(entry.uuid, filter, Math.min(limit, PAGE_LIMIT) + 1))
     for (const record of page) {
+      await readCreations(record.changeId.ts);
       while (creations[0] && isBefore(creations[0], record)) yield creations.shift() as HistoryRecord;
       yield record;
     }
+  await readCreations(direction * Number.POSITIVE_INFINITY);
   yield* creations;
 }
 

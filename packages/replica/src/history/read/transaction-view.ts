@@ -3,11 +3,8 @@ import type { RecordedChange, RecordedTransaction, TransactionSummary } from "..
 import type { HistoryRecord } from "../../database/history-record.js";
 import type { ValueBudget } from "../../read/value-budget.js";
 import { printableActor } from "../record/actor.js";
-import type { EntryDiff } from "../record/entry-diff.js";
-import { changeView } from "./change-view.js";
-import { type HeldEntry, readEntryLog, readHeldEntry, recordedPart } from "./entry-log.js";
 import { type HistoryLog, isUndoneAt, type LoggedTransaction } from "./history-log.js";
-import { valuesAt } from "./past-entry.js";
+import { listedChange } from "./listed-change.js";
 import { revertView } from "./revert-view.js";
 import { nameOf } from "./transaction-name.js";
 
@@ -49,23 +46,10 @@ export const changesOf = async (
       index += 1;
       if (index < entriesFrom) continue;
       if (budget.isSpent && entries.length > 0) return { entries, entriesNext: index };
-      entries.push(budget.spend(await loggedChangeView(log, await readHeldEntry(log, uuid), record, change)));
+      entries.push(budget.spend(await listedChange(log, uuid, record, change)));
       if (entries.length >= entriesMax) return { entries };
     }
   return { entries };
-};
-
-/** Converts what `record` says about an entry. The values of a creation or deletion come from the entry's timeline. */
-export const loggedChangeView = async (
-  log: HistoryLog,
-  entry: HeldEntry,
-  record: HistoryRecord,
-  change: EntryDiff,
-): Promise<RecordedChange> => {
-  const { uuid, content, rules } = entry;
-  const isWhole = change.action !== "changed" && content !== undefined;
-  const whole = isWhole ? valuesAt(await readEntryLog(log, entry), content, record.changeId.ts) : undefined;
-  return changeView(uuid, recordedPart(change, rules), rules, whole);
 };
 
 const isUndone = async (log: HistoryLog, records: readonly HistoryRecord[]): Promise<boolean> => {

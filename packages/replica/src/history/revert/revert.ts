@@ -6,6 +6,7 @@ import { WriteBatch } from "../../batch/write-batch.js";
 import type { Database } from "../../database/database.js";
 import { isHistoryOn } from "../../database/history-settings.js";
 import { transactionIdOf } from "../../database/record-uuid.js";
+import { parseBytesMax, ValueBudget } from "../../read/value-budget.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { EntryTransaction } from "../../transaction/entry-transaction.js";
 import { changesOf, type WrittenChange } from "../../transaction/record-transaction.js";
@@ -14,6 +15,7 @@ import type { Writer, WriterContext } from "../../transaction/writer.js";
 import { changeView, currentValues } from "../read/change-view.js";
 import { FILTER_OPTIONS, parseEntriesMax, parseFilter } from "../read/history-filter.js";
 import { withHistoryLog } from "../read/history-log.js";
+import { similarActorsOf } from "../read/similar-actors.js";
 import { nameOf } from "../read/transaction-name.js";
 import { heldContentOf } from "../record/fields.js";
 import { RecordRules } from "../record/record-rules.js";
@@ -40,9 +42,17 @@ export const revert = async (
 ): Promise<RevertOutcome> => {
   expectMembers(given, "filter");
   expectOnlyOptions(given, FILTER_OPTIONS);
-  expectOnlyOptions(options, { dryRun: true, by: true, entriesMax: true, onProgress: true, signal: true });
+  expectOnlyOptions(options, {
+    dryRun: true,
+    by: true,
+    entriesMax: true,
+    bytesMax: true,
+    onProgress: true,
+    signal: true,
+  });
   const filter = parseFilter(given);
   const entriesMax = parseEntriesMax(options.entriesMax, ENTRIES_MAX);
+  const bytesMax = parseBytesMax(options.bytesMax);
   if (Object.values(given).every((condition) => condition === undefined))
     throw new ReplicaError(
       "invalid_argument",
@@ -52,7 +62,11 @@ export const revert = async (
     expectHistory(database);
     const { clock, live } = context.writing;
     const expiredMicros = clock.wallMicros() - live().changelogMaxAgeMs * 1_000;
-    return new Revert(await withHistoryLog(database, (log) => selectRevert(log, filter, expiredMicros)), entriesMax);
+    return withHistoryLog(database, async (log) => {
+      const selection = await selectRevert(log, filter, expiredMicros);
+      const suggestion = selection.matched.length === 0 ? await similarActorsOf(log, filter) : {};
+      return new Revert({ ...selection, suggestion }, entriesMax, new ValueBudget(bytesMax));
+    });
   };
   if (options.dryRun)
     return context.read(async (database) => (await select(database)).run(rehearsal(context, database), options));
@@ -99,12 +113,13 @@ class Revert {
   readonly #skipped: SkippedEntry[] = [];
 
   constructor(
-    private readonly selection: RevertSelection,
+    private readonly selection: RevertSelection & { readonly suggestion: Pick<RevertOutcome, "similarActors"> },
     private readonly entriesMax: number,
+    private readonly budget: ValueBudget,
   ) {}
 
   async run(runStep: RunStep, { dryRun, onProgress, signal }: RevertOptions): Promise<RevertOutcome> {
-    const { entries, gap, hasNewTurns, matched } = this.selection;
+    const { entries, gap, hasNewTurns, matched, suggestion } = this.selection;
     let stepEntries: number = REPLICA_LIMITS.recordEntriesMax;
     let done = 0;
     for (let pending = entries; pending.length > 0 || (hasNewTurns && this.#id === undefined); ) {
@@ -131,6 +146,7 @@ class Revert {
       revert: this.#id && !dryRun ? nameOf(this.#id) : undefined,
       transactions: matched.map(nameOf),
       ...(floorMicros > 0 && { recordsSince: { ts: floorMicros + 1 } }),
+      ...suggestion,
       ...this.#counts,
       entries: this.#entries,
       skippedEntries: this.#skipped,
@@ -156,11 +172,11 @@ class Revert {
   #observe({ uuid, change, before, after }: WrittenChange, allRules: RecordRules): void {
     const { action } = change;
     this.#counts[action === "created" ? "returned" : action] += 1;
-    if (this.#entries.length >= this.entriesMax) return;
+    if (this.#entries.length >= this.entriesMax || this.budget.isSpent) return;
     const rules = allRules.forEntry(after);
     const whole =
       action === "deleted" ? before : action === "changed" ? undefined : heldContentOf([after], rules.merges);
-    this.#entries.push(changeView(uuid, change, rules, whole && currentValues(whole, rules)));
+    this.#entries.push(this.budget.spend(changeView(uuid, change, rules, whole && currentValues(whole, rules))));
   }
 
   #skip(entry: SkippedEntry): void {
