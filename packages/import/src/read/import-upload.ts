@@ -115,7 +115,7 @@ const USES = { uuid: "entry UUID", mark: "edit tracking", nothing: "ignored" } a
 const outcomeOf = ({
   id,
   decision,
-  sent: { counts, examples, key, replacedHash },
+  sent: { counts, examples, key, replacedHash = 0 },
   missing,
 }: ImportRun): UploadOutcome => ({
   id,

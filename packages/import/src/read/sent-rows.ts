@@ -70,7 +70,7 @@ export class SentRows {
   /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
   missing = 0;
   /** In a dry run, a hash of the values that the file replaces. */
-  replacedHash = 0;
+  replacedHash?: number;
   imported = 0;
   unlike = 0;
   withUnread = 0;
@@ -90,7 +90,7 @@ export class SentRows {
     const inLine = <T extends { operation: number }>(one: T): T => ({ ...one, operation: batch[one.operation]?.line });
     this.imported += batch.length;
     this.unlike += answer.unlike;
-    this.replacedHash += answer.replacedHash ?? 0;
+    this.replacedHash = (this.replacedHash ?? 0) + (answer.replacedHash ?? 0);
     this.rows.keyed += answer.keyed;
     [this.key, this.isKeyRemembered] = [answer.key, answer.isKeyRemembered === true];
     this.isEdited ||= answer.isEdited || answer.contested.length > 0;
