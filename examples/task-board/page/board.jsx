@@ -11,7 +11,11 @@ export const Board = ({ db, account, onLogOut, onLogInAgain }) => {
   const tasks = useLiveQuery(() => db.kinds.task.live({ where: { area: team }, orderBy: "addedAt" }), [db, team]);
 
   // A write fails at once only if it cannot be stored on this device, for example because the disk is full.
-  const report = (writing) => writing.then(() => setError(undefined), (failure) => setError(failure.message));
+  const report = (writing) =>
+    writing.then(
+      () => setError(undefined),
+      (failure) => setError(failure.message),
+    );
   const add = (event) => {
     event.preventDefault();
     const title = new FormData(event.target).get("title");

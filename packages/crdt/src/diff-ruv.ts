@@ -1,8 +1,8 @@
 import { purgedOf, unpackRow } from "./packed-row.js";
 import { differingPackedRows, differingRows, PartedRuv } from "./parted-ruv.js";
-import { ruvSummary } from "./ruv-queries.js";
 import type { Ruv, RuvRow } from "./ruv.js";
 import { isEmptyRuv } from "./ruv.js";
+import { ruvSummary } from "./ruv-queries.js";
 import type { ServerUuid } from "./uuid.js";
 
 /** The result of comparing two version vectors: the ranges to supply, or which replica needs a refresh. */
