@@ -32,7 +32,7 @@ export const useLiveQuery = <T>(follow: () => AsyncIterable<T>, dependencies: re
       }),
     );
     return () => void results.return?.();
-    // biome-ignore lint/correctness/useExhaustiveDependencies: the caller lists what `follow` depends on.
+    // The caller lists what `follow` depends on.
   }, dependencies);
   return latest?.dependencies.every((one, at) => Object.is(one, dependencies[at])) ? latest.result : undefined;
 };
