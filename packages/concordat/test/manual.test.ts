@@ -42,6 +42,11 @@ it("finds the examples", () => {
   expect(sessions.length).toBeGreaterThan(4);
 });
 
+it.each(["shops/shops.mjs", "tills/version-2.mjs", "task-board/server.mjs", "task-board/page/board.jsx"])(
+  "the installed package has the code of examples/%s",
+  (file) => expect(existsSync(join(project, "node_modules/concordat/examples", file))).toBe(true),
+);
+
 it("every link in the installed manual leads to an installed file", () => {
   const docs = join(project, "node_modules/concordat/docs");
   const pages = readdirSync(docs, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".md"));
