@@ -35,7 +35,9 @@ const bundle = async () => {
   return Object.keys(metafile.inputs);
 };
 
-/** Bundles the client for browsers. It shares no chunk with the library, and fails if it reaches a module of Node.js. */
+/**
+ * Bundles the client for browsers. It shares no chunk with the library, and fails if it reaches a module of Node.js.
+ */
 const bundleClient = async () => {
   const { metafile } = await build({
     entryPoints: clientEntryPoints,

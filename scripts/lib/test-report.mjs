@@ -14,8 +14,8 @@ const SECOND_ATTEMPTS_MAX = 3;
 export const reportOf = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined);
 
 /**
- * Summarises the reports. `text` lists the skipped tests, and the retried and failed tests with their errors, followed by the totals.
- * `isRefused` is true if too many tests needed a retry.
+ * Summarises the reports. `text` lists the skipped tests, and the retried and failed tests with their errors, followed
+ * by the totals. `isRefused` is true if too many tests needed a retry.
  */
 export const summaryOf = (reports) => {
   const ran = reports.filter((report) => report !== undefined);

@@ -29,7 +29,9 @@ export const stagePages = (folder, sourceUrl) => {
   }
 };
 
-/** Returns the route of a linked page. An image or a data file of the manual is copied, and gets an absolute address. */
+/**
+ * Returns the route of a linked page. An image or a data file of the manual is copied, and gets an absolute address.
+ */
 const targetOf = (path, folder) => {
   const route = ROUTES_BY_PATH.get(path) ?? ROUTES_BY_PATH.get(join(path, "README.md"));
   if (route !== undefined) return route;

@@ -167,7 +167,8 @@ export const partIndexOf = (server: ServerUuid): number =>
 const digitOf = (character: number): number => (character < 58 ? character - 48 : character - 87);
 
 /**
- * Yields the rows of `ruv` in the order of its server table. Every row is the same array, which the next one overwrites.
+ * Yields the rows of `ruv` in the order of its server table. Every row is the same array, which the next one
+ * overwrites.
  *
  * @internal
  */

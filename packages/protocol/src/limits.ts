@@ -16,8 +16,8 @@ export interface ProtocolLimits {
    */
   readonly partedServersMax?: number | undefined;
   /**
-   * Replaces `partedServersMax` once an administrator has raised the cluster's limit. Defaults to 10 million, which take
-   * about 600 MB of memory.
+   * Replaces `partedServersMax` once an administrator has raised the cluster's limit. Defaults to 10 million, which
+   * take about 600 MB of memory.
    */
   readonly pagedServersMax?: number | undefined;
   /** Up to this many rows, a version vector and a server table are sent whole. Defaults to 64. */

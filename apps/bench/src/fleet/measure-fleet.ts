@@ -108,7 +108,9 @@ export const measureFleet = async (sizes: readonly number[], options: FleetOptio
   return lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 };
 
-/** Every site writes before each measurement, because a quiet cluster hides costs that grow with the number of sites. */
+/**
+ * Every site writes before each measurement, because a quiet cluster hides costs that grow with the number of sites.
+ */
 const measureAt = async (fleet: Fleet, sites: number, busyShare: number): Promise<Figures> => {
   await fleet.growTo(sites - JOINS);
   await fleet.sellEverywhere();
@@ -185,8 +187,8 @@ const measured = async ({ hub }: Fleet, work: () => Promise<void>, windowMsMin =
 };
 
 /**
- * Returns the cost of each of `count` events in a window. Heartbeats come in bursts, so the idle cost is subtracted only
- * from a window that is long enough to contain all of them.
+ * Returns the cost of each of `count` events in a window. Heartbeats come in bursts, so the idle cost is subtracted
+ * only from a window that is long enough to contain all of them.
  */
 const costOf = (window: Window, idle: Window, count: number): Cost => {
   const periods = Math.floor(window.windowMs / HEARTBEAT_MS);

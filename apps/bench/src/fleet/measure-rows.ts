@@ -165,7 +165,9 @@ const openAndClose = async (path: string): Promise<{ readonly processorMs: numbe
   return { processorMs, openBytes };
 };
 
-/** Returns the size of the heap and of all buffers. It excludes the pages of the database that the system has mapped. */
+/**
+ * Returns the size of the heap and of all buffers. It excludes the pages of the database that the system has mapped.
+ */
 const usedBytes = async (): Promise<number> => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;

@@ -9,8 +9,8 @@ import { dialBetween } from "../testing/dial-between.js";
 import { libraryOf, type ReleasedLibrary, unpackProgram } from "../testing/released-program.js";
 
 /*
- * Released nodes replicate with a cluster whose version vector is too large to be sent whole, before and after its limit
- * is raised. Once the vector has outgrown them, they are rejected, and deliver their writes after an upgrade.
+ * Released nodes replicate with a cluster whose version vector is too large to be sent whole, before and after its
+ * limit is raised. Once the vector has outgrown them, they are rejected, and deliver their writes after an upgrade.
  */
 
 const CURRENT: ReleasedLibrary = { protocol, replica, storage };

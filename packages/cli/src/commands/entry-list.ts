@@ -61,7 +61,9 @@ export const addList = (entry: Command): void => {
   });
 };
 
-/** Returns the attribute of the first sort key, or `undefined` if that key is metadata. The daemon has checked the keys. */
+/**
+ * Returns the attribute of the first sort key, or `undefined` if that key is metadata. The daemon has checked the keys.
+ */
 const firstAttribute = (orderBy: string): string | undefined => {
   const [first] = parseSortKeys(orderBy);
   return typeof first === "object" && "attribute" in first ? first.attribute : undefined;

@@ -77,7 +77,9 @@ class IndexedDbStore implements ClientStore {
     this.#disconnect();
   }
 
-  /** Runs one transaction. `start` makes the requests, and returns a function that gives the result after the commit. */
+  /**
+   * Runs one transaction. `start` makes the requests, and returns a function that gives the result after the commit.
+   */
   async #transact<T>(
     mode: "readonly" | "readwrite",
     start: (store: IdbObjectStore, fail: (error: unknown) => void) => () => T,

@@ -152,7 +152,8 @@ export class DraftKind extends KindReader {
       const attribute = this.kind.attributes.get(name);
       if (attribute === undefined) throw unknownAttribute(this.kind, name, "invalid_change");
       const had = storedValueOf(entry, attribute.stored);
-      // A form that writes all its fields back must not collide with changes to the fields that the user has left alone.
+      // A form that writes all its fields back must not collide with changes to the fields that the user has left
+      // alone.
       const isUnchanged =
         change === undefined
           ? had === undefined

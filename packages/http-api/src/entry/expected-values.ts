@@ -23,7 +23,9 @@ export const expectValues = async (transaction: Transaction, uuid: Uuid, expecte
   }
 };
 
-/** The current value is converted to JSON and back, because a typed schema returns dates that clients see as strings. */
+/**
+ * The current value is converted to JSON and back, because a typed schema returns dates that clients see as strings.
+ */
 const isSame = (current: Value | undefined, expected: Value | undefined): boolean =>
   current === undefined || expected === undefined
     ? current === expected

@@ -1,7 +1,9 @@
 import type { FilterCondition } from "@concordat/replica";
 import type { Filter } from "./filter.js";
 
-/** Translates a filter expression into a condition of the query engine, which alone knows the schema and the indexes. */
+/**
+ * Translates a filter expression into a condition of the query engine, which alone knows the schema and the indexes.
+ */
 export const filterCondition = (filter: Filter): FilterCondition => {
   switch (filter.kind) {
     case "and":

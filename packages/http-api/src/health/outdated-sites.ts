@@ -17,7 +17,8 @@ export const historyUnsupported = (origin: string): Condition => {
 };
 
 /**
- * Returns the conditions for the sites that record no history, wherever they are connected and even if they are offline.
+ * Returns the conditions for the sites that record no history, wherever they are connected and even if they are
+ * offline.
  *
  * @param known the conditions that this node has derived from its own links
  */

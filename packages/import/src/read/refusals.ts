@@ -36,8 +36,8 @@ export const expectDecided = (file: string, plan: ImportPlan, sent: SentRows, op
 };
 
 /**
- * Returns a warning for each name in a JSON file that differs only in case from an attribute. JSON is case-sensitive, so
- * the name is imported as it is.
+ * Returns a warning for each name in a JSON file that differs only in case from an attribute. JSON is case-sensitive,
+ * so the name is imported as it is.
  *
  * @internal
  */

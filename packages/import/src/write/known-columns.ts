@@ -17,8 +17,8 @@ export class KnownColumns {
   constructor(private readonly replica: Replica) {}
 
   /**
-   * Returns the columns that do not fit the attributes of their row's kind. Types are compared only for CSV, because the
-   * other formats state them.
+   * Returns the columns that do not fit the attributes of their row's kind. Types are compared only for CSV, because
+   * the other formats state them.
    *
    * @param texts the attributes that the user wants as strings
    */

@@ -39,8 +39,8 @@ const digestsOfVectors = new WeakMap<PartedRuv, Uint8Array>();
 let lastHashed: WeakRef<PartedRuv> | undefined;
 
 /**
- * Returns the 8-byte digests of all parts of a version vector, for `VectorParts.digests`. A part without rows that cover
- * anything has a digest of zeros.
+ * Returns the 8-byte digests of all parts of a version vector, for `VectorParts.digests`. A part without rows that
+ * cover anything has a digest of zeros.
  */
 export const ruvPartDigests = (ruv: Ruv, sha256: Sha256): Uint8Array =>
   partDigestsNear(PartedRuv.of(ruv), [], sha256).slice();

@@ -26,7 +26,9 @@ const SPLIT_INTO = 16;
 /** Splitting a range costs about as many bytes as sending this many rows. */
 const FINAL_ROWS_MAX = 8;
 
-/** The consumer's side of a comparison. It starts from its own vector, and corrects it until it equals the supplier's. */
+/**
+ * The consumer's side of a comparison. It starts from its own vector, and corrects it until it equals the supplier's.
+ */
 export class RangeComparison {
   /** The consumer's picture of the supplier's vector. It is exact in all ranges except the open ones. */
   #ruv: PartedRuv;

@@ -107,9 +107,9 @@ const HANDSHAKES_MAX = 128;
 const HANDSHAKES_PER_PARTNER = 3;
 
 /**
- * The number of connections that the operating system queues. It may apply a lower limit of its own. Node.js accepts one
- * of them in each turn of the event loop, so a busy node has only a few handshakes in progress, and the others wait here
- * without a timeout.
+ * The number of connections that the operating system queues. It may apply a lower limit of its own. Node.js accepts
+ * one of them in each turn of the event loop, so a busy node has only a few handshakes in progress, and the others wait
+ * here without a timeout.
  */
 const BACKLOG = 4_096;
 

@@ -105,7 +105,10 @@ export interface RecordedTransaction<A = Attributes> extends TransactionName {
   readonly summary: TransactionSummary;
   /** The changes to the first `entriesMax` entries. */
   readonly entries: readonly RecordedChange<A>[];
-  /** Set if `bytesMax` has ended `entries` early. To get the rest, select the transaction and pass this as `entriesFrom`. */
+  /**
+   * Set if `bytesMax` has ended `entries` early. To get the rest, select the transaction and pass this as
+   * `entriesFrom`.
+   */
   readonly entriesNext?: number;
 }
 

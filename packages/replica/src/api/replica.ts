@@ -526,8 +526,8 @@ export interface Replica<
    * Lets the version vector of the whole cluster grow to 10 million rows instead of 100,000. Every reboot after which a
    * node writes adds a row, and the protection against rollbacks ends near the limit.
    *
-   * This cannot be undone. Once the vector has more than 100,000 rows, version 0.5 and earlier cannot replicate with the
-   * cluster. Such a node keeps its writes, and delivers them after its upgrade.
+   * This cannot be undone. Once the vector has more than 100,000 rows, version 0.5 and earlier cannot replicate with
+   * the cluster. Such a node keeps its writes, and delivers them after its upgrade.
    *
    * @throws ReplicaError `invalid_change` if a known node runs such a version, or a partner has not connected yet.
    * Throws `read_only` on a site or a read-only node.

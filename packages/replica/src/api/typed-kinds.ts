@@ -65,7 +65,9 @@ export type KindInclude<K, All = unknown, Name = never> = {
     : N]?: true;
 };
 
-/** The options of a query on one kind. Sort keys and conditions through references need `All`, the type of all kinds. */
+/**
+ * The options of a query on one kind. Sort keys and conditions through references need `All`, the type of all kinds.
+ */
 export interface KindQuery<K, I = KindInclude<K>, All = unknown>
   extends Pick<QueryOptions, "search" | "reverse" | "missing" | "total" | "limit" | "after"> {
   readonly where?: KindWhere<K, All> | undefined;

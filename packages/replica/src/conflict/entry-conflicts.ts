@@ -162,7 +162,9 @@ const overwriteView = (state: LiveEntry, conflict: OverwriteConflict, index: Row
   };
 };
 
-/** Describes a conflict in which a counter has a value that nobody wanted. Returns `undefined` for any other conflict. */
+/**
+ * Describes a conflict in which a counter has a value that nobody wanted. Returns `undefined` for any other conflict.
+ */
 const counterMessage = (attribute: string, state: AttributeState, { winner, losers }: OverwriteConflict) => {
   if (!state.named?.has(ASSIGNED) || winner.value === undefined) return undefined;
   const [counter, visible] = [`The counter ${JSON.stringify(attribute)}`, visibleValue(state, "counter")];

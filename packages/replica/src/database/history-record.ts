@@ -83,7 +83,10 @@ export interface HistoryRecord extends RecordContent {
   readonly area: RecordArea | undefined;
 }
 
-/** Returns whether `state` is a record, a piece or a notice. No reader can have seen such an entry, because it was never live. */
+/**
+ * Returns whether `state` is a record, a piece or a notice. No reader can have seen such an entry, because it was never
+ * live.
+ */
 export const isHistoryRecord = (state: EntryState): boolean => {
   const uuid = state.conflictOf ?? state.uuid;
   if (state.kind !== "tombstone" || !isRecordUuid(uuid)) return false;

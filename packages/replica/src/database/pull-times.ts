@@ -22,7 +22,9 @@ const WRITTEN_EVERY_MICROS = 60_000_000;
 export class PartnerPullTimes {
   readonly #times: Map<string, PullTimes>;
   #written: ReadonlyMap<string, PullTimes>;
-  /** The most time that a crash would lose for any partner. A hub has too many partners to compute it at each commit. */
+  /**
+   * The most time that a crash would lose for any partner. A hub has too many partners to compute it at each commit.
+   */
   #unwrittenMicrosMax = 0;
 
   constructor(written: ReadonlyMap<string, PullTimes> = new Map()) {

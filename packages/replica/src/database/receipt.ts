@@ -10,6 +10,8 @@ import { isHistoryRecord } from "./history-record.js";
 /** The only attribute of a receipt. It holds the random number that the client gave to the transaction. */
 export const RECEIPT = "x.concordat/receipt";
 
-/** Returns whether `state` is a history record or a receipt. No reader can have seen either, as they were never live. */
+/**
+ * Returns whether `state` is a history record or a receipt. No reader can have seen either, as they were never live.
+ */
 export const isBookkeeping = (state: EntryState): boolean =>
   state.kind === "tombstone" && (state.attributes.has(RECEIPT) || isHistoryRecord(state));

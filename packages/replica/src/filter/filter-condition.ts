@@ -6,9 +6,9 @@ import type { MetaField } from "../query/entry-meta.js";
  * A condition of a tool that does not know the application's schema.
  *
  * A `name` is that of an attribute, or leads into maps and objects with dots. An array matches if any element does. A
- * value of another type than the operand does not match. `eq`, `startsWith`, `endsWith` and `contains` treat the Unicode
- * forms of a string as equal, and ranges compare strings by UTF-16 code units. For a declared date, an operand that is
- * a complete time is compared as an instant.
+ * value of another type than the operand does not match. `eq`, `startsWith`, `endsWith` and `contains` treat the
+ * Unicode forms of a string as equal, and ranges compare strings by UTF-16 code units. For a declared date, an operand
+ * that is a complete time is compared as an instant.
  *
  * @internal
  */

@@ -53,7 +53,9 @@ export const valueNamed = (container: Attributes, name: string): Value | undefin
   return found.length > 1 ? found.flat() : found[0];
 };
 
-/** Returns the attributes that a name may read. Each dot is either part of an attribute's name or leads into its value. */
+/**
+ * Returns the attributes that a name may read. Each dot is either part of an attribute's name or leads into its value.
+ */
 export const attributesOfName = (name: string): string[] =>
   name.split(".").map((_, at, parts) => parts.slice(0, at + 1).join("."));
 

@@ -177,8 +177,8 @@ export const lastOwnTime = async (
 };
 
 /**
- * Returns a test for the times after `micros` at which `writer` committed nothing on this disk. A change of `writer` with
- * such a time comes from another history. Times before the recorded commits count as local.
+ * Returns a test for the times after `micros` at which `writer` committed nothing on this disk. A change of `writer`
+ * with such a time comes from another history. Times before the recorded commits count as local.
  */
 export const otherHistoryTimes = async (
   database: Database,

@@ -98,7 +98,9 @@ export class Restamping {
     if (isAccepted) database.agreements.observeShared(ownMicros);
   }
 
-  /** Returns the times of the newest local and remote changes. It reads only the rows that changed since the last call. */
+  /**
+   * Returns the times of the newest local and remote changes. It reads only the rows that changed since the last call.
+   */
   #newest(database: Database): Newest {
     const { serverUuid, state } = database;
     // The rows of one database only rise. Whatever lowers a row also replaces the `Database`.

@@ -14,7 +14,9 @@ import { writersAfter } from "./own-history.js";
 /** The default number of writers that a node may take in a week. A node that restarts every hour stays below it. */
 export const WRITER_BUDGET = 200;
 
-/** A disk whose last change is further from the clock than this may be an old snapshot, and always gets a new writer. */
+/**
+ * A disk whose last change is further from the clock than this may be an old snapshot, and always gets a new writer.
+ */
 export const KEPT_WRITER_MS_MAX = 6 * 3_600_000;
 
 /** A node warns once it has used this fraction of its budget. */
@@ -22,7 +24,9 @@ const WARNING_FRACTION = 0.5;
 
 const WEEK_MICROS = 7 * 86_400_000_000;
 
-/** The writer that a node may keep at its next start, and the storage's `incarnation` when the node took that writer. */
+/**
+ * The writer that a node may keep at its next start, and the storage's `incarnation` when the node took that writer.
+ */
 export const KEEPABLE_WRITER = jsonRow<{ readonly writer: ServerUuid; readonly incarnation: string }>("keepable");
 
 /** Returns this node's writers that have written in the week before `nowMicros`, or later. */

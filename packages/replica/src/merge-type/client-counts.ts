@@ -5,8 +5,8 @@ import { newestCopyIn } from "./copy-rows.js";
 import { rememberedByContent } from "./remembered-by-content.js";
 
 /**
- * The rows of a `COUNTED` note. `+client` holds that client's total, and `-server` holds the negated sum that the server has
- * added for clients.
+ * The rows of a `COUNTED` note. `+client` holds that client's total, and `-server` holds the negated sum that the
+ * server has added for clients.
  */
 export type Rows = Map<string, readonly [step: number, amount: number]>;
 

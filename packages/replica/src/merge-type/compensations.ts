@@ -13,9 +13,9 @@ import { parseMemberRowKey } from "./copy-rows.js";
 import { rememberedByContent } from "./remembered-by-content.js";
 
 /*
- * A revert takes an amount back by sending a *compensation*, which is the total of a client with the name `COUNT TURN`.
- * Setting a counter to a number takes back every amount that the writer has seen. If both happen concurrently, the
- * amount is taken back twice. To reveal that, an assignment adds these rows to its `ASSIGNED` note:
+ * A revert cancels an amount by sending a *compensation*, which is the total of a client with the name `COUNT TURN`.
+ * Setting a counter to a number cancels every amount that the writer has seen. If both happen concurrently, the
+ * amount is cancelled twice. To reveal that, an assignment adds these rows to its `ASSIGNED` note:
  *
  *     @WRITER   the time of the newest change to the counter that the assignment has seen from that writer
  *     @=SUM     the sum of the compensations that it has seen for those changes, with its own time as the step

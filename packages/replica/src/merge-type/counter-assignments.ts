@@ -14,8 +14,8 @@ import { encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js
 import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
 
 /*
- * This file reads and writes the hidden note `ASSIGNED`. Its rows hold, for each server, the sum of the differences that
- * it has added. The row "" holds the difference that plain numbers have made, of which only the latest counts.
+ * This file reads and writes the hidden note `ASSIGNED`. Its rows hold, for each server, the sum of the differences
+ * that it has added. The row "" holds the difference that plain numbers have made, of which only the latest counts.
  */
 
 const notesOf = ({ named }: AttributeState): readonly Version[] => {

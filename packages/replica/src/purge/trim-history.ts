@@ -27,7 +27,8 @@ export const excessOfHistory = ({ rules, state }: Database): number =>
 
 /**
  * Removes the oldest transactions from the history until it fits into its size limit. Each page is a separate commit,
- * so other writers can run in between. If no partner has a removed record yet, a gap notice tells them that it is missing.
+ * so other writers can run in between. If no partner has a removed record yet, a gap notice tells them that it is
+ * missing.
  */
 export const trimHistory = async (context: TrimContext, signal: AbortSignal): Promise<void> => {
   let reached: Uint8Array | undefined;

@@ -58,7 +58,9 @@ export const conditionOn = (key: OrderKey, conditions: readonly ParsedCondition[
 const keyValue = (entry: Pick<Entry, "attributes">, { name, read }: OrderKey): Value | undefined =>
   read ? read(entry as Entry) : actualValue(entry.attributes, name);
 
-/** Encodes the value by which an entry sorts. Of several values that match, that is the first in the key's direction. */
+/**
+ * Encodes the value by which an entry sorts. Of several values that match, that is the first in the key's direction.
+ */
 export const sortValue = (visible: Value | undefined, key: OrderKey, condition?: ParsedCondition): Uint8Array => {
   const values = matchingValues(visible, condition ?? { attribute: key.name }).map(orderedValue);
   if (values.length === 0) return MISSING;

@@ -10,7 +10,9 @@ import { changePagesFrom } from "./change-feed.js";
  */
 const EXTRA_PAGES_MAX = 3;
 
-/** Reads the change feed on demand, for a cache that must know when it is up to date. It starts at the newest change. */
+/**
+ * Reads the change feed on demand, for a cache that must know when it is up to date. It starts at the newest change.
+ */
 export class FeedCursor {
   #position: FeedPosition;
 

@@ -3,8 +3,8 @@ import { CommitBuilder } from "../database/commit-builder.js";
 import { EMPTY_ROW } from "../database/database.js";
 
 /**
- * Appends `servers` to the table of a copy, and stores their rows of `ruv` in commits of at most `rowsMax` rows. Returns
- * the builder of the last commit, which the caller must make. The copy must be marked as unfinished.
+ * Appends `servers` to the table of a copy, and stores their rows of `ruv` in commits of at most `rowsMax` rows.
+ * Returns the builder of the last commit, which the caller must make. The copy must be marked as unfinished.
  */
 export const appendRows = async (
   first: CommitBuilder,

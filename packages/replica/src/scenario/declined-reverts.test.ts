@@ -1,4 +1,5 @@
-// A revert is exact, or names what it has left alone: where records are missing, and where entries depend on each other.
+// A revert is exact, or names what it has left alone: where records are missing, and where entries depend on each
+// other.
 
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, it, vi } from "vitest";
@@ -44,7 +45,9 @@ describe("a counter that was corrected by hand", () => {
     expect((await shown(north, stock))?.hits).toBe(10);
   });
 
-  /** Corrects a wrong increment on `a`, and reverts it on `b`, in the given order and without replicating in between. */
+  /**
+   * Corrects a wrong increment on `a`, and reverts it on `b`, in the given order and without replicating in between.
+   */
   const correctTwice = async (first: "correction" | "revert", options: { again?: true }, amount: object) => {
     const [a, b] = await historyNodes(2);
     const stock = await a.replica.create({ hits: 10 }, { uuid: FIXED, ...options });

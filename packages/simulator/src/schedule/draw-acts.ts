@@ -254,9 +254,9 @@ const drawSettled = (node: number, { nodes }: Plan, random: SeededRandom): reado
 };
 
 /**
- * Draws an act in which a job makes mistakes while clerks continue to work. The mistakes are then reverted, often on two
- * nodes at once, and sometimes a revert or a transaction of the workload is reverted too. In half of the acts, one node
- * is cut off meanwhile, so that the reverts start on unequal nodes and its writes arrive late.
+ * Draws an act in which a job makes mistakes while clerks continue to work. The mistakes are then reverted, often on
+ * two nodes at once, and sometimes a revert or a transaction of the workload is reverted too. In half of the acts, one
+ * node is cut off meanwhile, so that the reverts start on unequal nodes and its writes arrive late.
  */
 const drawReverted = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   const actions: LaterAction[] = [];

@@ -33,7 +33,9 @@ export interface Plan {
   readonly entryBytesMax?: number;
   /** Whether snapshots of disks include the machine's memory, so that restoring or copying one forks a history. */
   readonly memorySnapshots?: boolean;
-  /** A budget of writers that is small enough for nodes to use it up. If it is absent, the replica's default applies. */
+  /**
+   * A budget of writers that is small enough for nodes to use it up. If it is absent, the replica's default applies.
+   */
   readonly writerBudget?: number;
   /** Whether even the smallest version vectors are compared by time, sent in pages and summarized in backups. */
   readonly pagesVectors?: boolean;

@@ -8,7 +8,9 @@ export interface EncodedResponse extends Omit<SyncResponse, "parts"> {
   readonly parts: readonly EncodedPartChange[];
 }
 
-/** Builds the HTTP response. A large one is streamed, so that many clients can download one part without copies of it. */
+/**
+ * Builds the HTTP response. A large one is streamed, so that many clients can download one part without copies of it.
+ */
 export const encodeResponse = (response: EncodedResponse, request: Request): Response => {
   const headers = new Headers({ "content-type": "application/json", "cache-control": "no-store" });
   const chunks = chunksOf(response);

@@ -1,6 +1,7 @@
 // Three devices with two tabs each write to two nodes, while requests and responses are lost, nodes fall behind and
 // restart with another schema, rights change, and devices are restored from backups. Besides its random writes, each
-// transaction creates a marker entry, and adds one to its device's tally, so that the end can tell how often it counted.
+// transaction creates a marker entry, and adds one to its device's tally, so that the end can tell how often it
+// counted.
 import type { Client, ClientStorage, ClientTransaction, RejectedTransaction, Uuid } from "@concordat/client";
 import fc from "fast-check";
 import { expect, test } from "vitest";

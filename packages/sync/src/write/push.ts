@@ -70,7 +70,9 @@ export class Push {
     return { last };
   }
 
-  /** Applies a transaction unless this node already has it, or `mayWait` is set and it is arriving from another node. */
+  /**
+   * Applies a transaction unless this node already has it, or `mayWait` is set and it is arriving from another node.
+   */
   async #apply(write: Write, mayWait: boolean): Promise<Finding> {
     if (write.token !== undefined && (await this.#covers(write.token))) return { kind: "applied" };
     const { rights } = this;

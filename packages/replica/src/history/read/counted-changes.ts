@@ -175,8 +175,8 @@ const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held
 };
 
 /**
- * Converts the times inside records whose timestamps were corrected, which still refer to the former timestamps. No time
- * inside a record can be as late as the record itself.
+ * Converts the times inside records whose timestamps were corrected, which still refer to the former timestamps. No
+ * time inside a record can be as late as the record itself.
  */
 const withCorrectedTimes = (changes: readonly LoggedChange[], { creations, lines }: Held): LoggedChange[] => {
   const members = [...(lines?.values() ?? [])].flatMap(({ names }) => names.slice(1));

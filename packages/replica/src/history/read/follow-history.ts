@@ -74,7 +74,9 @@ class Follower {
   #position: FeedPosition;
   /** The query for the next page of the transactions that arrived up to `#position`, while there are any. */
   #backlog: HistoryQuery | undefined;
-  /** The time up to which this node had stored changes when the follower started, or of the newest yielded transaction. */
+  /**
+   * The time up to which this node had stored changes when the follower started, or of the newest yielded transaction.
+   */
   #reachedMicros: number;
   readonly #yielded = new Set<Uuid>();
 

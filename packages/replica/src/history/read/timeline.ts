@@ -157,8 +157,8 @@ const knownValues = <C extends LoggedChange>(
 };
 
 /**
- * Returns a test for the times of the values that were undone, and whose records have expired. The last revert that went
- * back beyond the oldest record shows which values those are.
+ * Returns a test for the times of the values that were undone, and whose records have expired. The last revert that
+ * went back beyond the oldest record shows which values those are.
  */
 export const expiredUndoneIn = (writes: readonly Write<LoggedChange, FieldChange>[], oldestMicros: number) => {
   const last = writes.findLast(({ change, row }) => isRevert(change) && row.originMicros < oldestMicros);
@@ -166,9 +166,9 @@ export const expiredUndoneIn = (writes: readonly Write<LoggedChange, FieldChange
 };
 
 /**
- * Repeats each value that was still visible after a removal, just after that removal. A removal in one creation does not
- * hide the value of another creation. Removing a plain value does not hide a concurrent set element or map key either.
- * The evidence is the current value, and the value that each writer saw.
+ * Repeats each value that was still visible after a removal, just after that removal. A removal in one creation does
+ * not hide the value of another creation. Removing a plain value does not hide a concurrent set element or map key
+ * either. The evidence is the current value, and the value that each writer saw.
  */
 const unhiddenValues = <C extends LoggedChange>(
   known: readonly KnownValue<C>[],

@@ -41,7 +41,9 @@ export class CreationAncestry {
     return isDetached || wereCombined(lifetimes, changes) || changes.some((one) => this.#namesUnknownCreation(one));
   }
 
-  /** Returns whether a change made a creation. Deleting and creating an entry in one transaction counts as `changed`. */
+  /**
+   * Returns whether a change made a creation. Deleting and creating an entry in one transaction counts as `changed`.
+   */
   isBirth(change: LoggedChange): boolean {
     if (change.isRestore) return false;
     return (
@@ -94,7 +96,9 @@ export class CreationAncestry {
     });
   }
 
-  /** Returns whether a selected deletion concerned only some creations, so that the revert leaves its effect as it is. */
+  /**
+   * Returns whether a selected deletion concerned only some creations, so that the revert leaves its effect as it is.
+   */
   hasPartialDeletion(existence: Existence): boolean {
     const members = new Set(this.members);
     const work = this.entry.changes.filter((change) => !isRevert(change) && !change.isUndone);

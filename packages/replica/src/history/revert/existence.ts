@@ -31,8 +31,8 @@ export type Existence =
   | "is kept deleted";
 
 /**
- * Decides whether an entry exists after a revert. That changes only through a selected creation or deletion, and only in
- * the direction of that change. The function is pure.
+ * Decides whether an entry exists after a revert. That changes only through a selected creation or deletion, and only
+ * in the direction of that change. The function is pure.
  */
 export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent): Existence => {
   const { visible } = content;

@@ -45,7 +45,9 @@ export const findGap = async (
   return { sinceMicros, unrecordedUntilMicros, floors };
 };
 
-/** Returns the time up to which records may be missing in any of `areas`, or in any area at all. It is 0 if none are. */
+/**
+ * Returns the time up to which records may be missing in any of `areas`, or in any area at all. It is 0 if none are.
+ */
 export const newestFloorOf = (
   floors: HistoryGap["floors"],
   areas: Iterable<string | undefined> = floors.keys(),

@@ -38,7 +38,9 @@ interface HeaderJson extends Omit<BackupHeader, "seen"> {
   readonly seen: Readonly<Record<string, number>>;
 }
 
-/** Version 2 has `vector` instead of `seen`. A smaller backup keeps version 1, so that earlier releases can restore it. */
+/**
+ * Version 2 has `vector` instead of `seen`. A smaller backup keeps version 1, so that earlier releases can restore it.
+ */
 const LISTING_VERSION = 1;
 const SUMMARY_VERSION = 2;
 
