@@ -73,6 +73,15 @@ export const rejoinMode = (stream: PulledStream, copy: Rejoin): PullMode => ({
   },
 });
 
+/** Lets an unfinished rejoin watch what `mode` merges. The rejoin may begin while the stream is being applied. */
+export const watchedByRejoin = (mode: PullMode, unfinished: () => Rejoin | undefined): PullMode => ({
+  ...mode,
+  merge: (batch, group) => {
+    const merge = (): Promise<void> => mode.merge(batch, group);
+    return unfinished()?.watch(batch, group.entries, merge) ?? merge();
+  },
+});
+
 /** The mode in which a site pulls from its full node. */
 export const atSiteMode = (stream: PulledStream, site: AtSite): PullMode => ({
   isTrusted: true,

@@ -2,7 +2,9 @@ import {
   type ChangeId,
   type EntryState,
   isUnseen,
+  joinedEntry,
   type MissedRemovals,
+  mergeEntry,
   missedRemovals,
   type Ruv,
   type Seen,
@@ -43,6 +45,8 @@ export class Rejoin {
   /** The position at which the supplier should resume the copy. */
   cursor: Cursor | undefined;
   #isMerging = false;
+  /** Whether another pull has delivered data that the supplier has removed, in an entry that the copy has passed. */
+  #hasRevived = false;
   /** The local entries up to this UUID have been compared with the stream. */
   #scanned: Uuid | undefined = NOTHING_SCANNED;
   /** The local creations that the supplier has seen, but no longer had when the stream passed their UUID. */
@@ -77,11 +81,38 @@ export class Rejoin {
   }
 
   /**
-   * Returns whether the copy can continue in `database`. It cannot if one of its commits failed, or if another pull has
-   * moved an entry, possibly to a UUID that the copy has already passed.
+   * Returns whether the copy can continue in `database`. It cannot if one of its commits failed, if another pull has
+   * moved an entry, possibly to a UUID that the copy has already passed, or if another pull has revived removed data.
    */
   continuesIn(database: Database): boolean {
-    return !this.#isMerging && database === this.database && database.movedCreations === this.#moves;
+    if (this.#isMerging || this.#hasRevived) return false;
+    return database === this.database && database.movedCreations === this.#moves;
+  }
+
+  /**
+   * Runs `merge`, which adds the `entries` of another pull to `batch`, and makes this copy start over if they revive
+   * data that its supplier has removed. The caller must hold the write lock.
+   *
+   * The other partner may have missed the same purged deletions as this node. The copy compares each entry only once,
+   * so it would otherwise keep the revived data, and then claim to have seen the removal.
+   */
+  async watch(batch: WriteBatch, entries: readonly ReceivedEntry[], merge: () => Promise<void>): Promise<void> {
+    if (!this.continuesIn(batch.database)) return merge();
+    const states = mergedParts(entries);
+    await batch.loadFor(states);
+    const before = states.map((state) => batch.held(state));
+    await merge();
+    const theirs = seenIn(this.first);
+    this.#hasRevived = states.some((state, index) => {
+      const after = batch.held(state);
+      return after !== undefined && this.#hasCompared(after) && addsSeenData(before[index], after, theirs);
+    });
+  }
+
+  /** Returns whether the copy has finished with an entry. It looks at absent entries again in its last commit. */
+  #hasCompared(entry: EntryState): boolean {
+    const isPassed = this.#scanned === undefined || entry.uuid <= this.#scanned || this.#met.has(nameOf(entry));
+    return isPassed && !this.#absent.has(nameOf(entry));
   }
 
   /** Records that everything up to `cursor` is durable. */
@@ -189,6 +220,13 @@ const sameEntries = (batch: WriteBatch, entries: readonly ReceivedEntry[], serve
       .map(({ uuid }) => uuid)
       .filter((uuid) => batch.nameOf(uuid) === uuid),
   );
+};
+
+/** Returns whether `after` has a creation or a value that `before` lacks, and that `seen` covers. */
+const addsSeenData = (before: EntryState | undefined, after: EntryState, seen: Seen): boolean => {
+  if (before === undefined) return !isUnseen(after.createdAt, seen);
+  const withoutSeen = joinedEntry(before, after, { ours: seen, theirs: () => 0 });
+  return mergeEntry(withoutSeen, after) !== withoutSeen;
 };
 
 const nameOf = ({ createdAt, conflictOf, uuid }: Creation): string =>
