@@ -200,11 +200,13 @@ describe("resolving a conflict in an entry with an unknown merge type", () => {
     });
   });
 
-  test("a conflict resolution is rejected if it would have to join versions of an unknown merge type", async () => {
+  test("a conflict resolution restores concurrent versions of an unknown merge type without joining them", async () => {
     const id = await lost(mergeRegisters(version(at(2), 1), version(at(3, OTHER), 2)));
-    const restored = near.replica.resolveConflict(id, { action: "restore" });
-    await expect(restored).rejects.toMatchObject({ code: "unknown_merge_kind" });
-    await near.replica.resolveConflict(id, { action: "keep-winner" });
+    const { result } = await near.replica.resolveConflict(id, { action: "restore" });
+    expect(await shown(near, result)).toEqual({
+      attributes: { title: "x" },
+      unread: { high: { merge: MAX, versions: [2, 1] } },
+    });
     expect((await near.replica.conflicts()).conflicts).toEqual([]);
   });
 });

@@ -55,9 +55,11 @@ describe("changing settings at run time", () => {
   });
 
   test("adjust keeps the settings that are omitted", () => {
+    const before = a.clock.sleepsMs;
+    expect(before).toContain(3_600_000);
     a.replica.adjust({});
     a.replica.adjust({ pollIntervalMs: undefined });
-    expect(a.clock.sleepsMs).toEqual([3_600_000]);
+    expect(a.clock.sleepsMs).toEqual(before);
   });
 });
 

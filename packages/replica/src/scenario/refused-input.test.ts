@@ -88,8 +88,8 @@ describe("a condition", () => {
 test.each([
   [{ number: 7 }, /where: \{ number/],
   [{ skip: 10 }, /"skip"/],
-  [{ orderBy: { at: "desc" } }, /orderBy: "name", reverse: true/],
-  [{ orderBy: ["at"] }, /orderBy: "name", reverse: true/],
+  [{ orderBy: { at: "desc" } }, /attribute: "price", direction: "desc"/],
+  [{ orderBy: [{ at: "desc" }] }, /attribute: "price", direction: "desc"/],
   [{ filter: { number: 7 } }, /where/],
   [{ include: ["customer"] }, /include/],
 ])("rejects an unknown query option with advice: %j", async (options, message) => {

@@ -225,7 +225,7 @@ describe("a schema with a custom merge type", () => {
 });
 
 describe("a conflict in an entry with a custom merge type", () => {
-  test("a conflict resolution joins all versions on a node that knows the merge type", async () => {
+  test("a conflict resolution keeps all versions, even on a node that does not know the merge type", async () => {
     const uuid = await near.replica.create({ text: "a" });
     await heal([near, far, unknowing]);
     await unknowing.replica.delete(uuid);
@@ -235,10 +235,8 @@ describe("a conflict in an entry with a custom merge type", () => {
     const { conflicts } = await near.replica.conflicts();
     expect(conflicts).toMatchObject([{ kind: "deletion", losers: [{ attributes: { text: "a b c" } }] }]);
     const id = conflicts[0]?.id ?? "";
-    await expect(unknowing.replica.resolveConflict(id, { action: "restore" })).rejects.toMatchObject({
-      code: "unknown_merge_kind",
-    });
-    const { result } = await near.replica.resolveConflict(id, { action: "restore" });
+    const { result } = await unknowing.replica.resolveConflict(id, { action: "restore" });
+    await heal([near, far, unknowing]);
     expect(await shown(near, result as Uuid)).toEqual({ text: "a b c" });
   });
 });
