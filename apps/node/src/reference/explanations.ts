@@ -483,7 +483,9 @@ const DATABASE = {
       "`discarded-*.ndjson` files that you no longer need.",
   },
   "disk-full": {
-    cause: "The last write failed for lack of disk space. `/readyz` still returns 200.",
+    cause:
+      "A write failed for lack of disk space, and no space has been freed since. Very small writes may still " +
+      "succeed. `/readyz` still returns 200.",
     remedy: "Free disk space (see [disk-low](#disk-low)). Writes then work again without a restart.",
   },
   "indexes-missing": {

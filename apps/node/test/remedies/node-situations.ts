@@ -28,14 +28,20 @@ export const onFullDisk = async (given?: TestNode): Promise<Situation> => {
   node.isProcess = true;
   await node.start();
   const precious: string[] = [];
+  const text = "x".repeat(100_000);
   for (;;) {
-    const body = JSON.stringify({ attributes: { text: "x".repeat(100_000) } });
+    const body = JSON.stringify({ attributes: { text } });
     const headers = { "content-type": "application/json" };
     const answer = await fetchOnce({ socketPath: node.socketPath, method: "POST", path: "/v1/entries", headers, body });
     if (answer.status !== 201) break;
     precious.push(JSON.parse(answer.body).uuid);
   }
-  return { node, precious, acts: { "make-room": () => disk.freeSpace(node.process.pid ?? 0) }, release: disk.remove };
+  const makeRoom = async (): Promise<void> => {
+    await disk.freeSpace(node.process.pid ?? 0);
+    // Lifting a limit on file sizes frees no space, so the node learns of it only when the write is repeated.
+    if (disk.launcher.length > 0) await node.put({ text: `${text}, and some more` });
+  };
+  return { node, precious, acts: { "make-room": makeRoom }, release: disk.remove };
 };
 
 export const withoutSpaceForIndexes = async (given?: TestNode): Promise<Situation | undefined> => {

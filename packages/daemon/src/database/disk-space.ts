@@ -1,17 +1,31 @@
 import { statfsSync } from "node:fs";
-import { StorageError } from "@concordat/storage";
+import { type Batch, StorageError } from "@concordat/storage";
 
 /** After a write fails, the disk counts as full until this much additional space has been freed. */
 const FREED_BYTES_MIN = 1024 * 1024;
 
-/** How long the disk counts as full after a failed write, if free space cannot be measured. */
-const REFUSAL_COUNTS_MS = 300_000;
+/** How long the disk counts as full after a failed write, if the free space does not tell. */
+const REJECTION_COUNTS_MS = 300_000;
 
-/** Tracks whether the disk is full, based on the result of the last write and on the space freed since. */
+interface Rejection {
+  readonly atMs: number;
+  readonly freeBytes: number | undefined;
+  /** The size of the largest commit that has failed since the disk became full. */
+  readonly commitBytes: number;
+  /** Whether a smaller commit has succeeded since. */
+  hasSmallerFitted: boolean;
+}
+
+/**
+ * Tracks whether the disk is full, based on the results of commits and on the space freed since the last failure.
+ *
+ * The success of a smaller commit does not end the state. Replication's bookkeeping often fits into space that is
+ * already allocated, while all of the application's writes fail.
+ */
 export class DiskSpace {
   readonly #directory: string | undefined;
   readonly #monotonicMs: () => number;
-  #refused: { readonly atMs: number; readonly freeBytes: number | undefined } | undefined;
+  #rejection: Rejection | undefined;
 
   /** @param directory the store's directory, or `undefined` if the store is not on a local disk */
   constructor(directory: string | undefined, monotonicMs: () => number) {
@@ -19,22 +33,30 @@ export class DiskSpace {
     this.#monotonicMs = monotonicMs;
   }
 
-  note(error: unknown): void {
-    if (error === undefined) this.#refused = undefined;
-    else if (error instanceof StorageError && error.code === "store_full")
-      this.#refused = { atMs: this.#monotonicMs(), freeBytes: this.#freeBytes() };
+  /** Records the result of a commit. `error` is `undefined` if the commit succeeded. */
+  note(batch: Batch, error: unknown): void {
+    const before = this.#rejection;
+    if (error instanceof StorageError && error.code === "store_full") {
+      const commitBytes = Math.max(bytesOf(batch), before?.commitBytes ?? 0);
+      const [atMs, freeBytes] = [this.#monotonicMs(), this.#freeBytes()];
+      this.#rejection = { atMs, freeBytes, commitBytes, hasSmallerFitted: false };
+    } else if (error === undefined && before !== undefined) {
+      if (bytesOf(batch) >= before.commitBytes) this.#rejection = undefined;
+      else before.hasSmallerFitted = true;
+    }
   }
 
   get isFull(): boolean {
-    if (this.#refused === undefined) return false;
-    const { atMs, freeBytes: before } = this.#refused;
+    if (this.#rejection !== undefined && this.#isOver(this.#rejection)) this.#rejection = undefined;
+    return this.#rejection !== undefined;
+  }
+
+  #isOver({ atMs, freeBytes: before, hasSmallerFitted }: Rejection): boolean {
     const now = this.#freeBytes();
-    const isOver =
-      now === undefined || before === undefined
-        ? this.#monotonicMs() - atMs > REFUSAL_COUNTS_MS
-        : now >= before + FREED_BYTES_MIN;
-    if (isOver) this.#refused = undefined;
-    return !isOver;
+    const isOld = this.#monotonicMs() - atMs > REJECTION_COUNTS_MS;
+    if (now === undefined || before === undefined) return isOld;
+    // A disk can reject a commit although it has free space, because of a quota or because the commit is very large.
+    return now >= before + FREED_BYTES_MIN || (isOld && hasSmallerFitted && now >= FREED_BYTES_MIN);
   }
 
   #freeBytes(): number | undefined {
@@ -47,3 +69,6 @@ export class DiskSpace {
     }
   }
 }
+
+const bytesOf = ({ operations }: Batch): number =>
+  operations.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);

@@ -55,9 +55,9 @@ export const openNodeReplica = async ({
   // A restore may have created the database since `init`. That database keeps the setting of its own cluster.
   const isNewCluster = isMarked && !(await hasReplica(await nodeStorage(config)));
   const replica = await openReplica({
-    storage: timedStorage(await nodeStorage(config), (seconds, error) => {
+    storage: timedStorage(await nodeStorage(config), (seconds, error, batch) => {
       metrics.observeCommit(seconds, error);
-      room.note(error);
+      if (batch) room.note(batch, error);
       if (error instanceof StorageError && error.isFinal) onStorageLost(error);
     }),
     attributes,

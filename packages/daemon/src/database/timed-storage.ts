@@ -1,10 +1,11 @@
-import { type Storage, StorageError, type Store } from "@concordat/storage";
+import { type Batch, type Storage, StorageError, type Store } from "@concordat/storage";
 
 /**
  * Called after each commit with the time that it took to become durable or to fail. Also called when a read finds that
- * all further commits will fail, because a write that reads first would then never reach its commit.
+ * all further commits will fail, because a write that reads first would then never reach its commit. `batch` is
+ * absent in that case.
  */
-export type ObserveCommit = (seconds: number, error?: unknown) => void;
+export type ObserveCommit = (seconds: number, error?: unknown, batch?: Batch) => void;
 
 export const timedStorage = (storage: Storage, observe: ObserveCommit): Storage => ({
   open: () => storage.open(),
@@ -30,10 +31,10 @@ const timedStore = (store: Store, observe: ObserveCommit): Store => ({
     try {
       await store.commit(batch);
     } catch (error) {
-      observe(seconds(), error);
+      observe(seconds(), error, batch);
       throw error;
     }
-    observe(seconds());
+    observe(seconds(), undefined, batch);
   },
 });
 

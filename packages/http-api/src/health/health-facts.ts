@@ -30,7 +30,7 @@ export interface NodeFacts {
   readonly readOnlyBecause?: "reader" | "removed" | "retiring";
   /** The connections that the replication port refused most recently. */
   readonly refused: readonly RefusalFacts[];
-  /** Whether the last commit failed for lack of disk space. */
+  /** Whether a commit has failed for lack of disk space, and would probably fail again. */
   readonly isDiskFull: boolean;
   /**
    * Whether other members know this node under a different origin or certificate, in which case it has to join again.
