@@ -1,4 +1,3 @@
-import { schemaReference } from "@concordat/json";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { answer, BY, inHeader, inPath, inQuery, operation, WRITE_HEADERS } from "./operation.js";
 
@@ -86,9 +85,8 @@ export const entryPaths = {
         ),
       ],
       answers: {
-        "200": answer("A page of entries, or the plan with `explain=true`.", {
-          anyOf: [schemaReference("EntryPage"), schemaReference("EntryPlan")],
-        }),
+        // A union of both schemas would change the result type in generated clients.
+        "200": answer("A page of entries. With `explain=true`, the body is an `EntryPlan` instead.", "EntryPage"),
       },
       problems: ["invalid_filter", "invalid_cursor", "invalid_parameter", "invalid_uuid"],
     }),
