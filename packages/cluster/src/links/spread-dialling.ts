@@ -15,7 +15,7 @@ const WAIT_MS_MAX = 120_000;
 export const QUEUE_TIMEOUT_MS = 60_000;
 
 /** Opens one connection. `queueTimeoutMs` is the option of `connectTls`. */
-export type Connect<T> = (queueTimeoutMs: number | undefined) => Promise<T>;
+export type Connect<T> = (queueTimeoutMs?: number) => Promise<T>;
 
 /**
  * Paces the connections of a site in a large fleet, so that a hub that restarts is not overwhelmed.

@@ -76,7 +76,8 @@ const factsOf = (node: NodeDescription, refused: readonly RefusedConnection[]): 
   const { certificates, clients, file, membership, origin, room, startedAtMs, thresholds, version, watch } = node;
   const nowMs = Date.now();
   const { copiedCallers = [], isCopied = false, original, removal, succession } = membership?.service ?? {};
-  const { fleet = [], otherAdministrator, otherAdministrators } = membership?.service ?? {};
+  const { fleet = [], otherAdministrator } = membership?.service ?? {};
+  const otherAdministrators = membership && otherAdministratorsOf(membership);
   const readOnlyBecause = membership?.readOnlyBecause;
   const pinFacts = (one: string): PinFacts => {
     const isMember = membership?.memberOrigins.has(one) === true;
@@ -152,3 +153,9 @@ const refusedJson = ({
   firstAt: new Date(firstAtMs).toISOString(),
   lastAt: new Date(lastAtMs).toISOString(),
 });
+
+/** Returns the origins of the administrators, or `undefined` if this node is one or is not a member. */
+const otherAdministratorsOf = ({ service }: NodeMembership): string[] | undefined =>
+  service.role === "administrator" || service.role === undefined
+    ? undefined
+    : service.members.flatMap(({ origin, role }) => (role === "administrator" ? (origin ?? []) : []));
