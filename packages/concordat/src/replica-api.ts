@@ -1,6 +1,7 @@
 // The part of @concordat/replica that is the public API of `concordat`. Every name here is a compatibility promise.
 
 export type {
+  AnyQueryOptions,
   AttributeChange,
   AttributeChanges,
   AttributeSchema,
