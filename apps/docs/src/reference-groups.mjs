@@ -18,7 +18,7 @@ export const REPLICA_MEMBERS = {
     ...["setPartners", "addPartner", "pausePartner", "resumePartner", "reconnectPartner", "pullNow"],
     ...["attach", "accept", "pullFrom"],
   ],
-  Maintenance: ["backup", "restore", "refresh", "compact", "purge", "renewServerUuid", "close"],
+  Maintenance: ["backup", "restore", "refresh", "compact", "purge", "renewServerUuid", "raiseServerLimit", "close"],
 };
 
 export const DEPRECATED = "Deprecated";
