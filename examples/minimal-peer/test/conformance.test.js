@@ -42,6 +42,8 @@ it("the minimal peer passes all applicable conformance requirements, and the tes
     "follow.at-once",
     "follow.waits",
     "stream.crc32",
+    "vector.pages",
+    "vector.ranges",
     "membership.token",
     "membership.stranger",
     "membership.rename",

@@ -53,7 +53,8 @@ test.each(entries.vectors)("entry $name: $meaning", (vector) => expectOutcome(ve
  * rejects.
  */
 const isUnknown = ({ message, name }) =>
-  message?.type?.startsWith("digest") || /^digest|crc32|^vector-(parts|rows)|^moved-rows|^follow|^wake/.test(name);
+  message?.type?.startsWith("digest") ||
+  /^digest|crc32|^vector-(parts|rows|ranges)|^(moved-rows|range-verdicts|row-page|server-names|follow|wake)/.test(name);
 test.each(file("messages").vectors.filter((vector) => !isUnknown(vector)))("message $name: $meaning", (vector) =>
   expectOutcome(vector, READ[vector.direction], false),
 );
@@ -67,7 +68,7 @@ describe("limits", () => {
   };
   const known = file("limits").vectors.filter(
     ({ reads, limit, features }) =>
-      reads !== "frame" && !features && !/DIGEST_[A-Z]+_|_DIGEST|CRC32|^VECTOR_PARTS/.test(limit),
+      reads !== "frame" && !features && !/DIGEST_[A-Z]+_|_DIGEST|CRC32|^VECTOR_(PARTS|RANGES)|^PAGE_ROWS/.test(limit),
   );
   test.each(known)("$name: $meaning", ({ pieces, reads, direction, error }) => {
     const bytes = Buffer.concat(pieces.map(bytesOfPiece));

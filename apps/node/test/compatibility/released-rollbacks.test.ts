@@ -161,6 +161,8 @@ describe.each(RELEASES)("next to nodes of release %s", (release) => {
     const { current, witness, uuid } = await cluster();
     await pull(witness, current);
     for (let boot = 0; boot < 250; boot += 1) {
+      // One boot an hour stays within the writer budget.
+      nowMicros += 3_600_000_000;
       await reboot(current);
       await count(current, uuid, 1);
     }

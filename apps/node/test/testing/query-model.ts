@@ -191,14 +191,17 @@ export const expectedOrder = (model: Model, query: Query, isOrdered: (name: stri
   const placeOf = (entry: ModelEntry): Scalar | undefined => {
     if (by === undefined) return 0;
     const values = valuesOf(entry, by).filter((value) => meets(value, conditions[by] ?? {}));
-    // A missing required value sorts like its placeholder.
-    return values.sort((left, right) => compare(left, right) * direction)[0] ?? (by === "cents" ? 0 : undefined);
+    return values.sort((left, right) => compare(left, right) * direction)[0];
   };
-  return selected(model, query)
+  const placed = selected(model, query)
     .map(([uuid, entry]) => ({ uuid, place: placeOf(entry) as Scalar }))
+    .sort((left, right) => compare(left.uuid, right.uuid) * direction);
+  const withValue = placed
     .filter(({ place }) => place !== undefined)
-    .sort((left, right) => (compare(left.place, right.place) || compare(left.uuid, right.uuid)) * direction)
-    .map(({ uuid }) => uuid);
+    .sort((left, right) => compare(left.place, right.place) * direction);
+  // Entries that lack a required sort key come last in either direction. Without an optional one, they are omitted.
+  const withoutValue = by === "cents" ? placed.filter(({ place }) => place === undefined) : [];
+  return [...withValue, ...withoutValue].map(({ uuid }) => uuid);
 };
 
 const localDays = new Map<string, string>();
