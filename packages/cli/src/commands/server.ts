@@ -5,6 +5,7 @@ import type { StorageError } from "@concordat/storage";
 import { EXIT_CODE, type ExitCode } from "@concordat/system";
 import { outliveReaders } from "../terminal/standard-output.js";
 import { defineCommand } from "./command-context.js";
+import { limitHeapGrowth } from "./heap-growth.js";
 import { serverSignals } from "./server-signals.js";
 
 export const addServer = (program: Command): void => {
@@ -39,6 +40,7 @@ export const addServer = (program: Command): void => {
       terminal.json ? JSON.stringify({ ready: true, ...daemon.addresses }) : readyLine(daemon.addresses),
     );
     void tellReady(logger);
+    void limitHeapGrowth();
     const exitCode = await Promise.race([
       signals.stopped.then((signal) => logStopSignal(logger, signal)),
       daemon.stopRequested.then(() => logStopRequest(logger)),

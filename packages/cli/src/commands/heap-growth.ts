@@ -1,0 +1,21 @@
+const FLAG = "--heap-growing-percent";
+
+/**
+ * How far the heap may grow beyond its live objects before the next full garbage collection. V8's default is up to
+ * 300%, with which most of the memory of a long import is garbage, and the native buffers that the garbage holds.
+ */
+const GROWTH_PERCENT = 50;
+
+/**
+ * Makes V8 collect garbage sooner, unless Node.js was started with a value of its own. This affects the whole process,
+ * so only the server calls it. Call it after startup, because a changed flag invalidates V8's code caches.
+ */
+export const limitHeapGrowth = async (): Promise<void> => {
+  if (process.execArgv.some((option) => option.replaceAll("_", "-").startsWith(FLAG))) return;
+  try {
+    const { setFlagsFromString } = await import("node:v8");
+    setFlagsFromString(`${FLAG}=${GROWTH_PERCENT}`);
+  } catch {
+    // Other runtimes do not implement V8's flags, and keep their own policy.
+  }
+};
