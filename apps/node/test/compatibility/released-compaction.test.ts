@@ -1,0 +1,42 @@
+import { rm } from "node:fs/promises";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { HISTORY_RELEASES } from "../released/releases.js";
+import { createNode } from "../testing/nodes.js";
+import { commandLineOf, unpackProgram } from "../testing/released-program.js";
+
+/** Enough for the copy to bypass the log, and to append many pages of entries and index rows. */
+const ENTRIES = 1_500;
+
+describe.each(HISTORY_RELEASES)("release %s", (release) => {
+  let directory: string;
+
+  beforeAll(async () => {
+    directory = await unpackProgram(release);
+  });
+
+  afterAll(() => rm(directory, { recursive: true }));
+
+  it("opens a database that this version has compacted, finds all its data, and writes to it", async () => {
+    const node = await createNode();
+    await node.editConfig((text) => `${text}\n[attributes.name]\nunique = true\n[attributes.city]\nindex = true\n`);
+    await node.start();
+    const lines = Array.from({ length: ENTRIES }, (_, at) =>
+      JSON.stringify({ attributes: { name: `person ${at}`, city: `city ${at % 20}`, note: "x".repeat(100) } }),
+    );
+    expect(await node.runWith(lines.join("\n"), "import", "-")).toMatchObject({ exitCode: 0 });
+    const deleted = await node.put({ name: "deleted" });
+    await node.remove(deleted);
+    const digest = await node.digest();
+    expect(await node.run("compact")).toMatchObject({ exitCode: 0 });
+    await node.stop();
+
+    node.program = commandLineOf(directory);
+    await node.start();
+    expect(await node.digest()).toBe(digest);
+    expect((await node.status()).totals).toMatchObject({ liveEntries: ENTRIES });
+    expect(await node.has(deleted)).toBe(false);
+    await expect(node.put({ name: "person 7" })).rejects.toThrow("status 409");
+    expect(await node.has(await node.put({ name: "written by the release" }))).toBe(true);
+    expect((await node.verify()).problems).toEqual([]);
+  });
+});
