@@ -31,6 +31,9 @@ export const watchOwnMemory = (pid: number): (() => number) => {
   };
 };
 
+/** Returns the resident pages of a process's mapped files in MiB. The operating system can reclaim them at any time. */
+export const mappedMemoryMiB = (pid: number): number => memoryMiB(pid, "RssFile");
+
 const memoryMiB = (pid: number, field: string): number => {
   if (process.platform !== "linux") return 0;
   const found = new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(readFileSync(`/proc/${pid}/status`, "utf8"));

@@ -10,7 +10,7 @@ import { writeSampleFile } from "../daemon/sample-file.js";
 import { type Measurement, mediansOf, percentile, perSecond, timeOf } from "../report/measurement.js";
 import { withUsage } from "../report/usage.js";
 import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
-import { watchOwnMemory } from "../subject/process-memory.js";
+import { mappedMemoryMiB, watchOwnMemory } from "../subject/process-memory.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { startNode } from "./nodes.js";
 import { text } from "./workload.js";
@@ -108,8 +108,10 @@ export const importExport = (entries = 20_000): Promise<readonly Measurement[]> 
       const stop = watchOwnMemory(node.pid);
       return [await node.timeOf(["import", file]), stop()];
     };
+    const idleMappedMiB = mappedMemoryMiB(node.pid);
     const [, fewMiB] = await imported(entries / 10);
     const [[importMs, allMiB], importUsage] = await withUsage(() => imported(entries));
+    const mappedMiB = mappedMemoryMiB(node.pid) - idleMappedMiB;
     const limit = { subject: "refresh", value: perSecond(entries, await partner.timeOf(REFRESH)) };
     const [exportMs, exportUsage] = await withUsage(() => node.timeOf(["export"]));
     const [againMs, againUsage] = await withUsage(() => node.timeOf(["import", join(directory, `${entries}.ndjson`)]));
@@ -131,6 +133,7 @@ export const importExport = (entries = 20_000): Promise<readonly Measurement[]> 
         limit: { subject: "a tenth of the entries", value: fewMiB },
         goal: 1.5,
       },
+      { what: `import ${what}: mapped file that has become resident`, value: mappedMiB, unit: "MiB" },
       { what: `export ${what}`, value: perSecond(entries, exportMs), unit: "/s", limit, goal: 1, usage: exportUsage },
     ];
   });
