@@ -155,7 +155,7 @@ const refusedJson = ({
 });
 
 /** Returns the origins of the administrators, or `undefined` if this node is one or is not a member. */
-const otherAdministratorsOf = ({ service }: NodeMembership): string[] | undefined =>
+const otherAdministratorsOf = ({ service }: Pick<NodeMembership, "service">): string[] | undefined =>
   service.role === "administrator" || service.role === undefined
     ? undefined
     : service.members.flatMap(({ origin, role }) => (role === "administrator" ? (origin ?? []) : []));
