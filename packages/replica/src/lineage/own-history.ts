@@ -54,7 +54,8 @@ export const endsWithOwnCommit = async (database: Database, writer: ServerUuid):
 export const lastCommitMicros = async (database: Database, writer: ServerUuid): Promise<number> =>
   (await ownCommitBefore(database, writer, Number.MAX_SAFE_INTEGER))?.lineage.at ?? 0;
 
-const historySince = async ({ state, store, table }: Database, writer: ServerUuid): Promise<number> => {
+/** Returns the time from which all commits of `writer` are recorded, in microseconds, or 0 if none was forgotten. */
+export const historySince = async ({ state, store, table }: Database, writer: ServerUuid): Promise<number> => {
   // Asking for the index of a writer that has not written yet would add a row to the version vector.
   if (!state.ruv.has(writer)) return 0;
   const [bytes] = await store.getMany([historySinceKey(table.indexOf(writer))]);
@@ -99,9 +100,13 @@ export const forgetHistoryOperations = async (
   });
   const last = forgotten.at(-1);
   if (last === undefined) return [];
-  const since = numberBytes(tsOfHistoryKey(last.key) + 1);
-  return [...removalsOfRows(forgotten), { key: historySinceKey(index), value: since }];
+  return [...removalsOfRows(forgotten), historySinceOperation(index, tsOfHistoryKey(last.key) + 1)];
 };
+
+export const historySinceOperation = (serverIndex: number, micros: number): Operation => ({
+  key: historySinceKey(serverIndex),
+  value: numberBytes(micros),
+});
 
 const hashAt = async ({ store, table }: Database, server: ServerUuid, ts: number): Promise<bigint | undefined> => {
   const [bytes] = await store.getMany([historyKey(table.indexOf(server), ts)]);

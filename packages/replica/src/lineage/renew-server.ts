@@ -226,7 +226,8 @@ const rowUntil = async (
   const { seen, purged } = database.state.ruv.get(writer) ?? EMPTY_ROW;
   const founded = (await foundingOf(database, writer))?.lineage.at ?? 0;
   const until = Math.max(knownUntil, Math.min(after, Math.max(founded, purged)));
-  const commit = await ownCommitBefore(database, writer, until + 1);
+  // The row of an inherited writer can be lower than its recorded commits, and must not name a later one.
+  const commit = await ownCommitBefore(database, writer, Math.min(seen, until) + 1);
   return { seen: Math.min(seen, until), purged: Math.min(purged, until), lineage: commit?.lineage ?? NO_LINEAGE };
 };
 

@@ -3,7 +3,13 @@ import type { Operation } from "@concordat/storage";
 import type { Database } from "../database/database.js";
 import { INHERITED } from "../database/inherited-writers.js";
 import { historyOperation } from "../database/rows.js";
-import { commitsAfter, endsWithOwnCommit, ownCommitBefore } from "../lineage/own-history.js";
+import {
+  commitsAfter,
+  endsWithOwnCommit,
+  historySince,
+  historySinceOperation,
+  ownCommitBefore,
+} from "../lineage/own-history.js";
 import { ownWritersAfter, writersToInherit } from "../lineage/own-writers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 
@@ -28,7 +34,9 @@ export const inheritCommits = async (from: Database, into: Database, theirs: See
 const copyCommits = async (from: Database, into: Database, writer: ServerUuid, sharedMicros: number): Promise<void> => {
   const index = into.table.indexOf(writer);
   const first = await ownCommitBefore(from, writer, sharedMicros + 1);
-  let operations: Operation[] = [];
+  // Without this row, the changes of the commits that the copy lacks would count as unsent, and be republished.
+  const sinceMicros = Math.max(first?.sinceMicros ?? 0, await historySince(from, writer));
+  let operations: Operation[] = sinceMicros > 0 ? [historySinceOperation(index, sinceMicros)] : [];
   for await (const commit of commitsAfter(from, writer, first ? first.lineage.at - 1 : sharedMicros)) {
     // The copy has a new feed, in which the merged changes may be at any position.
     operations.push(historyOperation(index, { ...commit, sequence: 0 }));
