@@ -6,7 +6,7 @@
 import type { Uuid } from "@concordat/crdt";
 import { faultyStorage, memoryStorage } from "@concordat/storage";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { defineKinds, domainRules, type ReplicaOptions, type SiteOptions } from "../index.js";
+import { defineKinds, domainRules, holdsValues, type ReplicaOptions, type SiteOptions } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
 import { linkState, refused } from "../testing/links.js";
 import { rightsOf } from "../testing/sites.js";
@@ -112,6 +112,22 @@ describe("a site whose clock was ahead", () => {
     await restart(site, { partners: [partner(site, a)] });
     for (const sale of [...sales, await sell()]) await arrives(sale, a);
     expect((await a.replica.get(counter))?.attributes.hits).toBe(2);
+  });
+
+  test("leaves the changes that it has sent alone, even if it has forgotten their commits", async () => {
+    const { a, arrives, b, copies, grant, sell, site, until } = await openCluster();
+    const cancelled = await sell();
+    await arrives(cancelled, a);
+    for (const { clock } of [a, b, site]) clock.micros += MONTH_MICROS;
+    await restart(site, { partners: [partner(site, a)] });
+    await until(async () => expect((await site.replica.purge()).kind).toBe("purged"));
+    site.clock.micros += MONTH_MICROS;
+    await site.replica.delete(cancelled);
+    grant(MORE_AREAS);
+    await until(() => expect(copies).toHaveLength(1));
+    site.clock.micros -= MONTH_MICROS;
+    await arrives(await sell(), a);
+    expect(await a.replica.get(cancelled)).toBeUndefined();
   });
 
   test("corrects its timestamps after its full node was rebuilt from an earlier backup", async () => {
@@ -283,4 +299,18 @@ describe("the schema of a site", () => {
     await domainRules(a.replica).state(UNIQUE);
     await until(() => expect(site.replica.status().site?.differingAttributes).toBeUndefined());
   });
+});
+
+test("a site that is retired hands in the changes that a rebuilt full node has lost, and then erases them", async () => {
+  const { a, arrives, b, disconnect, grant, sell, site, until } = await openCluster();
+  disconnect(b);
+  const backup = await backupOf(a);
+  const sale = await sell();
+  await arrives(sale, a);
+  await a.replica.modify(sale, { item: "tandem" });
+  await until(async () => expect((await site.replica.get(sale))?.attributes.item).toBe("tandem"));
+  await a.replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
+  grant({ reads: ["x.concordat/retired"], writes: [], was: ["north"] });
+  await until(async () => expect(await holdsValues(site.replica)).toBe(false));
+  expect((await a.replica.get(sale))?.attributes.item).toBe("tandem");
 });
