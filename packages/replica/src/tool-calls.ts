@@ -44,6 +44,18 @@ const kindsOf = (replica: Replica): KindCalls[] => Object.values((replica as Par
 export const declaredKinds = (replica: Replica): readonly DeclaredKind[] => kindsOf(replica).map(declaredKind);
 
 /**
+ * Sorts the stored names of a kind's attributes in the order of their declaration. Without a `kind`, it sorts the
+ * attributes that apply to every kind.
+ *
+ * @internal
+ */
+export const inDeclaredOrder = (
+  replica: Replica,
+  kind: string | undefined,
+  names: readonly string[],
+): readonly string[] => (replica as Partial<ReplicaHandle>).inDeclaredOrder?.(kind, names) ?? names;
+
+/**
  * Returns a function that gives the attributes of an entry for filters that span all kinds. It adds the defaults of the
  * entry's kind, and the values under their declared names.
  */

@@ -1,7 +1,6 @@
 import type { RuleJson } from "@concordat/daemon";
 import type { SchemaJson } from "@concordat/http-api/json";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { inDeclaredOrder } from "../model/data/columns.js";
 import type { DataApi } from "./data-api.js";
 import { startPolling } from "./poll.js";
 
@@ -13,7 +12,7 @@ const INTERVAL_MS = 2_000;
 /**
  * Returns the schema, or `undefined` until it has loaded. The result is the same object until the schema changes.
  *
- * @param rules the shared schema of a daemon, which knows when each attribute was declared
+ * @param rules the shared schema of a daemon. When it changes, the schema is read again at once.
  */
 export const useSchema = (api: DataApi, rules: readonly RuleJson[] = []): SchemaJson | undefined => {
   const [text, setText] = useState<string | undefined>();
@@ -27,5 +26,5 @@ export const useSchema = (api: DataApi, rules: readonly RuleJson[] = []): Schema
     startPolling(() => INTERVAL_MS, read, stopped.signal);
     return () => stopped.abort();
   }, [api, declarations]);
-  return useMemo(() => (text === undefined ? text : inDeclaredOrder(JSON.parse(text), rules)), [text, declarations]);
+  return useMemo(() => (text === undefined ? text : JSON.parse(text)), [text]);
 };

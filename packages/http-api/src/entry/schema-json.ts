@@ -1,5 +1,5 @@
 import { mapMembers, valueToJson } from "@concordat/json";
-import { type AttributeSchema, type DeclaredKind, declaredKinds, type Replica } from "@concordat/replica";
+import { type AttributeSchema, type DeclaredKind, declaredKinds, inDeclaredOrder, type Replica } from "@concordat/replica";
 import type * as v from "valibot";
 import type { schemaShape } from "./schema-shape.js";
 
@@ -9,11 +9,18 @@ export type SchemaJson = v.InferOutput<typeof schemaShape>;
 /** The merge type and the constraints of one attribute. */
 export type AttributeRulesJson = SchemaJson["attributes"][string];
 
-/** Converts the schema to JSON. Validators are omitted, because they are functions and have no name. */
+/**
+ * Converts the schema to JSON, with the attributes in their declared order. Validators are omitted, because they are
+ * functions and have no name.
+ */
 export const schemaToJson = (replica: Replica): SchemaJson => {
-  const kinds = declaredKinds(replica).map((kind) => [kind.name, kindToJson(kind)]);
+  const sorted = (kind: string | undefined, attributes: SchemaJson["attributes"]): SchemaJson["attributes"] => {
+    const names = inDeclaredOrder(replica, kind, Object.keys(attributes));
+    return Object.fromEntries(names.map((name) => [name, attributes[name] as AttributeRulesJson]));
+  };
+  const kinds = declaredKinds(replica).map((kind) => [kind.name, sorted(kind.name, kindToJson(kind))]);
   return {
-    attributes: mapMembers(replica.schema, rulesToJson),
+    attributes: sorted(undefined, mapMembers(replica.schema, rulesToJson)),
     ...(kinds.length > 0 && { kinds: Object.fromEntries(kinds) }),
   };
 };

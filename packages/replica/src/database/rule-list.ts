@@ -9,8 +9,11 @@ import { MetaRow } from "./meta.js";
  */
 export type Declared = Readonly<Record<string, Readonly<Record<string, Value>>>>;
 
-/** One published set of rules for an attribute, with its time in microseconds and its server. */
-export type Statement = readonly [atMicros: number, server: string, rules: Declared[string]];
+/**
+ * One published set of rules for an attribute, with its time in microseconds and its server. `position` is not
+ * validated on receipt, and only `declared-order.ts` reads it.
+ */
+export type Statement = readonly [atMicros: number, server: string, rules: Declared[string], position?: Value];
 
 /** The rules of a domain, which its nodes replicate. For each attribute, the latest statement wins. */
 export type RuleList = Readonly<Record<string, Statement>>;

@@ -22,12 +22,14 @@ import {
   type RuleList,
   receivedRules,
   SERVER_LIMIT_RULE,
+  type Statement,
   withLaterRules,
   withRulesOfHub,
 } from "../database/rule-list.js";
 import { retryDelayMs } from "../runtime/retry-delay.js";
 import { applySchema, expectSpaceForRows } from "./apply-schema.js";
 import { BulkRows } from "./bulk-rows.js";
+import { keepingOrder, sortedAsDeclared, withOrderOf } from "./declared-order.js";
 import { changeNextRows, droppedFrom, formerKindsOf } from "./kind-change.js";
 import { changedRule, countBreaks, declaredBy, schemaOfRules, statedRules, withStatements } from "./stated-rules.js";
 
@@ -153,6 +155,14 @@ export class SchemaInForce {
     });
   }
 
+  /** Sorts the stored names of attributes as they were declared. Without a `kind`, they apply to every kind. */
+  inDeclaredOrder(kind: string | undefined, names: readonly string[]): readonly string[] {
+    const { database, rules } = this.context;
+    // An application's own declarations have never lost their order.
+    if (rules === "own") return names;
+    return sortedAsDeclared(database().rules, kind ?? "", names, kind === undefined ? Object.keys(this.#own) : undefined);
+  }
+
   /**
    * Counts the entries that would violate the rules after `change`. It reads every entry.
    *
@@ -171,7 +181,9 @@ export class SchemaInForce {
     return this.#change((database) => {
       if (database.site)
         throw new ReplicaError("invalid_schema", "A site cannot change the schema. Change it on a full node.");
-      const stated = this.#withStatement(database, ...changedRule(database.rules, change));
+      const [ruleName, rules] = changedRule(database.rules, change);
+      const statement = keepingOrder(database.rules[ruleName], this.#statement(database, ruleName, rules));
+      const stated = { ...database.rules, [ruleName]: statement };
       const problem = lengthProblem(stated, database.rules);
       if (problem) throw new ReplicaError("invalid_schema", `Cannot add this rule. ${problem}`);
       return this.#keep(database, stated);
@@ -208,9 +220,12 @@ export class SchemaInForce {
   }
 
   /** Returns the rule list with a new statement of this node, which replaces the one at `ruleName`. */
-  #withStatement({ rules: list, serverUuid }: Database, ruleName: string, rules: Declared[string]): RuleList {
-    const atMicros = Math.max(this.context.clock.wallMicros(), (list[ruleName]?.[0] ?? 0) + 1);
-    return { ...list, [ruleName]: [atMicros, serverUuid, rules] };
+  #withStatement(database: Database, ruleName: string, rules: Declared[string]): RuleList {
+    return { ...database.rules, [ruleName]: this.#statement(database, ruleName, rules) };
+  }
+
+  #statement({ rules: list, serverUuid }: Database, ruleName: string, rules: Declared[string]): Statement {
+    return [Math.max(this.context.clock.wallMicros(), (list[ruleName]?.[0] ?? 0) + 1), serverUuid, rules];
   }
 
   /**
@@ -261,10 +276,11 @@ export class SchemaInForce {
     // The list of a site never replicates, and the attributes of its own schema apply anyway.
     if (live().readOnly || (isDaemon ? database.site : entryKinds === undefined)) return;
     const row = isDaemon ? DECLARED.attributes : DECLARED.kinds;
-    const now = declaredBy(isDaemon ? storedSchemaOf(this.#own, undefined) : storedSchemaOf({}, entryKinds));
+    const schema = isDaemon ? storedSchemaOf(this.#own, undefined) : storedSchemaOf({}, entryKinds);
+    const now = declaredBy(schema);
     const before = await row.read(database.store);
     const by = { server: database.serverUuid, wallMicros: clock.wallMicros() };
-    const stated = withStatements(database.rules, { before, now }, by);
+    const stated = withOrderOf(schema, withStatements(database.rules, { before, now }, by), database.rules, by.server);
     if (stated !== database.rules || !isSameRules(before, now)) await this.#keep(database, stated, [row.write(now)]);
   }
 

@@ -27,6 +27,7 @@ import {
   type Statement,
 } from "../database/rule-list.js";
 import { shownStates } from "./apply-schema.js";
+import { keepingOrder } from "./declared-order.js";
 
 /**
  * Converts a schema to the format of the rule list. Each kind gets a rule for its attribute `kind`, which has a default
@@ -60,7 +61,8 @@ export const withStatements = (
     const rules = now[name] ?? withoutDemands(name, before?.[name]);
     const [at, , present] = list[name] ?? [0];
     const isOld = present ? before === undefined || isSameRules(before[name], now[name]) : now[name] === undefined;
-    return isOld || isSameRules(rules, present) ? [] : [[name, [Math.max(wallMicros, at + 1), server, rules]]];
+    if (isOld || isSameRules(rules, present)) return [];
+    return [[name, keepingOrder(list[name], [Math.max(wallMicros, at + 1), server, rules])]];
   });
   return stated.length === 0 ? list : { ...list, ...Object.fromEntries(stated) };
 };

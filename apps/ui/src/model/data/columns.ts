@@ -1,4 +1,3 @@
-import type { RuleJson } from "@concordat/daemon";
 import type { AttributeRulesJson, EntryJson, Json, JsonObject, SchemaJson } from "@concordat/http-api/json";
 import { NAME_ATTRIBUTES, nameAttributeOf } from "@concordat/http-api/names";
 import { ownValue } from "./value.js";
@@ -71,28 +70,6 @@ export const columnsFor = (
   const ofKind = schemaFor({ ...schema, attributes: {} }, kind);
   const isUnused = ({ name }: Column): boolean => !rulesOf(ofKind, name) && exampleIn(entries, name) === undefined;
   return columns.toSorted((one, other) => Number(isUnused(one)) - Number(isUnused(other)));
-};
-
-/**
- * Orders the attributes of each kind by the time at which they were declared. A daemon lists them by name, because its
- * schema is merged from the declarations of many nodes.
- */
-export const inDeclaredOrder = (
-  schema: SchemaJson,
-  rules: readonly Pick<RuleJson, "name" | "statedAt">[],
-): SchemaJson => {
-  if (schema.kinds === undefined || rules.length === 0) return schema;
-  const times = new Map(rules.map(({ name, statedAt }) => [name, statedAt]));
-  const kinds = Object.entries(schema.kinds).map(([kind, own]) => {
-    const rankOf = (name: string): string =>
-      `${times.get(`${kind}.${name}`) ?? "~"}${NAME_ATTRIBUTES.includes(name) ? 0 : 1}`;
-    const compare = (one: string, other: string): number => Number(one > other) - Number(one < other);
-    return [
-      kind,
-      Object.fromEntries(Object.entries(own).sort(([one], [other]) => compare(rankOf(one), rankOf(other)))),
-    ];
-  });
-  return { ...schema, kinds: Object.fromEntries(kinds) };
 };
 
 /** Returns the first value of an attribute among the entries, as a sample of its type. */

@@ -1,6 +1,6 @@
 import type { SchemaJson } from "@concordat/http-api/json";
 import { expect, it } from "vitest";
-import { inDeclaredOrder, labelOf } from "./columns.js";
+import { labelOf } from "./columns.js";
 import { readForm } from "./field.js";
 import { formFields, hasValue, rebasedForm, startingValues, withDeclared } from "./form-fields.js";
 
@@ -41,13 +41,6 @@ it("keeps the user's input and adopts the other values after someone else's chan
   expect(readForm(form.fields.filter(hasValue))).toMatchObject({
     attributes: { name: "Green tea", stock: 7, supplier: "Ada" },
   });
-});
-
-it("orders the attributes of a daemon's kinds by the time of their declaration", () => {
-  const rules = ["supplier", "stock", "sku"].map((name, at) => ({ name: `product.${name}`, statedAt: `202${at}` }));
-  expect(Object.keys(inDeclaredOrder(schema, rules).kinds?.product ?? {}).join(" ")).toBe(
-    "supplier stock sku name state",
-  );
 });
 
 it("names an entry by its kind's schema, even if its name is a hidden duplicate", () => {

@@ -1,0 +1,71 @@
+// The rule list is a map with sorted keys, so it does not keep the order of the declarations. That order is only for
+// display. It travels in the fourth element of a statement, which released nodes store and forward without reading it.
+import { KIND, type StoredSchema } from "../api/entry-kinds.js";
+import { isRecord } from "../api/is-record.js";
+import { nameOfRule, type RuleList, type Statement } from "../database/rule-list.js";
+
+/**
+ * Sorts the stored names of a kind's attributes. The attributes that an application has listed come first, and the
+ * others follow in the order in which they were first declared. The `kind` "" stands for entries of every kind.
+ *
+ * @param own the attributes that this node declares itself. They replace the list of the application.
+ */
+export const sortedAsDeclared = (
+  list: RuleList,
+  kind: string,
+  names: readonly string[],
+  own: readonly string[] = listedIn(list[nameOfRule(kind, KIND)]),
+): readonly string[] => {
+  const sinceOf = (name: string): number => {
+    const statement = list[nameOfRule(kind, name)];
+    return statement ? declaredSince(statement) : Number.MAX_SAFE_INTEGER;
+  };
+  const rest = new Set(names);
+  const listed = own.filter((name) => rest.delete(name));
+  return [...listed, ...[...rest].sort((one, other) => sinceOf(one) - sinceOf(other))];
+};
+
+/** Returns `next` with the position that its attribute has had so far. An attribute that was removed has none. */
+export const keepingOrder = (previous: Statement | undefined, next: Statement): Statement => {
+  const [atMicros, server, rules] = next;
+  const order = listedIn(previous);
+  if (order.length > 0) return [atMicros, server, rules, { order }];
+  if (previous === undefined || Object.keys(previous[2]).length === 0) return next;
+  return [atMicros, server, rules, { since: declaredSince(previous) }];
+};
+
+/**
+ * Adds the order in which `schema` declares its attributes to `list`. Returns `list` itself if nothing changes.
+ *
+ * @param published the list before this start. The statements that `list` has in addition have not been sent yet.
+ */
+export const withOrderOf = (schema: StoredSchema, list: RuleList, published: RuleList, server: string): RuleList => {
+  const ofEvery = Object.keys(schema.attributes).flatMap((name, position): [string, Statement][] => {
+    const ruleName = nameOfRule("", name);
+    const statement = list[ruleName];
+    if (statement === undefined || published[ruleName] !== undefined) return [];
+    const [atMicros, by, rules] = statement;
+    return [[ruleName, [atMicros, by, rules, { since: atMicros + position }]]];
+  });
+  const ofKinds = Object.entries(schema.kinds ?? {}).flatMap(([kind, own]): [string, Statement][] => {
+    const ruleName = nameOfRule(kind, KIND);
+    const statement = list[ruleName];
+    const order = Object.entries(own).map(([name, { stored = name }]) => stored);
+    // An earlier version of the application lacks some attributes, which is no reason to publish its order.
+    const listed = listedIn(statement).filter((name) => order.includes(name));
+    if (statement === undefined || order.every((name, position) => name === listed[position])) return [];
+    const [atMicros, , rules] = statement;
+    // One microsecond replaces the published statement, but no change of its rules that is still on its way here.
+    return [[ruleName, [statement === published[ruleName] ? atMicros + 1 : atMicros, server, rules, { order }]]];
+  });
+  const changed = [...ofEvery, ...ofKinds];
+  return changed.length === 0 ? list : { ...list, ...Object.fromEntries(changed) };
+};
+
+const listedIn = (statement: Statement | undefined): readonly string[] => {
+  const order = isRecord(statement?.[3]) ? statement[3].order : undefined;
+  return Array.isArray(order) ? order.filter((name) => typeof name === "string") : [];
+};
+
+const declaredSince = ([atMicros, , , position]: Statement): number =>
+  isRecord(position) && typeof position.since === "number" ? position.since : atMicros;
