@@ -67,7 +67,7 @@ export interface DataApi {
   history(query: HistoryQuery, signal: AbortSignal): Promise<HistoryPageJson>;
   /** Fetches one transaction with the changes to its first 200 entries. */
   transaction(id: string, signal?: AbortSignal): Promise<HistoryPageJson>;
-  deleted(query: Omit<HistoryQuery, "entry">, signal: AbortSignal): Promise<DeletedPageJson>;
+  deleted(query: Omit<HistoryQuery, "entry">, signal?: AbortSignal): Promise<DeletedPageJson>;
   revert(filter: RevertFilter, options: { readonly isPlan: boolean }): Promise<RevertOutcomeJson>;
 }
 
@@ -111,7 +111,7 @@ export const httpData: DataApi = {
   transaction: (id, signal) =>
     json(`api/v1/history${queryOf({ transactions: id, entries: "200" })}`, signal ? { signal } : {}),
   deleted: ({ limit, ...query }, signal) =>
-    json(`api/v1/history/deleted${queryOf({ ...query, limit: `${limit}` })}`, { signal }),
+    json(`api/v1/history/deleted${queryOf({ ...query, limit: `${limit}` })}`, signal ? { signal } : {}),
   revert: ({ transactions, by, since }, { isPlan }) =>
     json("api/v1/reverts", post({ transactions, by, since, dryRun: isPlan, entries: REVERTED_SHOWN })),
 };

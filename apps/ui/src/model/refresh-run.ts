@@ -3,10 +3,19 @@ import type { RefreshJson } from "@concordat/http-api/json";
 import { formatBytes, formatEntries } from "./quantity.js";
 import { withStop } from "./sentence.js";
 
+/** The local changes about which the user has to decide. */
+export interface RefreshQuestion extends WouldDiscardLine {
+  /** Whether the user has already decided, but the changes were other ones by then. */
+  readonly hasChanged?: boolean;
+}
+
+export const isSameQuestion = (one: WouldDiscardLine, other: WouldDiscardLine): boolean =>
+  one.entries === other.entries && one.deletions === other.deletions && one.sample.join() === other.sample.join();
+
 export type RefreshRun =
   | { readonly kind: "asked"; readonly origin: string }
   | { readonly kind: "running"; readonly origin: string; readonly progress: RefreshJson | undefined }
-  | WouldDiscardLine
+  | RefreshQuestion
   | { readonly kind: "ended"; readonly origin: string; readonly isGood: boolean; readonly message: string };
 
 /** Returns the state of the refresh from `origin` after receiving one line of the daemon's response. */

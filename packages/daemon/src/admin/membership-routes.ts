@@ -35,6 +35,8 @@ export interface MembersAnswer {
   readonly members: readonly MemberJson[];
   /** The nodes that are waiting for approval, by the names that `members approve` accepts. */
   readonly waiting: readonly string[];
+  /** The member ID of each node in `waiting`, by its name. It changes if another machine asks to join under the name. */
+  readonly waitingIds?: Readonly<Record<string, string>>;
   /** The nodes that were approved, and will join the next time they connect. */
   readonly approved?: readonly string[];
   /**
@@ -164,6 +166,9 @@ export const membershipRoutes = (
   const members = (): MembersAnswer => ({
     members: service.members.map(memberJson),
     waiting: service.waiting,
+    ...(service.waiting.length > 0 && {
+      waitingIds: Object.fromEntries([...service.waitingKeys].map(([name, key]) => [name, key.slice(0, 8)])),
+    }),
     ...(service.approved.length > 0 && { approved: service.approved }),
     recoveries: service.recoveries,
     isInUseElsewhere: service.isInUseElsewhere,

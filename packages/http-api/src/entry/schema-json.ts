@@ -1,5 +1,11 @@
 import { mapMembers, valueToJson } from "@concordat/json";
-import { type AttributeSchema, type DeclaredKind, declaredKinds, inDeclaredOrder, type Replica } from "@concordat/replica";
+import {
+  type AttributeSchema,
+  type DeclaredKind,
+  declaredKinds,
+  inDeclaredOrder,
+  type Replica,
+} from "@concordat/replica";
 import type * as v from "valibot";
 import type { schemaShape } from "./schema-shape.js";
 

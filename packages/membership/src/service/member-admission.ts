@@ -2,6 +2,7 @@ import { admitMember } from "../admit-member.js";
 import { type AskedAreas, areasOf } from "../areas.js";
 import { type Invitation, Invitations, type InvitationTerms, type StoredInvitation } from "../invitations.js";
 import { encodeJoinToken } from "../join-token.js";
+import type { MemberKey } from "../member-key.js";
 import { areaAttributeOf, certificateFingerprint } from "../members.js";
 import { MembershipError } from "../membership-error.js";
 import { answerJoin, type Newcomer, type Newcomers } from "./answer-join.js";
@@ -65,6 +66,16 @@ export class MemberAdmission {
   get waiting(): readonly string[] {
     const newcomers = this.#newcomersWho(({ isApproved }) => !isApproved);
     return [...newcomers, ...this.#services.kept.members.waiting.map((key) => this.#services.names.nameOf(key))];
+  }
+
+  /** The key of each node in `waiting`, by its name. */
+  get waitingKeys(): ReadonlyMap<string, MemberKey> {
+    const { kept, names } = this.#services;
+    const newcomers = [...this.#newcomers].map(([origin, { key }]) => [origin, key] as const);
+    const admitted = kept.members.waiting.map((key) => [names.nameOf(key), key] as const);
+    const { waiting } = this;
+    // A newcomer comes last, because `approve` prefers it to an admitted node with the same name.
+    return new Map([...admitted, ...newcomers].filter(([name]) => waiting.includes(name)));
   }
 
   /** The origins of the approved nodes, which will be admitted on their next attempt. */

@@ -160,7 +160,12 @@ export class SchemaInForce {
     const { database, rules } = this.context;
     // An application's own declarations have never lost their order.
     if (rules === "own") return names;
-    return sortedAsDeclared(database().rules, kind ?? "", names, kind === undefined ? Object.keys(this.#own) : undefined);
+    return sortedAsDeclared(
+      database().rules,
+      kind ?? "",
+      names,
+      kind === undefined ? Object.keys(this.#own) : undefined,
+    );
   }
 
   /**

@@ -20,6 +20,7 @@ import { RevertButton } from "./revert-button.js";
 import { SimilarActors } from "./similar-actors.js";
 
 const PAGE_ENTRIES = 50;
+const CHECKED_ENTRIES = 200;
 
 /** Lists the deleted entries, with the latest deletion first. */
 export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
@@ -34,6 +35,9 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
   /** A revert restores everything that the entry had, but it applies to all entries of its transaction. */
   const bringBack = async (entry: DeletedEntryJson): Promise<DoneAct | undefined> => {
     const { id } = entry.deletion;
+    // A later deletion of the same entry would be among the newest ones.
+    const newest = (await api.deleted({ limit: CHECKED_ENTRIES })).entries.find(({ uuid }) => uuid === entry.uuid);
+    if (newest && newest.deletion.id !== id) throw new Error("Someone else has just restored it and deleted it again.");
     const [deletion] = isHistoryOn ? (await api.transaction(id)).transactions : [];
     if (deletion === undefined || deletion.revert || entriesIn(deletion) > 1)
       return writer.create(entry.attributes, entry.uuid, "Restored");

@@ -1,7 +1,10 @@
+import type { MembersAnswer } from "@concordat/daemon";
+import { useState } from "preact/hooks";
 import { TWINS } from "../../model/command-twin.js";
 import { labelOf } from "../../model/node-rows.js";
-import { ActionButton } from "../action-button.js";
+import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
 import { Callout } from "../callout.js";
+import { DialogButton } from "../dialog-button.js";
 import { useShell } from "../shell-context.js";
 
 /** Lists the nodes that are waiting for this node's approval. */
@@ -39,29 +42,62 @@ interface ApprovalProps {
   readonly children: string;
 }
 
-const Approval = ({ name, state, canApprove, children }: ApprovalProps) => {
-  const { daemon, suffix } = useShell();
+const Approval = ({ name, state, canApprove, children }: ApprovalProps) => (
+  <Callout tone="warning">
+    <div class="spread">
+      <p>
+        <b>{labelOf(name)}</b> {state}
+      </p>
+      {canApprove && (
+        <DialogButton isSmall label="Approve…" about={labelOf(name)}>
+          {(close) => (
+            <ApproveDialog name={name} onClose={close}>
+              {children}
+            </ApproveDialog>
+          )}
+        </DialogButton>
+      )}
+    </div>
+  </Callout>
+);
+
+interface ApproveDialogProps extends Pick<ApprovalProps, "name" | "children"> {
+  readonly onClose: () => void;
+}
+
+const ApproveDialog = ({ name, onClose, children }: ApproveDialogProps) => {
+  const { daemon, overview, suffix } = useShell();
+  const [seen] = useState(applicantOf(overview.members, name));
   const label = labelOf(name);
+  const approve = async (): Promise<ActionOutcome> => {
+    const now = applicantOf((await daemon.overview()).members, name);
+    if (now === undefined) throw new Error(`Nothing was approved, because ${label} is no longer waiting.`);
+    if (now !== seen)
+      throw new Error(
+        `Nothing was approved, because another machine is now waiting under the name ${label}. If you expect that machine, close this dialog and approve it.`,
+      );
+    await daemon.changeMember("approve", name);
+    return "close";
+  };
   return (
-    <Callout tone="warning">
-      <div class="spread">
-        <p>
-          <b>{label}</b> {state}
-        </p>
-        {canApprove && (
-          <ActionButton
-            isSmall
-            label="Approve…"
-            about={label}
-            title={`Approve ${label}?`}
-            command={TWINS.member("approve", name)(suffix)}
-            action="Approve"
-            run={() => daemon.changeMember("approve", name)}
-          >
-            <p>{children}</p>
-          </ActionButton>
-        )}
-      </div>
-    </Callout>
+    <ActionDialog
+      title={`Approve ${label}?`}
+      command={TWINS.member("approve", name)(suffix)}
+      action="Approve"
+      run={approve}
+      onClose={onClose}
+    >
+      <p>{children}</p>
+    </ActionDialog>
   );
+};
+
+/**
+ * Identifies the machine that an approval of `name` would apply to, or returns `undefined` if none is waiting. Daemons
+ * up to version 0.5.0 report only the names of new nodes.
+ */
+const applicantOf = (answer: MembersAnswer | undefined, name: string): string | undefined => {
+  if (answer?.recoveries.includes(name))
+    return `recovery of ${answer.members.find(({ origin }) => origin === name)?.id ?? name}`;
+  return answer?.waiting.includes(name) ? (answer.waitingIds?.[name] ?? name) : undefined;
 };

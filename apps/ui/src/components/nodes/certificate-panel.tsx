@@ -1,13 +1,16 @@
+import type { NodeStatus } from "@concordat/daemon";
 import { TWINS } from "../../model/command-twin.js";
 import type { NodeRow } from "../../model/node-rows.js";
 import { formatDuration, formatTime } from "../../model/quantity.js";
 import { renewalLines } from "../../model/renewal-text.js";
 import { toneOfExpiry } from "../../model/tone.js";
-import { ActionButton } from "../action-button.js";
+import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
+import { DialogButton } from "../dialog-button.js";
 import { Fact, Facts } from "../facts.js";
 import { Panel } from "../panel.js";
 import { useShell } from "../shell-context.js";
 import { ToneText } from "../tone-mark.js";
+import { useUnchanged } from "../use-unchanged.js";
 
 interface Certificate {
   readonly notAfter: string;
@@ -25,7 +28,10 @@ export const CertificatePanel = ({ row: { isSelf, partner, member } }: { readonl
   return (
     <Panel
       title={certificates.length === 1 ? "Certificate" : "Certificates"}
-      actions={isSelf && can.operate && <RenewButton />}
+      actions={
+        isSelf &&
+        can.operate && <DialogButton label="Renew…">{(close) => <RenewDialog onClose={close} />}</DialogButton>
+      }
     >
       {certificates.map(({ notAfter, fingerprintSha256 }) => {
         const leftMs = Date.parse(notAfter) - nowMs;
@@ -47,20 +53,30 @@ export const CertificatePanel = ({ row: { isSelf, partner, member } }: { readonl
   );
 };
 
-const RenewButton = () => {
-  const { daemon, suffix } = useShell();
+const RenewDialog = ({ onClose }: { readonly onClose: () => void }) => {
+  const { daemon, overview, suffix } = useShell();
+  const expectUnchanged = useUnchanged("the certificate", certificateText(overview.status));
+  const renew = async (): Promise<ActionOutcome> => {
+    expectUnchanged(certificateText((await daemon.overview()).status));
+    return { result: renewalLines(await daemon.renewCertificate()).map((line) => <p key={line}>{line}</p>) };
+  };
   return (
-    <ActionButton
-      label="Renew…"
+    <ActionDialog
       title="Renew this node's certificate?"
       command={TWINS.renew(suffix)}
       action="Renew"
-      run={async () => renewalLines(await daemon.renewCertificate())}
+      run={renew}
+      onClose={onClose}
     >
       <p>
         The node will generate a new key and certificate, send the certificate to its partners, and switch to it once
         they have accepted it. Replication continues during the renewal.
       </p>
-    </ActionButton>
+    </ActionDialog>
   );
 };
+
+const certificateText = ({ certificate }: NodeStatus): string =>
+  certificate
+    ? `${certificate.fingerprintSha256.slice(0, 8)}…, valid until ${formatTime(certificate.notAfter)}`
+    : "none";

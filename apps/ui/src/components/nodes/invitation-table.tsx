@@ -1,9 +1,11 @@
 import type { InvitationJson } from "@concordat/daemon";
 import { MailOpen } from "lucide-preact";
+import { useState } from "preact/hooks";
 import { TWINS } from "../../model/command-twin.js";
-import { ROLE_LABELS } from "../../model/node-rows.js";
-import { ActionButton } from "../action-button.js";
+import { labelOf, ROLE_LABELS } from "../../model/node-rows.js";
+import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
 import { Age } from "../age.js";
+import { Button } from "../button.js";
 import { EmptyState } from "../empty-state.js";
 import { PagedTable } from "../paged-table.js";
 import { useShell } from "../shell-context.js";
@@ -13,15 +15,21 @@ import { AreaBadges } from "./area-badges.js";
 /** Lists the invitations of this node that can still admit a node. */
 export const InvitationTable = ({ invitations }: { readonly invitations: readonly InvitationJson[] }) => {
   const { can } = useShell();
-  if (invitations.length === 0) {
-    return (
-      <EmptyState icon={MailOpen} title="No open invitations">
-        An invitation lets one node join the cluster. It is listed here until it is used or expires.
-      </EmptyState>
-    );
-  }
-  const columns = can.operate ? [...COLUMNS, REVOKE] : COLUMNS;
-  return <PagedTable label="invitations" columns={columns} rows={invitations} keyOf={({ id }) => id} pageSize={50} />;
+  // The dialog belongs to the table, because its row disappears when a node uses the invitation.
+  const [revoking, setRevoking] = useState<InvitationJson | undefined>();
+  const columns = can.operate ? [...COLUMNS, revokeColumn(setRevoking)] : COLUMNS;
+  return (
+    <>
+      {invitations.length === 0 ? (
+        <EmptyState icon={MailOpen} title="No open invitations">
+          An invitation lets one node join the cluster. It is listed here until it is used or expires.
+        </EmptyState>
+      ) : (
+        <PagedTable label="invitations" columns={columns} rows={invitations} keyOf={({ id }) => id} pageSize={50} />
+      )}
+      {revoking && <RevokeDialog {...revoking} onClose={() => setRevoking(undefined)} />}
+    </>
+  );
 };
 
 const COLUMNS: readonly Column<InvitationJson>[] = [
@@ -44,22 +52,37 @@ const COLUMNS: readonly Column<InvitationJson>[] = [
   },
 ];
 
-const REVOKE: Column<InvitationJson> = { label: "Actions", type: "actions", cell: (row) => <RevokeButton {...row} /> };
+const revokeColumn = (onRevoke: (invitation: InvitationJson) => void): Column<InvitationJson> => ({
+  label: "Actions",
+  type: "actions",
+  cell: (row) => (
+    <Button variant="quiet" onClick={() => onRevoke(row)}>
+      Revoke…<span class="unseen"> {row.name ?? row.id}</span>
+    </Button>
+  ),
+});
 
-const RevokeButton = ({ id, name = id }: InvitationJson) => {
+const RevokeDialog = ({ id, name = id, onClose }: InvitationJson & { readonly onClose: () => void }) => {
   const { daemon, suffix } = useShell();
+  const revoke = async (): Promise<ActionOutcome> => {
+    const usedBy = (await daemon.overview()).invitations?.find((one) => one.id === id)?.usedBy;
+    if (usedBy !== undefined)
+      throw new Error(
+        `Nothing was revoked, because ${labelOf(usedBy)} has already joined with this invitation. To exclude that node, remove it from the cluster.`,
+      );
+    await daemon.revokeInvitation(id);
+    return "close";
+  };
   return (
-    <ActionButton
-      variant="quiet"
-      label="Revoke…"
-      about={name}
+    <ActionDialog
       title={`Revoke the invitation ${name}?`}
       command={TWINS.revoke(id)(suffix)}
       action="Revoke"
       isDangerous
-      run={() => daemon.revokeInvitation(id)}
+      run={revoke}
+      onClose={onClose}
     >
       <p>No node will be able to join with its token.</p>
-    </ActionButton>
+    </ActionDialog>
   );
 };

@@ -1,5 +1,6 @@
 import type { NodePartnerJson } from "@concordat/daemon";
 import { Pause, Play } from "lucide-preact";
+import { useState } from "preact/hooks";
 import type { RefreshControl } from "../../daemon/use-refresh.js";
 import { TWINS } from "../../model/command-twin.js";
 import { behindText, lagText } from "../../model/lag.js";
@@ -9,9 +10,10 @@ import { labelOf } from "../../model/node-rows.js";
 import { formatBytes, formatDuration, formatEntries } from "../../model/quantity.js";
 import { headingOf, sentence } from "../../model/sentence.js";
 import { toneOfState } from "../../model/tone.js";
-import { ActionButton } from "../action-button.js";
+import { ActionDialog, type ActionOutcome } from "../action-dialog.js";
 import { Age } from "../age.js";
 import { Button } from "../button.js";
+import { DialogButton } from "../dialog-button.js";
 import { Fact, Facts } from "../facts.js";
 import { Panel } from "../panel.js";
 import { useOwnLabel, useShell } from "../shell-context.js";
@@ -83,23 +85,42 @@ export const LinkPanel = ({ partner, lag, actions, refresh }: LinkPanelProps) =>
   );
 };
 
-const PauseButton = ({ origin, isPaused }: { readonly origin: string; readonly isPaused: boolean }) => {
+interface PauseProps {
+  readonly origin: string;
+  readonly isPaused: boolean;
+}
+
+const PauseButton = (props: PauseProps) => (
+  <DialogButton icon={props.isPaused ? Play : Pause} label={props.isPaused ? "Resume…" : "Pause…"}>
+    {(close) => <PauseDialog {...props} onClose={close} />}
+  </DialogButton>
+);
+
+const PauseDialog = ({ onClose, ...props }: PauseProps & { readonly onClose: () => void }) => {
   const { daemon, suffix } = useShell();
+  // The dialog keeps the action that the user chose, even if someone else pauses or resumes the link meanwhile.
+  const [{ origin, isPaused }] = useState(props);
   const verb = isPaused ? "Resume" : "Pause";
+  const run = async (): Promise<ActionOutcome> => {
+    const now = (await daemon.overview()).status.partners.find((partner) => partner.origin === origin);
+    if (now && (now.state === "paused") !== isPaused)
+      return { result: <p>Someone else had already {isPaused ? "resumed" : "paused"} replication.</p> };
+    await (isPaused ? daemon.resume(origin) : daemon.pause(origin));
+    return "close";
+  };
   return (
-    <ActionButton
-      icon={isPaused ? Play : Pause}
-      label={`${verb}…`}
+    <ActionDialog
       title={`${verb} replication with ${labelOf(origin)}?`}
       command={(isPaused ? TWINS.resume : TWINS.pause)(origin)(suffix)}
       action={verb}
-      run={() => (isPaused ? daemon.resume(origin) : daemon.pause(origin))}
+      run={run}
+      onClose={onClose}
     >
       <p>
         {isPaused
           ? "The two nodes will exchange the changes that were made while replication was paused."
           : "The two nodes will stop exchanging changes until you resume replication. The pause persists across restarts."}
       </p>
-    </ActionButton>
+    </ActionDialog>
   );
 };

@@ -1,8 +1,9 @@
-import type { WouldDiscardLine } from "@concordat/daemon";
 import type { RefreshControl } from "../../daemon/use-refresh.js";
 import { TWINS } from "../../model/command-twin.js";
 import { formatEntries } from "../../model/quantity.js";
 import type { RefreshDecision } from "../../model/refresh-decision.js";
+import type { RefreshQuestion } from "../../model/refresh-run.js";
+import { Callout } from "../callout.js";
 import { Dialog, type DialogChoice } from "../dialog.js";
 import { useOwnLabel } from "../shell-context.js";
 
@@ -70,11 +71,14 @@ export const RefreshDialog = ({ refresh, suffix }: RefreshDialogProps) => {
   );
 };
 
-const Sample = ({ entries, sample }: WouldDiscardLine) => (
-  <ul class="lines uuids">
-    {sample.map((uuid) => (
-      <li key={uuid}>{uuid}</li>
-    ))}
-    {entries > sample.length && <li>and {formatEntries(entries - sample.length)} more</li>}
-  </ul>
+const Sample = ({ entries, sample, hasChanged }: RefreshQuestion) => (
+  <>
+    {hasChanged && <Callout tone="warning">This list has changed since you chose. Check it, and choose again.</Callout>}
+    <ul class="lines uuids">
+      {sample.map((uuid) => (
+        <li key={uuid}>{uuid}</li>
+      ))}
+      {entries > sample.length && <li>and {formatEntries(entries - sample.length)} more</li>}
+    </ul>
+  </>
 );
