@@ -9,7 +9,7 @@ import {
 import { formatBytes, formatCount, formatDuration, formatEntries } from "@concordat/system";
 import { printable } from "../terminal/printable.js";
 import { remedyLines } from "../terminal/remedy-lines.js";
-import { fittedTable, LIST_WIDTH, wrapped } from "../terminal/table.js";
+import { fittedTable, wrapped } from "../terminal/table.js";
 import type { Style } from "../terminal/terminal.js";
 import { historyText } from "./history-lines.js";
 
@@ -33,8 +33,11 @@ export const statusLines = (status: NodeStatus, style: Style, nowMs: number, fil
   ...refusedLines(status.refusedConnections, nowMs),
 ];
 
+/** The width at which facts are broken if the output is not a terminal. */
+const FACTS_WIDTH = 80;
+
 /** Breaks a line of facts that is wider than the terminal, between two facts. */
-const factLines = (line: string, width = LIST_WIDTH): string[] => {
+const factLines = (line: string, width = FACTS_WIDTH): string[] => {
   const end = line.length <= width ? -1 : line.lastIndexOf(" · ", width);
   return end < 0 ? [line] : [line.slice(0, end), ...factLines(line.slice(end + " · ".length), width)];
 };

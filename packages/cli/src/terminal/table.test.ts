@@ -1,11 +1,19 @@
 import { expect, it } from "vitest";
-import { formatTable, truncated } from "./table.js";
+import { fittedTable, formatTable, truncated } from "./table.js";
 
 const ROWS = [
   ["ORIGIN", "STATE", "PULLS FROM"],
   ["repl://a:8444", "up", "b:8444, c:8444, d:8444, e:8444"],
   ["repl://b:8444", "unreachable", ""],
 ];
+
+it("leaves out columns and characters of a list only on a terminal", () => {
+  const rows = [...ROWS, ["repl://c:8444", "up", "x".repeat(100)]];
+  expect(fittedTable(rows, ["STATE"])).toEqual(formatTable(rows));
+  const lines = fittedTable(rows, ["STATE"], 80);
+  expect(lines[0]).toBe("ORIGIN         PULLS FROM");
+  expect(lines.at(-1)).toBe(`repl://c:8444  ${"x".repeat(64)}…`);
+});
 
 it("keeps each row on one line if the table fits or no width is given", () => {
   const lines = [

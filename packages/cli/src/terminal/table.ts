@@ -32,17 +32,15 @@ export const tableRows = (rows: Rows, width = Number.POSITIVE_INFINITY): string[
   });
 };
 
-/** The width that a list fits if the output is not a terminal. */
-export const LIST_WIDTH = 80;
-
 /**
  * Aligns rows in columns with exactly one line per row, for a list whose details another command prints. Cells may be
  * untrusted text.
  *
  * @param expendable the headers of the columns to omit, in this order, while the table is wider than `width`. If that
  * is not enough, the lines are truncated. The first cell stays whole, so that it can be copied.
+ * @param width the width of the terminal. Without it, nothing is left out, because a script may search the output.
  */
-export const fittedTable = (rows: Rows, expendable: readonly string[], width = LIST_WIDTH): string[] => {
+export const fittedTable = (rows: Rows, expendable: readonly string[], width = Number.POSITIVE_INFINITY): string[] => {
   let kept = rows.map((row) => row.map(printable));
   for (const header of expendable) {
     if (totalWidth(columnWidths(kept)) <= width) break;
