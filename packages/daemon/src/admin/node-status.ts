@@ -77,7 +77,7 @@ const factsOf = (node: NodeDescription, refused: readonly RefusedConnection[]): 
   const nowMs = Date.now();
   const { copiedCallers = [], isCopied = false, original, removal, succession } = membership?.service ?? {};
   const { fleet = [], otherAdministrator } = membership?.service ?? {};
-  const otherAdministrators = membership && otherAdministratorsOf(membership);
+  const otherAdministrators = membership?.service.otherAdministrators?.();
   const readOnlyBecause = membership?.readOnlyBecause;
   const pinFacts = (one: string): PinFacts => {
     const isMember = membership?.memberOrigins.has(one) === true;
@@ -153,9 +153,3 @@ const refusedJson = ({
   firstAt: new Date(firstAtMs).toISOString(),
   lastAt: new Date(lastAtMs).toISOString(),
 });
-
-/** Returns the origins of the administrators, or `undefined` if this node is one or is not a member. */
-const otherAdministratorsOf = ({ service }: Pick<NodeMembership, "service">): string[] | undefined =>
-  service.role === "administrator" || service.role === undefined
-    ? undefined
-    : service.members.flatMap(({ origin, role }) => (role === "administrator" ? (origin ?? []) : []));
