@@ -10,6 +10,7 @@ import {
   newestSeen,
   newPackedRow,
   PartedRuv,
+  packedRowsFor,
   packedRowsIn,
   packedRowsOf,
   RuvDraft,
@@ -184,6 +185,18 @@ describe("a packed version vector", () => {
     });
   });
 
+  test("has a row for each server of a list or a table, with zeros where its map has none", () => {
+    const blank: RuvRow = { seen: 0, purged: 0, lineage: NO_LINEAGE };
+    forFamilies((family, over) => {
+      const { map, ruv } = family.at(-1) as Pair;
+      const list = [...map.keys(), serverOf(TABLE_LENGTH + 21)].toReversed();
+      for (const servers of over === table ? [list, new ServerTable(list)] : [list, over])
+        expect(Array.from(packedRowsFor(servers, 1, ruv), unpackRow)).toEqual(
+          servers.slice(1).map((server) => [server, map.get(server) ?? blank]),
+        );
+    });
+  });
+
   test("becomes this node's own vector again when it is aligned with equal rows", () => {
     const all: Rows = [3, 300, 32_770].map((at) => [serverOf(at), { seen: at, purged: 0, lineage: NO_LINEAGE }]);
     const ours = emptyRuvOver(table).with(all);
@@ -194,5 +207,22 @@ describe("a packed version vector", () => {
     const ruv = PartedRuv.EMPTY.with([[serverOf(0), { seen: 1, purged: 0, lineage: NO_LINEAGE }]]);
     for (const text of ["", serverOf(0).replace("0", "g"), serverOf(0).replace("-", "0")])
       expect(ruv.has(text as ServerUuid)).toBe(false);
+  });
+});
+
+describe("a server table", () => {
+  test.each([0, 1, 255, 256, 1_000])("finds each server while it outgrows a reserved capacity of %i", (capacity) => {
+    const grown = new ServerTable();
+    grown.reserve(capacity);
+    const indexes = Array.from({ length: 3_000 }, (_, at) => at);
+    expect(indexes.map((at) => [grown.find(serverOf(at)), grown.indexOf(serverOf(at))])).toEqual(
+      indexes.map((at) => [-1, at]),
+    );
+    const packed = newPackedRow();
+    const found = indexes.map((at) => {
+      grown.copyTo(at, packed);
+      return [grown.findPacked(packed), grown.findPacked(packed, at), grown.findPacked(packed, at + 1)];
+    });
+    expect(found).toEqual(indexes.map((at) => [at, at, at]));
   });
 });

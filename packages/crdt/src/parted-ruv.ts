@@ -189,14 +189,14 @@ export function* differingPackedRows(ruv: PartedRuv, other: PartedRuv): Generato
   if (ruv === other) return;
   const [ours, theirs] = [treesOf(ruv), treesOf(other)];
   const [row, otherRow] = [newPackedRow(), newPackedRow()];
-  const hasRow = (tree: RowTree): boolean =>
-    tree.size > 0 && tree.read(tree.table.findPacked(row), otherRow) && sameValues(row, otherRow);
+  const hasRow = (tree: RowTree, likelyIndex?: number): boolean =>
+    tree.size > 0 && tree.read(tree.table.findPacked(row, likelyIndex), otherRow) && sameValues(row, otherRow);
   for (const tree of [ours.known, ours.foreign]) {
     if (tree.size === 0) continue;
     const twin = [theirs.known, theirs.foreign].find(({ table }) => table === tree.table);
     for (const index of twin ? tree.indexesDifferingFrom(twin) : tree.indexes()) {
       tree.read(index, row);
-      const isEqual = (twin !== theirs.known && hasRow(theirs.known)) || hasRow(theirs.foreign);
+      const isEqual = (twin !== theirs.known && hasRow(theirs.known, index)) || hasRow(theirs.foreign);
       if (!isEqual) yield row;
     }
   }

@@ -1,7 +1,7 @@
-import { newPackedRow, type PackedRow } from "./packed-row.js";
+import { newPackedRow, type PackedRow, UUID_WORDS } from "./packed-row.js";
 import { NO_ROWS, type PartedRuv, packedRowsOf, RuvDraft, ruvOfTrees, treesOf } from "./parted-ruv.js";
 import { RowTree, RowTreeDraft } from "./row-tree.js";
-import { ServerTable } from "./server-table.js";
+import { expectServer, type ServerList, ServerTable } from "./server-table.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
@@ -61,6 +61,24 @@ const overTable = (ruv: PartedRuv, table: ServerTable): PartedRuv => {
 };
 
 /**
+ * Yields a row for each of `servers` from the index `start` on, in their order. It has the values of `ruv`, or zeros if
+ * `ruv` lacks the server. Every row is the same array, which the next one overwrites.
+ *
+ * @internal
+ */
+export function* packedRowsFor(servers: ServerList, start: number, ruv: PartedRuv): Generator<PackedRow> {
+  const { known, foreign } = treesOf(ruv);
+  const row = newPackedRow();
+  for (let index = start; index < servers.length; index += 1) {
+    if (servers instanceof ServerTable) servers.copyTo(index, row);
+    else expectServer(servers.at(index) as ServerUuid, row);
+    const hasRow =
+      known.read(known.table.findPacked(row, index), row) || foreign.read(foreign.table.findPacked(row), row);
+    yield hasRow ? row : row.fill(0, UUID_WORDS);
+  }
+}
+
+/**
  * Counts the rows of `ruv` whose servers are not in `table`.
  *
  * @internal
@@ -70,7 +88,7 @@ export const countRowsOutside = (ruv: PartedRuv, table: ServerTable): number => 
   const row = newPackedRow();
   let count = 0;
   for (const tree of known.table === table ? [foreign] : [known, foreign])
-    for (const index of tree.indexes()) if (tree.read(index, row) && table.findPacked(row) < 0) count += 1;
+    for (const index of tree.indexes()) if (tree.read(index, row) && table.findPacked(row, index) < 0) count += 1;
   return count;
 };
 

@@ -16,8 +16,6 @@ export interface ServerList {
 const CACHED_MAX = 8_192;
 /** The size of the hash index relative to the table's capacity, which keeps it at most three quarters full. */
 const SLOTS_PER_SERVER = 4 / 3;
-/** A table doubles up to this capacity. It then grows by a sixteenth, so that little of its memory is unused. */
-const DOUBLED_MAX = 16_384;
 /** The number of chains in the index by node. */
 const CHAINS = 4_096;
 /** Up to this length, scanning the table is cheaper than keeping an index by node. */
@@ -35,8 +33,14 @@ const PARSED = new Int32Array(UUID_WORDS);
 export class ServerTable implements ServerList {
   #length = 0;
   #words = new Int32Array(0);
-  /** An open-addressing hash index. A slot holds a server's index plus one, or 0 if it is free. */
+  /**
+   * An open-addressing hash index. A free slot is 0. Any other has a server's index plus one in the bits of
+   * `#indexMask`, and the server's hash in the remaining bits, so that a search rarely reads the UUID of another server.
+   */
   #slots = new Int32Array(1);
+  #indexMask = 0;
+  /** The capacity that `reserve` was last asked for. */
+  #reserved = 0;
   readonly #indexes = new Map<ServerUuid, number>();
   /** Each cached string is at its index modulo `CACHED_MAX`, and `#stringIndexes` says which index that is. */
   readonly #strings: ServerUuid[] = [];
@@ -93,21 +97,29 @@ export class ServerTable implements ServerList {
     return known === NONE ? this.addPacked(expectServer(server, PARSED)) : known;
   };
 
-  /** Like `find`, for the UUID at the start of a packed row. */
-  findPacked(row: Int32Array): number {
-    return (this.#slots[this.#slotOf(row, 0)] as number) - 1;
+  /**
+   * Like `find`, for the UUID at the start of a packed row.
+   *
+   * @param likelyIndex an index to try first. A copy of a database has the table of its original.
+   */
+  findPacked(row: Int32Array, likelyIndex = NONE): number {
+    if (likelyIndex >= 0 && likelyIndex < this.#length && this.#isAt(likelyIndex, row)) return likelyIndex;
+    return this.#indexIn(this.#slotOf(row, hashOf(row, 0)));
   }
 
   /** Like `indexOf`, for the UUID at the start of a packed row. */
   addPacked(row: Int32Array): number {
     const length = this.#length;
+    // Each growth hashes all servers again, so a table that is being filled doubles. A table that was loaded at its
+    // reserved size gains few servers, and grows by a sixteenth to leave little memory unused.
     if (length * UUID_WORDS === this.#words.length)
-      this.reserve(length < DOUBLED_MAX ? Math.max(4, 2 * length) : length + (length >> 4));
-    const slot = this.#slotOf(row, 0);
-    if (this.#slots[slot] !== 0) return (this.#slots[slot] as number) - 1;
+      this.#growTo(length + Math.max(4, length >> 4, length - this.#reserved));
+    const hash = hashOf(row, 0);
+    const slot = this.#slotOf(row, hash);
+    if (this.#slots[slot] !== 0) return this.#indexIn(slot);
     for (let word = 0; word < UUID_WORDS; word += 1) this.#words[length * UUID_WORDS + word] = row[word] as number;
     this.#length += 1;
-    this.#slots[slot] = this.#length;
+    this.#slots[slot] = (hash & ~this.#indexMask) | this.#length;
     return length;
   }
 
@@ -118,14 +130,8 @@ export class ServerTable implements ServerList {
 
   /** Allocates memory for `capacity` servers at once. */
   reserve(capacity: number): void {
-    if (capacity * UUID_WORDS <= this.#words.length) return;
-    const words = new Int32Array(capacity * UUID_WORDS);
-    words.set(this.#words);
-    this.#words = words;
-    this.#slots = new Int32Array(Math.ceil(capacity * SLOTS_PER_SERVER) + 1);
-    for (let index = 0; index < this.#length; index += 1)
-      this.#slots[this.#slotOf(words, index * UUID_WORDS)] = index + 1;
-    this.#chains = undefined;
+    this.#reserved = capacity;
+    if (capacity * UUID_WORDS > this.#words.length) this.#growTo(capacity);
   }
 
   /** Yields the indexes of the servers whose UUIDs end with `suffix`, last first. It needs at least eight digits. */
@@ -153,21 +159,50 @@ export class ServerTable implements ServerList {
     return chains;
   }
 
-  /** Returns the slot that holds the UUID at the word `at` of `uuid`, or else the free slot in which it belongs. */
-  #slotOf(uuid: Int32Array, at: number): number {
+  #growTo(capacity: number): void {
+    const words = new Int32Array(capacity * UUID_WORDS);
+    words.set(this.#words);
+    const slots = new Int32Array(Math.ceil(capacity * SLOTS_PER_SERVER) + 1);
+    const indexMask = -1 >>> Math.clz32(capacity);
+    for (let index = 0; index < this.#length; index += 1) {
+      const hash = hashOf(words, index * UUID_WORDS);
+      let slot = firstSlot(hash, slots);
+      while (slots[slot] !== 0) slot = nextSlot(slot, slots);
+      slots[slot] = (hash & ~indexMask) | (index + 1);
+    }
+    [this.#words, this.#slots, this.#indexMask, this.#chains] = [words, slots, indexMask, undefined];
+  }
+
+  /** Returns the slot that holds the UUID at the start of `row`, or else the free slot in which it belongs. */
+  #slotOf(row: Int32Array, hash: number): number {
     const slots = this.#slots;
-    const words = this.#words;
-    let hash = 0;
-    for (let word = 0; word < UUID_WORDS; word += 1) hash = avalanche(hash ^ (uuid[at + word] as number));
-    for (let slot = (hash >>> 1) % slots.length; ; slot = slot + 1 === slots.length ? 0 : slot + 1) {
-      const start = ((slots[slot] as number) - 1) * UUID_WORDS;
-      if (start < 0) return slot;
-      let word = 0;
-      while (word < UUID_WORDS && words[start + word] === uuid[at + word]) word += 1;
-      if (word === UUID_WORDS) return slot;
+    for (let slot = firstSlot(hash, slots); ; slot = nextSlot(slot, slots)) {
+      const held = slots[slot] as number;
+      if (held === 0 || (((held ^ hash) & ~this.#indexMask) === 0 && this.#isAt(this.#indexIn(slot), row))) return slot;
     }
   }
+
+  /** Returns the index of the server in a slot, or -1 if the slot is free. */
+  #indexIn(slot: number): number {
+    return ((this.#slots[slot] as number) & this.#indexMask) - 1;
+  }
+
+  #isAt(index: number, row: Int32Array): boolean {
+    for (let word = 0; word < UUID_WORDS; word += 1)
+      if (this.#words[index * UUID_WORDS + word] !== row[word]) return false;
+    return true;
+  }
 }
+
+/** Hashes the UUID that starts at the word `at`. */
+const hashOf = (words: Int32Array, at: number): number => {
+  let hash = 0;
+  for (let word = 0; word < UUID_WORDS; word += 1) hash = avalanche(hash ^ (words[at + word] as number));
+  return hash;
+};
+
+const firstSlot = (hash: number, slots: Int32Array): number => (hash >>> 1) % slots.length;
+const nextSlot = (slot: number, slots: Int32Array): number => (slot + 1 === slots.length ? 0 : slot + 1);
 
 /** Packs `server` into `row`, and returns `row`. Throws a `RangeError` if `server` is not a lower-case UUID. */
 export const expectServer = (server: ServerUuid, row: Int32Array): Int32Array => {

@@ -25,4 +25,10 @@ const isRecent = ({ state, reason, lag, lastPullAtMicros, forcedRefreshAtMicros 
 export const isNew = ({ serverUuid, ruv, partners, totals }: ReplicaStatus): boolean =>
   totals.liveEntries === 0 &&
   partners.every(({ lastPullAtMicros }) => lastPullAtMicros === undefined) &&
-  [...ruv].every(([server, { seen }]) => isWriterOf(serverUuid, server) || seen === 0);
+  !hasOtherWriters({ serverUuid, ruv });
+
+/** Stops at the first such writer, because a version vector can have millions of rows. */
+const hasOtherWriters = ({ serverUuid, ruv }: Pick<ReplicaStatus, "serverUuid" | "ruv">): boolean => {
+  for (const [server, { seen }] of ruv) if (seen > 0 && !isWriterOf(serverUuid, server)) return true;
+  return false;
+};

@@ -1,35 +1,27 @@
-import { differingRows, type PartedRuv, type ServerList, type ServerUuid } from "@concordat/crdt";
+import { differingRows, type PackedRow, type PartedRuv, type ServerList } from "@concordat/crdt";
 import { CommitBuilder } from "../database/commit-builder.js";
 import { EMPTY_ROW } from "../database/database.js";
 
 /**
- * Appends `servers` to the table of a copy, and stores their rows of `ruv` in commits of at most `rowsMax` rows.
- * Returns the builder of the last commit, which the caller must make. The copy must be marked as unfinished.
+ * Appends `rows` to the server table and the version vector of a copy, in commits of at most `rowsMax` rows. Returns
+ * the builder of the last commit, which the caller must make. The copy must be marked as unfinished.
  */
 export const appendRows = async (
   first: CommitBuilder,
-  servers: Iterable<ServerUuid>,
-  ruv: PartedRuv,
+  rows: Iterable<PackedRow>,
   rowsMax: number,
 ): Promise<CommitBuilder> => {
-  const { database } = first;
-  let [builder, rows] = [first, 0];
-  for (const server of servers) {
-    if (rows === rowsMax) {
+  let [builder, count] = [first, 0];
+  for (const row of rows) {
+    if (count === rowsMax) {
       await builder.commit();
-      [builder, rows] = [new CommitBuilder(database), 0];
+      [builder, count] = [new CommitBuilder(first.database), 0];
     }
-    database.table.indexOf(server);
-    builder.setRow(server, ruv.get(server) ?? EMPTY_ROW);
-    rows += 1;
+    builder.copyRow(row);
+    count += 1;
   }
   return builder;
 };
-
-/** Yields the servers of `table` from the index `start` on. */
-export function* serversFrom(table: ServerList, start: number): Generator<ServerUuid> {
-  for (let index = start; index < table.length; index += 1) yield table.at(index) as ServerUuid;
-}
 
 /** Stages the rows that turn a copy's version vector into `ruv`. */
 export const stageFinalRows = (builder: CommitBuilder, ruv: PartedRuv): void => {

@@ -3,6 +3,8 @@ import {
   newestSeen,
   PACKED_ROW_BYTES,
   type PartedRuv,
+  packedRowsFor,
+  packedRowsOf,
   type ServerUuid,
   UUID_BYTES,
   type Uuid,
@@ -43,7 +45,7 @@ import type { Session } from "../replication/session/session.js";
 import { PauseForReaders } from "../runtime/pause-for-readers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { purgeOperations } from "../view/derived-rows.js";
-import { appendRows, canResume, serversFrom, stageFinalRows } from "./copied-rows.js";
+import { appendRows, canResume, stageFinalRows } from "./copied-rows.js";
 import type { ReplacingContext } from "./replacement-lock.js";
 
 export interface RefreshCopyContext extends ReplacingContext, LinkedContext {
@@ -91,14 +93,10 @@ export class RefreshCopy {
   ): Promise<RefreshCopy> {
     const rowsMax = context.limits.pageRowsMax ?? PAGE_ROWS_MAX;
     if (unfinished === undefined) {
-      const servers = isTranslated ? begin.ruv.keys() : serversFrom(begin.servers, 0);
-      const first = await appendRows(
-        await context.staging.begin(begin.domainUuid, supplier),
-        servers,
-        begin.ruv,
-        rowsMax,
-      );
-      return new RefreshCopy(context, begin, first, isTranslated);
+      const rows = isTranslated ? packedRowsOf(begin.ruv) : packedRowsFor(begin.servers, 0, begin.ruv);
+      const builder = await context.staging.begin(begin.domainUuid, supplier);
+      builder.database.table.reserve(begin.ruv.size);
+      return new RefreshCopy(context, begin, await appendRows(builder, rows, rowsMax), isTranslated);
     }
     const { state, store, table } = unfinished;
     if (!canResume({ table, ruv: state.ruv }, begin)) {
@@ -107,8 +105,8 @@ export class RefreshCopy {
         "The partner's database has changed since the interrupted copy began. The next attempt starts a new copy.";
       throw new ProtocolError("stream_digest", message, { blame: "peer", retryable: true });
     }
-    const added = serversFrom(begin.servers, table.length);
-    const first = await appendRows(new CommitBuilder(unfinished), added, begin.ruv, rowsMax);
+    const added = packedRowsFor(begin.servers, table.length, begin.ruv);
+    const first = await appendRows(new CommitBuilder(unfinished), added, rowsMax);
     // The index rows may be marked as complete, but they will not cover the entries that arrive now.
     first.addOperations([ROWS_DESCRIPTION.write(undefined)]);
     return new RefreshCopy(context, begin, first, isTranslated, await lastEntryOf(store));

@@ -1,3 +1,4 @@
+import { ruvSummary } from "@concordat/crdt";
 import { HISTORY_FLOOR } from "../../database/history-floor.js";
 import { parseGapNotice } from "../../database/history-record.js";
 import { withoutRecords } from "../../database/history-rows.js";
@@ -56,7 +57,7 @@ export const newestFloorOf = (
 const ownFloorOf = async (log: HistoryLog, sinceMicros: number): Promise<number> => {
   const stored = await HISTORY_FLOOR.read(log.snapshot);
   // Whoever purges a deletion also removes the records up to its time.
-  const purged = [...log.ruv.values()].reduce((newest, row) => Math.max(newest, row.purged), 0);
+  const purged = ruvSummary(log.ruv).newestPurged;
   if (stored !== undefined) return Math.max(stored, purged);
   const oldest = Math.min(await log.oldestMicros(), log.database.state.clockMicros + 1);
   return sinceMicros < oldest && (purged > 0 || (await hasEntryBefore(log, oldest)))
