@@ -1,20 +1,25 @@
 import { differingRows, type PackedRow, type PartedRuv, type ServerList } from "@concordat/crdt";
 import { CommitBuilder } from "../database/commit-builder.js";
 import { EMPTY_ROW } from "../database/database.js";
+import type { ReadAhead } from "./read-ahead.js";
 
 /**
  * Appends `rows` to the server table and the version vector of a copy, in commits of at most `rowsMax` rows. Returns
  * the builder of the last commit, which the caller must make. The copy must be marked as unfinished.
+ *
+ * @param stream the entries that follow the rows. Storing millions of rows takes longer than the supplier would wait.
  */
 export const appendRows = async (
   first: CommitBuilder,
   rows: Iterable<PackedRow>,
   rowsMax: number,
+  stream: ReadAhead,
 ): Promise<CommitBuilder> => {
   let [builder, count] = [first, 0];
   for (const row of rows) {
     if (count === rowsMax) {
       await builder.commit();
+      await stream.keepReading();
       [builder, count] = [new CommitBuilder(first.database), 0];
     }
     builder.copyRow(row);

@@ -46,6 +46,7 @@ import { PauseForReaders } from "../runtime/pause-for-readers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { purgeOperations } from "../view/derived-rows.js";
 import { appendRows, canResume, stageFinalRows } from "./copied-rows.js";
+import { ReadAhead } from "./read-ahead.js";
 import type { ReplacingContext } from "./replacement-lock.js";
 
 export interface RefreshCopyContext extends ReplacingContext, LinkedContext {
@@ -87,16 +88,18 @@ export class RefreshCopy {
    */
   static async open(
     context: RefreshCopyContext,
+    session: Session,
     begin: BegunStream,
     { isTranslated, supplier }: { readonly isTranslated: boolean; readonly supplier: ServerUuid },
     unfinished: Database | undefined,
   ): Promise<RefreshCopy> {
     const rowsMax = context.limits.pageRowsMax ?? PAGE_ROWS_MAX;
+    const stream = new ReadAhead(streamSteps(session, begin, context), context.clock);
     if (unfinished === undefined) {
       const rows = isTranslated ? packedRowsOf(begin.ruv) : packedRowsFor(begin.servers, 0, begin.ruv);
       const builder = await context.staging.begin(begin.domainUuid, supplier);
       builder.database.table.reserve(begin.ruv.size);
-      return new RefreshCopy(context, begin, await appendRows(builder, rows, rowsMax), isTranslated);
+      return new RefreshCopy(context, begin, stream, await appendRows(builder, rows, rowsMax, stream), isTranslated);
     }
     const { state, store, table } = unfinished;
     if (!canResume({ table, ruv: state.ruv }, begin)) {
@@ -106,16 +109,17 @@ export class RefreshCopy {
       throw new ProtocolError("stream_digest", message, { blame: "peer", retryable: true });
     }
     const added = packedRowsFor(begin.servers, table.length, begin.ruv);
-    const first = await appendRows(new CommitBuilder(unfinished), added, rowsMax);
+    const first = await appendRows(new CommitBuilder(unfinished), added, rowsMax, stream);
     // The index rows may be marked as complete, but they will not cover the entries that arrive now.
     first.addOperations([ROWS_DESCRIPTION.write(undefined)]);
-    return new RefreshCopy(context, begin, first, isTranslated, await lastEntryOf(store));
+    return new RefreshCopy(context, begin, stream, first, isTranslated, await lastEntryOf(store));
   }
 
   /** @param lastUuid the greatest UUID that an earlier attempt has stored. It may lie beyond the cursor. */
   private constructor(
     private readonly context: RefreshCopyContext,
     private readonly begin: BegunStream,
+    private readonly stream: ReadAhead,
     first: CommitBuilder,
     private readonly isTranslated: boolean,
     lastUuid?: Uuid,
@@ -133,7 +137,7 @@ export class RefreshCopy {
    *
    * @throws ProtocolError, StorageError
    */
-  async receive(session: Session): Promise<Cursor> {
+  async receive({ conversation }: Session): Promise<Cursor> {
     const { begin, context } = this;
     const { entryLimits, onProgress, partner, schema, signal } = context;
     const estimates = { entriesEstimate: begin.estimate.entries, bytesEstimate: begin.estimate.bytes };
@@ -141,12 +145,12 @@ export class RefreshCopy {
     let [entries, bytes] = [0, 0];
     let cursor: Cursor | undefined;
     onProgress({ origin: partner.origin, entries, bytes, ...estimates }, true);
-    for await (const { chunk, end } of streamSteps(session, begin, context)) {
+    for await (const { chunk, end } of this.stream) {
       if (chunk) {
         await this.#write(chunk, { ...entryLimits(), claimedMicrosAt });
         bytes += chunk.records.bytes.length;
         entries += chunk.records.length;
-        session.conversation.release(chunk);
+        conversation.release(chunk);
       }
       onProgress({ origin: partner.origin, entries, bytes, ...estimates }, false);
       cursor = end?.cursor;

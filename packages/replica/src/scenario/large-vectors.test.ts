@@ -1,10 +1,10 @@
 import type { Uuid } from "@concordat/crdt";
 import { type Channel, DEFAULT_LIMITS } from "@concordat/protocol";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { isBackupCovered, type PartnerOptions, type ReplicaOptions, readBackupHeader } from "../index.js";
 import { becomes, eventually } from "../testing/links.js";
 import { addGoneServers } from "../testing/many-servers.js";
-import { admit, follow, give } from "../testing/sites.js";
+import { admit, follow, give, shownAt } from "../testing/sites.js";
 import {
   closeAll,
   createEntries,
@@ -18,7 +18,7 @@ import {
   type TestNode,
   testNode,
 } from "../testing/test-topology.js";
-import { withoutFeatures } from "../testing/wire.js";
+import { observed, withoutFeatures } from "../testing/wire.js";
 
 /*
  * These tests scale the limits of a version vector down. A limit of 1,000 rows stands for the 100,000 that version 0.5
@@ -74,6 +74,32 @@ describe("a version vector that needs several messages", () => {
     expect(differences).toHaveLength(3);
     await pullOnce(a, b);
     await expectConverged([a, b]);
+  });
+
+  test.each(["full node", "site"])("does not keep the supplier waiting while a slow %s stores it", async (role) => {
+    const [a, b] = [await oldNode(), await open("s1")];
+    for (let count = 0; count < 12; count += 1) await a.replica.create({ area: "all", text: "x".repeat(500_000) });
+    if (role === "site") admit(a, [b]);
+    let nowMs = 0;
+    vi.spyOn(b.clock, "monotonicMs").mockImplementation(() => nowMs);
+    const { storage } = b.options;
+    const openStore = storage.openStore.bind(storage);
+    vi.spyOn(storage, "openStore").mockImplementation(async (name) => {
+      const store = await openStore(name);
+      const commit = store.commit.bind(store);
+      vi.spyOn(store, "commit").mockImplementation((batch) => {
+ nowMs += 2_000;
+ return commit(batch);
+});
+      return store;
+    });
+    const readAtMs: number[] = [];
+    const over = observed(dial(b, a), () => readAtMs.push(nowMs));
+    expect(await refreshFrom(b, a, { over })).toMatchObject({ kind: "refreshed" });
+    // Storing the rows takes eight commits. A supplier gives up if its frames are not read for too long.
+    expect(Math.max(...readAtMs.slice(1).map((ms, at) => ms - (readAtMs[at] as number)))).toBeLessThanOrEqual(6_000);
+    expect(await shownAt(b, ["all"])).toEqual(await shownAt(a, ["all"]));
+    await expectSound([b]);
   });
 
   test("costs a reconnection only its new rows, and a long stream only the servers that it names", async () => {
