@@ -4,7 +4,7 @@ import * as protocol from "@concordat/protocol";
 import * as replica from "@concordat/replica";
 import * as storage from "@concordat/storage";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { RELEASES } from "../released/releases.js";
+import { CLUSTER_RELEASES, RELEASES } from "../released/releases.js";
 import { dialBetween } from "../testing/dial-between.js";
 import { libraryOf, type ReleasedLibrary, unpackProgram } from "../testing/released-program.js";
 
@@ -109,6 +109,48 @@ describe.each(RELEASES)("release %s", (release) => {
     for (const node of [a, relay, b]) {
       expect((await node.replica.list()).entries).toHaveLength(3);
       expect(new Map(node.replica.ruv())).toEqual(new Map(a.replica.ruv()));
+    }
+  });
+});
+
+describe.each(CLUSTER_RELEASES)("release %s with sites and a large vector", (release) => {
+  useRelease(release);
+
+  /** Registers sites that read the area `all` and write their own. They connect only when the test makes them. */
+  const admit = (hub: Node, names: readonly string[]): void =>
+    hub.replica.setPartners(
+      names.map((name) => ({
+        origin: `repl://${name}`,
+        type: "mutual-pull",
+        automaticRefresh: false,
+        calls: true,
+        site: { reads: ["all", name], writes: [name] },
+        connect: () => new Promise(() => undefined),
+      })),
+    );
+
+  it.each(["hub", "site"])("replicates as a %s", async (role) => {
+    const a = await open("a", CURRENT);
+    await addWriters(a, 150);
+    await a.replica.raiseServerLimit();
+    await a.replica.create({ area: "all" });
+    const hub = await copyOf(a, "hub", role === "hub" ? released : CURRENT);
+    admit(hub, ["s1", "s2"]);
+    const sites = [await copyOf(hub, "s1", role === "site" ? released : CURRENT), await copyOf(hub, "s2", CURRENT)];
+    await addWriters(a, 30);
+    await a.replica.create({ area: "all" });
+    for (const site of sites) {
+      await site.replica.create({ area: site.name });
+      await pull(hub, site);
+    }
+    await pull(hub, a);
+    await pull(a, hub);
+    expect((await a.replica.list()).entries).toHaveLength(4);
+    for (const site of sites) {
+      await pull(site, hub);
+      const { entries } = await site.replica.list();
+      expect(entries.map(({ attributes }) => attributes.area).sort()).toEqual(["all", "all", site.name]);
+      expect(new Map(site.replica.ruv())).toEqual(new Map(a.replica.ruv()));
     }
   });
 });
