@@ -88,9 +88,9 @@ describe("a version vector that needs several messages", () => {
       const store = await openStore(name);
       const commit = store.commit.bind(store);
       vi.spyOn(store, "commit").mockImplementation((batch) => {
- nowMs += 2_000;
- return commit(batch);
-});
+        nowMs += 2_000;
+        return commit(batch);
+      });
       return store;
     });
     const readAtMs: number[] = [];
