@@ -118,7 +118,7 @@ bench
 
 bench
   .command("fleet")
-  .description("Measure what live sites cost their hub, over TLS.")
+  .description("Measure what live sites cost their hub over TLS, and what the rows of a large version vector cost.")
   .option("--sites <numbers>", "The numbers of sites, in ascending order, or `none`.", "20,100,1000")
   .option("--rows <number>", "Add this many former writers to the version vector.", Number, 0)
   .option("--vector-rows <numbers>", "The sizes of the version vector to measure, or `none`.", "50000,365000,3650000")

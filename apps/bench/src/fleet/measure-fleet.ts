@@ -163,9 +163,8 @@ const measureRestart = async (fleet: Fleet, share: number): Promise<Restart> => 
   await fleet.restart(share);
   const elapsedMs = performance.now() - startedAtMs;
   await wait(1.5 * ROUND_MS);
-  const { accepted, closed, processorMs, refused } = await fleet.hub.sample();
-  // The connections that have closed since the restart were meetings.
-  return { elapsedMs, processorMs, connections: accepted, refused, meetingBytes: closed.bytes / closed.count };
+  const { accepted, meetings, processorMs, refused } = await fleet.hub.sample();
+  return { elapsedMs, processorMs, connections: accepted, refused, meetingBytes: meetings.bytes / meetings.count };
 };
 
 interface Window extends Cost {

@@ -11,6 +11,7 @@ import { type Channel, channelPair } from "@concordat/protocol";
 import { openReplica, type Replica } from "@concordat/replica";
 import type { Operation } from "@concordat/storage";
 import { lmdbStorage } from "@concordat/storage-lmdb";
+import { median } from "../report/measurement.js";
 
 /*
  * Measures what the rows of an old version vector cost. The rows are those of 1,000 sites that boot daily, and are
@@ -19,6 +20,7 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 
 const SITES = 1_000;
 const DAY_MICROS = 86_400_000_000;
+const STARTS = 3;
 const ROWS_WRITTEN_TOGETHER = 50_000;
 /** The first byte of the keys of version vector rows. The other eight are the index of the row. */
 const ROW_KEY_PREFIX = "r".charCodeAt(0);
@@ -26,6 +28,8 @@ const [HUB, SITE] = ["repl://hub", "repl://site"];
 
 interface RowFigures {
   readonly rows: number;
+  /** Whether a site still takes a new writer UUID after a reboot. */
+  readonly isProtected: boolean;
   readonly memoryBytes: number;
   readonly startMs: number;
   readonly pullBytes: number;
@@ -38,6 +42,8 @@ const kilobytes = (bytes: number): string => `${(bytes / 1e3).toFixed(0)} KB`;
 const costText = (ms: number, bytes: number): string => `${(ms / 1e3).toFixed(1)} s, ${(bytes / 1e6).toFixed(0)} MB`;
 
 const LINES: readonly (readonly [label: string, cell: (figures: RowFigures) => string])[] = [
+  ["Days until 1,000 sites that boot daily have that many", ({ rows }) => (rows / SITES).toLocaleString("en-US")],
+  ["Sites are still protected against rollbacks", ({ isProtected }) => (isProtected ? "yes" : "no")],
   ["Memory for each row", ({ memoryBytes, rows }) => `${(memoryBytes / rows).toFixed(0)} bytes`],
   ["CPU time of a start, for each row", ({ rows, startMs }) => `${((1_000 * startMs) / rows).toFixed(2)} µs`],
   ["A site pulls after 1,000 boots elsewhere", ({ pullBytes }) => kilobytes(pullBytes)],
@@ -94,6 +100,7 @@ const measureSize = async (directory: string, rows: number, withBackup: boolean)
     if (site.ruv().size < rows + SITES) throw new Error(`The site has only ${site.ruv().size} rows.`);
     return {
       rows,
+      isProtected: site.status().serverLimit?.isReached !== true,
       memoryBytes: start.memoryBytes - baseline.memoryBytes,
       startMs: start.processorMs - baseline.processorMs,
       pullBytes,
@@ -147,10 +154,15 @@ const addBoots = async (
   await storage.close();
 };
 
-/** Measures the CPU time of a start up to the first status, and the memory that the open replica keeps. */
+/** Measures the median CPU time of a start up to the first status, and the memory that the open replica keeps. */
 const measureStart = async (path: string): Promise<{ readonly processorMs: number; readonly memoryBytes: number }> => {
-  const { openBytes, processorMs } = await openAndClose(path);
-  return { processorMs, memoryBytes: openBytes - (await usedBytes()) };
+  const [times, sizes]: [number[], number[]] = [[], []];
+  for (let start = 0; start < STARTS; start += 1) {
+    const { openBytes, processorMs } = await openAndClose(path);
+    times.push(processorMs);
+    sizes.push(openBytes - (await usedBytes()));
+  }
+  return { processorMs: median(times), memoryBytes: median(sizes) };
 };
 
 const openAndClose = async (path: string): Promise<{ readonly processorMs: number; readonly openBytes: number }> => {

@@ -1,5 +1,7 @@
 import { subscribe } from "node:diagnostics_channel";
 import type { Server, Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
+import { MEETING_PROTOCOL } from "@concordat/protocol/tls";
 
 /** Bytes on the wire, including TLS and excluding the headers of TCP and IP. */
 export interface Bytes {
@@ -10,10 +12,12 @@ export interface Bytes {
 export interface TrafficSample {
   /** The number of connections that this process has accepted. */
   readonly accepted: number;
-  /** The number of those connections whose TLS handshake has not completed. */
+  /** The number of those connections that have closed without completing their TLS handshake. */
   readonly refused: number;
-  /** The connections that have closed, and their bytes in both directions. */
-  readonly closed: { readonly count: number; readonly bytes: number };
+  /** The bytes of all connections that have closed, in both directions. */
+  readonly closedBytes: number;
+  /** The meetings that have ended, and their bytes in both directions. */
+  readonly meetings: { readonly count: number; readonly bytes: number };
   /** The bytes of each open connection, by its number. */
   readonly open: ReadonlyMap<number, Bytes>;
 }
@@ -21,29 +25,36 @@ export interface TrafficSample {
 /** Starts to count the connections that this process accepts. The returned function takes a sample. */
 export const watchTraffic = (): (() => TrafficSample) => {
   const sockets = new Map<number, Socket>();
-  const closed = { count: 0, bytes: 0 };
+  const meetings = { count: 0, bytes: 0 };
   const servers = new Set<Server>();
-  let [accepted, secured] = [0, 0];
-  const onSecure = (): void => {
-    secured += 1;
-  };
+  /** The protocol of each open connection that has completed its handshake, by the peer's port. */
+  const protocols = new Map<number | undefined, TLSSocket["alpnProtocol"]>();
+  let [accepted, refused, closedBytes] = [0, 0, 0];
+  const onSecure = ({ alpnProtocol, remotePort }: TLSSocket): void => void protocols.set(remotePort, alpnProtocol);
   subscribe("net.server.socket", (message) => {
     const { socket } = message as { readonly socket: Socket & { readonly server: Server } };
     if (!servers.has(socket.server)) servers.add(socket.server.on("secureConnection", onSecure));
     accepted += 1;
-    const number = accepted;
+    const [number, port] = [accepted, socket.remotePort];
     sockets.set(number, socket);
     socket.once("close", () => {
       sockets.delete(number);
-      closed.count += 1;
-      closed.bytes += socket.bytesRead + socket.bytesWritten;
+      const bytes = socket.bytesRead + socket.bytesWritten;
+      closedBytes += bytes;
+      if (!protocols.has(port)) refused += 1;
+      if (protocols.get(port) === MEETING_PROTOCOL) {
+        meetings.count += 1;
+        meetings.bytes += bytes;
+      }
+      protocols.delete(port);
     });
   });
   const bytesOf = ({ bytesRead, bytesWritten }: Socket): Bytes => ({ sent: bytesWritten, received: bytesRead });
   return () => ({
     accepted,
-    refused: accepted - secured,
-    closed,
+    refused,
+    closedBytes,
+    meetings,
     open: new Map([...sockets].map(([number, socket]) => [number, bytesOf(socket)])),
   });
 };

@@ -59,6 +59,6 @@ export const limitBandwidth = (bytesPerSecond: number): void => {
 /** Returns the bytes on the limited connections in both directions, including TLS. */
 export const trafficBytes = (): number => {
   if (sampleTraffic === undefined) throw new Error("The traffic is not being counted. Call limitBandwidth() first.");
-  const { closed, open } = sampleTraffic();
-  return [...open.values()].reduce((bytes, { sent, received }) => bytes + sent + received, closed.bytes);
+  const { closedBytes, open } = sampleTraffic();
+  return [...open.values()].reduce((bytes, { sent, received }) => bytes + sent + received, closedBytes);
 };
