@@ -35,7 +35,7 @@ export class ServerTable implements ServerList {
   #words = new Int32Array(0);
   /**
    * An open-addressing hash index. A free slot is 0. Any other has a server's index plus one in the bits of
-   * `#indexMask`, and the server's hash in the remaining bits, so that a search rarely reads the UUID of another server.
+   * `#indexMask`, and its hash in the remaining bits, so that a search rarely reads the UUID of another server.
    */
   #slots = new Int32Array(1);
   #indexMask = 0;
