@@ -7,7 +7,7 @@ import { livePageBytes, openEnvironment } from "./environment.js";
 import { packBatch } from "./packed-batch.js";
 import { TransactionWriter } from "./transaction-writer.js";
 
-const openCopy = async () => {
+const openCopy = async ({ isReordered = true } = {}) => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-pages-"));
   const file = join(directory, "copy.mdb");
   const environment = await openEnvironment(file);
@@ -15,7 +15,7 @@ const openCopy = async () => {
     await environment.close();
     await rm(directory, { recursive: true });
   });
-  const writer = new TransactionWriter(environment, file, () => true);
+  const writer = new TransactionWriter(environment, file, () => isReordered);
   const write = (...batches: readonly Operation[][]): Promise<void> =>
     writer.write(batches.map((operations) => packBatch({ operations })));
   return { environment, write };
@@ -26,8 +26,8 @@ const row = (key: string, value?: string): Operation => ({
   value: value === undefined ? undefined : Buffer.from(value),
 });
 
-const rowsFrom = (space: string, from: number, count: number): Operation[] =>
-  Array.from({ length: count }, (_, at) => row(`${space}${String(from + at).padStart(7, "0")}`, "x".repeat(182)));
+const rowsFrom = (space: string, from: number, count: number, valueBytes = 182): Operation[] =>
+  Array.from({ length: count }, (_, at) => row(`${space}${String(from + at).padStart(7, "0")}`, "x".repeat(valueBytes)));
 
 test("a copy fills its pages, although each commit also writes metadata with a later key", async () => {
   const { environment, write } = await openCopy();
@@ -36,6 +36,19 @@ test("a copy fills its pages, although each commit also writes metadata with a l
   // LMDB adds ten bytes to each row.
   expect((4_000 * 200) / livePageBytes(environment)).toBeGreaterThan(0.9);
 });
+
+test.each([300, 420, 520, 620, 900, 1_200, 1_800, 5_000])(
+  "a copy of %i-byte values needs no more pages than the same writes in their own order",
+  async (valueBytes) => {
+    const liveBytes = async (isReordered: boolean): Promise<number> => {
+      const { environment, write } = await openCopy({ isReordered });
+      await write(rowsFrom("m", 0, 6, 16));
+      for (const from of [0, 300]) await write(rowsFrom("e", from, 300, valueBytes));
+      return livePageBytes(environment);
+    };
+    expect(await liveBytes(true)).toBeLessThanOrEqual(await liveBytes(false));
+  },
+);
 
 test("the rows that are moved aside keep their values, unless the same transaction changes them", async () => {
   const { environment, write } = await openCopy();

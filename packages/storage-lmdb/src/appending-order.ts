@@ -1,12 +1,12 @@
 import { BOUNDS_PER_OPERATION, DELETION, type Row } from "@concordat/storage";
-import type { Environment } from "./environment.js";
+import { type Environment, pageBytesOf } from "./environment.js";
 import { type PackedBatch, packBatch } from "./packed-batch.js";
 
 /*
  * LMDB leaves a page full only if the row that splits it is the last one on that page. A copy adds its rows in key
  * order, but a few rows with later keys, such as its metadata, share the page. They move along with every split, and
  * each page is left half empty. So a transaction takes those rows out, appends, and puts them back. The transaction is
- * atomic, and its result is the same.
+ * atomic, and its result is the same. Large rows are an exception, which `isFullerWith` explains.
  */
 
 /** Fewer bytes with the same first key byte fill too few pages to pay for moving other rows. */
@@ -36,8 +36,9 @@ export const inAppendingOrder = (environment: Environment, batches: readonly Pac
         bounds: Float64Array.from(bounds),
         growthBytesMax: 0,
       }));
-      const moved = putBytesOf(runs) < RUN_BYTES_MIN ? [] : rowsAfter(environment, firstByte);
-      if (moved.length === 0) return written;
+      const { bytes, rows } = putsOf(runs);
+      const moved = bytes < RUN_BYTES_MIN ? [] : rowsAfter(environment, firstByte);
+      if (moved.length === 0 || isFullerWith(moved, bytes / rows, pageBytesOf(environment))) return written;
       const removals = moved.map(({ key }) => ({ key, value: undefined }));
       return [packBatch({ operations: removals }), ...written, packBatch({ operations: moved })];
     });
@@ -61,12 +62,29 @@ const runsByFirstByte = (batches: readonly PackedBatch[]): Map<number, Run[]> =>
   return byFirstByte;
 };
 
-const putBytesOf = (runs: readonly Run[]): number => {
-  let bytes = 0;
-  for (const { bounds } of runs)
-    for (let at = 0; at < bounds.length; at += BOUNDS_PER_OPERATION)
-      if (bounds[at + 2] !== DELETION) bytes += (bounds[at + 2] as number) - (bounds[at] as number);
-  return bytes;
+const putsOf = (runs: readonly Run[]): { readonly bytes: number; readonly rows: number } => {
+  const puts = { bytes: 0, rows: 0 };
+  for (const { bounds } of runs) {
+    for (let at = 0; at < bounds.length; at += BOUNDS_PER_OPERATION) {
+      if (bounds[at + 2] === DELETION) continue;
+      puts.bytes += (bounds[at + 2] as number) - (bounds[at] as number);
+      puts.rows += 1;
+    }
+  }
+  return puts;
+};
+
+/**
+ * Returns whether rows of `rowBytes` fill their pages better if the `later` rows stay. A split at the end of a page
+ * moves the last row to the new page, which wastes much of a page that holds only a few large rows. If the later rows
+ * are about half of the page's rows, LMDB splits just before them instead, and only their own bytes are wasted.
+ */
+const isFullerWith = (later: readonly Row[], rowBytes: number, pageBytes: number): boolean => {
+  const rowsPerPage = Math.floor(pageBytes / rowBytes);
+  // A row above half a page is stored on pages of its own, and leaves only a small reference.
+  if (rowsPerPage < 2) return false;
+  const laterBytes = later.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+  return rowsPerPage <= later.length + 1 && laterBytes < rowBytes;
 };
 
 /** Returns the first stored rows whose keys begin with a greater byte than `firstByte`. */

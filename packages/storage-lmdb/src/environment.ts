@@ -95,6 +95,8 @@ interface PageCounts {
   readonly overflowPages: number;
 }
 
+export const pageBytesOf = (environment: Environment): number => (environment.getStats() as PageCounts).pageSize;
+
 /** Returns the size of the last committed tree. Free pages, and old pages that a snapshot still holds, are excluded. */
 export const livePageBytes = (environment: Environment): number => {
   const { pageSize, treeBranchPageCount, treeLeafPageCount, overflowPages } = environment.getStats() as PageCounts;
