@@ -65,17 +65,29 @@ export const compareVersions = async ({ against, workloads, runs, entries }: Aga
   return isAnyWorse;
 };
 
-/** Runs one workload. Its total usage is measured from outside, because older versions do not report any. */
+/** A module that makes a process print its own CPU time in milliseconds, as the last line of its output. */
+const PRINT_OWN_TIME = `data:text/javascript,${encodeURIComponent(`
+  import { writeSync } from "node:fs";
+  process.on("exit", () => {
+    const { user, system } = process.cpuUsage();
+    writeSync(1, String((user + system) / 1000));
+  });`)}`;
+
+/**
+ * Runs one workload. Its total usage is measured from outside, because older versions do not report any. The CPU time
+ * excludes the benchmark's own process, whose modules and bookkeeping differ between versions.
+ */
 const measure = async (program: string, id: string, entries: number | undefined): Promise<Measurement[]> => {
   const file = join(temporaryDirectory("against"), "results.json");
   const size = entries === undefined ? [] : ["--entries", String(entries)];
-  const args = [program, "run", "--no-peers", "--json", file, ...size, "--only", id];
-  const [, usage] = await withUsage(() => promisify(execFile)(process.execPath, args));
+  const args = ["--import", PRINT_OWN_TIME, program, "run", "--no-peers", "--json", file, ...size, "--only", id];
+  const [{ stdout }, usage] = await withUsage(() => promisify(execFile)(process.execPath, args));
   const figures = JSON.parse(await readFile(file, "utf8")) as Measurement[];
   if (usage === undefined) return figures;
+  const benchmarkMs = Number(stdout.slice(stdout.lastIndexOf("\n") + 1));
   return [
     ...figures,
-    { what: "CPU time of the whole workload", value: usage.processorMs, unit: "ms" },
+    { what: "CPU time of the whole workload", value: usage.processorMs - benchmarkMs, unit: "ms" },
     { what: WRITTEN, value: usage.writtenBytes / 2 ** 20, unit: "MiB" },
   ];
 };
