@@ -27,7 +27,9 @@ const row = (key: string, value?: string): Operation => ({
 });
 
 const rowsFrom = (space: string, from: number, count: number, valueBytes = 182): Operation[] =>
-  Array.from({ length: count }, (_, at) => row(`${space}${String(from + at).padStart(7, "0")}`, "x".repeat(valueBytes)));
+  Array.from({ length: count }, (_, at) =>
+    row(`${space}${String(from + at).padStart(7, "0")}`, "x".repeat(valueBytes)),
+  );
 
 test("a copy fills its pages, although each commit also writes metadata with a later key", async () => {
   const { environment, write } = await openCopy();
