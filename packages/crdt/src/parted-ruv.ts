@@ -41,6 +41,9 @@ export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
   readonly size: number;
   readonly #trees: RuvTrees;
   #parts: readonly RuvPart[] | undefined;
+  /** The last result of `get`. Comparing entries asks once for each attribute, and usually for the same server. */
+  #lastServer: ServerUuid | undefined;
+  #lastRow: RuvRow | undefined;
 
   private constructor(trees: RuvTrees) {
     this.#trees = trees;
@@ -71,8 +74,12 @@ export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
   }
 
   get(server: ServerUuid): RuvRow | undefined {
-    const { known, foreign } = this.#trees;
-    return known.get(known.table.find(server)) ?? foreign.get(foreign.table.find(server));
+    if (server !== this.#lastServer) {
+      const { known, foreign } = this.#trees;
+      this.#lastRow = known.get(known.table.find(server)) ?? foreign.get(foreign.table.find(server));
+      this.#lastServer = server;
+    }
+    return this.#lastRow;
   }
 
   has(server: ServerUuid): boolean {

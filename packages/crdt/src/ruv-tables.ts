@@ -100,6 +100,15 @@ export const countRowsOutside = (ruv: PartedRuv, table: ServerTable): number => 
 export const seenByIndex = (ruv: PartedRuv, table: ServerTable): ((index: number) => number) => {
   const { known, foreign } = treesOf(ruv);
   const seenByUuid = (index: number): number => ruv.get(table.at(index) as ServerUuid)?.seen ?? 0;
-  if (known.table !== table) return seenByUuid;
-  return (index) => known.seenAt(index) ?? (foreign.size > 0 ? seenByUuid(index) : 0);
+  const seenAt = (index: number): number =>
+    known.table === table ? (known.seenAt(index) ?? (foreign.size > 0 ? seenByUuid(index) : 0)) : seenByUuid(index);
+  // A pull asks once for each attribute, and consecutive attributes usually have the same writer.
+  let [lastIndex, lastSeen] = [Number.NaN, 0];
+  return (index) => {
+    if (index !== lastIndex) {
+      lastSeen = seenAt(index);
+      lastIndex = index;
+    }
+    return lastSeen;
+  };
 };
