@@ -3,11 +3,14 @@ import { compareKeys } from "@concordat/storage";
 import { isRangeExact } from "../constraint/ordered-value.js";
 import { RECORD_OFFSET } from "../database/rows.js";
 import { inOneBuffer } from "../read/one-buffer.js";
+import { actualValue } from "../view/kind-view.js";
 import { BestPositions, type Match, type MatchPage } from "./match-page.js";
-import { acceptedBy, isMetByNone, meets, positionInResult } from "./matching.js";
+import { acceptedBy, conditionOn, isMetByNone, meets, positionInResult, sortValue } from "./matching.js";
+import { isMissing } from "./order-position.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import type { ParsedCondition } from "./parsed-where.js";
 import { type QueryContext, storedRowsOf } from "./query-context.js";
+import { rowProjection } from "./row-projection.js";
 import { rowRejectionOf } from "./row-rejection.js";
 import type { Candidate } from "./sorted-source.js";
 
@@ -60,12 +63,61 @@ export const sortedAmong = async (
   query: ParsedQuery,
 ): Promise<MatchPage> => {
   const best = new BestPositions<Match>(query);
+  const add = async (candidates: readonly Candidate[]): Promise<void> => {
+    for (const match of (await matchesAmong(context, candidates, query)).accepted) best.add(match);
+  };
+  const { limit = Number.POSITIVE_INFINITY } = query;
   for await (const candidates of pages)
     for (let start = 0; start < candidates.length; start += READ_TOGETHER) {
       const some = candidates.slice(start, start + READ_TOGETHER).map(({ key }) => ({ value: undefined, key }));
-      for (const match of (await matchesAmong(context, some, query)).accepted) best.add(match);
+      await (candidates.length > 2 * limit ? addBestFirst(context, some, query, best, add) : add(some));
     }
   return best.page();
+};
+
+/** A candidate with its row, and the encoded value of the first sort key. */
+interface RankedCandidate extends Candidate {
+  readonly rank: Uint8Array;
+}
+
+/**
+ * Passes those candidates to `add` that may belong on the page. It decodes only their first sort key, and then
+ * proceeds in that order until the page is full, so that most entries are never built.
+ */
+const addBestFirst = async (
+  context: QueryContext,
+  candidates: readonly Candidate[],
+  query: ParsedQuery,
+  best: BestPositions<Match>,
+  add: (candidates: readonly Candidate[]) => Promise<void>,
+): Promise<void> => {
+  const { after, conditions, keys, limit = Number.POSITIVE_INFINITY, of } = query;
+  const [first] = keys;
+  if (first === undefined || first.read) return add(candidates);
+  const project = rowProjection(context.database.index.constraints, of, [first.name]);
+  const condition = conditionOn(first, conditions);
+  const compare = (left: Uint8Array, right: Uint8Array): number =>
+    compareKeys(left, right) * (first.reverse && !isMissing(left) && !isMissing(right) ? -1 : 1);
+  let end = best.end()?.value;
+  const isBeforeEnd = (rank: Uint8Array): boolean => end === undefined || compare(rank, end) <= 0;
+  const [ranked, unranked]: [RankedCandidate[], Candidate[]] = [[], []];
+  for (const [at, stored] of (await storedRowsOf(context, candidates)).entries()) {
+    const attributes = stored && project(stored);
+    if (stored === undefined || attributes === "other-kind") continue;
+    const { key } = candidates[at] as Candidate;
+    const rank = attributes && sortValue(actualValue(attributes, first.name), first, condition);
+    if (rank === undefined) unranked.push({ value: undefined, key, stored });
+    else if (isBeforeEnd(rank) && (after?.value === undefined || compare(rank, after.value) >= 0))
+      ranked.push({ value: undefined, key, stored, rank });
+  }
+  if (unranked.length > 0) await add(unranked);
+  ranked.sort((left, right) => compare(left.rank, right.rank));
+  for (let [start, count] = [0, limit + 1]; ; start += count, count *= 2) {
+    const next = ranked.slice(start, start + count).filter(({ rank }) => isBeforeEnd(rank));
+    if (next.length === 0) return;
+    await add(next);
+    end = best.end()?.value;
+  }
 };
 
 /**

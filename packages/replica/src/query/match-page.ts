@@ -56,11 +56,16 @@ export class BestPositions<T extends Positioned> {
 
   add(match: T): void {
     if (this.#last && compareInOrder(match.position, this.#last, this.query) > 0) return;
-    if (this.#kept.push(match) <= 2 * (this.#limit + 1)) return;
+    if (this.#kept.push(match) > 2 * (this.#limit + 1)) this.end();
+  }
+
+  /** Returns the position after which no match is needed, or `undefined` if there are not enough matches yet. */
+  end(): OrderPosition | undefined {
     // One extra match reveals whether there is another page.
-    const { matches, reached } = pageOfMatches(this.#kept, this.query, this.#limit + 1);
+    const { matches } = pageOfMatches(this.#kept, this.query, this.#limit + 1);
     this.#kept = [...matches];
-    this.#last = reached ?? this.#last;
+    this.#last = matches[this.#limit]?.position;
+    return this.#last;
   }
 
   page(): MatchPage<T> {

@@ -1,15 +1,15 @@
-import { elementKey, UUID_BYTES } from "@concordat/crdt";
 import type { Snapshot } from "@concordat/storage";
 import type { QueryPlan } from "../api/query.js";
 import type { Database } from "../database/database.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { expectIndexed, keyWay, orderedWay, sourceOfAll, type Way, waysOf } from "./candidates.js";
 import { answersAll, compoundWays } from "./compound-way.js";
+import { Gatherer } from "./gathered-candidates.js";
 import { attributesOfOrder } from "./parsed-order.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import { namesOfWhere } from "./parsed-where.js";
 import { planScan } from "./plan-scan.js";
-import { type Candidate, type CandidatePage, type CandidateSource, listSource, positionOf } from "./sorted-source.js";
+import { type Candidate, type CandidateSource, listSource } from "./sorted-source.js";
 import { suggestedIndex } from "./suggested-index.js";
 
 /** Reads candidates in the order of the first sort key until the page is full. */
@@ -66,9 +66,10 @@ export const planQuery = async (database: Database, snapshot: Snapshot, query: P
   if (!inOrder && ways.some(({ isRange }) => isRange)) return planRangesByUuid(database, snapshot, query, ways);
   if (rest.length === 0) return following(first);
   const hasAllEntries = first.answered.length === 0 && conditions.length <= singles.length;
-  const fewest = await fewestOf(snapshot, hasAllEntries ? rest : ways, REPLICA_LIMITS.gatheredEntriesMax);
+  const gatherer = new Gatherer(snapshot);
+  const fewest = await gatherer.fewestOf(hasAllEntries ? rest : ways, REPLICA_LIMITS.gatheredEntriesMax);
   if (fewest === undefined)
-    return { ...following(first), gather: async (most) => (await fewestOf(snapshot, rest, most))?.candidates };
+    return { ...following(first), gather: async (most) => (await gatherer.fewestOf(rest, most))?.candidates };
   return inOrder && fewest.way !== inOrder ? { kind: "gathered", ...fewest } : following(fewest.way);
 };
 
@@ -82,8 +83,9 @@ const planRangesByUuid = async (
   query: ParsedQuery,
   ways: readonly Way[],
 ): Promise<FollowPlan> => {
-  const gather = async (most: number) => (await fewestOf(snapshot, ways, most))?.candidates;
-  const fewest = await fewestOf(snapshot, ways, SORTED_KEYS_MAX);
+  const gatherer = new Gatherer(snapshot);
+  const gather = async (most: number) => (await gatherer.fewestOf(ways, most))?.candidates;
+  const fewest = await gatherer.fewestOf(ways, SORTED_KEYS_MAX);
   if (fewest) return following({ ...fewest.way, source: listSource(fewest.candidates.map(({ key }) => key)) });
   const way = ways.find(({ isRange }) => !isRange);
   return { kind: "follow", way, source: way?.source ?? (await sourceOfAll(database, snapshot, query)), gather };
@@ -122,40 +124,4 @@ export const explainQuery = async (
   };
   const suggested = suggestedIndex(query, plan);
   return suggested ? { ...plan, suggestedIndex: suggested } : plan;
-};
-
-interface Gathered {
-  readonly way: Way;
-  readonly candidates: readonly Candidate[];
-}
-
-/** Returns the way with the fewest candidates, or `undefined` if each has more than `most`. */
-const fewestOf = async (snapshot: Snapshot, ways: readonly Way[], most: number): Promise<Gathered | undefined> => {
-  let best: Gathered | undefined;
-  for (const way of ways) {
-    if (way.size && (await way.size(snapshot)) > most) continue;
-    const sources = way.compound ? [way.compound.source, way.compound.irregular] : [way.source];
-    const pages = await Promise.all(sources.map((source) => firstOf(source, snapshot, most)));
-    const candidates = pages.flatMap((page) => page.candidates);
-    const isFewer = best === undefined || candidates.length < best.candidates.length;
-    if (isFewer && !pages.some(({ more }) => more)) best = { way, candidates };
-  }
-  return best && { way: best.way, candidates: eachOnce(best.candidates) };
-};
-
-/** Reads up to `most` candidates. A store may return fewer rows at once than it is asked for. */
-const firstOf = async (source: CandidateSource, snapshot: Snapshot, most: number): Promise<CandidatePage> => {
-  const candidates: Candidate[] = [];
-  for (;;) {
-    const last = candidates.at(-1);
-    const page = await source(snapshot, last && positionOf(last), false, most - candidates.length);
-    for (const candidate of page.candidates) candidates.push(candidate);
-    if (!page.more || candidates.length >= most) return { candidates, more: page.more };
-  }
-};
-
-/** An index lists an entry once for each of its values. */
-const eachOnce = (candidates: readonly Candidate[]): Candidate[] => {
-  const keys = new Map(candidates.map(({ key }) => [elementKey(key.subarray(-UUID_BYTES)), key]));
-  return [...keys.values()].map((key) => ({ value: undefined, key }));
 };

@@ -10,13 +10,19 @@ import type { ParsedQuery } from "./parsed-query.js";
 import { type FollowPlan, planQuery } from "./plan-query.js";
 import type { QueryContext } from "./query-context.js";
 import { scanMatches } from "./scan-matches.js";
-import { candidatePages, isEmpty } from "./sorted-source.js";
+import { type CandidateSource, candidatePages, isEmpty } from "./sorted-source.js";
 
 /**
  * Returns one page of matches. The page is full unless there are no more matches, or `query.filter` rejects very many
  * entries.
+ *
+ * @param merged the irregular entries of a compound index, if the caller adds those to the page itself.
  */
-export const runQuery = async (context: QueryContext, query: ParsedQuery): Promise<MatchPage> => {
+export const runQuery = async (
+  context: QueryContext,
+  query: ParsedQuery,
+  merged?: CandidateSource,
+): Promise<MatchPage> => {
   const { after, conditions, limit = Number.POSITIVE_INFINITY, orderBy } = query;
   const plan = await planQuery(context.database, context.snapshot, query);
   if (plan.kind === "sort") return bestMatches(context, query);
@@ -26,24 +32,32 @@ export const runQuery = async (context: QueryContext, query: ParsedQuery): Promi
   // An index has only the entries with a value. The others follow once it is exhausted.
   const page = isMissing(after?.value)
     ? NO_MATCHES
-    : await followIndex(context, plan, listsMissing ? { ...query, missing: "omit" } : query);
+    : await followIndex(context, plan, listsMissing ? { ...query, missing: "omit" } : query, merged);
   if (!listsMissing || page.reached) return page;
   const missing = await pageOfTies(query, MISSING, limit - page.matches.length, (tied) => runQuery(context, tied));
   return missing.matches.length === 0 && !missing.reached ? page : mergePages(page, missing, query);
 };
 
-const followIndex = async (context: QueryContext, plan: FollowPlan, query: ParsedQuery): Promise<MatchPage> => {
+const followIndex = async (
+  context: QueryContext,
+  plan: FollowPlan,
+  query: ParsedQuery,
+  merged: CandidateSource | undefined,
+): Promise<MatchPage> => {
+  const irregular = plan.way?.compound?.irregular;
   const page =
     query.keys.length > 1
-      ? await followTies(context, plan, query, (tied) => runQuery(context, tied))
+      ? await followTies(context, plan, query, (tied) => runQuery(context, tied, irregular))
       : await followSource(context, plan, query);
   if (page === undefined) return bestMatches(context, query);
-  const irregular = plan.way?.compound?.irregular;
-  if (irregular === undefined) return page;
+  if (irregular === undefined || irregular === merged) return page;
   if (await isEmpty(irregular, context.snapshot)) return page;
   const others = await sortedAmong(context, candidatePages(irregular, context.snapshot, READ_TOGETHER), query);
   return others.matches.length === 0 ? page : mergePages(page, others, query);
 };
+
+/** The number of keys that a walk may read from another index for each entry that it has read in vain. */
+const KEYS_PER_ENTRY = 8;
 
 const followSource = async (
   context: QueryContext,
@@ -53,7 +67,8 @@ const followSource = async (
   const { limit = Number.POSITIVE_INFINITY } = query;
   const matches: Match[] = [];
   let reached = query.after;
-  let [rejected, lookedAt, gatheredAt] = [0, 0, REPLICA_LIMITS.gatheredEntriesMax];
+  let [rejected, lookedAt] = [0, 0];
+  let gatheredAt: number = REPLICA_LIMITS.gatheredEntriesMax;
   // Read some extra candidates, because not all will match and a second read costs more than a few rows.
   const first = query.conditions.length === (way?.compound ? way.answered.length : 0) ? limit : 1.5 * limit;
   for (let rowsMax = Math.min(Math.ceil(first), READ_TOGETHER); ; ) {
@@ -75,10 +90,12 @@ const followSource = async (
     // Estimate the candidates needed to fill the page from the match rate so far, and add a quarter.
     const needed = Math.ceil((1.25 * (limit - matches.length) * lookedAt) / Math.max(matches.length, 1));
     rowsMax = Math.min(needed, 2 * rowsMax, READ_TOGETHER);
-    if (lookedAt - matches.length < 2 * gatheredAt) continue;
-    // Walking this index has become expensive. Switch to sorting the candidates of another condition if there are few
-    // enough.
-    gatheredAt *= 2;
+    // Switch to sorting the candidates of another condition if there are fewer of them than this walk is likely to
+    // read. Finding that out takes only keys, so it may run ahead of the entries that the walk has wasted.
+    const wasted = lookedAt - matches.length;
+    const most = Math.max(wasted, Math.min(KEYS_PER_ENTRY * wasted, Number.isFinite(limit) ? needed : 0));
+    if (most < 2 * gatheredAt) continue;
+    gatheredAt = most;
     const few = await gather?.(gatheredAt);
     if (few) return sortedAmong(context, [few], query);
   }

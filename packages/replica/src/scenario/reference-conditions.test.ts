@@ -6,7 +6,7 @@ import { countingStorage, readsOf } from "../testing/counted-reads.js";
 const kinds = defineKinds({
   town: { name: { type: "string", unique: true } },
   customer: { town: { reference: "town" }, name: { type: "string", index: true } },
-  order: { customer: { reference: "customer" }, cents: { type: "integer" } },
+  order: { customer: { reference: "customer" }, cents: { type: "integer", ordered: true } },
 });
 
 const open = async () => {
@@ -39,6 +39,27 @@ test("a condition through references uses the indexes on every side", async () =
     index: "customer",
     references: [{ attribute: "customer", plan: { index: "town", references: [{ plan: { index: "name" } }] } }],
   });
+});
+
+test("sorted pages through a reference are complete, however many matches tie or lack a value", async () => {
+  const { db, ann, bob, order } = await open();
+  await db.transact(async (tx) => {
+    for (let at = 0; at < 600; at += 1)
+      await tx.kinds.order.create({ customer: at % 2 ? ann : bob, cents: at % 9 === 0 ? undefined : at % 7 });
+  });
+  for (const reverse of [false, true]) {
+    const options = { where: IN_BERN, orderBy: "cents", missing: "last", reverse } as const;
+    const all = (await order.query(options)).entries.map(({ uuid }) => uuid);
+    const paged = [];
+    let after: string | undefined;
+    do {
+      const page = await order.query({ ...options, limit: 40, after });
+      paged.push(...page.entries.map(({ uuid }) => uuid));
+      after = page.next;
+    } while (after);
+    expect(all).toHaveLength(301);
+    expect(paged).toEqual(all);
+  }
 });
 
 test("a transaction sees its own changes to the referenced entries", async () => {
