@@ -76,7 +76,7 @@ export const historyPaths = {
         { ...inQuery("at", "Include all changes up to and including this time.", TIME), required: true },
       ],
       answers: { "200": answer("The entry as of that time.", "PastEntry") },
-      problems: ["invalid_parameter", "invalid_uuid", "entry_not_found"],
+      problems: ["invalid_parameter", "invalid_uuid", "entry_not_found", "entry_too_large"],
     }),
   },
   "/v1/history/feed": {

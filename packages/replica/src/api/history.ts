@@ -152,7 +152,8 @@ export interface RecordedChange<A = Attributes> {
   readonly before: Partial<A>;
   /**
    * The new values of the changed attributes. A set has only the added elements, and a map has only the changed keys.
-   * For a creation, it has all values of the entry.
+   * For a creation, it has all values of the entry. It is empty if the entry has since had too many changes for a read
+   * as of an earlier time.
    */
   readonly after: Partial<A>;
   /** The merge type of each attribute in `before` or `after`. */

@@ -1,9 +1,9 @@
 // Reading the history is as safe as any other read: pages are bounded, and tombstones stay private without a record.
-import { memoryStorage, type Storage } from "@concordat/storage";
-import { describe, expect, it } from "vitest";
-import type { HistoryPage, RecordedTransaction } from "../index.js";
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { HistoryOptions, HistoryPage, RecordedTransaction } from "../index.js";
 import { historyNodes, writeAs } from "../testing/history-nodes.js";
-import { heal } from "../testing/test-topology.js";
+import { observedStorage } from "../testing/observed-storage.js";
+import { heal, refreshFrom, type TestNode, testNode } from "../testing/test-topology.js";
 
 const PHOTO = "x".repeat(10_000);
 const BYTES_MAX = 25_000;
@@ -143,28 +143,13 @@ it.each([
   expect((await a.replica.revert({ by })).similarActors).toEqual(similar);
 });
 
-describe("an entry that was deleted and created again many times", () => {
-  /** Returns a storage that counts the rows that its snapshots look up. */
-  const countingStorage = (counter: { rows: number }): Storage => {
-    const storage = memoryStorage();
-    const openStore = storage.openStore.bind(storage);
-    storage.openStore = async (name) => {
-      const store = await openStore(name);
-      const snapshotOf = store.snapshot.bind(store);
-      store.snapshot = async () => {
-        const snapshot = await snapshotOf();
-        const getMany = snapshot.getMany.bind(snapshot);
-        snapshot.getMany = (keys) => {
-          counter.rows += keys.length;
-          return getMany(keys);
-        };
-        return snapshot;
-      };
-      return store;
-    };
-    return storage;
-  };
+/** Returns a storage that counts the rows that its snapshots look up. */
+const countingStorage = (counter: { rows: number }) =>
+  observedStorage((rows) => {
+    counter.rows += rows.length;
+  });
 
+describe("an entry that was deleted and created again many times", () => {
   const afterLives = async (lives: number) => {
     const counter = { rows: 0 };
     const [{ replica }] = await historyNodes(1, { storage: countingStorage(counter) });
@@ -197,5 +182,64 @@ describe("an entry that was deleted and created again many times", () => {
     const { rows } = await afterLives(12);
     expect(rows).toBeGreaterThan(0);
     expect((await afterLives(40)).rows).toBe(rows);
+  });
+});
+
+describe("an entry that was restored many times", () => {
+  const afterRestores = async (restores: number, hasLateWrite = false) => {
+    const counter = { rows: 0 };
+    const [a] = await historyNodes(1, { storage: countingStorage(counter) });
+    const uuid = await a.replica.create({ day: -1, born: true, hits: 1, tags: ["first"] });
+    const b = hasLateWrite ? await partnerOf(a) : undefined;
+    for (let day = 0; day < restores; day += 1) {
+      await a.replica.revert({ transactions: [await writeAs(a, "job", (tx) => tx.delete(uuid))] });
+      if (b && day === restores - 1) {
+        b.clock.micros += 1_000_000;
+        await b.replica.modify(uuid, { late: true, hits: { increment: 100 } });
+        await heal([a, b]);
+      }
+      const tags = { add: [`day ${day}`], remove: [`day ${day - 1}`] };
+      await a.replica.modify(uuid, { day, hits: { increment: 2 }, tags });
+    }
+    await a.replica.delete(uuid);
+    const pageOf = async (options: HistoryOptions) => {
+      counter.rows = 0;
+      const { transactions } = await a.replica.history(options);
+      return { rows: counter.rows, transactions };
+    };
+    return { replica: a.replica, uuid, pageOf };
+  };
+
+  const partnerOf = async (a: TestNode): Promise<TestNode> => {
+    const b = await testNode("b", { history: true });
+    onTestFinished(() => b.replica.close());
+    await refreshFrom(b, a);
+    return b;
+  };
+
+  it.each([false, true])("is listed with the values that it had then (late write: %s)", async (hasLateWrite) => {
+    const { replica, uuid, pageOf } = await afterRestores(10, hasLateWrite);
+    const { transactions } = await pageOf({ entry: uuid });
+    expect(transactions).toEqual((await pageOf({})).transactions.filter(({ entries }) => entries.length > 0));
+    const whole = transactions.filter(({ entries }) => entries[0]?.action !== "changed");
+    expect(whole).toHaveLength(22);
+    for (const { changeId, entries } of whole) {
+      const isDeletion = entries[0]?.action === "deleted";
+      const then = await replica.get(uuid, { at: { ...changeId, ts: changeId.ts - (isDeletion ? 1 : 0) } });
+      expect(isDeletion ? entries[0]?.before : entries[0]?.after).toEqual(then?.attributes);
+    }
+    expect(whole[0]?.entries[0]?.before).toMatchObject({ day: 9, born: true, hits: hasLateWrite ? 121 : 21 });
+  });
+
+  it.each([
+    ["restores", false, 9],
+    // The late write makes a copy that has no record. The page ends before the copies that the write concerns.
+    ["restores and a late write", true, 2],
+  ])("costs a page the same number of reads after any number of %s", async (_, hasLateWrite, limit) => {
+    const rowsAfter = async (restores: number) => {
+      const { uuid, pageOf } = await afterRestores(restores, hasLateWrite);
+      return [(await pageOf({ limit })).rows, (await pageOf({ limit, entry: uuid })).rows];
+    };
+    expect(await rowsAfter(20)).toEqual(await rowsAfter(10));
   });
 });

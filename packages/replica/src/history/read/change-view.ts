@@ -1,9 +1,8 @@
 import { sameValue, type Uuid } from "@concordat/crdt";
 import type { RecordedChange } from "../../api/history.js";
 import type { EntryDiff } from "../record/entry-diff.js";
-import type { HeldContent } from "../record/fields.js";
 import type { EntryRules } from "../record/record-rules.js";
-import { attributesOf, type TypedValues, valuesAt } from "./past-entry.js";
+import { attributesOf, type TypedValues } from "./past-entry.js";
 import { typeOfRow } from "./timeline.js";
 
 /**
@@ -42,17 +41,4 @@ export const changeView = (uuid: Uuid, change: EntryDiff, rules: EntryRules, who
     ),
     merges: Object.fromEntries([...fields, ...change.counts].map((row) => [row.attribute, typeOfRow(row)])),
   };
-};
-
-/** Returns the recorded attributes that an entry has now, or had when it was deleted. */
-export const currentValues = (content: HeldContent, rules: EntryRules): TypedValues => {
-  const entry = {
-    uuid: content.visible.uuid,
-    creations: content.creations,
-    content,
-    rules,
-    changes: [],
-    oldestMicros: 0,
-  };
-  return valuesAt(entry, content, Number.POSITIVE_INFINITY);
 };

@@ -26,6 +26,8 @@ export interface LoggedChange extends EntryDiff {
   readonly record: HistoryRecord;
   /** Those of its `creations` that were deleted and created again without this change. */
   readonly lostIn?: readonly CreationKey[];
+  /** For a restored entry, the creations that the record names. `creations` has their lines instead. */
+  readonly members?: readonly CreationKey[];
   /** Whether the change made a copy, which continues the entry and does not replace its values. */
   readonly isRestore?: boolean;
   /** Whether the record of a site has a move that does not count, because nothing confirms it. */
@@ -133,7 +135,7 @@ const inLines = (changes: LoggedChange[], { lines }: Held): LoggedChange[] => {
     const isFewer = creations.length < change.creations.length;
     const fields = isFewer ? change.fields.map((field) => ({ ...field, beforeByCreation: undefined })) : change.fields;
     const isRestore = members.get(creationKeyOf(change.record.changeId))?.isCopy === true;
-    return { ...change, creations, fields, isRestore };
+    return { ...change, creations, members: change.creations, fields, isRestore };
   });
 };
 

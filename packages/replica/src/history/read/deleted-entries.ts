@@ -1,14 +1,16 @@
+import type { Uuid } from "@concordat/crdt";
 import { expectOnlyOptions, pageLimit } from "../../api/arguments.js";
 import type { DeletedEntriesOptions, DeletedEntriesPage, DeletedEntry } from "../../api/history.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import type { HistoryRecord } from "../../database/history-record.js";
 import { parseBytesMax, ValueBudget } from "../../read/value-budget.js";
 import { printableActor } from "../record/actor.js";
-import { currentValues } from "./change-view.js";
-import { readEntryLog, readHeldEntry } from "./entry-log.js";
+import { readHeldEntry } from "./entry-log.js";
 import { FILTER_OPTIONS, filterAfter, invalidCursor, matchingTransactions, parseFilter } from "./history-filter.js";
 import type { HistoryLog } from "./history-log.js";
+import { readActions } from "./lean-log.js";
 import { PAGE_LIMIT } from "./list-history.js";
+import { currentValues } from "./past-entry.js";
 import { nameOf } from "./transaction-name.js";
 
 /**
@@ -31,12 +33,13 @@ export const listDeletedEntries = async (
   if (after !== undefined && startId === undefined) throw invalidCursor();
   const filter = { ...filterAfter({ ...parseFilter(options), isNewestFirst: true }, startId), after: undefined };
   const entries: DeletedEntry[] = [];
+  const latestDeletions: LatestDeletions = new Map();
   for await (const { id, records } of matchingTransactions(log, filter)) {
     if (startId !== undefined && id > startId) continue;
     for (const record of records) {
       if (id === startId && record.position < Number(startPosition)) continue;
       const skipped = id === startId && record.position === Number(startPosition) ? Number(startIndex) : 0;
-      for await (const [index, entry] of deletedBy(log, record, skipped, kind)) {
+      for await (const [index, entry] of deletedBy(log, record, skipped, kind, latestDeletions)) {
         if (entries.length >= limit || budget.isSpent) return { entries, next: `${id}.${record.position}.${index}` };
         entries.push(budget.spend(entry));
       }
@@ -47,18 +50,33 @@ export const listDeletedEntries = async (
 
 const CURSOR = /^([^.]+)\.(\d+)\.(\d+)$/;
 
+/**
+ * The record of the latest deletion of each entry that a page has looked at, or `undefined` if the entry is not listed.
+ * An entry that was deleted many times is therefore read only once.
+ */
+type LatestDeletions = Map<Uuid, Uuid | undefined>;
+
 /** Yields the entries whose latest deletion is in `record`, each with its index in the record. */
-async function* deletedBy(log: HistoryLog, record: HistoryRecord, skipped: number, kind: string | undefined) {
+async function* deletedBy(
+  log: HistoryLog,
+  record: HistoryRecord,
+  skipped: number,
+  kind: string | undefined,
+  latestDeletions: LatestDeletions,
+) {
   if ((await log.detailsOf(record)).deleted === 0) return;
   const deletion = { ...nameOf(record.id), changeId: record.changeId, by: printableActor(record.actor) };
   let index = -1;
   for await (const [uuid, { action }] of log.changesIn(record)) {
     index += 1;
     if (index < skipped || action !== "deleted") continue;
+    if (latestDeletions.has(uuid) && latestDeletions.get(uuid) !== record.uuid) continue;
     const entry = await readHeldEntry(log, uuid);
+    latestDeletions.set(uuid, undefined);
     const { content, rules } = entry;
     if (content?.visible.kind !== "tombstone" || (kind !== undefined && rules.kind !== kind)) continue;
-    const latest = (await readEntryLog(log, entry)).changes.findLast((change) => change.action !== "changed");
+    const latest = (await readActions(log, entry)).findLast((change) => change.action !== "changed");
+    latestDeletions.set(uuid, latest?.record.uuid);
     if (latest?.record.uuid !== record.uuid) continue;
     const deleted: DeletedEntry = {
       uuid,

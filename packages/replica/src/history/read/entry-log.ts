@@ -9,7 +9,7 @@ import type { EntryDiff } from "../record/entry-diff.js";
 import { everVisible, type HeldContent, heldContentOf } from "../record/fields.js";
 import type { EntryRules } from "../record/record-rules.js";
 import { countedChanges, type LoggedChange } from "./counted-changes.js";
-import type { HistoryLog, TimeSpan } from "./history-log.js";
+import type { HistoryLog, RecordCache, TimeSpan } from "./history-log.js";
 
 /** One entry as this node holds it. */
 export interface HeldEntry {
@@ -40,46 +40,46 @@ export const heldEntryOf = (log: HistoryLog, uuid: Uuid, held: readonly EntrySta
   return { uuid, creations, content, rules: log.rules.forEntry(content), lines };
 };
 
-/** The entries with several creations that have been read from each log. One page may list such an entry many times. */
-const HELD_ENTRIES = new WeakMap<HistoryLog, Map<Uuid, HeldEntry>>();
-
-/** The complete logs of those entries. */
-const ENTRY_LOGS = new WeakMap<HeldEntry, EntryLog>();
+/** The entries with several creations that belong to each cache. One page may list such an entry many times. */
+const HELD_ENTRIES = new WeakMap<RecordCache, Map<Uuid, HeldEntry>>();
 
 /** Reads an entry. The derived UUID of a later creation stands for the entry's real UUID. */
 export const readHeldEntry = async (log: HistoryLog, uuid: Uuid): Promise<HeldEntry> => {
-  const known = HELD_ENTRIES.get(log)?.get(uuid);
+  const known = HELD_ENTRIES.get(log.cache)?.get(uuid);
   if (known) return known;
   const creations = await creationsOf(log.database, log.snapshot, uuid);
   const name = creations[0]?.conflictOf;
   if (name && name !== uuid) return readHeldEntry(log, name);
   const entry = heldEntryOf(log, uuid, creations);
-  if (creations.length > 1) HELD_ENTRIES.set(log, (HELD_ENTRIES.get(log) ?? new Map()).set(uuid, entry));
+  if (creations.length > 1) HELD_ENTRIES.set(log.cache, (HELD_ENTRIES.get(log.cache) ?? new Map()).set(uuid, entry));
   return entry;
 };
 
-/** Reads the records of an entry, by default all of them. The cost does not depend on the number of other records. */
-export const readEntryLog = async (log: HistoryLog, entry: HeldEntry, span?: TimeSpan): Promise<EntryLog> => {
-  if (span || HELD_ENTRIES.get(log)?.get(entry.uuid) !== entry) return readRecords(log, entry, span);
-  const entryLog = ENTRY_LOGS.get(entry) ?? (await readRecords(log, entry));
-  ENTRY_LOGS.set(entry, entryLog);
-  return entryLog;
-};
+export interface EntryLogOptions {
+  /** By default, all records are read. */
+  readonly span?: TimeSpan | undefined;
+  /** Returns the part of a change that is kept. It sees the changes after a creation oldest first. */
+  readonly reduce?: (change: LoggedChange) => LoggedChange;
+}
 
-const readRecords = async (log: HistoryLog, entry: HeldEntry, span?: TimeSpan): Promise<EntryLog> => {
-  const records = new Map<Uuid, HistoryRecord>();
-  for (const createdAt of originalsOf(entry)) {
-    const record = await log.creationRecord(entry.uuid, createdAt);
-    if (record) records.set(record.uuid, record);
-  }
-  for await (const page of log.recordsMentioning(entry.uuid, span))
-    for (const record of page) records.set(record.uuid, record);
-  const all: LoggedChange[] = [];
-  for (const record of records.values()) {
-    const change = await log.changeIn(record, entry.uuid);
-    if (change) all.push({ ...recordedPart(change, entry.rules), record });
-  }
-  all.sort((left, right) => compareChangeIds(left.record.changeId, right.record.changeId));
+/** Reads the records of an entry. The cost does not depend on the number of other records. */
+export const readEntryLog = async (
+  log: HistoryLog,
+  entry: HeldEntry,
+  { span, reduce }: EntryLogOptions = {},
+): Promise<EntryLog> => {
+  const byRecord = new Map<Uuid, LoggedChange>();
+  const add = async (record: HistoryRecord | undefined): Promise<void> => {
+    if (record === undefined || byRecord.has(record.uuid)) return;
+    const diff = await log.changeIn(record, entry.uuid);
+    const change = diff && { ...recordedPart(diff, entry.rules), record };
+    if (change) byRecord.set(record.uuid, reduce?.(change) ?? change);
+  };
+  for (const createdAt of originalsOf(entry)) await add(await log.creationRecord(entry.uuid, createdAt));
+  for await (const page of log.recordsMentioning(entry.uuid, span)) for (const record of page) await add(record);
+  const all = [...byRecord.values()].sort((left, right) =>
+    compareChangeIds(left.record.changeId, right.record.changeId),
+  );
   const changes = entry.rules.isExcluded
     ? []
     : countedChanges(all, entry, seenIn(log.ruv), log.database.siteSinceMicros);

@@ -10,6 +10,7 @@ import { pageOf } from "../../database/snapshot-reads.js";
 import { stateOf } from "../../database/stored-state.js";
 import { ValueBudget } from "../../read/value-budget.js";
 import { AbortScope, endedByReturn } from "../../runtime/abort-scope.js";
+import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { filterAfter } from "./history-filter.js";
 import { type HistoryLog, withHistoryLog } from "./history-log.js";
 import {
@@ -51,7 +52,7 @@ export const followHistory = (
           continue;
         }
         const page = await context
-          .read((current) => withHistoryLog(current, (log) => follower.next(log)))
+          .read((current) => withHistoryLog(current, (log) => follower.next(log), REPLICA_LIMITS.historyCacheBytesMax))
           .catch((error: unknown) => (scope.signal.aborted ? [] : Promise.reject(error)));
         for (const transaction of page) if (!scope.signal.aborted) yield transaction;
       }

@@ -43,35 +43,62 @@ export const ALL_TIME: TimeSpan = { sinceMicros: 0, untilMicros: Number.MAX_SAFE
 /**
  * Runs `read` on the history in a new snapshot.
  *
+ * @param cacheBytesMax the number of bytes after which the log empties its cache. A revert sets no limit, because
+ * the entries of one step share their records.
  * @throws ReplicaError `not_indexed` if the rows that index the history could not be built.
  */
-export const withHistoryLog = <T>(database: Database, read: (log: HistoryLog) => Promise<T>): Promise<T> =>
+export const withHistoryLog = <T>(
+  database: Database,
+  read: (log: HistoryLog) => Promise<T>,
+  cacheBytesMax = Number.POSITIVE_INFINITY,
+): Promise<T> =>
   withStatedSnapshot(database, ({ snapshot, ruv, head }) => {
-    if (database.state.history) return read(new HistoryLog(database, snapshot, ruv, head));
+    if (database.state.history) return read(new HistoryLog(database, snapshot, ruv, head, cacheBytesMax));
     throw new ReplicaError(
       "not_indexed",
       "The index of the history could not be built. Free up disk space, and the next purge builds it.",
     );
   });
 
+/** The records that a log has decoded since it last emptied its cache. */
+export class RecordCache {
+  readonly records = new Map<Uuid, HistoryRecord | undefined>();
+  readonly transactions = new Map<Uuid, LoggedTransaction | undefined>();
+  /** The records that may list new entries, by the change ID of their transaction. */
+  readonly firstRecords = new Map<string, readonly HistoryRecord[]>();
+  readBytes = 0;
+}
+
+/** A record has up to 1 MiB, and its size is unknown until it has been read. */
+const RECORDS_READ_TOGETHER = 8;
+
 /** Reads the history records in one snapshot, and caches what it has decoded. */
 export class HistoryLog {
   readonly rules: RecordRules;
-  readonly #records = new Map<Uuid, HistoryRecord | undefined>();
+  readonly snapshot: Snapshot;
+  #cache = new RecordCache();
   readonly #details = new WeakMap<HistoryRecord, RecordDetails>();
-  readonly #transactions = new Map<Uuid, LoggedTransaction | undefined>();
-  readonly #firstRecords = new Map<string, readonly HistoryRecord[]>();
   readonly #marks = new Map<Uuid, readonly { readonly turn: number; readonly area: string | undefined }[]>();
   readonly #turnsInRecords = new WeakMap<HistoryRecord, ReadonlyMap<Uuid, number>>();
   #oldestMicros: Promise<number | undefined> | undefined;
 
   constructor(
     readonly database: Database,
-    readonly snapshot: Snapshot,
+    snapshot: Snapshot,
     readonly ruv: Ruv,
     readonly head: Head,
+    cacheBytesMax: number,
   ) {
     this.rules = RecordRules.of(database);
+    this.snapshot = countingSnapshot(snapshot, (bytes) => {
+      if (this.#cache.readBytes > cacheBytesMax) this.#cache = new RecordCache();
+      this.#cache.readBytes += bytes;
+    });
+  }
+
+  /** Any read may replace the cache with an empty one. */
+  get cache(): RecordCache {
+    return this.#cache;
   }
 
   /** Returns the time of the oldest record, or infinity if there is none. */
@@ -99,10 +126,10 @@ export class HistoryLog {
     const range = { ...recordsBetween(sinceMicros, untilMicros), reverse: isNewestFirst };
     for await (const rows of pagesOf(this.snapshot, range)) {
       for (const { key, value } of rows) {
-        const record = this.#records.get(uuidAtEnd(key)) ?? parseHistoryRecord(stateOf(this.database, value));
+        const record = this.#cache.records.get(uuidAtEnd(key)) ?? parseHistoryRecord(stateOf(this.database, value));
         if (record === undefined) continue;
         // Every step of a revert and every transaction that it selected lead back to its marks.
-        if (record.marks.length > 0) this.#records.set(record.uuid, record);
+        if (record.marks.length > 0) this.#cache.records.set(record.uuid, record);
         if (simultaneous[0] && simultaneous[0].record.changeId.ts !== record.changeId.ts) {
           yield* transactionsOf(simultaneous, isNewestFirst);
           simultaneous = [];
@@ -114,13 +141,15 @@ export class HistoryLog {
   }
 
   async transaction(id: Uuid): Promise<LoggedTransaction | undefined> {
-    if (!this.#transactions.has(id)) {
-      const micros = microsOfRecord(id);
-      this.#transactions.set(id, undefined);
-      for await (const one of this.transactionsIn({ sinceMicros: micros, untilMicros: micros }))
-        this.#transactions.set(one.id, one);
+    if (this.#cache.transactions.has(id)) return this.#cache.transactions.get(id);
+    const micros = microsOfRecord(id);
+    let found: LoggedTransaction | undefined;
+    for await (const one of this.transactionsIn({ sinceMicros: micros, untilMicros: micros })) {
+      this.#cache.transactions.set(one.id, one);
+      if (one.id === id) found = one;
     }
-    return this.#transactions.get(id);
+    this.#cache.transactions.set(id, found);
+    return found;
   }
 
   /** Yields the records that mention an entry or a transaction, in pages and sorted by UUID. */
@@ -132,23 +161,22 @@ export class HistoryLog {
       reverse: span.isNewestFirst === true,
     };
     for await (const rows of pagesOf(this.snapshot, range, rowsMax))
-      yield await this.#recordsAt(rows.map(({ key }) => uuidAtEnd(key)));
+      for (let start = 0; start < rows.length; start += RECORDS_READ_TOGETHER)
+        yield await this.recordsAt(rows.slice(start, start + RECORDS_READ_TOGETHER).map(({ key }) => uuidAtEnd(key)));
   }
 
   /** Returns the record that lists `uuid` as created at `createdAt`. Such a record has no mention row for the entry. */
   async creationRecord(uuid: Uuid, createdAt: ChangeId): Promise<HistoryRecord | undefined> {
     if (createdAt.ts < (await this.oldestMicros())) return undefined;
     const name = `${createdAt.ts} ${createdAt.server}`;
-    const records = this.#firstRecords.get(name) ?? (await this.#readFirstRecords(createdAt));
-    this.#firstRecords.set(name, records);
+    const records = this.#cache.firstRecords.get(name) ?? (await this.#readFirstRecords(createdAt));
+    this.#cache.firstRecords.set(name, records);
     return records.find(({ created }) => indexIn(created, uuid) !== undefined);
   }
 
   async #readFirstRecords(changeId: ChangeId): Promise<readonly HistoryRecord[]> {
     const id = transactionIdOf(changeId);
-    let records = await this.#recordsAt(
-      Array.from({ length: CREATION_RECORDS_MAX }, (_, at) => recordUuidFrom(id, at)),
-    );
+    let records = await this.recordsAt(Array.from({ length: CREATION_RECORDS_MAX }, (_, at) => recordUuidFrom(id, at)));
     // After a fork was healed, the transaction has another writer than the one that its ID was derived from.
     if (records.length === 0)
       for await (const one of this.transactionsIn({ sinceMicros: changeId.ts, untilMicros: changeId.ts }))
@@ -216,14 +244,16 @@ export class HistoryLog {
     return marks;
   }
 
-  async #recordsAt(uuids: readonly Uuid[]): Promise<HistoryRecord[]> {
-    const missing = uuids.filter((uuid) => !this.#records.has(uuid));
+  /** Returns those of the records `uuids` that exist. */
+  async recordsAt(uuids: readonly Uuid[]): Promise<HistoryRecord[]> {
+    const { records } = this.#cache;
+    const missing = uuids.filter((uuid) => !records.has(uuid));
     const values = missing.length === 0 ? [] : await this.snapshot.getMany(missing.map(entryKey));
     for (const [at, uuid] of missing.entries()) {
       const value = values[at];
-      this.#records.set(uuid, value && parseHistoryRecord(stateOf(this.database, value)));
+      records.set(uuid, value && parseHistoryRecord(stateOf(this.database, value)));
     }
-    return uuids.flatMap((uuid) => this.#records.get(uuid) ?? []);
+    return uuids.flatMap((uuid) => records.get(uuid) ?? []);
   }
 }
 
@@ -258,3 +288,18 @@ const indexIn = (list: Uint8Array, uuid: Uuid): number | undefined => {
     if (at % UUID_BYTES === 0) return at / UUID_BYTES;
   return undefined;
 };
+
+/** Wraps `snapshot` so that `count` receives the size of the values in each read. */
+const countingSnapshot = (snapshot: Snapshot, count: (bytes: number) => void): Snapshot => ({
+  getMany: async (keys) => {
+    const values = await snapshot.getMany(keys);
+    count(values.reduce((sum, value) => sum + (value?.length ?? 0), 0));
+    return values;
+  },
+  scan: async (range, limits) => {
+    const page = await snapshot.scan(range, limits);
+    count(page.rows.reduce((sum, { value }) => sum + value.length, 0));
+    return page;
+  },
+  close: () => snapshot.close(),
+});

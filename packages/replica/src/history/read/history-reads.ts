@@ -16,9 +16,10 @@ import type {
 import { isRecord } from "../../api/is-record.js";
 import { setOwn } from "../../merge-type/visible-value.js";
 import type { Queries } from "../../query/queries.js";
+import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { isNamed, ownOf, setVisible } from "../../view/kind-view.js";
 import { listDeletedEntries } from "./deleted-entries.js";
-import { readHeldEntry } from "./entry-log.js";
+import { readEntryOutline } from "./few-creations.js";
 import { LAST_MICROSECOND, parseTime } from "./history-filter.js";
 import { type HistoryLog, withHistoryLog } from "./history-log.js";
 import { listHistory, parseHistoryQuery } from "./list-history.js";
@@ -58,7 +59,7 @@ export class HistoryReads {
     expectMembers(options, "options");
     const query = parseHistoryQuery({ ...options, entry: uuidArgument(uuid) });
     return this.#read(async (log) => {
-      const { rules } = await readHeldEntry(log, uuidArgument(uuid));
+      const { rules } = await readEntryOutline(log, uuidArgument(uuid));
       if (rules.kind !== of.name) return { transactions: [], next: undefined };
       const page = await listHistory(log, query);
       const converted = page.transactions.map((one) => ({
@@ -80,7 +81,7 @@ export class HistoryReads {
   }
 
   #read<T>(read: (log: HistoryLog) => Promise<T>): Promise<T> {
-    return this.queries.current((database) => withHistoryLog(database, read));
+    return this.queries.current((database) => withHistoryLog(database, read, REPLICA_LIMITS.historyCacheBytesMax));
   }
 }
 

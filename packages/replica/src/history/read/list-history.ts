@@ -3,7 +3,8 @@ import { expectOnlyOptions, pageLimit, uuidArgument } from "../../api/arguments.
 import type { HistoryOptions, HistoryPage, RecordedTransaction } from "../../api/history.js";
 import type { HistoryRecord } from "../../database/history-record.js";
 import { parseBytesMax, ValueBudget } from "../../read/value-budget.js";
-import { type HeldEntry, originalsOf, readEntryLog, readHeldEntry } from "./entry-log.js";
+import { type HeldEntry, originalsOf, readHeldEntry } from "./entry-log.js";
+import { readEntryOutline } from "./few-creations.js";
 import {
   FILTER_OPTIONS,
   filterAfter,
@@ -14,6 +15,7 @@ import {
   type TransactionFilter,
 } from "./history-filter.js";
 import type { HistoryLog, LoggedTransaction } from "./history-log.js";
+import { readActions } from "./lean-log.js";
 import { listedChange } from "./listed-change.js";
 import { similarActorsOf } from "./similar-actors.js";
 import { changesOf, transactionView } from "./transaction-view.js";
@@ -90,7 +92,7 @@ export async function* matchesOf(log: HistoryLog, query: HistoryQuery): AsyncGen
       };
     return;
   }
-  const entry = await readHeldEntry(log, query.entry);
+  const entry = await readEntryOutline(log, query.entry);
   const isCounted = countedTest(log, entry);
   for await (const record of candidatesFor(log, entry, query)) {
     const change = matches(filter, record.id, record.actor) ? await log.changeIn(record, entry.uuid) : undefined;
@@ -130,7 +132,7 @@ async function* candidatesFor(
     for (let next = unread.at(-1); next && (micros - next.ts) * direction >= 0; next = unread.at(-1)) {
       unread.pop();
       const record = await log.creationRecord(entry.uuid, next);
-      if (record && !creations.includes(record)) creations.push(record);
+      if (record && !creations.some(({ uuid }) => uuid === record.uuid)) creations.push(record);
     }
     creations.sort((left, right) => (isBefore(left, right) ? -1 : 1));
   };
@@ -150,7 +152,9 @@ const countedTest = (log: HistoryLog, entry: HeldEntry): ((record: HistoryRecord
   let counted: ReadonlySet<Uuid> | undefined;
   return async (record) => {
     if (isOrdinary && record.area === undefined && !isUnseen(record.changeId, seenIn(log.ruv))) return true;
-    counted ??= new Set((await readEntryLog(log, entry)).changes.map((change) => change.record.uuid));
+    counted ??= new Set(
+      (await readActions(log, await readHeldEntry(log, entry.uuid))).map((change) => change.record.uuid),
+    );
     return counted.has(record.uuid);
   };
 };

@@ -18,15 +18,20 @@ import { setOwn } from "../../merge-type/visible-value.js";
 import { type AttributeType, counterIn, type Field, type HeldContent } from "../record/fields.js";
 import type { EntryRules } from "../record/record-rules.js";
 import { type LoggedChange, microsOf } from "./counted-changes.js";
-import { type EntryLog, joinedMicros, membersIn, readEntryLog, readHeldEntry } from "./entry-log.js";
+import { type EntryLog, type HeldEntry, joinedMicros, membersIn, readHeldEntry } from "./entry-log.js";
 import type { HistoryLog } from "./history-log.js";
+import { type LeanLog, readLeanLog, readRealValues } from "./lean-log.js";
 import { lifetimesOf, wereCombined } from "./lifetimes.js";
 import { type FieldTimeline, timelineOf } from "./timeline.js";
 import { omittedBy } from "./unrecorded-writes.js";
 
-/** Reads an entry with all changes up to the time `micros` that this node has now. */
+/**
+ * Reads an entry with all changes up to the time `micros` that this node has now.
+ *
+ * @throws ReplicaError `entry_too_large`.
+ */
 export const readPastEntry = async (log: HistoryLog, given: Uuid, micros: number): Promise<PastLookup> => {
-  const entry = await readEntryLog(log, await readHeldEntry(log, given));
+  const entry = await readLeanLog(log, await readHeldEntry(log, given));
   const { uuid, content, creations } = entry;
   const lifetimes = lifetimesOf(creations, entry.changes);
   const isAmbiguous =
@@ -41,7 +46,8 @@ export const readPastEntry = async (log: HistoryLog, given: Uuid, micros: number
     return { kind: "absent", isComplete };
   // A tombstone keeps its values for replication. Only the history makes them readable.
   if (content.visible.kind === "tombstone" && !isDeletionRecorded(entry)) return { kind: "absent", isComplete: false };
-  return { kind: "live", entry: { uuid, attributes: valuesAt(entry, content, micros).attributes, isComplete } };
+  const { attributes } = await readValuesAt(log, entry, content, micros);
+  return { kind: "live", entry: { uuid, attributes, isComplete } };
 };
 
 /** Returns whether a deleted entry has a recorded deletion that is later than each of its creations. */
@@ -57,14 +63,42 @@ export interface TypedValues {
 }
 
 /** Returns the values that an entry had at the time `micros`, whether or not it existed then. */
-export const valuesAt = (entry: EntryLog, content: HeldContent, micros: number): TypedValues => {
+export const readValuesAt = async (
+  log: HistoryLog,
+  entry: LeanLog,
+  content: HeldContent,
+  micros: number,
+): Promise<TypedValues> => {
+  const { types, chosen, numbers } = fieldsAt(entry, content, micros);
+  const values = await readRealValues(
+    log,
+    entry,
+    chosen.map(([, value]) => value),
+  );
+  const fields = chosen.map(([field], at) => [field, values[at]] as const);
+  return { attributes: attributesOf(fields, numbers, entry.rules), types };
+};
+
+/** Returns the recorded attributes that an entry has now, or had when it was deleted. */
+export const currentValues = (content: HeldContent, rules: EntryRules): TypedValues => {
+  const { creations, visible } = content;
+  const entry = { uuid: visible.uuid, creations, content, rules, changes: [], oldestMicros: 0 };
+  const { types, chosen, numbers } = fieldsAt(entry, content, Number.POSITIVE_INFINITY);
+  return { attributes: attributesOf(chosen, numbers, rules), types };
+};
+
+export const isUnchangedSince = ({ creations }: HeldEntry, micros: number): boolean =>
+  creations.every((creation) => newestChangeOfEntry(creation).ts <= micros);
+
+/** Chooses the value of each field and counter at the time `micros`. */
+const fieldsAt = (entry: EntryLog, content: HeldContent, micros: number) => {
   const { types, fields, counters } = timelineOf(entry, content, (change) => microsOf(change) > micros);
   // The creations that were live then started with all of their values, so nothing older counts.
   const live = lifetimesOf(entry.creations, entry.changes).filter(
     (one) => one.sinceMicros <= micros && micros <= one.untilMicros,
   );
   const floorMicros = live[0]?.sinceMicros ?? 0;
-  const isPresent = micros >= Math.max(...entry.creations.map((one) => newestChangeOfEntry(one).ts));
+  const isPresent = isUnchangedSince(entry, micros);
   const valueThen = ({ current, values }: FieldTimeline<unknown>): ValueBytes | undefined => {
     if (isPresent) return current;
     const known = values.find((one) => one.micros <= micros);
@@ -76,7 +110,7 @@ export const valuesAt = (entry: EntryLog, content: HeldContent, micros: number):
     if (current === undefined && later.length === 0) return [];
     return [[attribute, later.reduce((sum, { amount }) => sum - amount, current ?? 0)] as const];
   });
-  return { attributes: attributesOf(chosen, numbers, entry.rules), types };
+  return { types, chosen, numbers };
 };
 
 /** Assembles the values of fields and counters into attributes as reads return them. */

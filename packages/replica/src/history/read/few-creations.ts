@@ -1,0 +1,78 @@
+import { type ChangeId, conflictUuid, type EntryState, type Uuid } from "@concordat/crdt";
+import { combinedRowOf, laterCountIn } from "../../database/combined-rows.js";
+import { type CreationKey, creationKeyOf, numbersOfKey } from "../../database/creation-key.js";
+import type { HistoryRecord } from "../../database/history-record.js";
+import { combinedKey } from "../../database/key-space.js";
+import { readStates, stateOf } from "../../database/stored-state.js";
+import { isCopy, lineNoteOf } from "../../restored/line-note.js";
+import type { EntryDiff } from "../record/entry-diff.js";
+import { type HeldEntry, heldEntryOf, readHeldEntry } from "./entry-log.js";
+import type { HistoryLog } from "./history-log.js";
+
+/*
+ * An application may delete and create one UUID every day, and an entry may be restored any number of times. Each time
+ * adds a creation. This file finds the few creations that a page of the history needs.
+ */
+
+/** An entry with up to this many creations is simply read whole. */
+const CREATIONS_READ_MAX = 8;
+
+/**
+ * Returns the creations that a change concerns, if the entry has many. They are a single creation, or concurrent
+ * copies. A copy has everything that the creations before it had.
+ */
+export const creationsOfChange = async (
+  log: HistoryLog,
+  uuid: Uuid,
+  record: HistoryRecord,
+  { action, creations }: EntryDiff,
+): Promise<EntryState[] | undefined> => {
+  const row = await rowOfManyCreations(log, uuid);
+  if (row === undefined) return undefined;
+  const isNew = action === "created" || action === "returned";
+  const found: EntryState[] = [];
+  for (const key of isNew ? [creationKeyOf(record.changeId)] : creations) {
+    const createdAt = isNew ? record.changeId : await changeIdOf(log, key, row);
+    const uuids = createdAt ? [conflictUuid(uuid, createdAt), uuid] : [uuid];
+    const stored = await readStates(log.database, uuids, log.snapshot);
+    const creation = stored.find((one) => one && creationKeyOf(one.createdAt) === key);
+    if (creation === undefined || (!isNew && creations.length > 1 && !isCopy(creation))) return undefined;
+    found.push({ ...creation, uuid, conflictOf: undefined });
+  }
+  return found.length > 0 ? found : undefined;
+};
+
+/**
+ * Reads enough of an entry to know its kind and when it was created. If the latest copy of a restored entry names all
+ * other creations, only that copy is read.
+ */
+export const readEntryOutline = async (log: HistoryLog, uuid: Uuid): Promise<HeldEntry> => {
+  const row = await rowOfManyCreations(log, uuid);
+  if (row === undefined) return readHeldEntry(log, uuid);
+  const { later, extraLive, visible } = combinedRowOf(row);
+  const latest = stateOf(log.database, visible);
+  const members = membersNamedBy(latest);
+  const derived = new Set(members.map((createdAt) => conflictUuid(uuid, createdAt)));
+  if (extraLive > 0 || !later.every((one) => derived.has(one))) return readHeldEntry(log, uuid);
+  const [first] = await readStates(log.database, [uuid], log.snapshot);
+  const isOneLine = first !== undefined && derived.has(conflictUuid(uuid, first.createdAt));
+  return isOneLine ? heldEntryOf(log, uuid, [latest]) : readHeldEntry(log, uuid);
+};
+
+const rowOfManyCreations = async ({ database, snapshot }: HistoryLog, uuid: Uuid): Promise<Uint8Array | undefined> => {
+  const [row] = database.hasCombined ? await snapshot.getMany([combinedKey(uuid)]) : [];
+  return row && laterCountIn(row) >= CREATIONS_READ_MAX ? row : undefined;
+};
+
+/** Finds the change ID of a creation, because a key has only part of the server. */
+const changeIdOf = async (log: HistoryLog, key: CreationKey, row: Uint8Array): Promise<ChangeId | undefined> => {
+  const [micros] = numbersOfKey(key);
+  for await (const { records } of log.transactionsIn({ sinceMicros: micros, untilMicros: micros }))
+    if (creationKeyOf(records[0].changeId) === key) return records[0].changeId;
+  // The record may have expired, and a copy that merges late writes never has one.
+  const members = membersNamedBy(stateOf(log.database, combinedRowOf(row).visible));
+  return members.find((createdAt) => creationKeyOf(createdAt) === key);
+};
+
+const membersNamedBy = (creation: EntryState): ChangeId[] =>
+  [creation, ...(lineNoteOf(creation)?.sources ?? [])].map(({ createdAt }) => createdAt);
