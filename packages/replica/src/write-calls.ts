@@ -67,9 +67,9 @@ export const actorCalls = (services: ReplicaServices, actor: string): ActorCalls
 };
 
 /** @throws ReplicaError `closed` or `read_only`. */
-export const writerOf = ({ closing, live, remedies, writer }: ReplicaServices): Writer => {
+export const writerOf = ({ closing, live, memberLinks, remedies, writer }: ReplicaServices): Writer => {
   if (closing.aborted) throw closedError();
   if (!live.readOnly) return writer;
-  const how = remedies.takeWrites;
-  throw new ReplicaError("read_only", `This node is read-only. Send the write to another node, or ${how}.`);
+  const ofSetting = `This node is read-only. Send the write to another node, or ${remedies.takeWrites}.`;
+  throw new ReplicaError("read_only", memberLinks.readOnlyMessage ?? ofSetting);
 };

@@ -62,7 +62,12 @@ export const examineForUpgrade = async (file: string): Promise<Examination> => {
   const { upgradeFindings } = await import("./upgrade-findings.js");
   const added = (await upgradeFindings(config, status)).map((one) => findingOf(one, namedFile(file)));
   // Drop the general disk-low finding, because an upgrade needs less disk space than a refresh.
-  const findings = [...added, ...examination.findings.filter(({ code }) => code !== "disk-low")];
+  const general = examination.findings.filter(({ code }) => code !== "disk-low");
+  // In a large fleet, some site always has a problem. That must not keep a full node from being upgraded.
+  const findings = [
+    ...added,
+    ...general.map((one) => (one.code === "site-trouble" ? { ...one, degrades: false } : one)),
+  ];
   const isReady = findings.every(({ degrades }) => !degrades);
   const verdict = `${isReady ? "Ready" : "Not ready"} to upgrade from ${status.version} to ${VERSION}.`;
   return { ...examination, verdict, findings };

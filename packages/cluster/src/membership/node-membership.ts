@@ -33,6 +33,7 @@ import { readMembership, writeMembership } from "./membership-file.js";
 import { MembershipLog } from "./membership-log.js";
 import { OwnHealth } from "./own-health.js";
 import { type ClusterBackups, type NodeFindings, ownReport } from "./own-report.js";
+import { READ_ONLY_MESSAGES } from "./read-only-messages.js";
 import { writeSettings } from "./settings-file.js";
 import { SightingsFile } from "./sightings-file.js";
 import { siteLinksOf } from "./site-links.js";
@@ -212,6 +213,7 @@ export class NodeMembership {
       hear: (origin, digest) => this.service.hearDigest(origin, digest),
     });
     this.#log.begin();
+    this.#explainReadOnly();
     // Apply the membership now, because the replica must know the area attribute before any write, and only the replica
     // knows which full node a site follows.
     if (this.service.areaAttribute !== undefined) await this.#apply();
@@ -363,6 +365,7 @@ export class NodeMembership {
     if (this.#effects === undefined || signal.aborted) return;
     const { certificates, partners, replica } = this.#effects;
     const readOnly = this.readOnlyBeside(this.#isFileReadOnly);
+    this.#explainReadOnly();
     const { areaAttribute: area, partnersRevision } = this.service;
     const text = JSON.stringify([readOnly, area, partnersRevision, this.origin]);
     if (text === this.#applied) return;
@@ -375,6 +378,11 @@ export class NodeMembership {
     replica.adjust({ readOnly, area });
     memberLinksOf(replica).noteMembership();
     this.#applied = text;
+  }
+
+  #explainReadOnly(): void {
+    const { readOnlyBecause } = this;
+    memberLinksOf(this.#node.replica).readOnlyMessage = readOnlyBecause && READ_ONLY_MESSAGES[readOnlyBecause];
   }
 
   get #node(): MembershipEffects {

@@ -111,7 +111,7 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
   if (node)
     found.push(
       ...membershipConditions(node, status).map((one) => withAreas(forItsRole(one, node), status)),
-      ...serviceConditions(node),
+      ...serviceConditions(node, status.site?.follows),
     );
   found.push(...siteConditions({ status, ...(node && { node }) }));
   found.push(...writerConditions(status));

@@ -13,10 +13,10 @@ export const membershipConditions = (node: NodeFacts, { partners, site }: Replic
     ...(isCopied
       ? [copiedDisk(origin, "node", joinAgain(partners[0]?.origin ?? "another member"))]
       : original !== undefined || isInUseElsewhere
-        ? [copied(original)]
+        ? [copied(original, node.administrator)]
         : []),
     ...(removal ? [ended(removal, origin, site)] : []),
-    ...(succession ? [leaderless(succession.successor)] : []),
+    ...(succession ? [leaderless(succession.successor, site !== undefined)] : []),
   ];
 };
 
@@ -26,15 +26,15 @@ const copiedDisk = (name: string, subject: Parameters<typeof conditionOf>[0], st
   return conditionOf(subject, "copied-disk", message, [{ when: "on only one of the two machines", steps }]);
 };
 
-const copied = (original: string | undefined): Condition => {
+const copied = (original: string | undefined, inviter = "another member"): Condition => {
   if (original === undefined) {
     const message =
       "Other members know this node under a different origin or certificate, because its disk was cloned or restored.";
-    return conditionOf("node", "membership-copied", message, oneWay(...joinAgain("another member")));
+    return conditionOf("node", "membership-copied", message, oneWay(...joinAgain(inviter)));
   }
   const message = `This node is a clone of the machine that answers at ${original}.`;
   const remedy = oneWay(
-    runOn("another member", "invite"),
+    runOn(inviter, "invite"),
     doing("replace-program", "stop this node"),
     run("join", "TOKEN", "--origin", "repl://ITS-NAME:8444"),
   );
@@ -64,10 +64,17 @@ const ended = (
   return conditionOf("node", "membership-ended", message, remedy, hasLeft ? "note" : "unready");
 };
 
-const leaderless = (successor: string | undefined): Condition => {
+/** A site cannot become an administrator, but has to approve the node that does. */
+const RECOVERED_ELSEWHERE = oneWay(
+  runOn("a full node", "members", "recover", "--yes"),
+  doing("decide", "approve that node on this site, as `concordat status` then advises"),
+);
+
+const leaderless = (successor: string | undefined, isSite: boolean): Condition => {
   if (successor === undefined) {
     const message = "The cluster has no administrator, so nodes cannot be invited, approved or removed.";
-    return conditionOf("node", "administrator-missing", message, oneWay(run("members", "recover", "--yes")));
+    const remedy = isSite ? RECOVERED_ELSEWHERE : oneWay(run("members", "recover", "--yes"));
+    return conditionOf("node", "administrator-missing", message, remedy);
   }
   const message = `${successor} made itself an administrator because no other was left, and is waiting for this node's approval.`;
   return conditionOf("node", "administrator-missing", message, oneWay(run("members", "approve", successor)));

@@ -1,7 +1,7 @@
 import { type Condition, conditionOf, type Severity } from "./condition.js";
 import type { BackupFacts, NodeFacts, TokenFacts, TopologyBackupFacts } from "./health-facts.js";
 import { type Lifetime, type Stage, setClockOr, stageOf, timeText } from "./lifetime.js";
-import { doing, oneWay, type Remedy, run, runAsAdministrator, type Step } from "./remedy.js";
+import { doing, oneWay, type Remedy, run, runAsAdministrator, runOn, type Step } from "./remedy.js";
 
 const DAY_MS = 86_400_000;
 const NOTICE_MS = 14 * DAY_MS;
@@ -10,11 +10,13 @@ const IN_USE_MS = 7 * DAY_MS;
 /**
  * Returns the conditions about things that the node cannot renew or fix itself: its configuration file, the data API's
  * certificate and tokens, and backups.
+ *
+ * @param hub the full node that this node follows, if it is a site
  */
-export const serviceConditions = (node: NodeFacts): readonly Condition[] => [
+export const serviceConditions = (node: NodeFacts, hub?: string): readonly Condition[] => [
   ...configConditions(node),
   ...apiCertificateConditions(node),
-  ...backupConditions(node),
+  ...backupConditions(node, hub),
   ...(node.tokens ?? []).flatMap((token) => tokenConditions(token, node)),
 ];
 
@@ -37,10 +39,10 @@ const configConditions = ({ configIssues = [] }: NodeFacts): Condition[] => {
  * Reports late backups. A failed backup is retried, so it is reported only after two intervals. The very first backup
  * is reported as soon as it fails.
  */
-const backupConditions = ({ backups, nowMs, topologyBackups }: NodeFacts): Condition[] => {
+const backupConditions = ({ backups, nowMs, topologyBackups }: NodeFacts, hub: string | undefined): Condition[] => {
   const { directory = "", everyMs = 0, failure, lastAtMs } = backups ?? {};
   const isLate = lastAtMs === undefined ? failure !== undefined : nowMs - lastAtMs >= 2 * everyMs;
-  if (backups === undefined || !isLate) return topologyBackups ? missingBackups(topologyBackups, nowMs) : [];
+  if (backups === undefined || !isLate) return topologyBackups ? missingBackups(topologyBackups, nowMs, hub) : [];
   const since =
     lastAtMs === undefined ? "No backup has ever been made." : `No backup has been made since ${timeText(lastAtMs)}.`;
   const message = `${since}${failure === undefined ? "" : ` The last attempt failed: ${failure}`}`;
@@ -65,10 +67,16 @@ const BY_HAND_MS = 7 * DAY_MS;
 
 /**
  * Reports missing backups for the whole cluster. Every member checks this, because the node that made them may be gone.
+ * A site holds only a part of the data, so its remedy is for its hub.
  */
-const missingBackups = ({ isKnown, last }: TopologyBackupFacts, nowMs: number): Condition[] => {
-  const words = "add a [backup] table to the server.toml of a node with enough disk space";
-  const remedy = oneWay(doing("edit-configuration", words), run("reload"));
+const missingBackups = (
+  { isKnown, last }: TopologyBackupFacts,
+  nowMs: number,
+  hub: string | undefined,
+): Condition[] => {
+  const words = `add a [backup] table to the server.toml of ${hub ?? "a node with enough disk space"}`;
+  const reload = hub === undefined ? run("reload") : runOn(hub, "reload");
+  const remedy = oneWay(doing("edit-configuration", words, hub), reload);
   if (last === undefined)
     return isKnown ? [conditionOf("backups", "no-backups", "No node in this cluster makes backups.", remedy)] : [];
   const { atMs, everyMs, origin } = last;

@@ -50,6 +50,14 @@ describe("on a site", () => {
     },
   );
 
+  it("a new administrator and the backups of the cluster are the tasks of a full node", () => {
+    const facts = { succession: {}, topologyBackups: { isKnown: true } };
+    expect(reported(status([partner("in-sync", { hasOwnChanges: true })], AT_SITE), facts)).toMatchObject([
+      { code: "administrator-missing", remedy: expect.stringMatching(/^on a full node: concordat members recover/) },
+      { code: "no-backups", remedy: expect.stringContaining(`on ${HUB}: concordat reload`) },
+    ]);
+  });
+
   it("a retirement is one condition, which names neither the reserved area nor read_only", () => {
     const retired = { site: { ...AT_SITE.site, reads: ["x.concordat/retired"], writes: [] }, readOnly: true };
     const found = reported(status([], retired), { removal: { atMs: 0, by: "itself" }, readOnlyBecause: "removed" });

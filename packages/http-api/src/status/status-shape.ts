@@ -269,7 +269,9 @@ export const nodeStatusShape = shape({
   discardedFiles: optional(
     v.pipe(
       listOf(v.string()),
-      v.description("The files of entries that a refresh or restore discarded. `concordat import` can recover them."),
+      v.description(
+        "The files of entries that a refresh or restore discarded. `concordat doctor` says how to recover them.",
+      ),
     ),
   ),
   refusedConnections: v.pipe(

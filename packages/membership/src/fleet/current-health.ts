@@ -20,15 +20,22 @@ interface ReceivedReport {
 /** A site whose link does not work reports every ten seconds. After this long without a report, it has gone offline. */
 const REPORT_FRESH_MS = 60_000;
 
-/** Every member has these conditions at the same time, so they are no problem of one site. */
-const OF_THE_CLUSTER: ReadonlySet<string> = new Set(["backup-missing", "administrator-missing"]);
+/** What the full node that judges a report knows itself. */
+interface Judgement {
+  readonly isOnline: boolean;
+  readonly hasAdministrator: boolean;
+  readonly nowMs: number;
+}
 
 /**
  * Judges a site's report against what the full nodes see of the site. Every view of a site uses this result.
  *
  * A problem of the site's own, such as a full disk, stays until the site reports that it has ended.
  */
-export const currentHealth = (report: ReceivedReport, isOnline: boolean, nowMs: number): CurrentHealth => {
+export const currentHealth = (
+  report: ReceivedReport,
+  { hasAdministrator, isOnline, nowMs }: Judgement,
+): CurrentHealth => {
   const { atMs, clockAheadMs, health, worst } = report;
   const stillHolds = ({ code }: ReportedCondition): boolean => {
     if (!isTransient(code)) return true;
@@ -36,10 +43,14 @@ export const currentHealth = (report: ReceivedReport, isOnline: boolean, nowMs: 
     if (health === undefined) return false;
     return isOnline ? !isOfConnection(code) : nowMs - atMs < REPORT_FRESH_MS;
   };
+  // Every member has these conditions at the same time, so they are no problem of one site. But once the full nodes
+  // have a new administrator, each site still has to approve it.
+  const isOfCluster = ({ code }: ReportedCondition): boolean =>
+    code === "backup-missing" || (code === "administrator-missing" && !hasAdministrator);
   const reported = health ?? withOnlyCode(worst);
   const conditions = reported.conditions
     .filter(stillHolds)
-    .map((one): ReportedCondition => (OF_THE_CLUSTER.has(one.code) ? { ...one, severity: "note" } : one));
+    .map((one): ReportedCondition => (isOfCluster(one) ? { ...one, severity: "note" } : one));
   return { ...reported, conditions, atMs, clockAheadMs, isDetailed: health !== undefined };
 };
 

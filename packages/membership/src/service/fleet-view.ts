@@ -71,11 +71,13 @@ export class FleetView {
     });
     const sources = { sightings: [this.shared, this.#inferred], hubOf, nowMs: host.nowMs() };
     const { current } = settings;
+    const hasAdministrator = [...hubs.values()].some(({ role }) => role === "administrator");
     return (member) => {
       if (member.site === undefined) return undefined;
       const contact = siteContact(member, current.expectationOf(member.key), sources);
       const report = reportOf(member.key);
-      return report ? { ...contact, health: currentHealth(report, contact.isOnline, sources.nowMs) } : contact;
+      const judgement = { hasAdministrator, isOnline: contact.isOnline, nowMs: sources.nowMs };
+      return report ? { ...contact, health: currentHealth(report, judgement) } : contact;
     };
   }
 

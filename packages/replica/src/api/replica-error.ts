@@ -23,7 +23,7 @@ export type ReplicaErrorCode =
   | "entry_invalid"
   /** The schema or a custom merge type is invalid. */
   | "invalid_schema"
-  /** This replica rejects local writes, because `readOnly` is set. */
+  /** This replica rejects local writes, because `readOnly` is set or its membership allows none. */
   | "read_only"
   /** This replica is a site, and may not write to the entry's area. */
   | "area_not_writable"

@@ -11,12 +11,17 @@ export const refusedByPartner = (origin: string, reason: string): RefusedRefresh
       : "Try again when its refresh has finished.",
 });
 
-/** Creates the refusal for a partner that has lost its database, or has an unrelated one. */
-export const otherDatabase = (origin: string, remedies: Remedies): RefusedRefresh => ({
+/**
+ * Creates the refusal for a partner that has lost its database, or has an unrelated one. A site holds only a part of
+ * the data, so its partner cannot be refreshed from it.
+ */
+export const otherDatabase = (origin: string, remedies: Remedies, isSite = false): RefusedRefresh => ({
   kind: "refused",
   origin,
   reason: `${origin} now holds a different database, so this node keeps its own.`,
-  remedy: remedies.replaceLost(origin),
+  remedy: isSite
+    ? `Restore a backup on ${origin}, or refresh it from another full node.`
+    : remedies.replaceLost(origin),
 });
 
 /**

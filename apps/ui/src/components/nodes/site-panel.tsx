@@ -109,7 +109,8 @@ const AreasDialog = ({ row, areas, onClose }: SiteDialogProps & { readonly areas
       <AreaFields {...fields} />
       {dropped.length > 0 && (
         <Callout tone="warning">
-          The site will erase its copy of the entries in {dropped.join(", ")}. Full nodes keep them.
+          The site will no longer return the entries in {dropped.join(", ")}, but their values stay in its files. To
+          erase them, run “concordat compact” on the site afterwards. Full nodes keep the entries.
         </Callout>
       )}
       {!row.isOnline && <Callout tone="neutral">The site is offline. It keeps its areas until it reconnects.</Callout>}

@@ -49,6 +49,8 @@ export interface MemberLinks {
   linkTo(origin: string): MemberLink | undefined;
   /** On a site, returns whether the full node at `origin` makes no progress, or would make none. */
   avoidsHub(origin: string): boolean;
+  /** The message for a rejected write, if the replica is read-only because of the membership and not of a setting. */
+  readOnlyMessage: string | undefined;
 }
 
 interface MemberLinksContext extends Pick<ReplicaContext, "database"> {
@@ -61,6 +63,7 @@ export const memberLinksOver = (
   attach: MemberLinks["attach"],
 ): MemberLinks => ({
   attach,
+  readOnlyMessage: undefined,
   avoidsHub: (origin) => hubFaults.avoids(origin),
   noteMembership: (origin) => {
     const site = origin === undefined ? undefined : links.get(origin)?.site;
