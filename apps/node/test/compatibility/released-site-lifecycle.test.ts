@@ -1,8 +1,9 @@
-import { cp, rm } from "node:fs/promises";
+import { cp, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { MembersAnswer } from "@concordat/daemon";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CLUSTER_RELEASES } from "../released/releases.js";
+import { CLI } from "../testing/command.js";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import { createCaller, createNode } from "../testing/nodes.js";
@@ -68,7 +69,7 @@ describe.each(CLUSTER_RELEASES)("the life of a site next to release %s", (releas
     await holdsItsPart(shop, hub);
   });
 
-  it("a released site hands in its writes when it retires, and stays a member until it is removed", async () => {
+  it("a released site hands in its writes when it retires, and erases its files and leaves once upgraded", async () => {
     const { hub, shop } = await startChain("shop");
     await hub.stop();
     const order = await shop.put({ title: "written offline" });
@@ -85,6 +86,15 @@ describe.each(CLUSTER_RELEASES)("the life of a site next to release %s", (releas
     );
     await expect(shop.put({ title: "too late" })).rejects.toThrow();
     expect((await hub.json<MembersAnswer>("members")).members).toHaveLength(2);
+
+    await shop.stop();
+    shop.program = CLI;
+    await shop.start();
+    await shop.daemon.logged("site_retired");
+    expect((await hub.json<MembersAnswer>("members")).members).toHaveLength(1);
+    const data = join(shop.directory, "data");
+    for (const name of (await readdir(data)).filter((one) => one.startsWith("db-")))
+      expect((await readFile(join(data, name))).includes("written offline"), name).toBe(false);
   });
 
   it("a released site reconnects to headquarters that is rebuilt from a backup with its identity", async () => {

@@ -1,35 +1,26 @@
 // Gives a shop each condition that a site can have, reads the remedy at headquarters, and follows it.
-import { NodeMembership } from "@concordat/daemon/testing";
-import type { ConditionJson, SiteHealthJson } from "@concordat/http-api/json";
-import { afterEach, beforeEach, expect, it, type MockInstance, vi } from "vitest";
+import { type ConditionJson, REPORTED_KINDS, type SiteHealthJson } from "@concordat/http-api/json";
+import { beforeEach, expect, it } from "vitest";
 import { eventually } from "../testing/eventually.js";
 import { fetchOnce } from "../testing/http.js";
-import type { TestNode } from "../testing/node.js";
 import { holdsItsPart, siteIs } from "../testing/sites.js";
 import { findingsOf, followRemedy } from "./follow-remedy.js";
-import { advanceChainClock, type Chain, installChainClock, type SiteSituation, startChain } from "./site-situation.js";
+import {
+  advanceChainClock,
+  type Chain,
+  conditionAt,
+  hurry,
+  installChainClock,
+  type SiteSituation,
+  startChain,
+  watchMemberships,
+} from "./site-situation.js";
 import { SITE_SITUATIONS } from "./site-situations.js";
-
-let attach: MockInstance<NodeMembership["attach"]>;
 
 beforeEach(() => {
   installChainClock();
-  attach = vi.spyOn(NodeMembership.prototype, "attach");
+  watchMemberships();
 });
-
-afterEach(() => attach.mockRestore());
-
-/** Makes a shop in this process report now, instead of within ten seconds. */
-const hurry = ({ origin, clock, lastWords }: TestNode): void => {
-  const membership = (attach.mock.contexts as NodeMembership[]).findLast((one) => one.origin === origin);
-  const tell = (): void => membership?.tellOfItself();
-  if (lastWords === undefined) return;
-  if (clock) clock.run(tell);
-  else tell();
-};
-
-const hasCondition = async (node: TestNode, code: string): Promise<boolean> =>
-  (await node.status()).conditions?.some((one) => one.code === code) === true;
 
 type Shown = Pick<SiteHealthJson["conditions"][number], "code" | "message" | "severity"> &
   Pick<ConditionJson, "remedies">;
@@ -48,7 +39,7 @@ const shownAtHeadquarters = async (situation: SiteSituation, code: string): Prom
  * stopped hub count as online for a minute.
  */
 const appearsAtHeadquarters = async (situation: SiteSituation, code: string): Promise<Shown> => {
-  await eventually(() => hasCondition(situation.shop, code), Boolean);
+  await eventually(() => conditionAt(situation.shop, code), Boolean);
   let advances = 0;
   const look = async (): Promise<Shown | undefined> => {
     const shown = await shownAtHeadquarters(situation, code);
@@ -67,6 +58,10 @@ const expectAlarm = async ({ headquarters, shop }: Chain): Promise<void> => {
   expect(body).toMatch(/^concordat_site_problems\{.*site="shop-1",code="[a-z-]+"\} [1-9]/m);
 };
 
+/** The full nodes report missing backups themselves, so a site's report of them raises no second alarm. */
+const isAlarming = (code: string): boolean =>
+  code !== "backup-missing" && REPORTED_KINDS[code as keyof typeof REPORTED_KINDS].degrades;
+
 /** `npm test` runs one case of each sort, and `npm run test:long` runs them all. */
 const SAMPLE = ["disk-full", "clock-skew", "certificate-not-pinned", "read-only"];
 
@@ -77,18 +72,21 @@ const cases = Object.entries(SITE_SITUATIONS)
 it.for(cases)("headquarters shows a site's condition, and its remedy works: %s", async ([code, plant], { skip }) => {
   const situation = await plant();
   if (situation === undefined) return skip("This problem cannot be set up on this machine.");
-  const { headquarters, hub, isFoundAtHeadquarters, shop, way = 0 } = situation;
+  const { headquarters, hub, isFoundAtHeadquarters, others = [], shop, way = 0 } = situation;
   const { remedies = [], severity } = await appearsAtHeadquarters(situation, code);
   if (!isFoundAtHeadquarters) {
     expect((await headquarters.run("members", "show", shop.origin)).stdout).toContain(`\n  ${code}\n`);
+    expect(severity !== "note", "whether it needs attention").toBe(isAlarming(code));
     if (severity !== "note") await expectAlarm(situation);
   }
 
   expect(remedies[way]?.steps.length).toBeGreaterThan(0);
-  await followRemedy(remedies, way, { ...situation, node: headquarters, others: [shop, hub, headquarters] });
+  await situation.beforeRemedy?.();
+  await followRemedy(remedies, way, { ...situation, node: headquarters, others: [shop, hub, headquarters, ...others] });
+  await situation.afterRemedy?.();
   await eventually(
-    () => hasCondition(shop, code),
-    (has) => !has,
+    () => conditionAt(shop, code),
+    (condition) => condition === undefined,
   );
   await eventually(
     () => shownAtHeadquarters(situation, code),
@@ -109,17 +107,32 @@ it.for(cases)("headquarters shows a site's condition, and its remedy works: %s",
 it.each(["remove", "retire"])("after members %s, the shop's remedy lets it rejoin and sell again", async (act) => {
   const { hub, shop } = await startChain();
   await hub.json("members", act, shop.origin);
-  const ended = async () => {
-    hurry(shop);
-    return hasCondition(shop, "membership-ended");
-  };
-  await eventually(ended, Boolean);
+  await eventually(() => conditionAt(shop, "membership-ended"), Boolean);
   const findings = (await findingsOf(shop)).filter(({ code }) => code !== "disk-low");
   expect(findings.map(({ code }) => code)).toEqual(["membership-ended"]);
+  await expect(shop.put({ title: "too late" })).rejects.toThrow(/status 403: .*no longer a member of its cluster/);
 
   await followRemedy(findings[0]?.remedies ?? [], 0, { node: shop, others: [hub], words: { AREAS: shop.origin } });
   const sale = await shop.put({ title: "afterwards" });
   await eventually(() => hub.has(sale), Boolean);
+});
+
+it("a shop's problem makes status exit with 6 at headquarters, but affects neither its probes nor its upgrade", async () => {
+  const chain = await startChain();
+  const { hub, shop } = chain;
+  await hub.json("backup", "before-upgrade.concordat");
+  await shop.editConfig((text) => `${text}\n[attributes.receipt]\nunique = true\n`);
+  await shop.restart();
+  await appearsAtHeadquarters(chain, "site-schema-differs");
+  // One shop must not take a hub out of its load balancer.
+  for (const path of ["/livez", "/readyz"])
+    expect((await fetchOnce({ socketPath: hub.socketPath, path })).status, path).toBe(200);
+  expect(await hub.run("status")).toMatchObject({ exitCode: 6 });
+  expect(await hub.run("doctor")).toMatchObject({ exitCode: 6 });
+  expect(await hub.run("doctor", "--upgrade")).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(/^Ready to upgrade.*site-trouble/s),
+  });
 });
 
 it("site_partner_metrics omits the partner series of sites, and keeps those of full nodes and of the fleet", async () => {

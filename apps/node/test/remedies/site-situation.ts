@@ -1,4 +1,6 @@
-import { expect, onTestFinished } from "vitest";
+import { NodeMembership } from "@concordat/daemon/testing";
+import type { ConditionJson } from "@concordat/http-api/json";
+import { expect, type MockInstance, onTestFinished, vi } from "vitest";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import { createCaller, createNode } from "../testing/nodes.js";
@@ -14,18 +16,28 @@ export interface Chain {
 }
 
 /** A shop with a problem, together with the manual steps that its remedy may require. */
-export interface SiteSituation extends Chain, Pick<Situation, "acts" | "release" | "words"> {
+export interface SiteSituation extends Chain, Pick<Situation, "acts" | "others" | "release" | "words"> {
+  /** Removes an obstacle that has kept the shop from recovering before the condition was seen. */
+  readonly beforeRemedy?: () => Promise<unknown>;
+  readonly afterRemedy?: () => Promise<unknown>;
   /** The index of the remedy to follow, if the site offers several. */
   readonly way?: number;
   /** Set if the site cannot report the condition, and headquarters finds it itself. */
   readonly isFoundAtHeadquarters?: true;
 }
 
+/** Gives a shop a condition. Returns `undefined` if that is not possible on this machine. */
+export type SitePlant = () => Promise<SiteSituation | undefined>;
+
 export interface ChainOptions {
   /** Adds a second full node, which receives the shop's reports while the hub cannot. */
   readonly hasTwoHubs?: true;
   /** Prepares the hub before its first start. */
   readonly beforeHub?: (hub: TestNode) => Promise<unknown>;
+  /** Prepares the second full node before its first start. */
+  readonly beforeHeadquarters?: (headquarters: TestNode) => Promise<unknown>;
+  /** The options of the invitation for the second full node. */
+  readonly inviting?: readonly string[];
   /** Prepares the empty directory of the shop. */
   readonly beforeJoin?: (shop: TestNode) => Promise<unknown>;
   /** Prepares the shop after it has joined, and before its first start. */
@@ -47,6 +59,8 @@ export const joinedShop = async (hub: TestNode, beforeJoin?: ChainOptions["befor
 export const startChain = async ({
   hasTwoHubs,
   beforeHub,
+  beforeHeadquarters,
+  inviting = [],
   beforeJoin,
   beforeShop,
 }: ChainOptions = {}): Promise<Chain> => {
@@ -57,8 +71,9 @@ export const startChain = async ({
   const headquarters = hasTwoHubs ? await createNode() : hub;
   if (hasTwoHubs) {
     await headquarters.addReplicationLines(REPLICATION);
+    await beforeHeadquarters?.(headquarters);
     await headquarters.start();
-    await headquarters.json("join", (await hub.json<{ token: string }>("invite")).token);
+    await headquarters.json("join", (await hub.json<{ token: string }>("invite", ...inviting)).token);
   }
   const shop = await joinedShop(hub, beforeJoin);
   await beforeShop?.(shop);
@@ -66,6 +81,29 @@ export const startChain = async ({
   const sale = await shop.put({ title: "precious" });
   await eventually(() => headquarters.has(sale), Boolean);
   return { shop, hub, headquarters };
+};
+
+let attach: MockInstance<NodeMembership["attach"]>;
+
+/** Lets `hurry` find the nodes that start in this process during the test. */
+export const watchMemberships = (): void => {
+  attach = vi.spyOn(NodeMembership.prototype, "attach");
+  onTestFinished(() => attach.mockRestore());
+};
+
+/** Makes a shop in this process start its next round of meetings now, instead of within ten seconds. */
+export const hurry = ({ origin, clock, lastWords }: TestNode): void => {
+  const membership = (attach.mock.contexts as NodeMembership[]).findLast((one) => one.origin === origin);
+  const tell = (): void => membership?.tellOfItself();
+  if (lastWords === undefined) return;
+  if (clock) clock.run(tell);
+  else tell();
+};
+
+/** Returns a shop's own view of a condition. It hurries the shop, which learns some facts only in meetings. */
+export const conditionAt = async (shop: TestNode, code: string): Promise<ConditionJson | undefined> => {
+  hurry(shop);
+  return (await shop.status()).conditions?.find((one) => one.code === code);
 };
 
 let chainAheadMs = 0;

@@ -1,29 +1,35 @@
 import dns from "node:dns";
-import { cp, mkdir, rm, writeFile } from "node:fs/promises";
-import { connect, createServer, type Socket } from "node:net";
+import { cp, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { REPORTED_KINDS } from "@concordat/http-api/json";
-import { saveIdentity } from "@concordat/identity";
 import { onTestFinished, vi } from "vitest";
 import { exchangeBootMarker } from "../testing/boot-marker.js";
-import { MovableClock } from "../testing/clock-shift.js";
-import { freePort } from "../testing/free-port.js";
+import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import { createCaller, createNode } from "../testing/nodes.js";
+import { siteIs } from "../testing/sites.js";
 import { servingWithCertificate } from "./certificate-situations.js";
 import type { Situation } from "./follow-remedy.js";
-import { identityOf, impersonate, LATE_MS, QUICK } from "./link-situations.js";
+import { behindRelay } from "./hub-relay.js";
+import { impersonate, LATE_MS, QUICK } from "./link-situations.js";
 import { ofOtherVersion, onFullDisk, usedToken, withoutSpaceForIndexes } from "./node-situations.js";
-import { advanceChainClock, type Chain, joinedShop, type SiteSituation, startChain } from "./site-situation.js";
+import { agedCertificate, LIFETIME_MS, SITE_CERTIFICATE_SITUATIONS, withClock } from "./site-certificate-situations.js";
+import { SITE_CLUSTER_SITUATIONS } from "./site-cluster-situations.js";
+import {
+  advanceChainClock,
+  type Chain,
+  hurry,
+  joinedShop,
+  type SitePlant,
+  type SiteSituation,
+  startChain,
+} from "./site-situation.js";
 
 const DAY_MS = 86_400_000;
-const HOURS_SECONDS = 3 * 3_600;
-
-type Plant = () => Promise<SiteSituation | undefined>;
 
 /** Applies a situation of a single node to a shop. `plant` starts the shop. */
 const atShop =
-  (plant: (shop: TestNode) => Promise<Situation | undefined>, way = 0): Plant =>
+  (plant: (shop: TestNode) => Promise<Situation | undefined>, way = 0): SitePlant =>
   async () => {
     const hub = await createNode();
     await hub.addReplicationLines(QUICK);
@@ -32,28 +38,6 @@ const atShop =
     const situation = await plant(shop);
     return situation && { ...situation, shop, hub, headquarters: hub, way };
   };
-
-/** Gives a node a certificate that was created `ageMs` ago. */
-const agedCertificate = (ageMs: number) => async (node: TestNode) => {
-  const directory = join(node.directory, "data");
-  await mkdir(directory, { recursive: true, mode: 0o700 });
-  await saveIdentity(directory, identityOf(node.origin, Date.now() - ageMs));
-};
-
-const LIFETIME_MS = identityOf("repl://localhost:1").certificate.notAfterMs - Date.now();
-
-/** Restarts a shop with a wrong clock. */
-const withClock = async (chain: Chain, secondsAhead: number): Promise<SiteSituation> => {
-  const { shop } = chain;
-  const clock = new MovableClock(secondsAhead);
-  shop.clock = clock;
-  await shop.restart();
-  const set = (): Promise<void> => {
-    clock.secondsAhead = 0;
-    return shop.restart();
-  };
-  return { ...chain, acts: { "set-clock": set } };
-};
 
 /** Stops the shop's hub, while the shop can still report to headquarters. */
 const withoutHub = async (beforeShop = async (_: TestNode): Promise<unknown> => undefined): Promise<SiteSituation> => {
@@ -76,42 +60,6 @@ const hubImpersonated = async (kind: "tls" | "plain"): Promise<SiteSituation> =>
   return { ...chain, acts: { "replace-program": await impersonate(chain.hub, kind) } };
 };
 
-/** Puts a relay in front of the hub, which can hold back the data that the hub sends, or block one protocol. */
-const behindRelay = async () => {
-  const relay = { blockedProtocol: "", bytesLeft: Number.POSITIVE_INFINITY };
-  const sockets = new Set<Socket>();
-  const beforeHub = async (hub: TestNode): Promise<void> => {
-    const port = await freePort();
-    await hub.editConfig((text) => text.replace(`"127.0.0.1:${hub.port}"`, `"127.0.0.1:${port}"`));
-    const server = createServer((near) => {
-      sockets.add(near.on("error", () => undefined));
-      near.once("data", (hello) => {
-        if (relay.blockedProtocol !== "" && hello.includes(relay.blockedProtocol)) return void near.destroy();
-        const far = connect(port, "127.0.0.1").on("error", () => undefined);
-        let bytes = 0;
-        far.on("close", () => near.destroy()).write(hello);
-        far.on("data", (data) => {
-          bytes += data.length;
-          if (bytes <= relay.bytesLeft) near.write(data);
-        });
-        near.on("close", () => far.destroy()).pipe(far);
-      });
-    }).listen(hub.port, "127.0.0.1");
-    onTestFinished(() => {
-      cut();
-      server.close();
-    });
-  };
-  const cut = (): void => {
-    for (const socket of sockets) socket.destroy();
-  };
-  const repair = async (): Promise<void> => {
-    Object.assign(relay, { blockedProtocol: "", bytesLeft: Number.POSITIVE_INFINITY });
-    cut();
-  };
-  return { chain: await startChain({ beforeHub }), relay, repair };
-};
-
 /** Sets up a shop that is in the middle of receiving more data than the relay lets through. */
 const stalledTransfer = async (
   whileStopped = async (_: Chain): Promise<unknown> => undefined,
@@ -129,20 +77,73 @@ const stalledTransfer = async (
   return { ...chain, acts: { wait: repair } };
 };
 
-/** Sets up a shop that has taken a new writer at each of several starts, and has a budget of four. */
-const restartLoop = async (writers: number): Promise<SiteSituation> => {
-  const chain = await startChain({ beforeShop: (shop) => shop.addReplicationLines("writer_budget = 4\n") });
-  const { shop } = chain;
+/** Sets up a shop or a hub that has taken a new writer at each of several starts, and has a budget of four. */
+const restartLoop = async (writers: number, role: "shop" | "hub" = "shop"): Promise<SiteSituation> => {
+  const limit = (node: TestNode) => node.addReplicationLines("writer_budget = 4\n");
+  const chain = await startChain({ beforeHub: limit, beforeShop: limit });
+  const node = chain[role];
   for (let count = 1; count < writers; count += 1) {
-    await shop.stop();
-    await exchangeBootMarker(join(shop.directory, "data"), "");
-    await shop.start();
-    await shop.put({ title: "after a restart" });
+    await node.stop();
+    await exchangeBootMarker(join(node.directory, "data"), "");
+    await node.start();
+    await node.put({ area: "shop-1", title: "after a restart" });
   }
   return {
     ...chain,
-    acts: { "replace-program": () => shop.restart(), wait: async () => advanceChainClock(8 * DAY_MS) },
+    acts: { "replace-program": () => node.restart(), wait: async () => advanceChainClock(8 * DAY_MS) },
   };
+};
+
+/** Sets up a shop whose disk and memory were rolled back, and that loses its connection before it has recovered. */
+const forkedShop = async (): Promise<SiteSituation> => {
+  const { chain, relay, repair } = await behindRelay();
+  const { hub, shop } = chain;
+  const [data, snapshot] = [join(shop.directory, "data"), join(shop.directory, "snapshot")];
+  await shop.stop();
+  await cp(data, snapshot, { recursive: true });
+  const memory = await exchangeBootMarker(data);
+  await shop.start();
+  const forgotten = await shop.put({ title: "forgotten" });
+  await eventually(() => hub.has(forgotten), Boolean);
+  await shop.stop();
+  await rm(data, { recursive: true });
+  await rename(snapshot, data);
+  await exchangeBootMarker(data, memory);
+  // The first pull reveals the fork. The comparison that would heal it is blocked, and is not tried again for long.
+  await shop.editConfig((text) => text.replace(QUICK, "task_poll_interval = 3600\n"));
+  Object.assign(relay, { blockedProtocol: "concordat-supply", pullsLeft: 1 });
+  await shop.start();
+  await shop.daemon.logged("fork_not_healed");
+  return { ...chain, beforeRemedy: repair };
+};
+
+/** Sets up a shop of whose disk a copy keeps running under another name. A node corrects its profile only once. */
+const shopWithRenamedCopy = async (): Promise<SiteSituation> => {
+  // TLS checks the certificate that the remedy creates against the real clock, so the chain must not overtake it.
+  advanceChainClock(-DAY_MS);
+  const chain = await startChain();
+  const { hub, shop } = chain;
+  const copy = await createCaller("shop-2");
+  await shop.stop();
+  await cp(shop.directory, copy.directory, { recursive: true });
+  await copy.editConfig((text) => text.replace(shop.origin, copy.origin));
+  await shop.start();
+  const isReported = async (): Promise<boolean> => {
+    // For a minute after the two machines have taken turns, the shop has copied-disk instead.
+    advanceChainClock(61_000);
+    hurry(shop);
+    const { health } = await siteIs(hub, shop.origin, () => true);
+    return health?.conditions.some(({ code }) => code === "membership-copied") === true;
+  };
+  const runCopy = async (): Promise<boolean> => {
+    await copy.start();
+    await copy.linkIs(hub, "in-sync");
+    await copy.stop();
+    return eventually(isReported, Boolean, 3_000).catch(() => false);
+  };
+  await eventually(runCopy, Boolean);
+  // The shop joins again as a new member, and the other machine reports as the former one from then on.
+  return { ...chain, afterRemedy: () => copy.start() };
 };
 
 /** Sets up a shop whose only hub has started again without its database. */
@@ -156,17 +157,14 @@ const hubWithoutDatabase = async (): Promise<SiteSituation> => {
   return { ...chain, acts: { "replace-file": () => hub.json("restore", "hub.concordat") } };
 };
 
-const FULL_NODES_ONLY = "Only a full node has it.";
-const OF_TABLES = "It concerns a partner's table in server.toml, and a site replicates only with members.";
-const OF_THE_CLUSTER = "Headquarters has the same condition at the same time.";
-const CANNOT_CONNECT = "The site cannot complete a TLS handshake, so headquarters sees only that it is silent.";
-const TAKES_A_COPY = "A site takes a new copy instead.";
+const FULL_NODES_ONLY = "Only a full node has it, because it is about the sites that the node serves.";
+const TAKES_A_COPY = "A site takes a new copy instead, and its link is catching-up or refreshing meanwhile.";
 
 /**
- * For every condition, a shop that has it, or the reason why headquarters needs no report of it. The type makes the
- * compiler ask for one of the two when a condition is added.
+ * For every condition, a shop that has it, or the reason why headquarters can never see it at a shop. The type makes
+ * the compiler ask for one of the two when a condition is added.
  */
-export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant | string>> = {
+export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, SitePlant | string>> = {
   paused: async () => {
     const chain = await startChain();
     await chain.shop.pause(chain.hub);
@@ -213,15 +211,33 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
   "certificate-missing": () => hubImpersonated("plain"),
   "protocol-error": () => hubImpersonated("tls"),
   "partner-database-replaced": hubWithoutDatabase,
-  "domain-mismatch": "A site has pulled from its hub before, so it reports this as partner-database-replaced.",
+  "domain-mismatch": async () => {
+    // The shop has never pulled from the second hub, so it cannot tell that this hub's database was replaced.
+    const chain = await startChain({ hasTwoHubs: true });
+    const { headquarters, hub, shop } = chain;
+    await hub.json("backup", join(headquarters.directory, "hub.concordat"));
+    await hub.stop();
+    await headquarters.stop();
+    await headquarters.loseDatabase();
+    await headquarters.start();
+    await shop.editConfig((text) => text.replace('switch_after = "30d"', 'switch_after = "1s"'));
+    await shop.restart();
+    const restore = async (): Promise<void> => {
+      await headquarters.json("restore", "hub.concordat");
+      await hub.start();
+    };
+    return { ...chain, acts: { "replace-file": restore } };
+  },
   "refresh-required": TAKES_A_COPY,
   "no-overlap": TAKES_A_COPY,
-  "duplicate-server-uuid": "A site pulls from its hub, so it repairs a fork without an operator.",
+  "duplicate-server-uuid": forkedShop,
   "clock-skew": async () => withClock(await startChain(), 30 * 86_400),
   "clock-drift": async () => withClock(await startChain(), 45),
   "stamped-ahead": async () => {
     const chain = await startChain({ hasTwoHubs: true });
-    const { hub, shop } = chain;
+    const { headquarters, hub, shop } = chain;
+    // A link to headquarters would confirm the shop's clock, and the shop would then correct its timestamps at once.
+    await headquarters.pause(shop);
     await hub.stop();
     const { acts: _, ...situation } = await withClock(chain, 86_400);
     await shop.put({ title: "of tomorrow" });
@@ -266,22 +282,7 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
     await shop.start(ofOtherVersion());
     return { node: shop, acts: { "replace-program": () => shop.restart() } };
   }),
-  "own-certificate-expired": CANNOT_CONNECT,
-  "own-certificate-not-yet-valid": async () =>
-    withClock(await startChain({ beforeHub: agedCertificate(DAY_MS) }), -HOURS_SECONDS),
-  "own-certificate-expiring": async () => {
-    // The join would renew a certificate that is already in its last 30 days.
-    const marginMs = 100_000;
-    const chain = await startChain({ beforeJoin: agedCertificate(LIFETIME_MS - 30 * DAY_MS - marginMs) });
-    advanceChainClock(marginMs);
-    return chain;
-  },
-  "pin-expiring": () => startChain({ beforeHub: agedCertificate(LIFETIME_MS - 10 * DAY_MS) }),
-  "pin-not-yet-valid": CANNOT_CONNECT,
-  "pin-expired": "A site always pulls from its hub, so it reports this as certificate-expired.",
-  "own-certificate-pinned": OF_TABLES,
-  "pin-outdated": OF_TABLES,
-  "pin-shared": OF_TABLES,
+  ...SITE_CERTIFICATE_SITUATIONS,
   "copied-disk": async () => {
     const chain = await startChain();
     const copy = await createCaller(chain.shop.origin);
@@ -290,9 +291,10 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
     for (const node of [copy, chain.shop]) await node.start();
     return { ...chain, isFoundAtHeadquarters: true, release: () => copy.stop() };
   },
-  "membership-copied": "A site has no origin that a clone could take, so it has copied-disk instead.",
-  "membership-ended": "Headquarters no longer lists the site. A test of its own follows the remedies.",
-  "writes-left-out": "It takes a hub of version 0.4, which neither shows nor relays the details of a report.",
+  "membership-copied": shopWithRenamedCopy,
+  "membership-ended":
+    "The site is no longer a member, so no full node accepts its reports. Other tests follow the remedy.",
+  "writes-left-out": FULL_NODES_ONLY,
   "backup-late": atShop(async (shop) => {
     const directory = join(shop.directory, "backups");
     await writeFile(directory, "");
@@ -325,13 +327,10 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, Plant
   "token-expiring": atShop((shop) => usedToken(29, shop)),
   "writer-budget-near": () => restartLoop(2),
   "writer-budget-reached": () => restartLoop(4),
-  "partner-restarts-often": OF_THE_CLUSTER,
-  "history-unsupported": OF_THE_CLUSTER,
-  "administrator-missing": OF_THE_CLUSTER,
-  "backup-missing": OF_THE_CLUSTER,
-  "no-backups": OF_THE_CLUSTER,
+  "partner-restarts-often": () => restartLoop(4, "hub"),
+  ...SITE_CLUSTER_SITUATIONS,
   "refused-connections": "A site accepts no connections.",
-  "rules-differ": "Only older versions report it.",
+  "rules-differ": "Only older versions have it, and they do not report notes.",
   "writes-waiting": FULL_NODES_ONLY,
   "site-silent": FULL_NODES_ONLY,
   "site-trouble": FULL_NODES_ONLY,

@@ -77,6 +77,7 @@ it("the remedy on a read-only member lets it write", async () => {
   const [reader] = others;
   const { message, remedies = [] } = (await findingsOf(reader)).find(({ code }) => code === "read-only") ?? {};
   expect(message).toContain("read-only invitation");
+  await expect(reader.put({ title: "rejected" })).rejects.toThrow("read-only invitation");
   await followRemedy(remedies, 0, { node: reader, others: [administrator] });
   const entry = await reader.put({ title: "afterwards" });
   await eventually(() => administrator.has(entry), Boolean);

@@ -1,0 +1,61 @@
+import { rm } from "node:fs/promises";
+import type { Step } from "@concordat/http-api/json";
+import { expect, onTestFinished } from "vitest";
+import { CLI } from "../testing/command.js";
+import type { TestNode } from "../testing/node.js";
+import { commandLineOf, unpackProgram } from "../testing/released-program.js";
+import { advanceChainClock, type Chain, type SitePlant, type SiteSituation, startChain } from "./site-situation.js";
+
+/** Lets the remedy schedule backups, which only a full node can make for the cluster. */
+const withBackupRemedy = (chain: Chain): SiteSituation => {
+  const schedule = ({ on }: Step): Promise<void> => {
+    expect(on).toBe(chain.hub.origin);
+    return chain.hub.editConfig((text) => `${text}\n[backup]\n`);
+  };
+  return { ...chain, acts: { "edit-configuration": schedule } };
+};
+
+/** Sets up a cluster that has lost its only administrator, and a node that has promoted itself in its place. */
+const withNewAdministrator = async (): Promise<SiteSituation> => {
+  const { headquarters, hub, shop } = await startChain({ hasTwoHubs: true, inviting: ["--read-only"] });
+  await hub.stop();
+  await headquarters.json("members", "recover", "--yes");
+  await shop.editConfig((text) => text.replace('switch_after = "30d"', 'switch_after = "1s"'));
+  await shop.restart();
+  return { shop, hub: headquarters, headquarters };
+};
+
+/** The conditions of a shop whose cause is on the full nodes. */
+export const SITE_CLUSTER_SITUATIONS = {
+  "history-unsupported": async () => {
+    const released = await unpackProgram("700e82c");
+    onTestFinished(() => rm(released, { recursive: true }));
+    const beforeHub = async (hub: TestNode): Promise<void> => {
+      hub.program = commandLineOf(released);
+    };
+    const chain = await startChain({ hasTwoHubs: true, beforeHub });
+    const { headquarters, hub, shop } = chain;
+    // The shop would otherwise move to the newer full node.
+    await headquarters.pause(shop);
+    await headquarters.json("history", "on");
+    const upgrade = (): Promise<void> => {
+      hub.program = CLI;
+      return hub.restart();
+    };
+    return { ...chain, acts: { "replace-program": upgrade } };
+  },
+  "administrator-missing": withNewAdministrator,
+  "backup-missing": async () => {
+    let before = "";
+    const beforeHub = async (hub: TestNode): Promise<void> => {
+      before = await hub.config();
+      await hub.writeConfig(`${before}\n[backup]\nevery = "1m"\n`);
+    };
+    const chain = await startChain({ beforeHub });
+    await chain.hub.writeConfig(before);
+    await chain.hub.reload();
+    advanceChainClock(3 * 60_000);
+    return withBackupRemedy(chain);
+  },
+  "no-backups": async () => withBackupRemedy(await startChain()),
+} satisfies Readonly<Record<string, SitePlant>>;
