@@ -1,5 +1,6 @@
 import {
   type ChangeId,
+  compareChangeIds,
   type EntryState,
   isUnseen,
   joinedEntry,
@@ -12,6 +13,7 @@ import {
   type ServerUuid,
   seenIn,
   type Uuid,
+  versionsOf,
 } from "@concordat/crdt";
 import { type Cursor, NOTHING_SCANNED, PackedRecords, placeOfCursor, serverIndexesIn } from "@concordat/protocol";
 import type { Creation } from "../../batch/batch-entries.js";
@@ -222,12 +224,18 @@ const sameEntries = (batch: WriteBatch, entries: readonly ReceivedEntry[], serve
   );
 };
 
-/** Returns whether `after` has a creation or a value that `before` lacks, and that `seen` covers. */
+/** Returns whether `after` has a creation, a value or a deletion that `before` lacks, and that `seen` covers. */
 const addsSeenData = (before: EntryState | undefined, after: EntryState, seen: Seen): boolean => {
   if (before === undefined) return !isUnseen(after.createdAt, seen);
+  const isKnown = (deletion: ChangeId): boolean =>
+    isUnseen(deletion, seen) || deletionsOf(before).some((one) => compareChangeIds(one, deletion) === 0);
+  if (!deletionsOf(after).every(isKnown)) return true;
   const withoutSeen = joinedEntry(before, after, { ours: seen, theirs: () => 0 });
   return mergeEntry(withoutSeen, after) !== withoutSeen;
 };
+
+const deletionsOf = (entry: EntryState): ChangeId[] =>
+  entry.kind === "tombstone" ? versionsOf(entry.deletion).map(({ changeId }) => changeId) : [];
 
 const nameOf = ({ createdAt, conflictOf, uuid }: Creation): string =>
   `${conflictOf ?? uuid} ${createdAt.ts} ${createdAt.server}`;
