@@ -1,3 +1,4 @@
+import { schemaReference } from "@concordat/json";
 import { HTTP_LIMITS } from "../request/http-limits.js";
 import { answer, BY, inHeader, inPath, inQuery, operation, WRITE_HEADERS } from "./operation.js";
 
@@ -86,7 +87,10 @@ export const entryPaths = {
       ],
       answers: {
         // A union of both schemas would change the result type in generated clients.
-        "200": answer("A page of entries. With `explain=true`, the body is an `EntryPlan` instead.", "EntryPage"),
+        "200": {
+          ...answer("A page of entries. With `explain=true`, the body is an `EntryPlan` instead.", "EntryPage"),
+          "x-explain-schema": schemaReference("EntryPlan"),
+        },
       },
       problems: ["invalid_filter", "invalid_cursor", "invalid_parameter", "invalid_uuid"],
     }),
