@@ -97,6 +97,18 @@ test.each([
   expect(await simulate({ seed })).toMatchObject({ kind: "converged" });
 });
 
+test.each([
+  ["another pull delivers a purged deletion during a rejoin", 1_064],
+  ["the only node of the original domain supplies without pulling", 1_853],
+])("all guarantees hold with rollbacks and copies if %s", async (_, seed) => {
+  const outcome = await simulate({ seed, alsoFaults: ["disk-rolled-back", "disk-cloned"] });
+  expect(outcome).toMatchObject({ kind: "converged" });
+});
+
+test("a retiring site learns that its full node has accepted the waiting writes of a former server UUID", async () => {
+  expect(await simulate({ seed: 1_570, sites: true })).toMatchObject({ kind: "converged" });
+});
+
 // The copy's write and its record arrive in two chunks. A stream to the original once skipped the first chunk.
 test("a site receives the write of its copy, even if its stream begins in the middle of that write", async () => {
   const actions: Action[] = [

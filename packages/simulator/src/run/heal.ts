@@ -149,7 +149,8 @@ const areVectorsEqual = (world: World): boolean => {
   if (first?.replica === undefined || !others.every((other) => isSeenEqual(first, other))) return false;
   const { supplyOnly } = world.plan;
   if (supplyOnly === undefined) return true;
-  const { ruv, server } = world.node(supplyOnly);
+  const { domain, ruv, server } = world.node(supplyOnly);
+  if (domain !== first.domain) return false;
   const own = [...ruv].filter(([writer]) => server !== undefined && nodeKeyOf(writer) === nodeKeyOf(server));
   return own.every(([writer, { seen }]) => (first.ruv.get(writer)?.seen ?? 0) >= seen);
 };
