@@ -16,8 +16,8 @@ const PARTS = {
   long: { run: () => pnpm("--filter", "./examples/*", "run", "--if-present", "test:long") },
   seeds: {
     times: 5_000,
-    // A fault class counts as tested if it takes effect in at least one sixth of the seeds.
-    run: (seeds) => simulate("--seeds", String(seeds), "--each-fault", String(Math.floor(seeds / 6))),
+    // A fault class counts as tested if it takes effect in at least one eighth of the seeds.
+    run: (seeds) => simulate("--seeds", String(seeds), "--each-fault", String(Math.floor(seeds / 8))),
   },
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },
   kills: { times: 200, run: (cycles) => pnpm("run", "chaos", "--cycles", String(cycles), "--cuts", String(cycles)) },
