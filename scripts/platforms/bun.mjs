@@ -9,8 +9,11 @@ const BUN = "@oven/bun-linux-x64@1.5.0";
 const CERTIFICATE_TESTS = ["check-peer", "connect-tls", "listen-tls", "meeting", "pin"].map((name) =>
   fileURLToPath(new URL(`../../packages/protocol/src/tls/${name}.test.ts`, import.meta.url)),
 );
-/** One test tries to resume a session. It cannot run, because BoringSSL does not even issue the ticket for it. */
-const TEST_NAMES = "^(?!.*resume a TLS session)";
+/**
+ * Two tests cannot run. BoringSSL does not even issue the ticket with which the first tries to resume a session. The
+ * second expects waiting connections to be accepted a few at a time, but Bun accepts them all at once.
+ */
+const TEST_NAMES = "^(?!.*(resume a TLS session|only a few handshakes))";
 
 /** Runs the library on Bun, whose TLS library is BoringSSL instead of OpenSSL. */
 export const testBun = async ({ directory, tarball, linux }) => {

@@ -72,4 +72,4 @@ test("an entry with more than 65,535 writers is counted, replicated and exported
   await pullOnce(b, a);
   expect((await b.replica.get(uuid))?.attributes.hits).toBe(66_003);
   expect(warned).toEqual([uuid, uuid]);
-}, 60_000);
+});

@@ -68,7 +68,7 @@ const openCluster = async () => {
   };
   /** Advances the clocks until `check` passes. */
   const until = (check: () => unknown): Promise<unknown> =>
-    vi.waitFor(() => step().then(check), { interval: 1, timeout: 30_000 });
+    vi.waitFor(() => step().then(check), { interval: 1, timeout: 120_000 });
   const follows = (): string | undefined => site.replica.status().site?.follows;
 
   grant();

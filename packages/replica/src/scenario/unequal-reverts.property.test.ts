@@ -79,7 +79,7 @@ const anyStep = fc.record({
 /** A revert that declined everything would satisfy the oracle, so the share of such entries is limited. */
 const DECLINED_SHARE_MAX = 0.2;
 
-it("each entry equals a replay of the transactions in force, or is named", { timeout: 600_000 }, async () => {
+it("each entry equals a replay of the transactions in force, or is named", async () => {
   const verdicts: Verdicts = { exact: 0, declined: 0, reverts: 0, restores: 0, completeReads: 0 };
   const history = fc.noBias(fc.array(anyStep, { minLength: 30, maxLength: 80, size: "max" }));
   await fc.assert(
