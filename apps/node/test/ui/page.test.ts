@@ -193,6 +193,8 @@ describe.runIf(hasChromium)("the sections Overview, Nodes and Settings", () => {
     await dialog.getByLabel("Default").fill("");
     await dialog.getByRole("button", { name: "Save" }).click();
     await expect.poll(settings).toEqual([["shirt.size", "type=string"]]);
+    // The next dialog would ask again if it opened while the page still showed the former settings.
+    await page.getByRole("row", { name: /size.*Default: 42/ }).waitFor({ state: "detached" });
 
     await page.getByRole("button", { name: "Remove… shirt.size" }).click();
     await dialog.getByRole("button", { name: "Remove", exact: true }).click();
