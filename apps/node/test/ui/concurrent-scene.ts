@@ -50,7 +50,7 @@ export const openScene = async () => {
     expect(await stateOf(hq), String(result)).toEqual(expected);
   };
 
-  /** Delays the requests to a URL, so that the web UI keeps showing old data. Returns a function that ends the delay. */
+  /** Delays the requests to a URL, so that the web UI shows old data. Returns a function that ends the delay. */
   const freeze = async (url: string): Promise<() => void> => {
     let thaw = (): void => {};
     const isThawed = new Promise<void>((resolve) => {

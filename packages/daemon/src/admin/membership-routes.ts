@@ -35,7 +35,7 @@ export interface MembersAnswer {
   readonly members: readonly MemberJson[];
   /** The nodes that are waiting for approval, by the names that `members approve` accepts. */
   readonly waiting: readonly string[];
-  /** The member ID of each node in `waiting`, by its name. It changes if another machine asks to join under the name. */
+  /** The member ID of each node in `waiting`, by its name. It changes if another machine asks for that name. */
   readonly waitingIds?: Readonly<Record<string, string>>;
   /** The nodes that were approved, and will join the next time they connect. */
   readonly approved?: readonly string[];
