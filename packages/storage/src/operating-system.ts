@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { statfsSync } from "node:fs";
 import { constants, tmpdir, uptime } from "node:os";
 import { join } from "node:path";
-import { quoteFor, type Shell } from "./shell-quoting.js";
+import { commandFor, quoteFor, type Shell } from "./shell-quoting.js";
 
 /**
  * The abilities in which Linux, macOS and Windows differ.
@@ -121,6 +121,13 @@ export const systemShell = (): Shell => (isWindows() ? "powershell" : "posix");
  * @internal
  */
 export const shellWord = (word: string): string => quoteFor(systemShell(), word);
+
+/**
+ * Formats a program and its arguments as a command for the shell of this operating system.
+ *
+ * @internal
+ */
+export const shellCommand = (...argv: readonly string[]): string => commandFor(systemShell(), argv);
 
 const DISK_FULL_NAMES: readonly unknown[] = ["ENOSPC", "EDQUOT", "EFBIG"];
 /** ERROR_HANDLE_DISK_FULL, ERROR_DISK_FULL, ERROR_FILE_TOO_LARGE and ERROR_DISK_QUOTA_EXCEEDED. */

@@ -14,6 +14,42 @@ export type Shell = "posix" | "powershell";
  */
 export const quoteFor = (shell: Shell, word: string): string => {
   if (shell === "posix") return /^[\w./@:+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  // npm installs a command as a PowerShell script, from whose arguments a bare `--` is removed.
+  if (word === "--") return "'--'";
   // PowerShell splits an option at a dot or a colon, and treats typographic quotes like plain ones.
   return /^(-[\w-]*|[\w./\\][\w./\\:+=-]*)$/.test(word) ? word : `'${word.replace(/['\u2018-\u201b]/g, "$&$&")}'`;
+};
+
+/**
+ * Formats a program and its arguments as a command for `shell`.
+ *
+ * In PowerShell, `mv` and `rm` become cmdlets with literal paths. Their aliases would read square brackets in a path as
+ * a wildcard, and so miss the file or act on another one.
+ *
+ * @internal
+ */
+export const commandFor = (shell: Shell, argv: readonly string[]): string => {
+  const words = argv.map((word) => quoteFor(shell, word));
+  if (shell === "posix") return words.join(" ");
+  const [program, ...paths] = words;
+  if (program === "rm") return `Remove-Item -LiteralPath ${paths.join(", ")}`;
+  if (program === "mv") return `Move-Item -LiteralPath ${paths.slice(0, -1).join(", ")} -Destination ${paths.at(-1)}`;
+  return words.join(" ");
+};
+
+/**
+ * Rewrites an example for `shell`. The example is one POSIX command, whose arguments are bare or in single quotes.
+ *
+ * For PowerShell, a command with a pipe or a redirection is passed to `cmd`. Windows PowerShell has no `<`, and would
+ * write the output as UTF-16.
+ *
+ * @internal
+ */
+export const exampleFor = (shell: Shell, example: string): string => {
+  if (shell === "posix") return example;
+  const words = example.match(/(?:'[^']*'|[^\s'])+/g) ?? [];
+  if (words.some((word) => /^(?:[<>|]|>>)$/.test(word)))
+    return commandFor(shell, ["cmd", "/c", example.replaceAll("'", '"')]);
+  const argv = words.map((word) => word.replaceAll("'", ""));
+  return commandFor(shell, argv);
 };

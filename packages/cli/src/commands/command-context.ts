@@ -9,6 +9,7 @@ import { type Answer, tell } from "../terminal/answer.js";
 import { errorPageOf } from "../terminal/error-page.js";
 import { printable } from "../terminal/printable.js";
 import { createTerminal, type Terminal } from "../terminal/terminal.js";
+import { exampleHelp } from "./example-help.js";
 
 export interface CommandContext {
   readonly terminal: Terminal;
@@ -43,7 +44,7 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
   command
     .addOption(config.default("server.toml"))
     .option("--json", "Print data as JSON, and errors as one line of JSON.")
-    .addHelpText("after", `\nExample:\n  ${example.split("\n").join("\n  ")}`)
+    .addHelpText("after", exampleHelp(example))
     .action(async (...parameters: unknown[]) => {
       // Accept the common options before and after the subcommand.
       const options = (parameters.at(-1) as Command).optsWithGlobals() as Options & CommonOptions;

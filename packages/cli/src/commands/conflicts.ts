@@ -7,6 +7,7 @@ import { DaemonProblem } from "../client/problem-of.js";
 import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
 import { causeLines, conflictLines, conflictListLines, entriesOfConflict } from "./conflict-lines.js";
+import { exampleHelp } from "./example-help.js";
 import { withShortUuids } from "./named-uuids.js";
 import { omittedValueLines, type Resolution } from "./omitted-values.js";
 import { readServerNames } from "./server-names.js";
@@ -15,7 +16,7 @@ export const addConflicts = (program: Command): void => {
   const conflicts = program
     .command("conflicts")
     .description("List, inspect and resolve conflicts.")
-    .addHelpText("after", `\nExample:\n  concordat conflicts list\n  concordat conflicts show ${EXAMPLE_ID}`);
+    .addHelpText("after", exampleHelp(`concordat conflicts list\nconcordat conflicts show ${EXAMPLE_ID}`));
   addList(conflicts);
   addShow(conflicts);
   addResolve(conflicts);

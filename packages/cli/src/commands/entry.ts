@@ -16,6 +16,7 @@ import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
 import { addList } from "./entry-list.js";
 import { addTotals } from "./entry-totals.js";
+import { exampleHelp } from "./example-help.js";
 import { statusWithHistory } from "./history-filter.js";
 import { readServerNames } from "./server-names.js";
 
@@ -23,7 +24,7 @@ export const addEntry = (program: Command): void => {
   const entry = program
     .command("entry")
     .description("Read and write entries.")
-    .addHelpText("after", `\nExample:\n  concordat entry put '{"title": "hello"}'\n  concordat entry list`);
+    .addHelpText("after", exampleHelp(`concordat entry put '{"title": "hello"}'\nconcordat entry list`));
   addGet(entry);
   addPut(entry);
   addPatch(entry);

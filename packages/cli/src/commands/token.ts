@@ -15,6 +15,7 @@ import type { Answer } from "../terminal/answer.js";
 import { formatTable } from "../terminal/table.js";
 import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
+import { exampleHelp } from "./example-help.js";
 import { withMembers } from "./with-members.js";
 
 /**
@@ -25,7 +26,7 @@ export const addToken = (program: Command): void => {
   const token = program
     .command("token")
     .description("Manage access tokens for the data API over TCP.")
-    .addHelpText("after", "\nExample:\n  concordat token create backup-job --scope read\n  concordat token list");
+    .addHelpText("after", exampleHelp("concordat token create backup-job --scope read\nconcordat token list"));
   addCreate(token);
   addList(token);
   addRevoke(token);

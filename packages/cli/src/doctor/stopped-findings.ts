@@ -17,7 +17,7 @@ import type { Identity } from "@concordat/identity";
 import type { Hello } from "@concordat/protocol";
 import { durationText, type LinkReport, ReplicaError } from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
-import { codeOf, forShell } from "@concordat/system";
+import { codeOf } from "@concordat/system";
 import { deniedFiles } from "./denied-database.js";
 import { type Found, found } from "./finding.js";
 import type { FindingCode } from "./finding-codes.js";
@@ -107,13 +107,7 @@ const databaseFinding = (error: unknown, { dbPath, replication, storage }: Confi
   const refreshed = refreshedFrom(replication);
   if (refreshed.length === 0) return told("database-damaged", restored);
   const aside = freeName(join(dbPath, "damaged"));
-  const files = databaseFiles(dbPath);
-  const moves = forShell({
-    posix: [runProgram("mv", ...files, aside)],
-    // In PowerShell, mv takes only one source argument.
-    powershell: files.map((file) => runProgram("mv", file, aside)),
-  });
-  const moved = [runProgram("mkdir", aside), ...moves, run("server")];
+  const moved = [runProgram("mkdir", aside), runProgram("mv", ...databaseFiles(dbPath), aside), run("server")];
   return told("database-damaged", restored, {
     when: `if you have no backup (this loses ${LOST})`,
     steps: [...moved, ...refreshed],

@@ -1,4 +1,5 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
+import { shellWord } from "@concordat/storage/operating-system";
 
 /** A certificate with its chain, and its key, in PEM format and in the order that TLS requires. */
 export interface CertificateWithKey {
@@ -73,7 +74,7 @@ const keyIn = (file: PemFile): KeyObject => {
   if (block?.isEncrypted) {
     throw new PemFileError(
       `The key in ${file.path} is encrypted, and the node cannot ask for a passphrase.`,
-      `Decrypt it to a file that only the node's user can read: openssl pkey -in ${file.path} -out plain.pem`,
+      `Decrypt it to a file that only the node's user can read: openssl pkey -in ${shellWord(file.path)} -out plain.pem`,
     );
   }
   const der = block?.der ?? (blocks.length === 0 ? file.bytes : undefined);
@@ -110,7 +111,7 @@ const noneIn = (
   // PKCS #12 and other DER files start with an ASN.1 SEQUENCE tag.
   const remedy =
     bytes[0] === 0x30
-      ? `If it is a PKCS #12 file (.p12, .pfx), convert it: openssl pkcs12 -in ${path} ${pkcs12Options} -out new.pem`
+      ? `If it is a PKCS #12 file (.p12, .pfx), convert it: openssl pkcs12 -in ${shellWord(path)} ${pkcs12Options} -out new.pem`
       : "Specify a PEM file, which contains a -----BEGIN line.";
   return new PemFileError(`${path} does not contain a ${what} in PEM format.`, remedy);
 };

@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import type { Config } from "@concordat/config";
-import { shellWord } from "@concordat/storage/operating-system";
+import { shellCommand } from "@concordat/storage/operating-system";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 
 /**
@@ -23,7 +23,7 @@ export const refuseOtherSpelling = async ({ dbPath }: Pick<Config, "dbPath">): P
       {
         exitCode: EXIT_CODE.badConfiguration,
         code: "bad_configuration",
-        remedy: `Rename it: mv ${shellWord(join(dirname(path), other))} ${shellWord(path)}`,
+        remedy: `Rename it: ${shellCommand("mv", join(dirname(path), other), path)}`,
       },
     );
   }

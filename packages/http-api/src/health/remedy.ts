@@ -1,4 +1,4 @@
-import { shellWord } from "@concordat/storage/operating-system";
+import { shellCommand } from "@concordat/storage/operating-system";
 
 /** One action for an operator to take. */
 export interface Step {
@@ -76,7 +76,7 @@ export const oneWay = (...steps: readonly Step[]): Remedy => [{ steps }];
  * @param file this node's configuration file, if its own commands need `-c`
  */
 export const commandText = ({ argv = [], on }: Step, file?: string): string =>
-  [...argv, ...(isOwn(argv) && on === undefined && file !== undefined ? ["-c", file] : [])].map(shellWord).join(" ");
+  shellCommand(...argv, ...(isOwn(argv) && on === undefined && file !== undefined ? ["-c", file] : []));
 
 const isOwn = ([program = "concordat"]: readonly string[]): boolean => program === "concordat";
 

@@ -1,4 +1,5 @@
 import type { ReplicaStatus } from "@concordat/replica";
+import { shellWord } from "@concordat/storage/operating-system";
 import { describe, expect, it } from "vitest";
 import { partner, status } from "../testing/replica-status.js";
 import { healthOf } from "./conditions.js";
@@ -35,7 +36,7 @@ const reporting = (name: string, code: string, severity = "degraded"): SiteFacts
 
 describe("on a site", () => {
   it.each([
-    [[HUB], `on ${HUB}: concordat invite --reads all,shop --writes shop, then concordat join TOKEN`],
+    [[HUB], `on ${HUB}: concordat invite --reads ${shellWord("all,shop")} --writes shop, then concordat join TOKEN`],
     [[HUB, OTHER_HUB], `on ${OTHER_HUB}: concordat invite, then on ${HUB}: concordat join TOKEN`],
   ])("an invitation comes from one of the administrators %j", (administrators, steps) => {
     const [found] = reported(status([partner("certificate-not-pinned")], AT_SITE), { administrators });

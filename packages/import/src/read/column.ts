@@ -1,3 +1,4 @@
+import { optionValue } from "@concordat/system";
 import { type Cell, type CellRules, type CellType, isAddress, quoted, readCell, truthOf } from "./cell.js";
 import { UnclearFile } from "./import-options.js";
 import { type DecimalSign, localNumber } from "./local-number.js";
@@ -41,9 +42,9 @@ export const cellFault = (column: Column, cell: string, { type }: Cell): CellFau
   ];
 };
 
-const asText = ({ name }: Column): string => `--text ${JSON.stringify(name)}`;
+const asText = ({ name }: Column): string => `--text ${optionValue(name, JSON.stringify(name))}`;
 
-const asNull = (cell: string): string => `read it as empty with --null ${quoted(cell)}`;
+const asNull = (cell: string): string => `read it as empty with --null ${optionValue(cell, quoted(cell))}`;
 
 const keep = (column: Column): string => `import the column as strings with ${asText(column)}`;
 

@@ -8,7 +8,7 @@ import {
   jsonDocuments,
   parseTypedJson,
 } from "@concordat/json";
-import { textLines } from "@concordat/system";
+import { optionValue, textLines } from "@concordat/system";
 import { plainValues, presentMembers } from "./foreign-values.js";
 import { CORRECT, UnclearFile } from "./import-options.js";
 import { type JsonPlan, listInMember } from "./json-plan.js";
@@ -107,7 +107,7 @@ const strayMember = (json: JsonObject): string | undefined => Object.keys(json).
 const unknownProperty = (json: JsonObject, name: string): UnclearFile => {
   const { modifiedAt, attributes } = json;
   const [list] = Object.entries(json).find(([, member]) => Array.isArray(member) && isJsonObject(member[0])) ?? [];
-  const rows = list === undefined ? "" : ` If the entries are in its array, add --rows ${list} instead.`;
+  const rows = list === undefined ? "" : ` If the entries are in its array, add --rows ${optionValue(list)} instead.`;
   if (modifiedAt !== undefined)
     return new UnclearFile(
       `has the unknown property ${name}, so it was probably exported by a newer version`,

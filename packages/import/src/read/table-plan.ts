@@ -1,3 +1,4 @@
+import { optionValue } from "@concordat/system";
 import { type CellType, hasTruths, quoted, readPath } from "./cell.js";
 import { type Column, columnNotes, decimalOf, totalNotes, typeOf } from "./column.js";
 import { dateReader, parseDatePattern } from "./date-pattern.js";
@@ -52,7 +53,7 @@ export const planTable = (head: string, options: ImportOptions, schema: Schema):
   const [one, two] = [layout, other].map(({ separator }) => JSON.stringify(separator));
   throw new UnclearFile(
     `the column separator could be either ${one} or ${two}`,
-    `Specify the separator, as in --separator ${one}.`,
+    `Specify the separator, as in --separator ${optionValue(layout.separator, one)}.`,
   );
 };
 
@@ -154,7 +155,7 @@ const expectNames = (
   if (value !== undefined)
     throw new UnclearFile(
       `the first line contains ${quoted(value)}, so it does not look like a header row`,
-      `Remove the line if it is a title, or name the columns with --columns ${Array.from({ length: Math.min(names.length, 3) }, (_, index) => `NAME${index + 1}`).join()}${names.length > 3 ? ",…" : ""}`,
+      `Remove the line if it is a title, or name the columns with --columns ${optionValue(["NAME1", "NAME2", "NAME3", "…"].slice(0, names.length).join())}`,
     );
   const seen = new Set<string>();
   const twice = names.find((name) => name !== "" && seen.size === seen.add(name).size);
