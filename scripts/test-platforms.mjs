@@ -1,9 +1,11 @@
 // Tests the packed tarball on other platforms, from a Linux x64 machine.
 //
-//     npm run test:platforms                          builds the package and runs all parts
+//     npm run test:platforms                          builds the package and runs `windows` and `bun`
 //     npm run test:platforms -- windows bun --built   runs selected parts with the existing build
+//     npm run test:platforms -- windows-unit          runs the unit tests under Wine
 //
-// `windows` needs the Debian packages wine and wine64. The runtimes themselves come from npm.
+// `windows` needs the Debian packages wine and wine64, and `windows-unit` also needs binutils. The runtimes themselves
+// come from npm.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,8 +15,10 @@ import { pnpm } from "./lib/pnpm.mjs";
 import { testBun } from "./platforms/bun.mjs";
 import { install, nativeRuntime } from "./platforms/runtime.mjs";
 import { testWindows } from "./platforms/windows.mjs";
+import { testWindowsUnit } from "./platforms/windows-unit.mjs";
 
-const PARTS = { windows: testWindows, bun: testBun };
+const PARTS = { windows: testWindows, bun: testBun, "windows-unit": testWindowsUnit };
+const DEFAULT_PARTS = ["windows", "bun"];
 
 const { values, positionals } = parseArgs({ options: { built: { type: "boolean" } }, allowPositionals: true });
 for (const name of positionals.filter((one) => !(one in PARTS))) {
@@ -33,7 +37,7 @@ try {
   const tarball = join(directory, packed.stdout.trim());
   await install(join(directory, "linux"), tarball);
   const linux = nativeRuntime(join(directory, "linux"));
-  for (const name of positionals.length > 0 ? positionals : Object.keys(PARTS)) {
+  for (const name of positionals.length > 0 ? positionals : DEFAULT_PARTS) {
     const startedAt = performance.now();
     await PARTS[name]({ directory: join(directory, name), tarball, linux });
     process.stdout.write(`${name}: passed in ${Math.round((performance.now() - startedAt) / 1_000)} s\n`);

@@ -1,10 +1,7 @@
 // `npm run test:unit` is the fast loop for contributors. It runs the unit tests of the libraries, and needs only
 // Node.js and npm. `npm test` adds lint, types, property tests, scenarios, simulations and the tests with real nodes.
 import { pnpm } from "./lib/pnpm.mjs";
-
-/** These packages need a server or an installation, or only have slow tests. */
-const EXCLUDED_PACKAGES = ["concordat", "conformance", "simulator", "storage-postgres"];
-const EXCLUDED_FILES = ["**/*.property.test.ts", "src/scenario/**"];
+import { EXCLUDED_PACKAGES, VITEST_OPTIONS } from "./lib/unit-tests.mjs";
 
 // With CI=true, a test fails instead of being skipped when a system program is missing.
 delete process.env.CI;
@@ -18,5 +15,5 @@ pnpm(
 pnpm(
   ...["exec", "turbo", "run", "test", "--only", "--force", "--continue=always", "--concurrency=100%"],
   ...["--log-order=grouped", ...filters.map((filter) => `--filter=${filter}`)],
-  ...["--", "--reporter=dot", "--maxWorkers=1", ...EXCLUDED_FILES.map((files) => `--exclude=${files}`)],
+  ...["--", ...VITEST_OPTIONS],
 );
