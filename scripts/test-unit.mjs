@@ -1,5 +1,6 @@
 // `npm run test:unit` is the fast loop for contributors. It runs the unit tests of the libraries, and needs only
 // Node.js and npm. `npm test` adds lint, types, property tests, scenarios, simulations and the tests with real nodes.
+import { availableParallelism } from "node:os";
 import { pnpm } from "./lib/pnpm.mjs";
 import { EXCLUDED_PACKAGES, VITEST_OPTIONS } from "./lib/unit-tests.mjs";
 
@@ -7,13 +8,15 @@ import { EXCLUDED_PACKAGES, VITEST_OPTIONS } from "./lib/unit-tests.mjs";
 delete process.env.CI;
 
 const filters = ["./packages/*", ...EXCLUDED_PACKAGES.map((name) => `!@concordat/${name}`)];
+// Avoid "100%", because on Windows the argument passes through a batch file, where a percent sign is special.
+const concurrency = `--concurrency=${availableParallelism()}`;
 pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
 pnpm(
   ...["exec", "turbo", "run", "build", "--output-logs=errors-only"],
   ...filters.map((filter) => `--filter=${filter}`),
 );
 pnpm(
-  ...["exec", "turbo", "run", "test", "--only", "--force", "--continue=always", "--concurrency=100%"],
+  ...["exec", "turbo", "run", "test", "--only", "--force", "--continue=always", concurrency],
   ...["--log-order=grouped", ...filters.map((filter) => `--filter=${filter}`)],
   ...["--", ...VITEST_OPTIONS],
 );

@@ -1,8 +1,7 @@
 import { execFile } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, parse } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
@@ -38,7 +37,8 @@ export const use${kind} = async ({ kinds: { k${kind} } }: KindReplica<typeof kin
 };`;
 
 test("type-checking 40 kinds of 20 attributes with queries needs few type instantiations", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "concordat-kinds-"));
+  // The program and the sources need one root directory. On Windows, the temporary directory can be on another drive.
+  const folder = await mkdtemp(fileURLToPath(new URL("../../node_modules/concordat-kinds-", import.meta.url)));
   const index = fileURLToPath(new URL("../index.js", import.meta.url));
   const numbers = Array.from({ length: KINDS }, (_, kind) => kind);
   const program = [
@@ -51,7 +51,7 @@ test("type-checking 40 kinds of 20 attributes with queries needs few type instan
     const config = {
       extends: fileURLToPath(new URL("../../tsconfig.json", import.meta.url)),
       compilerOptions: {
-        rootDir: "/",
+        rootDir: parse(folder).root,
         typeRoots: [fileURLToPath(new URL("../../../../node_modules/@types", import.meta.url))],
       },
       include: ["program.mts"],
