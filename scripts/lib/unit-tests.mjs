@@ -1,7 +1,7 @@
 // Which tests `npm run test:unit` runs.
 
 /** These packages need a server or an installation, or only have slow tests. */
-export const EXCLUDED_PACKAGES = ["concordat", "conformance", "simulator", "storage-postgres"];
+export const EXCLUDED_PACKAGES = ["concordat", "conformance", "simulator", "storage-postgres", "sync"];
 
 const EXCLUDED_FILES = ["**/*.property.test.ts", "src/scenario/**"];
 
