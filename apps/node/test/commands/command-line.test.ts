@@ -88,6 +88,11 @@ describe("the command line", () => {
     },
   );
 
+  it.each(["import", "members areas"])("points to the help of %s when an argument is missing", async (command) => {
+    const { stderr } = await runCommand(command.split(" "), { cwd });
+    expect(stderr).toContain(`Run \`concordat ${command} --help\``);
+  });
+
   it("exits with 78 if there is no configuration file, and explains how to create one", async () => {
     const { exitCode, stderr } = await runCommand(["status"], { cwd });
     expect(exitCode).toBe(78);

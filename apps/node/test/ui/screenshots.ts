@@ -74,7 +74,7 @@ it("takes the screenshots for the guide", async () => {
   const stopShop = (name: string) => shops.find(({ origin }) => origin === name)?.stop();
 
   const orders = await trade(cluster);
-  await shows(/^In sync with all/);
+  await shows(/^In sync with (all|both)/);
   await take(page, "ui");
   await stopShop("zug");
 

@@ -39,7 +39,9 @@ const notesOf = ({ areas, attribute, entriesWithoutArea }: AreasAnswer): string[
   const unread = areas.filter(({ readBy }) => readBy.length === 0).map(({ area }) => printable(JSON.stringify(area)));
   if (areas.length === 0) notes.push(`There are no areas. The area of an entry is the string in "${attribute}".`);
   if (unread.length > 0)
-    notes.push(`No site reads ${namesText(unread)}. Check the spelling, or run: concordat members areas`);
+    notes.push(
+      `No site reads ${namesText(unread)}. Check the spelling. To change the areas of a site, run: concordat members areas SITE --reads AREAS`,
+    );
   if (entriesWithoutArea > 0)
     notes.push(`Only full nodes hold the ${formatEntries(entriesWithoutArea)} without a string in "${attribute}".`);
   return notes;

@@ -1,4 +1,4 @@
-import type { Command, OptionValues } from "@commander-js/extra-typings";
+import type { Command, CommandUnknownOpts, OptionValues } from "@commander-js/extra-typings";
 import type { Config } from "@concordat/config";
 import { giveToOwner, loadConfig, namedFile, readConfigFile, readRunningConfig } from "@concordat/daemon/files";
 import type { Replica } from "@concordat/replica";
@@ -45,6 +45,7 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
     .addOption(config.default("server.toml"))
     .option("--json", "Print data as JSON, and errors as one line of JSON.")
     .addHelpText("after", exampleHelp(example))
+    .showHelpAfterError(`Run \`${typedName(command)} --help\` to see its arguments and options.`)
     .action(async (...parameters: unknown[]) => {
       // Accept the common options before and after the subcommand.
       const options = (parameters.at(-1) as Command).optsWithGlobals() as Options & CommonOptions;
@@ -53,6 +54,10 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
       process.exitCode = await perform(options, typed, (context) => work(context, options, ...values));
     });
 };
+
+/** Returns the words that start a command, such as `concordat members areas`. */
+const typedName = (command: CommandUnknownOpts): string =>
+  command.parent ? `${typedName(command.parent)} ${command.name()}` : command.name();
 
 const perform = async (
   { config: file, json = false }: CommonOptions,

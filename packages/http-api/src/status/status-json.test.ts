@@ -28,7 +28,7 @@ describe("statusJson", () => {
 
   it.each<[LinkState[], string, "ok" | "degraded"]>([
     [["in-sync"], "In sync with repl://b:8444, holding 1,234 entries.", "ok"],
-    [["in-sync", "in-sync"], "In sync with all 2 partners, holding 1,234 entries.", "ok"],
+    [["in-sync", "in-sync"], "In sync with both partners, holding 1,234 entries.", "ok"],
     [
       ["in-sync", "catching-up"],
       "In sync with 1 of 2 partners and catching up with the rest, holding 1,234 entries.",

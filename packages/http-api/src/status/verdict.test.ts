@@ -37,7 +37,7 @@ const ELSEWHERE = { isOnline: true, follows: "repl://other:8444" };
 
 describe("the verdict of a full node with sites", () => {
   it.each<[string, PartnerStatus[], SiteFacts[], string]>([
-    ["all are online", [], [], "In sync with all 2 partners"],
+    ["all are online", [], [], "In sync with both partners"],
     ["one is offline", [shop("zug", "away")], [site("zug")], "In sync with 2 of 3 partners (zug is offline)"],
     [
       "one that only reads is offline",

@@ -57,6 +57,7 @@ const linksText = (partners: readonly PartnerStatus[], node: NodeFacts | undefin
   // A partner that this node only supplies, and that is not pulling, may be offline.
   const isAll =
     remark === "" && present.every(({ state, isPulling }) => state !== "supply-only" || isPulling !== false);
+  if (isAll && pulled.length === 2) return "In sync with both partners";
   return `In sync with ${isAll ? "all " : ""}${total}${remark}`;
 };
 
