@@ -2,8 +2,8 @@ import { defineConfig } from "vitest/config";
 import { TEST_DEFAULTS } from "../../vitest.defaults.js";
 
 /**
- * Says that something hangs, not that it is slow: whoever tests on a busy machine, or draws many histories, waits
- * longer.
+ * The timeout detects hung tests, not slow ones. It is longer on a busy machine, and grows with the number of property
+ * test runs.
  */
 const testTimeout = TEST_DEFAULTS.testTimeout + 1_000 * Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 0);
 

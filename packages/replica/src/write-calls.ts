@@ -13,7 +13,7 @@ import type { ReplicaServices } from "./replica-services.js";
 import type { ApplicationTransaction } from "./transaction/kind-writer.js";
 import type { Writer } from "./transaction/writer.js";
 
-/** The methods of a replica that write entries, and that the history records under one actor. */
+/** A replica's methods for writing entries. The history attributes all of their writes to one actor. */
 export type WriteCalls = Pick<Replica, "create" | "modify" | "delete" | "transact" | "resolveConflict" | "revert">;
 
 export interface ActorCalls {
@@ -27,7 +27,7 @@ export const actorCalls = (services: ReplicaServices, actor: string): ActorCalls
   const writable = (): Writer => writerOf(services);
   const asActor = { actor };
   const actorOf = (options: TransactOptions | undefined): string => {
-    // Applications pass `transact` to `map`, which adds an index.
+    // An application may pass `transact` to `Array.map`, which supplies an index as the second argument.
     if (typeof options !== "object") return actor;
     expectOnlyOptions(options, { by: true });
     return actorWith(actor, options.by);

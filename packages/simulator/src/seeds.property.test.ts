@@ -76,8 +76,8 @@ test.each([
   60_000,
 );
 
-// In these seeds, an import wrote to the entry of another area, or the copy of a site hid a write from the original.
-test.each([4, 39, 216])("imports and copied sites keep all guarantees, for seed %i", async (seed) => {
+// In these seeds, an import wrote to the entry of another area, or a cloned site hid a write from the original.
+test.each([4, 39, 216])("all guarantees hold with imports and cloned sites, for seed %i", async (seed) => {
   expect(await simulate({ seed, sites: true, history: false })).toMatchObject({ kind: "converged" });
 });
 
@@ -109,8 +109,9 @@ test("a retiring site learns that its full node has accepted the waiting writes 
   expect(await simulate({ seed: 1_570, sites: true })).toMatchObject({ kind: "converged" });
 });
 
-// The copy's write and its record arrive in two chunks. A stream to the original once skipped the first chunk.
-test("a site receives the write of its copy, even if its stream begins in the middle of that write", async () => {
+// The clone's write and its history record arrive in two chunks. The stream to the original site used to skip the first
+// chunk.
+test("a site receives a write made by its clone, even if the stream begins in the middle of that write", async () => {
   const actions: Action[] = [
     { atMs: 9_000, kind: "clone", node: 1 },
     { atMs: 9_010, kind: "write", node: 0, seed: 888_776_403 },
@@ -121,7 +122,7 @@ test("a site receives the write of its copy, even if its stream begins in the mi
 });
 
 // The shortest failing schedule of this seed. The restore gives the node a new server UUID while its clock is ahead.
-test("a node corrects its timestamps although it has changed its server UUID while its clock was ahead", async () => {
+test("a node corrects its timestamps even if it changed its server UUID while its clock was ahead", async () => {
   const actions: Action[] = [
     { atMs: 22_260.44, kind: "clock-jump", node: 0, ms: 2_764_800_000 },
     { atMs: 22_261.44, kind: "write", node: 0, seed: 3_308_103_815 },

@@ -32,7 +32,7 @@ test("a cluster of twelve nodes converges", async () => {
   expect(plan.nodes).toBe(12);
 });
 
-test("a disk that has used up its budget of writers is rolled back without its memory, and the nodes converge", async () => {
+test("the nodes converge after the rollback of a disk that has used up its budget of writer UUIDs", async () => {
   let forks = 0;
   for (const seed of [14, 49, 127, 129, 186, 194]) {
     forks += (await run({ seed, alsoFaults: ["disk-rolled-back", "disk-cloned"] })).faults["forked-over-budget"] ?? 0;

@@ -194,7 +194,7 @@ const performAll = async (
     if (action.kind === "heal") await heal(world);
     else if (action.kind === "incident") {
       await beginIncident(world);
-      // The actions of an incident keep their distances, however long the sites have needed to catch up.
+      // Preserve the intervals between an incident's actions, however long the sites took to catch up.
       delayMs += world.time.nowMs - dueMs;
     } else if (perform(world, action)) world.say(describe(action));
     await world.settle();

@@ -10,8 +10,9 @@ export interface AcknowledgedEnd {
 }
 
 /**
- * The file is written after this long without a commit. Its write costs as much as that of a small record, and is of
- * little use while commits follow each other, because recovery recognises a corrupt record by the next one.
+ * The file is written after this long without a commit. Writing the file costs as much as writing a small record. It is
+ * of little use during a burst of commits, because recovery detects a corrupt record by finding a valid record after
+ * it.
  */
 const DELAY_MS = 10;
 
@@ -48,7 +49,9 @@ export class AcknowledgedEndFile {
   #extensions = 0;
   readonly #timer = new IdleTimer(DELAY_MS, () => void this.#flush());
   #writing: Promise<void> | undefined;
-  /** Whether the delay has ended since the last write began. Without it, each commit would cause another write. */
+  /**
+   * Whether the delay has ended since the last write began. Without this flag, each commit would cause another write.
+   */
   #isDue = false;
 
   constructor(private readonly path: string) {}

@@ -31,7 +31,7 @@ const rowsFrom = (space: string, from: number, count: number, valueBytes = 182):
     row(`${space}${String(from + at).padStart(7, "0")}`, "x".repeat(valueBytes)),
   );
 
-test("a copy fills its pages, although each commit also writes metadata with a later key", async () => {
+test("a database copy fills its pages, even though each commit also writes metadata with a higher key", async () => {
   const { environment, write } = await openCopy();
   await write([row("m-unfinished", "yes")]);
   for (let from = 0; from < 4_000; from += 500) await write([row("m-count", `${from}`), ...rowsFrom("e", from, 500)]);
@@ -40,7 +40,7 @@ test("a copy fills its pages, although each commit also writes metadata with a l
 });
 
 test.each([300, 420, 520, 620, 900, 1_200, 1_800, 5_000])(
-  "a copy of %i-byte values needs no more pages than the same writes in their own order",
+  "a copy of %i-byte values needs no more pages than the same writes without reordering",
   async (valueBytes) => {
     const liveBytes = async (isReordered: boolean): Promise<number> => {
       const { environment, write } = await openCopy({ isReordered });
@@ -52,7 +52,7 @@ test.each([300, 420, 520, 620, 900, 1_200, 1_800, 5_000])(
   },
 );
 
-test("the rows that are moved aside keep their values, unless the same transaction changes them", async () => {
+test("rows that are temporarily removed keep their values, unless the same transaction changes them", async () => {
   const { environment, write } = await openCopy();
   const expected = new Map<string, string>();
   const transactions = [

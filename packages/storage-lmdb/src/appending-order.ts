@@ -4,15 +4,19 @@ import { type PackedBatch, packBatch } from "./packed-batch.js";
 
 /*
  * LMDB leaves a page full only if the row that splits it is the last one on that page. A copy adds its rows in key
- * order, but a few rows with later keys, such as its metadata, share the page. They move along with every split, and
- * each page is left half empty. So a transaction takes those rows out, appends, and puts them back. The transaction is
- * atomic, and its result is the same. Large rows are an exception, which `isFullerWith` explains.
+ * order, but a few rows with later keys, such as its metadata, share the page. Those rows move to the new page with
+ * every split, and each page is left half empty. A transaction therefore removes those rows, appends the new rows, and
+ * reinserts the removed rows. The transaction is atomic, and its result is the same. Large rows are an exception, which
+ * `isFullerWith` explains.
  */
 
-/** Fewer bytes with the same first key byte fill too few pages to pay for moving other rows. */
+/**
+ * The minimum size of a run (rows whose keys have the same first byte). A smaller run fills too few pages to justify
+ * moving other rows.
+ */
 const RUN_BYTES_MIN = 32 << 10;
 
-/** At most a page of rows can share the page at which a run is appended. */
+/** The maximum size of the moved rows. Only the rows on the page where a run is appended need to move. */
 const MOVED_BYTES_MAX = 4 << 10;
 
 /** The operations of one batch whose keys have the same first byte. */
@@ -27,7 +31,8 @@ interface Run {
  */
 export const inAppendingOrder = (environment: Environment, batches: readonly PackedBatch[]): readonly PackedBatch[] => {
   if (batches.reduce((sum, { bytes }) => sum + bytes.length, 0) < RUN_BYTES_MIN) return batches;
-  // Operations on different first bytes are independent. In ascending order, the rows after a run are still unchanged.
+  // Operations on keys with different first bytes are independent. The runs are processed in ascending order, so the
+  // rows after each run are still unchanged.
   return [...runsByFirstByte(batches)]
     .sort(([one], [other]) => one - other)
     .flatMap(([firstByte, runs]) => {
@@ -75,13 +80,14 @@ const putsOf = (runs: readonly Run[]): { readonly bytes: number; readonly rows: 
 };
 
 /**
- * Returns whether rows of `rowBytes` fill their pages better if the `later` rows stay. A split at the end of a page
- * moves the last row to the new page, which wastes much of a page that holds only a few large rows. If the later rows
- * are about half of the page's rows, LMDB splits just before them instead, and only their own bytes are wasted.
+ * Returns whether rows of `rowBytes` fill their pages better if the `later` rows are left in place. A split at the end
+ * of a page moves the last row to the new page, which wastes much of a page that holds only a few large rows. If the
+ * later rows are about half of the page's rows, LMDB splits just before them instead, and only their own bytes are
+ * wasted.
  */
 const isFullerWith = (later: readonly Row[], rowBytes: number, pageBytes: number): boolean => {
   const rowsPerPage = Math.floor(pageBytes / rowBytes);
-  // A row above half a page is stored on pages of its own, and leaves only a small reference.
+  // A row larger than half a page is stored on overflow pages, and leaves only a small reference.
   if (rowsPerPage < 2) return false;
   const laterBytes = later.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
   return rowsPerPage <= later.length + 1 && laterBytes < rowBytes;

@@ -40,24 +40,24 @@ const exchange = (text: string, changes: Partial<MarkerPlace> = {}, directory = 
   return previous;
 };
 
-test("returns the last text to the next process", () => {
+test("the next process reads the marker text that was last written", () => {
   expect([exchange("a longer text"), exchange("short"), exchange("")]).toEqual(["", "a longer text", "short"]);
 });
 
-test("is invalid after a reboot, but not after a small adjustment of the clock", () => {
+test("the marker is invalid after a reboot, but not after a small adjustment of the clock", () => {
   exchange("first");
   expect(exchange("second", { bootSeconds: place.bootSeconds + 1 })).toBe("first");
   expect(exchange("third", { bootSeconds: place.bootSeconds + 60 })).toBe("");
 });
 
-test("does not apply to a copy of the directory", () => {
+test("the marker does not apply to a copy of the directory", () => {
   exchange("original");
   cpSync(database, join(root, "copy"), { recursive: true });
   expect(exchange("copy", {}, join(root, "copy"))).toBe("");
   expect(exchange("")).toBe("original");
 });
 
-test.skipIf(process.platform === "win32")("is private, and is ignored where another user could have written it", () => {
+test.skipIf(process.platform === "win32")("the marker is private, and is ignored if another user could have written it", () => {
   exchange("text");
   const paths = [place.directory, ...readdirSync(place.directory).map((name) => join(place.directory, name))];
   expect(paths.map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o600]);
@@ -68,12 +68,12 @@ test.skipIf(process.platform === "win32")("is private, and is ignored where anot
   expect(exchange("text")).toBe("");
 });
 
-test("stays empty if its directory cannot be created", () => {
+test("the marker stays empty if its directory cannot be created", () => {
   writeFileSync(place.directory, "a file is in the way");
   expect([exchange("text"), exchange("text")]).toEqual(["", ""]);
 });
 
-test("does not keep an outdated text after a write has failed", () => {
+test("the marker does not keep outdated text after a write has failed", () => {
   exchange("outdated");
   exchange("too long ".repeat(100));
   expect(exchange("")).toBe("");
@@ -86,7 +86,7 @@ test("removes old markers instead of accumulating them", () => {
   expect([readdirSync(place.directory).length, exchange("")]).toEqual([501, "text"]);
 });
 
-test.skipIf(systemMarkerPlace() === undefined)("survives reopening an LMDB storage on this system", async () => {
+test.skipIf(systemMarkerPlace() === undefined)("the marker survives reopening an LMDB storage on this system", async () => {
   const [first, second] = [lmdbStorage(database), lmdbStorage(database)];
   await first.open();
   first.marker?.write("text");

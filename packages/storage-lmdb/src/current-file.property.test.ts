@@ -12,7 +12,8 @@ it("never mistakes a corrupt or truncated CURRENT file for an older format", () 
       bytes[at] = (bytes[at] ?? 0) ^ (1 << bit);
       return bytes;
     }),
-    // Do not truncate right after the name, because a bare name is valid. The first version wrote it, and so do people.
+    // Do not truncate right after the name, because a bare name is valid. The first version wrote bare names, and so do
+    // people who edit the file by hand.
     fc
       .nat(whole.length - 1)
       .filter((bytes) => bytes > NAME.length + 1)

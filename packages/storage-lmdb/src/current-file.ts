@@ -22,7 +22,8 @@ export type Current =
   | { readonly kind: "damaged"; readonly text: string };
 
 /**
- * Parses the CURRENT file. A bare name may lack the final newline, but an unknown format line without one is truncated.
+ * Parses the CURRENT file. A bare name may lack the final newline, but an unknown format line without a newline is
+ * treated as truncated.
  */
 export const parseCurrent = (text: string): Current => {
   const [name = "", ...rest] = text.trimEnd().split(/\r?\n/);

@@ -13,7 +13,7 @@ const VERSION = 2;
 /** The offsets in a meta page. They depend on the pointer size of the process that created the file. */
 interface Layout {
   readonly wordBytes: number;
-  /** The offset of the magic number, which the version follows. */
+  /** The offset of the magic number, which is followed by the version. */
   readonly magicAt: number;
   readonly pageBytesAt: number;
   /** The offsets of the three page counts of the free list, and of the three page counts of the main tree. */

@@ -25,7 +25,7 @@ export const lockDirectory = async (directory: string): Promise<DirectoryLock> =
   const handle = await open(file, constants.O_CREAT | constants.O_RDWR, 0o600);
   try {
     if ((await lockFile(handle)) === "taken") throw lockedBy(directory, await readHolder(handle));
-    // The file holds no data, so it is safe to empty it if it is corrupt.
+    // The file holds no data, so a corrupt file can safely be truncated.
     if (!isDatabaseFile(file)) await handle.truncate(0);
     const reader = await lockAsOnlyReader(directory, file);
     const release = async (): Promise<void> => {

@@ -24,7 +24,7 @@ const ROUNDS = 20;
 const canSeeDirtyPages = (): boolean =>
   process.platform === "linux" && statfsSync(new URL(".", import.meta.url)).type !== TMPFS;
 
-/** Returns how many KiB of `file` this process has mapped that the kernel counts as dirty. A sync leaves none. */
+/** Returns the size in KiB of the dirty pages in this process's mappings of `file`. The result is 0 after a sync. */
 const dirtyKibibytes = (file: string): number => {
   let mapped = "";
   let dirty = 0;

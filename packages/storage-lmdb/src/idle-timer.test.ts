@@ -30,7 +30,7 @@ test("calls back once when the delay has passed since the last restart", () => {
   expect(calls).toBe(1);
 });
 
-test("does not call back after being cancelled until it is restarted", () => {
+test("a cancelled timer does not fire until it is restarted", () => {
   timer.restart();
   vi.advanceTimersByTime(60);
   timer.cancel();

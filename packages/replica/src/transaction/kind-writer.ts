@@ -16,7 +16,7 @@ import { otherKind } from "./expected-entry.js";
 import { asCreated } from "./initial-values.js";
 import { keyAttributeOf, SavedKey } from "./saved-key.js";
 
-/** The transaction object that an application receives, which adds `kinds`. */
+/** The transaction object that an application receives. It extends the base transaction with `kinds`. */
 export class ApplicationTransaction extends EntryTransaction {
   #kinds: Readonly<Record<string, EntryKindWriter>> | undefined;
 
@@ -37,8 +37,8 @@ export class EntryKindWriter extends KindReader<EntryTransaction> {
   }
 
   /**
-   * Replaces the attributes that the kind can read. Other attributes are kept, and a value that only repeats the
-   * default of a missing attribute is not written.
+   * Replaces the attributes that the kind can read. Other attributes are kept. If an attribute is missing and the new
+   * value equals its default, that value is not written.
    */
   async put(uuid: Uuid, attributes: Attributes, options?: PutOptions): Promise<PutOutcome> {
     const given = this.#stored(attributes);
@@ -67,7 +67,10 @@ export class EntryKindWriter extends KindReader<EntryTransaction> {
     return await this.source.delete(uuid, options, this.#rules);
   }
 
-  /** Updates the entry with the same unique key, or creates it. `by` names the key if several are given. */
+  /**
+   * Updates the entry with the same unique key, or creates it. If several unique attributes are given, `by` names the
+   * one to use as the key.
+   */
   async save(attributes: Attributes, options: { readonly by?: string | undefined } = {}): Promise<Uuid> {
     expectOnlyOptions(options, { by: true });
     expectMembers(attributes, "attributes");

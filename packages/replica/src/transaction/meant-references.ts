@@ -15,8 +15,8 @@ import { stateOf } from "../database/stored-state.js";
 import { writtenOver } from "../merge-type/merge-type-writes.js";
 
 /**
- * Adds a hidden note to each new reference to a UUID with several creations. Older versions need it to know which
- * creation is meant.
+ * Adds hidden metadata to each new reference whose target UUID was created more than once. Older versions need this
+ * metadata to determine which creation the reference points to.
  */
 export const sayWhoIsMeant = async (
   { database }: WriteBatch,
@@ -45,7 +45,7 @@ export const sayWhoIsMeant = async (
 /** The target's UUID, the time of its creation, and the time of the reference. Times are in microseconds. */
 type Meant = readonly [target: string, createdAt: number, writtenAt: number];
 
-/** Records which creation is meant by the reference that was written at `changeId`. */
+/** Records which creation of the target UUID the reference written at `changeId` points to. */
 const withMeant = (state: AttributeState, one: Meant, changeId: ChangeId): AttributeState => {
   const known = valuesIn(state.named?.get(MEANT)).flatMap((value) => readValue(value) as unknown as Meant[]);
   const meant = [...known.filter(([target]) => target !== one[0]), one];

@@ -103,7 +103,7 @@ test("rejects an increment that would exceed the largest safe integer", async ()
   expect(await shown(uuid)).toEqual({ hits: Number.MAX_SAFE_INTEGER });
 });
 
-test("concurrent assignments to a counter add up their differences", async () => {
+test("concurrent assignments to a counter are merged by summing their deltas", async () => {
   const other = await testNode("b");
   const uuid = await node.replica.create({ hits: 10 });
   await refreshFrom(other, node);
@@ -250,7 +250,7 @@ describe("an attribute whose merge type changes", () => {
   );
 });
 
-test("an application that does not declare the merge type can still change parts of an existing value", async () => {
+test("an application that does not declare the merge type can still partially update an existing value", async () => {
   const uuid = await node.replica.create({ settings: { font: 12, theme: "dark" }, tags: ["x"], hits: 5 });
   await restart(node, { attributes: { settings: {} } });
   const changes = { settings: { set: { font: 14 } }, tags: { add: ["y"] }, hits: { increment: 1 } };

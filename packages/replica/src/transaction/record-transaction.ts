@@ -11,7 +11,7 @@ import { statesOfLines } from "../restored/line-state.js";
 import { inTurns } from "../runtime/in-turns.js";
 import type { EntryTransaction } from "./entry-transaction.js";
 
-/** What a transaction did to one entry, with the states that it was derived from. */
+/** The change that a transaction made to one entry, with the entry's states before and after. */
 export interface WrittenChange {
   readonly uuid: Uuid;
   readonly change: EntryDiff;
@@ -57,7 +57,7 @@ export const changesOf = async (transaction: EntryTransaction): Promise<WrittenC
   return withUnrecordedChildren(transaction, changes, rules);
 };
 
-/** Marks each deletion that a cascade has extended to children which the history does not record. */
+/** Flags each deletion that cascaded to children whose kind is excluded from the history. */
 const withUnrecordedChildren = (
   { batch, database, written }: EntryTransaction,
   changes: WrittenChange[],
@@ -94,7 +94,7 @@ const changeOf = (
   const area = areaOf(before?.visible ?? after);
   const [rules, former] = [allRules.forEntry(after), before && allRules.forEntry(before)];
   if (rules.isExcluded || former?.isExcluded || (attribute !== undefined && area === undefined)) return undefined;
-  // For the same reason, only the move is recorded of an entry that leaves the area.
+  // For the same reason, if an entry leaves the area, only its move is recorded.
   const isRecorded = (name: string): boolean =>
     area === areaOf(after) ? rules.isRecorded(name) && former?.isRecorded(name) !== false : name === attribute;
   const isPlain = attribute === undefined && (former ?? rules) === rules;
@@ -112,7 +112,10 @@ const changeOf = (
   return { uuid, change: { ...change, fields }, before, after, area };
 };
 
-/** Yields the entries of which the transaction has written only single creations, as readers will see them. */
+/**
+ * Yields the merged state, as readers will see it, of each entry in which the transaction wrote only to individual
+ * creations of the UUID.
+ */
 function* entriesOfCreations(transaction: EntryTransaction): Generator<readonly [Uuid, EntryState]> {
   const { batch, constraints, creations, written } = transaction;
   const byUuid = new Map<Uuid, EntryState[]>();

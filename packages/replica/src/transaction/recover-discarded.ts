@@ -9,9 +9,9 @@ import { ownTransaction } from "./entry-transaction.js";
 /**
  * Recovers changes that a refresh or restore has discarded, from the `state` of an entry that `onDiscard` received.
  *
- * The call is idempotent, even across nodes: newer values are kept, and counters count each increment once. An entry
- * comes back if its deletion had not seen some of the recovered values. An entry with changes ahead of this node's
- * clock is copied into a new entry, so correct the clock first.
+ * The call is idempotent, even across nodes: newer values are kept, and counters count each increment once. A deleted
+ * entry is restored if its deletion had not seen some of the recovered values. An entry with changes ahead of this
+ * node's clock is copied into a new entry, so correct the clock first.
  *
  * @returns `unchanged` if the changes are already here, or were superseded by a write that had seen them.
  * @throws ReplicaError `invalid_change` for an invalid `state`, or a transaction that is not from `replica.transact`.
@@ -46,8 +46,8 @@ export const recoverDiscarded = async (transaction: Transaction, state: string):
 };
 
 /**
- * Returns whether `replica` once had the entry of a discarded `state` and it has been deleted, even if the tombstone is
- * purged.
+ * Returns whether the entry in a discarded `state` once existed on `replica` and has since been deleted, even if its
+ * tombstone has been purged.
  *
  * @throws ReplicaError `invalid_change` for an invalid `state`.
  */

@@ -6,8 +6,9 @@ import { isCopy, lineNoteOf, markedDeleted } from "../restored/line-note.js";
 import type { EntryTransaction } from "./entry-transaction.js";
 
 /**
- * Copies lines for a transaction, without writing anything. `copied` has only the members that are already deleted,
- * because writing the copy deletes the live ones. On a site, it has only the members that the site may write.
+ * Builds a copy of `lines` (an entry's original and its restored copies) for a transaction, without writing anything.
+ * `copied` lists only the line members that are already deleted, because writing the copy deletes the live members. On
+ * a site, `copied` lists only the members that the site may write.
  */
 export const copyIn = (transaction: EntryTransaction, lines: readonly Line[], role: CopyWrite["role"]): LineCopy => {
   const { changeId, constraints, database } = transaction;
@@ -24,7 +25,7 @@ export const copyIn = (transaction: EntryTransaction, lines: readonly Line[], ro
 /** Marks the copies that a staged transaction has deleted, so that other nodes delete their own copies too. */
 export const markDeletedCopies = ({ batch, changeId, creations, written }: EntryTransaction): void => {
   for (const [uuid, state] of written) {
-    // An entry that is created again replaces the former copies, whereas a new copy continues them.
+    // Recreating an entry replaces its earlier restored copies, whereas a new restored copy carries on from them.
     if (state.kind === "live" && (state.createdAt.ts !== changeId.ts || isCopy(state))) continue;
     for (const one of batch.creationsOf(uuid)) {
       if (one.kind === "live" || creations.has(one.uuid)) continue;

@@ -47,7 +47,7 @@ export class SavedKey {
     const values = this.#parts.map(({ absent, name, stored }) => [name, this.given[stored] ?? absent] as const);
     const conditions = values.flatMap(([name, eq]) => (eq === undefined ? [] : [[name, { eq }] as const]));
     const { entries } = await this.transaction.query({ where: Object.fromEntries(conditions) }, this.kind);
-    // No condition can ask for a missing value.
+    // A query condition cannot match a missing value, so filter for missing values here.
     const matches = entries.filter(({ attributes }) =>
       values.every(([name, value]) => value !== undefined || attributes[name] === undefined),
     );
@@ -58,9 +58,9 @@ export class SavedKey {
   }
 
   /**
-   * Derives a uuid from the key and the area, so that two nodes that save them concurrently create one entry. An
-   * earlier holder of the key may still have that uuid, or may still be referred to by it. The result is therefore the
-   * first unused uuid of a series that is the same on all nodes.
+   * Derives a uuid from the key and the area, so that concurrent saves on two nodes create a single entry. An entry
+   * that previously had the key may still have that uuid, or references to that uuid may still exist. The result is
+   * therefore the first unused uuid of a series that is the same on all nodes.
    */
   async freeUuid(): Promise<Uuid> {
     const { database } = this.transaction;

@@ -25,7 +25,7 @@ import { markDeletedCopies } from "./restored-writes.js";
 export interface StagedTransaction {
   /** Whether the history has recorded the transaction. */
   readonly isRecorded: boolean;
-  /** The entries that must follow their parents before the unique values of another transaction are checked. */
+  /** The entries that must move to their parents' area before another transaction's unique values are checked. */
   readonly followers: readonly Uuid[];
 }
 
@@ -34,8 +34,8 @@ export interface StagedTransaction {
  * transaction, so that it can swap two unique values. An invalid entry may stay invalid, but must not gain new
  * violations.
  *
- * @throws ReplicaError `entry_too_large`, `invalid_change`, `entry_invalid` or `unique_violation`. Nothing is added to
- * the batch then.
+ * @throws ReplicaError `entry_too_large`, `invalid_change`, `entry_invalid` or `unique_violation`. In that case,
+ * nothing is added to the batch.
  */
 export const stageTransaction = async (transaction: EntryTransaction): Promise<StagedTransaction> => {
   const { area, batch, changeId, creations, written } = transaction;
@@ -69,7 +69,7 @@ export const checkTransaction = async (transaction: Transaction): Promise<void> 
 
 /**
  * Validates a transaction's writes as its commit would, and returns the error for each entry that would make it fail.
- * Of several entries that get the same unique value, all but one are returned.
+ * If several entries get the same unique value, all but one of them are returned.
  */
 export const rejectedEntries = async (transaction: EntryTransaction): Promise<ReadonlyMap<Uuid, ReplicaError>> => {
   const rejected = new Map<Uuid, ReplicaError>();
@@ -99,7 +99,7 @@ interface EncodedEntry {
   readonly record: Uint8Array;
 }
 
-/** Runs every check except that of the unique values, and encodes the entries. */
+/** Runs every check except the uniqueness check, and encodes the entries. */
 const checkedEntries = async (
   transaction: EntryTransaction,
   onProblem: OnProblem,
@@ -181,7 +181,7 @@ const checkTargets = async (transaction: EntryTransaction, onProblem: OnProblem)
   }
 };
 
-/** A unique value that an entry gets through a transaction. */
+/** A unique value that a transaction assigns to an entry. */
 interface NewClaim {
   readonly uuid: Uuid;
   readonly value: VisibleValue;
@@ -192,7 +192,7 @@ interface NewClaim {
 }
 
 /**
- * Checks the unique values as they will be once the children of moved entries have followed. Returns the children that
+ * Checks the unique values as they will be once the children of moved entries have moved too. Returns the children that
  * have to move.
  */
 const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem): Promise<readonly Uuid[]> => {
@@ -212,7 +212,7 @@ const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem):
     claim({ uuid, after, ...(before && { before }) });
   });
   await inTurns(store, moves, claim);
-  // The moves make their own claims when they are written.
+  // Release these claims, because each move claims its unique values again when it is written.
   const releaseMoves = (): void => {
     for (const { uuid, before, after } of moves) claims.replace(uuid, after, before);
   };
@@ -222,7 +222,7 @@ const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem):
     for (const { ancestor, keys, uuid, value } of claimed) {
       let other: Uuid | undefined;
       for (const key of keys) other ??= claims.otherClaimant(key, uuid);
-      // A forced move may have taken the value away again.
+      // The entry may no longer claim the value, if it had to move with its parent.
       if (other === undefined || !claims.claimants(keys[0]).has(uuid)) continue;
       const error = uniqueViolation(transaction, uuid, value, other);
       onProblem(ancestor ?? uuid, ancestor ? ofForcedMove(error, ancestor, uuid) : error, other);
@@ -241,7 +241,7 @@ const ofForcedMove = ({ code, message }: ReplicaError, ancestor: Uuid, entry: Uu
     entry,
   });
 
-/** Returns the error for an entry that gets a unique value which the entry `other` has. */
+/** Returns the error for an entry whose new unique value already belongs to the entry `other`. */
 export const uniqueViolation = (
   transaction: EntryTransaction,
   uuid: Uuid,

@@ -99,7 +99,7 @@ describe("a transaction", () => {
     expect((await node.replica.get(uuid))?.version).toBe(result);
   });
 
-  test("concurrent operations on one entry within a transaction keep each other's writes", async () => {
+  test("concurrent operations on one entry within a transaction do not overwrite each other", async () => {
     const { result } = await node.replica.transact(async (transaction) => {
       const uuid = await transaction.create({});
       await Promise.all([transaction.modify(uuid, { a: 1 }), transaction.modify(uuid, { b: 2 })]);
@@ -147,7 +147,7 @@ describe("a rejected transaction", () => {
     );
   });
 
-  test("rejects a write that expects another version of the entry", async () => {
+  test("rejects a write that expects a different version of the entry", async () => {
     const uuid = await node.replica.create({ title: "first" });
     const { version = "" } = (await node.replica.get(uuid)) ?? {};
     const stale = { ifVersion: "0123456789abcdef" };
@@ -255,7 +255,8 @@ describe("queued transactions", () => {
     const all = await Promise.all(
       Array.from({ length: 600 }, (_, index) => node.replica.transact((transaction) => transaction.create({ index }))),
     );
-    // The first commit has only the transactions of that moment, and at most 256 transactions share a commit.
+    // The first commit contains only the transactions that were queued when it began, and at most 256 transactions
+    // share a commit.
     expect(commits).toBeLessThanOrEqual(4);
     const times = all.map(({ changeId }) => changeId?.ts ?? 0);
     expect(new Set(times).size).toBe(600);
@@ -289,7 +290,7 @@ describe("queued transactions", () => {
     expect(entries.map(({ attributes }) => attributes.index).toSorted()).toHaveLength(10);
   });
 
-  test("queued transactions succeed even if a failed one has left a read unfinished", async () => {
+  test("queued transactions succeed even if a failed transaction still has a pending read", async () => {
     const storage = gatedReads(memoryStorage());
     const own = await testNode("own", { storage });
     const uuid = await own.replica.create({ hits: 0 });

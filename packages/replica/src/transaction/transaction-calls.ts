@@ -1,7 +1,7 @@
 import { ReplicaError } from "../api/replica-error.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 
-/** How many times a transaction is checked during the period for which it may be idle. */
+/** The number of idle checks per idle timeout. */
 export const LOOKS = 4;
 
 /** Tracks the running operations of a transaction, and rejects new ones after it has ended. */
@@ -35,8 +35,9 @@ export class TransactionCalls {
   }
 
   /**
-   * Aborts a transaction that has been waiting too long for something else, such as a service that never answers. All
-   * later writes and `close` would wait for it. A transaction that keeps running operations has no time limit.
+   * Aborts a transaction that has been waiting too long for something else, such as a service that never answers.
+   * Otherwise, the transaction would block all later writes and `close`. A transaction that keeps running operations
+   * has no time limit.
    */
   look(giveUp: (error: ReplicaError) => void): void {
     if (this.#running > 0) return;

@@ -6,7 +6,7 @@ import { openReplica } from "../open-replica.js";
 const escaped = z.string().transform((text) => text.replaceAll("&", "&amp;"));
 const line = z.object({ text: escaped, quantity: z.number() });
 
-/** Stores `first`, writes back what `edit` makes of the stored value, and returns the result. */
+/** Stores `first`, applies `edit` to the stored value, writes the edited value back, and returns the result. */
 const afterEdit = async <T>(type: z.ZodType, first: T, edit: (stored: T) => T, merge?: "set"): Promise<unknown> => {
   const replica = await openReplica({
     storage: memoryStorage(),

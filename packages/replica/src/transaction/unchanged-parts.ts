@@ -4,7 +4,7 @@ import { storedValue } from "../api/given-value.js";
 import { isRecord } from "../api/is-record.js";
 import { answered, issuesOf, type StandardSchema } from "../api/standard-schema.js";
 
-/** A stored value, and what the schema's transform would make of it now. */
+/** A stored value, and the result of applying the schema's transform to it again. */
 type StoredPart = readonly [stored: unknown, transformed: unknown];
 
 /**
@@ -14,7 +14,7 @@ type StoredPart = readonly [stored: unknown, transformed: unknown];
  * A part is kept only if the edit has no influence on its output. A total that the transform computes from an edited
  * quantity is therefore still updated.
  *
- * @param held the stored values from which `given` may have been made.
+ * @param held the stored values from which `given` may have been derived.
  */
 export const transformedEdit = (schema: StandardSchema, given: unknown, held: readonly unknown[]): unknown => {
   const output = answered(schema, given);
@@ -66,7 +66,7 @@ const elementsOf = (parts: readonly StoredPart[]): StoredPart[] =>
       : [],
   );
 
-/** Returns a string that is equal for equal values, or `undefined` for something that cannot be stored. */
+/** Returns a comparison key that is the same for equal values, or `undefined` for a value that cannot be stored. */
 const keyOf = (value: unknown): string | undefined => {
   try {
     return value === undefined ? undefined : elementKey(encodeValue(value as Value));

@@ -20,13 +20,13 @@ import { visibleValue } from "../merge-type/visible-value.js";
 export interface StandingWrite {
   readonly changeId: ChangeId;
   readonly merges: DeclaredMerges;
-  /** Whether references in the attribute stay although their targets are gone. */
+  /** Whether references in the attribute are kept even though their targets no longer exist. */
   readonly isAccepted?: boolean;
 }
 
 /**
- * Returns `state`, the new state of an attribute of `entry`, with a note on the values that the change has written
- * again. These values keep their original change id, which decides who owns a unique value.
+ * Adds metadata to `state`, the new state of an attribute of `entry`, that lists the existing values which the change
+ * has rewritten. These values keep their original change id, which decides who owns a unique value.
  */
 export const withStandings = (
   entry: EntryState,
@@ -50,7 +50,7 @@ export const withStandings = (
 const keyOf = (value: Value): string => elementKey(encodeValue(value));
 
 /**
- * Returns `after`, in which a counter was set to a number, with the note that reveals a concurrent assignment.
+ * Adds metadata for detecting concurrent assignments to `after`, the state of a counter that was just set to a number.
  *
  * @param hasHistory whether history is on, so that another node may revert an increment concurrently.
  */
@@ -63,10 +63,11 @@ export const withAssignment = (
   const numberIn = (state: AttributeState): number => Number(visibleValue(state, "counter") ?? 0);
   const difference = numberIn(after) - numberIn(before);
   const isPlain = after.register !== before.register;
-  // The next copy of a restored entry replaces its plain numbers, so only the notes can reveal that they conflict.
+  // The next copy of a restored entry overwrites its plain numbers, so only the assignment metadata can reveal a
+  // conflict between them.
   const isRestored = newestCopyIn(countedRowsOf(before).keys()) !== "";
   const tracksReverts = before.counter !== undefined && (hasHistory || isRestored);
-  // Concurrent plain numbers are an ordinary conflict, which needs no note.
+  // Concurrent writes of plain numbers cause an ordinary conflict, which needs no extra metadata.
   if (!before.named?.has(ASSIGNED) && !tracksReverts && (isPlain || difference === 0)) return after;
   return writeNamed(
     after,

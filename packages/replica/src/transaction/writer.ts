@@ -20,7 +20,7 @@ export interface WriterContext extends ReplicaContext, TransactionContext {
 }
 
 export interface JobOptions {
-  /** Who makes the transaction, for the history. */
+  /** The author of the transaction, as recorded in the history. */
   readonly actor: string;
   /** Whether the transaction reads the store directly, so that earlier transactions must be committed first. */
   readonly readsStore?: boolean;
@@ -86,8 +86,9 @@ export class Writer {
   }
 
   /**
-   * Adds an empty change to a batch that has none, if the token of its writes would not fit into an HTTP header. The
-   * change implies everything that this node has seen, so the token then needs only its row.
+   * Adds an empty change to a batch that has none, if the batch's consistency token would not fit into an HTTP header.
+   * The change implies everything that this node has seen, so the token then needs only this writer's row of the
+   * version vector.
    */
   #shortenToken(batch: WriteBatch): void {
     const { builder, database } = batch;
@@ -116,7 +117,10 @@ export class Writer {
     return next === -1 ? limit : Math.min(next, limit);
   }
 
-  /** One timer serves all transactions, until it finds none running. A timer for each would slow single writes down. */
+  /**
+   * A single timer checks all transactions, and stops when none is running. One timer per transaction would slow down
+   * individual writes.
+   */
   async #watch(): Promise<void> {
     this.#isWatching = true;
     do {
@@ -128,7 +132,7 @@ export class Writer {
 
   /**
    * Runs one transaction. If it succeeds, this adds a callback to `done` that reports the result once the batch is
-   * durable. Returns the entries that have to follow a moved parent before the next transaction runs.
+   * durable. Returns the entries that must move to their parent's new area before the next transaction runs.
    */
   async #run(job: Job, batch: WriteBatch, done: (() => void)[]): Promise<readonly Uuid[]> {
     const { writeLock } = this.context;

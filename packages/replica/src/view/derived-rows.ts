@@ -33,7 +33,7 @@ import { uuidsIn } from "../database/rows.js";
 import { firstPageOf, removalsOfRows } from "../database/snapshot-reads.js";
 import { hasConflicts } from "./visible-conflicts.js";
 
-/** Returns the rows from `ruledRowsOf`, and the row that marks the entry as invalid if it is. */
+/** Returns the rows from `ruledRowsOf`, plus a marker row if the entry is invalid. */
 const rowsOf = (state: EntryState | undefined, index: RowRules, other?: EntryState): Row[] => {
   if (state?.kind !== "live" || index.constraints.named.size === 0) return [];
   return [...ruledRowsOf(state, index, other), ...checkedRowsOf(state, index)];
@@ -88,7 +88,7 @@ export const checkedRowsOf = (state: EntryState, { constraints }: RowRules): Row
 export const conflictRowsOf = (state: EntryState, merges: DeclaredMerges): Row[] =>
   hasConflicts(state, merges) ? [{ key: conflictKey(state.uuid), value: NOTHING }] : [];
 
-/** Returns the operations that update the row through which the purge finds an entry's tombstones. */
+/** Returns the operations that update the row that the purge uses to find an entry's tombstones. */
 export const purgeOperations = (uuid: Uuid, before?: EntryState, after?: EntryState): Operation[] => {
   const wasDue = before && purgeableSince(before);
   const isDue = after && purgeableSince(after);
@@ -178,8 +178,8 @@ const amongFew = ({ key, shows }: SharedRow, uuids: readonly Uuid[]): Operation[
 };
 
 /**
- * Updates an index value whose entries have member rows. After removals, the remaining entries may fit into one row
- * again.
+ * Updates an index value that is shared by so many entries that they are stored in separate member rows. After
+ * removals, the remaining entries may fit into one row again.
  */
 const amongMany = async (store: Store, change: SharedRow, before: number): Promise<Operation[]> => {
   const { key, shows } = change;

@@ -22,8 +22,9 @@ export const entryVersion = (entry: LiveEntry, withheld: string): string => {
 };
 
 /**
- * Returns whether a reader of `version` has seen everything that a write would replace. It also accepts the formats of
- * earlier releases, which start with a hash that includes tombstones. The first release had only that hash.
+ * Returns whether a client that read the entry at `version` has seen everything that a write would replace. It also
+ * accepts the formats of earlier releases, which start with a hash that includes tombstones. The first release had only
+ * that hash.
  */
 export const isAtVersion = (entry: LiveEntry, withheld: string, version: string): boolean => {
   const [state, bare = state, less = ""] = version.split(".");
@@ -89,7 +90,7 @@ const addAttribute = (hash: VersionHash, { register, set, map, counter, named }:
     for (const [server, { ts }] of inOrder(counter.totals)) hash.change({ ts, server });
   }
   for (const [kind, one] of named ? inOrder(named) : []) {
-    // Older versions do not have this note, and must compute the same version.
+    // Skip this metadata, because older releases lack it and must compute the same entry version.
     if (kind === COMBINED_STANDING) continue;
     hash.number(MERGE_KINDS.length + 1);
     hash.text(kind);

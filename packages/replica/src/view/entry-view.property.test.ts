@@ -26,7 +26,7 @@ const CREATED = { ts: 2 ** 40, server: SERVERS[0] as ServerUuid };
 const rarely = fc.integer({ min: 0, max: 19 }).map((number) => number === 0);
 const changeId = fc.record({ ts: fc.integer({ min: 10, max: 2 ** 50 }), server: fc.constantFrom(...SERVERS) });
 
-/** Most registers have one write, or one write that replaces a known write of the other server. */
+/** Most registers have one write, or one write that replaces a known write from the other server. */
 const register = fc
   .record({ changeId, value: fc.jsonValue(), knows: fc.boolean(), isRemoved: rarely, isContested: rarely })
   .map(({ changeId, value, knows, isRemoved, isContested }) => {
@@ -37,7 +37,7 @@ const register = fc
     return isContested ? mergeRegisters(before, written) : written;
   });
 
-/** Some names sort differently by bytes and by code units. */
+/** Some names sort differently as UTF-8 bytes than as UTF-16 code units. */
 const name = fc.oneof(fc.constantFrom("name", "__proto__", "\uE000", "𐀀"), fc.string({ minLength: 1, maxLength: 5 }));
 
 const entry: fc.Arbitrary<LiveEntry> = fc

@@ -36,7 +36,7 @@ export const setVisible = (attributes: Record<string, Value>, attribute: EntryAt
     PLACEHOLDERS.set(attributes, [...(PLACEHOLDERS.get(attributes) ?? []), name]);
 };
 
-/** For the attributes of a view, the names of those that are required and have no readable value. */
+/** Maps a view's `attributes` object to the names of the required attributes that have no readable value. */
 const PLACEHOLDERS = new WeakMap<Attributes, readonly string[]>();
 
 /**

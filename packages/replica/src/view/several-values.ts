@@ -6,7 +6,8 @@ import type { EntryAttribute } from "../api/entry-kinds.js";
 export type NewestMatching = (attribute: EntryAttribute) => Value | undefined;
 
 /**
- * The entries that have an attribute with several merge types or values, for a kind that cannot read the newest one.
- * The map holds functions instead of states, so that a browser can use kinds without loading the code for merging.
+ * Maps an entry with several merge types or values in one attribute to a function that finds a fallback value. A kind
+ * uses the fallback if it cannot read the newest value. The map holds functions instead of states, so that a browser
+ * can use kinds without loading the code for merging.
  */
 export const SEVERAL_VALUES = new WeakMap<Entry, NewestMatching>();

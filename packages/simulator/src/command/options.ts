@@ -11,8 +11,8 @@ export interface CommandOptions {
   /** No new seed is started after this many seconds. */
   readonly secondsMax?: number;
   /**
-   * The run fails if any fault class took effect fewer than this many times. Less is required of an operator's
-   * procedures, and of a run that the time limit has ended early.
+   * The run fails if any fault class took effect fewer than this many times. The minimum is lower for operator
+   * procedures, and for a run that the time limit ended early.
    */
   readonly eachFault: number;
   /** The file to which the statistics are written during the run. */

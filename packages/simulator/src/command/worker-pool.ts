@@ -5,7 +5,7 @@ import type { Job, JobResult } from "./job.js";
 const WORKER_FLAGS = [
   // Most objects are short-lived. A larger young generation saves a fifth of the run time.
   "--max-semi-space-size=32",
-  // Each step executes a lot of code, and little of it twice. Less inlining keeps that code in the CPU caches.
+  // Each step executes a lot of code, most of it only once. Less inlining keeps that code in the CPU caches.
   "--max-inlined-bytecode-size=100",
   "--max-inlined-bytecode-size-cumulative=200",
   // Keep unused bytecode, because the next seed may need code that the current seed does not.

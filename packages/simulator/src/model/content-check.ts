@@ -69,8 +69,8 @@ const whyNotOf = (
   }
   const left = creations.filter(({ deletes }) => !deletes.some(isCertain));
   if (left.length === 0) return "is live, although the version vector covers its deletion";
-  // A value that one writer replaced in two creations may reappear when one of the creations is deleted, or when a
-  // healed fork announces a creation again.
+  // If a UUID was created twice, a value that a writer replaced in both creations may reappear. This happens when one
+  // creation is deleted, or when healing a fork announces a creation again.
   const isDeleted = ({ deletes }: CreationHistory): boolean => deletes.length > 0;
   const mayReturn =
     history.hasForks || left.some(isDeleted) || (creations.some(isDeleted) && haveCommonWriter(creations));
@@ -82,7 +82,7 @@ const whyNotOf = (
   for (const name of names) {
     if (entry.hidden.includes(name)) continue;
     const operations = left.flatMap(({ attributes }) => attributes.get(name) ?? []);
-    // The increments of a forked server may be counted twice (docs/internals/data-model.md, section 6).
+    // Increments from a forked server may be counted twice (docs/internals/data-model.md, section 6).
     if (history.forkedWriter && operations.some(({ effect }) => effect.kind === "counter")) continue;
     const why = whyNotShown(entry.attributes[name], operations, { ...claimed, hasSeveral: left.length > 1 });
     if (why) return `attribute ${name} ${why}`;

@@ -21,15 +21,15 @@ const problemAfter = (survived: EntryState[], final: EntryState[]): string | und
   return ledger.problemIn(final, () => false);
 };
 
-test("accepts the surviving total and any later total that includes it", () => {
+test("accepts the counter total that survived on a disk, and any later total that includes it", () => {
   expect([problemAfter(disk(5, 2), disk(5, 2)), problemAfter(disk(5, 2), disk(6, 3))]).toEqual([undefined, undefined]);
 });
 
-test("rejects an older total, a missing entry, and a later total from another history", () => {
+test("rejects an outdated counter total, a missing entry, and a later total from a forked history", () => {
   for (const final of [disk(4, 1), [], disk(6, 2)]) expect(problemAfter(disk(5, 2), final)).toMatch(/surviving disk/);
 });
 
-test("does not require increments whose last disk was lost", () => {
+test("does not require increments whose only copy was on a lost disk", () => {
   const ledger = new CounterLedger();
   ledger.note(disk(5, 2));
   ledger.recount([disk(4, 1)]);

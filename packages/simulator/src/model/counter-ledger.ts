@@ -1,7 +1,7 @@
 import type { CounterTotal, EntryState } from "@concordat/crdt";
 import { nameOfCreation } from "./history.js";
 
-/** One writer's total of one counter. */
+/** One writer's running total for one counter. */
 interface LedgerRow {
   readonly uuid: string;
   readonly creation: string;
@@ -15,9 +15,9 @@ interface LedgerRow {
  * that the vectors hide.
  */
 export class CounterLedger {
-  /** By creation, attribute and writer. */
+  /** The totals, keyed by creation, attribute and writer. */
   readonly #rows = new Map<string, LedgerRow>();
-  /** The first contradiction between two totals of one writer. */
+  /** The first contradiction between two totals from the same writer. */
   #contradiction: string | undefined;
 
   /** Records the totals on one disk. */
@@ -30,14 +30,14 @@ export class CounterLedger {
     }
   }
 
-  /** Starts again from the given disks, after a disk was lost or an operator has discarded changes. */
+  /** Rebuilds the ledger from the given disks, after a disk was lost or an operator has discarded changes. */
   recount(disks: readonly (readonly EntryState[])[]): void {
     this.#rows.clear();
     for (const states of disks) this.note(states);
   }
 
   /**
-   * Describes the first surviving increment that `states` lack, or returns `undefined` if they have all.
+   * Describes the first surviving increment that is missing from `states`, or returns `undefined` if none is missing.
    *
    * @param mayBeGone whether an entry is allowed to be missing altogether.
    */
@@ -68,7 +68,7 @@ function* rowsOf(states: readonly EntryState[]): Generator<[name: string, row: L
   }
 }
 
-/** Within one history, a writer's later total has counted everything that its earlier total has, and more. */
+/** Within one history, a writer's later total includes all the increments in its earlier total, and more. */
 const areOfOneHistory = (one: CounterTotal, other: CounterTotal): boolean => {
   const [earlier, later] = one.ts <= other.ts ? [one, other] : [other, one];
   const [added, subtracted] = [later.increments - earlier.increments, later.decrements - earlier.decrements];

@@ -69,7 +69,7 @@ test("a counter must equal the sum of all certain increments and any subset of t
   expect(whyNotShown(5, writes, claimed)).toContain("add up to 3");
 });
 
-test("any value is accepted for an attribute with two merge types, but no value for an attribute that was never written", () => {
+test("an attribute with two merge types may have any value, but an unwritten attribute must have none", () => {
   expect(whyNotShown("a", [at(1, title("b")), at(2, { kind: "counter", amount: 1 })], claimed)).toBeUndefined();
   expect(whyNotShown("a", [], claimed)).toContain("nobody wrote");
 });

@@ -10,7 +10,9 @@ import {
 import { valueName } from "./value-name.js";
 
 export interface Claimed {
-  /** Returns whether the replica must have the change. If not, the replica may or may not have it. */
+  /**
+   * Returns whether the replica must have the change. If the result is false, the replica may still have the change.
+   */
   readonly isCertain: (change: RecordedChange) => boolean;
   /**
    * Returns whether the replica has purged the change. A purged removal no longer hides writes that its writer had not
@@ -61,9 +63,9 @@ export const whyNotShown = (
 };
 
 /**
- * Checks an attribute that changed from a register to a set or a counter, which starts with the register's value. The
- * check applies only if every change is certain, and every addition had seen that value and repeats none of its
- * elements.
+ * Checks an attribute that changed from a register to a set or a counter. The set or counter starts with the register's
+ * value. The check applies only if every change is certain, and every addition had seen that value and repeats none of
+ * its elements.
  */
 const whyNotCarriedOn = (
   shown: Value | undefined,

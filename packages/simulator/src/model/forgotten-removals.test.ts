@@ -10,11 +10,11 @@ const ruvOf = (server: ServerUuid, seen: number, purged: number): Ruv =>
   new Map([[server, { seen, purged, lineage: NO_LINEAGE }]]);
 
 test.each([
-  ["is purged, and whose entry no partner had confirmed", 9, 20, [20]],
-  ["is purged, and whose entry was confirmed", 10, 20, []],
-  ["is not purged", 9, 19, []],
+  ["may undo a purged deletion of an entry that no partner had confirmed", 9, 20, [20]],
+  ["must not undo a purged deletion of an entry that a partner had confirmed", 10, 20, []],
+  ["must not undo a deletion that has not been purged", 9, 19, []],
 ])(
-  "a healed fork may undo only a purged deletion of an unconfirmed entry: a deletion that %s",
+  "healing a fork %s",
   (_, known, purged, undone) => {
     const history = new History();
     const change = { node: 0, status: "acknowledged", mayBeMissing: false } as const;

@@ -4,7 +4,8 @@ import { type History, isKnownTo, nameOfCreation, type RecordedChange } from "./
 export interface HealedFork {
   readonly server: ServerUuid;
   /**
-   * The time up to which the node knew that a partner had its changes, either from its own disk or from the witness.
+   * The latest time up to which a partner had confirmed the node's changes, according to the node's own disk or to the
+   * witness.
    */
   readonly knownMicros: number;
   /** The version vector of the witness, which is the partner that revealed the fork. */

@@ -15,7 +15,7 @@ const write = (history: History, ...times: readonly number[]): void => {
     history.add({ ts, server, node: 0, operations: [], status: "acknowledged", mayBeMissing: false });
 };
 
-test("a disk that was rolled back may lose only the changes made after its image", () => {
+test("a disk that was rolled back may lose only the changes made after the image was taken", () => {
   const history = historyOf(10, 20, 30);
   history.fork(server, 20);
   expect(history.changes.map(({ mayBeMissing }) => mayBeMissing)).toEqual([false, false, true]);

@@ -16,7 +16,10 @@ export interface RecordedChange {
    * only disk that had it was lost or rolled back, or if an operator discarded it.
    */
   mayBeMissing: boolean;
-  /** Whether the change was acknowledged before its disk was lost. A replica that covers it must then still have it. */
+  /**
+   * Whether the change was acknowledged before its disk was lost. If so, a replica whose version vector covers the
+   * change must still have the change.
+   */
   isWholeIfCovered?: boolean;
   /** The changes that the writer had seen, if they were recorded. */
   readonly before?: Knowledge;
@@ -107,9 +110,14 @@ export class History {
   readonly creations = new Map<string, CreationHistory>();
   /** The changes whose writer has not received a result yet. */
   readonly pending = new Set<RecordedChange>();
-  /** By node key, the time after which the changes of all of that node's writers have forked or got new IDs. */
+  /**
+   * Maps a node key to the time after which the changes from all of that node's writers were forked or given new IDs.
+   */
   readonly #forked = new Map<string, number>();
-  /** The writer that a snapshot of memory has forked. The checks allow lost or doubled changes only in such a run. */
+  /**
+   * The writer whose history was forked by a memory snapshot. The checks allow lost or duplicated changes only if this
+   * is set.
+   */
   forkedWriter: ServerUuid | undefined;
   /**
    * Whether the forked node got a new server UUID before it detected the fork, because it was refreshed or its clock
@@ -218,7 +226,7 @@ export class History {
     }
   }
 
-  /** Records that a machine continues `writer` from a snapshot of its memory. */
+  /** Records that a machine resumed from a memory snapshot, and continues to write as `writer`. */
   forkFromMemory(writer: ServerUuid, afterMicros: number): void {
     this.forkedWriter = writer;
     this.fork(writer, afterMicros);
@@ -253,7 +261,7 @@ export class History {
   }
 }
 
-/** Returns `operations` without those on an entry that the same change later created again. */
+/** Filters out the operations on any entry that the same change later recreated. */
 const lastingOperations = (operations: readonly RecordedOperation[]): readonly RecordedOperation[] => {
   const begun = new Map<string, number>();
   for (const [at, { kind, creation }] of operations.entries())

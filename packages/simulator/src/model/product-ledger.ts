@@ -20,7 +20,10 @@ export interface ProductWrite {
 
 export interface Product {
   readonly uuid: Uuid;
-  /** Whether the job may delete it. It may then stay deleted if the record of that deletion is gone. */
+  /**
+   * Whether the faulty job may delete the product. The product may then stay deleted if the history record of the
+   * deletion is gone.
+   */
   readonly isDeletable: boolean;
   /** The correct writes. The first one is the creation. */
   readonly edits: ProductWrite[];
@@ -28,13 +31,13 @@ export interface Product {
 }
 
 /**
- * Each correct write counts 1, and the mistakes of a product count 1,000, 10,000 and so on. The digits of `hits`
- * therefore say how often each mistake counts.
+ * Each correct write adds 1 to `hits`, and a product's successive mistakes add 1,000, 10,000 and so on. The digits of
+ * `hits` therefore show how many times each mistake was applied.
  */
 const FIRST_MISTAKE_AMOUNT = 1_000;
 const MISTAKES_MAX = 10;
 
-/** Records the writes to the products, and judges their state after all mistakes have been reverted. */
+/** Records the writes to the products, and checks their state after all mistakes have been reverted. */
 export class ProductLedger {
   readonly #products = new Map<string, Product>();
   /** The number of writes and reverts without a result. After a crash, it never returns to zero. */
@@ -69,7 +72,10 @@ export class ProductLedger {
     return mistake;
   }
 
-  /** Runs a write or a revert, and remembers what has to survive for it not to be lost. */
+  /**
+   * Runs a write or a revert, and then saves the node's version vector, so that `noteLoss` can tell whether the change
+   * survived.
+   */
   async track<T>(replica: { ruv(): Ruv }, work: () => Promise<T>): Promise<T> {
     this.#unfinished += 1;
     const result = await work();
@@ -78,7 +84,7 @@ export class ProductLedger {
     return result;
   }
 
-  /** Records that a disk has lost changes. `surviving` are the version vectors of the full nodes afterwards. */
+  /** Records that a disk has lost changes. `surviving` holds the full nodes' version vectors after the loss. */
   noteLoss(surviving: readonly Ruv[]): void {
     const isKept = (vector: Ruv): boolean =>
       surviving.some((ruv) => [...vector].every(([server, { seen }]) => claims(ruv, { server, ts: seen })));
@@ -89,7 +95,7 @@ export class ProductLedger {
    * Describes the first product that is wrong.
    *
    * @param reverted the IDs of the mistakes that the last revert found.
-   * @param mayHaveExpired whether records may have been purged, so that some mistakes stay.
+   * @param mayHaveExpired whether records may have been purged, in which case some mistakes cannot be reverted.
    */
   problemIn(entries: readonly Entry[], reverted: ReadonlySet<unknown>, mayHaveExpired: boolean): string | undefined {
     const isWhole = !this.hasLoss && !mayHaveExpired;
@@ -117,7 +123,9 @@ interface Values {
   readonly hits: number;
 }
 
-/** Checks that the correct writes are all there, and that each mistake counts once, or never if it was reverted. */
+/**
+ * Checks that all correct writes are present, and that each mistake is counted once, or not at all if it was reverted.
+ */
 const whyWrong = (
   { edits, mistakes }: Product,
   { price, tags, hits }: Values,
@@ -125,7 +133,7 @@ const whyWrong = (
   isWhole: boolean,
 ): string | undefined => {
   const certain = edits.filter(({ transactionId }) => transactionId !== undefined);
-  // The job removes the tag of the creation, which stays removed if the record has expired.
+  // The faulty job removes the product's initial tag. That tag stays removed if the history record has expired.
   const lost = certain.slice(isWhole ? 0 : 1).find(({ tag }) => !tags.includes(tag));
   if (lost) return `lacks the tag "${lost.tag}"`;
 

@@ -286,7 +286,7 @@ const UNTOLD: Effect = { kind: "untold" };
 
 const creationOf = ({ uuid, createdAt }: Entry): Creation => ({ uuid, ...createdAt });
 
-/** Returns what a write to one creation of a UUID removes from the other creations. */
+/** Returns the removals that a write to one creation of a UUID causes in the other creations. */
 const replacingEffect = (effect: Effect): Effect | undefined => {
   switch (effect.kind) {
     case "register":

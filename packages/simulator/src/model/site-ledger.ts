@@ -4,13 +4,16 @@ import type { Entry } from "@concordat/replica";
 import type { StoredRecord } from "../disk/stored-states.js";
 import { areaOfSite, type SiteRights } from "./site-rights.js";
 
-/** How often a kind of write was begun, and how often it was acknowledged. A crash leaves the difference open. */
+/**
+ * Counts how many writes of one type were started, and how many were acknowledged. After a crash, the outcome of the
+ * unacknowledged writes is unknown.
+ */
 export interface Tally {
   begun: number;
   acknowledged: number;
 }
 
-/** What has been written to one item. */
+/** The writes that were made to one item. */
 export interface WrittenItem {
   readonly deletions: Tally;
   readonly counts: Tally;
@@ -20,15 +23,15 @@ export interface WrittenItem {
   readonly areas: Set<unknown>;
   /** Every parent that a writer has tried to give the item. */
   readonly parents: Set<Uuid>;
-  /** Whether an operator has rejected writes to the item, or brought it back after its deletion. */
+  /** Whether an operator has rejected writes to the item, or restored the item after it was deleted. */
   isOverruled: boolean;
   /** Whether a disk was lost after a deletion began, so that the deletion may have been lost with it. */
   mayReturn: boolean;
 }
 
 /**
- * Records the writes of a run with sites, and judges the final state by them. It does not use version vectors, because
- * the vector of a site does not say what the site holds.
+ * Records the writes of a run with sites, and checks the final state against them. It does not use version vectors,
+ * because the vector of a site does not say what the site holds.
  */
 export class SiteLedger {
   readonly #items = new Map<Uuid, WrittenItem>();
@@ -87,7 +90,7 @@ export class SiteLedger {
     this.#stock.add(`${area} ${sku}`);
   }
 
-  /** Excuses the writes that none of the surviving `disks` holds. */
+  /** Allows a write to be missing if none of the surviving `disks` holds it. */
   noteLoss(disks: readonly (readonly EntryState[])[]): void {
     const surviving = new Set(disks.flat().flatMap(tagsIn));
     for (const tag of this.#begunTags) if (!surviving.has(tag)) this.#excusedTags.add(tag);
@@ -96,7 +99,7 @@ export class SiteLedger {
   }
 
   /**
-   * Describes the first acknowledged write that the final `entries` of a full node lack.
+   * Describes the first acknowledged write that is missing from a full node's final `entries`.
    *
    * @param hasLosses whether disks may have been lost. `CounterLedger` then checks the increments.
    */
@@ -118,11 +121,13 @@ export class SiteLedger {
     return missing && `The stock entry "${missing}" is gone.`;
   }
 
-  /** Describes a counter that is higher than the number of increments. Not even a lost disk excuses that. */
+  /**
+   * Describes a counter that is higher than the number of increments. That is a violation even after a disk was lost.
+   */
   countedTwiceIn(entries: readonly Entry[]): string | undefined {
     for (const { uuid, attributes } of entries) {
       const item = this.#items.get(uuid);
-      // An entry that is brought back can coexist with its original, if a lost disk took the deletion along.
+      // A restored entry can coexist with its original if the deletion was lost with a disk.
       if (item && !item.isOverruled && Number(attributes.hits ?? 0) > item.counts.begun)
         return `Entry ${uuid} counts ${attributes.hits} after ${item.counts.begun} increments.`;
     }
@@ -137,7 +142,10 @@ export class SiteLedger {
     return family.some(({ deletions, isOverruled }) => deletions.begun > 0 || isOverruled);
   }
 
-  /** Describes an entry among the stored `states` of a site that was never meant for any area that the site has read. */
+  /**
+   * Describes a leaked entry in a site's stored `states`: an entry that was never assigned to any area that the site
+   * could read.
+   */
   leakIn(site: number, states: readonly EntryState[]): string | undefined {
     for (const state of states) {
       const uuid = state.conflictOf ?? state.uuid;
@@ -150,7 +158,7 @@ export class SiteLedger {
     return undefined;
   }
 
-  /** Describes a history record at a site that belongs to another area, or that tells of an entry there. */
+  /** Describes a history record at a site that belongs to another area, or that mentions an entry in another area. */
   leakInRecords(site: number, records: readonly StoredRecord[]): string | undefined {
     const isRead = (area: unknown): boolean => this.rights.hasEverRead(site, area);
     const foreignItems = [...this.#items].filter(([, item]) => !this.#wasIn(item, isRead)).map(([uuid]) => uuid);
@@ -165,7 +173,7 @@ export class SiteLedger {
       const leaked =
         foreignItems.find((uuid) => text.includes(binaryText(uuidToBytes(uuid)))) ??
         foreignAreas.find((other) => text.includes(labelFor(other, 0).slice(0, -1)));
-      if (leaked) return `Site ${site} holds the record ${state.uuid}, which tells of ${leaked}.`;
+      if (leaked) return `Site ${site} holds the record ${state.uuid}, which mentions ${leaked}.`;
     }
     return undefined;
   }
@@ -181,7 +189,7 @@ export class SiteLedger {
   }
 }
 
-/** Returns a value for a stock entry that names the area for which it is written. */
+/** Returns a label for a stock entry. The label includes the area for which it is written. */
 export const labelFor = (area: string, number: number): string => `${area}: ${number}`;
 
 export const areaOfLabel = (label: unknown): string | undefined => String(label).split(":")[0];

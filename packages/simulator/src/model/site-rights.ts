@@ -1,11 +1,11 @@
 import type { SiteOptions } from "@concordat/replica";
 
-/** Returns the area that the site with this node index has at first. */
+/** Returns the initial area of the site with this node index. */
 export const areaOfSite = (site: number): string => `site-${site}`;
 
 const EMPTY_AREA = "x.concordat/retired";
 
-/** The current rights of each site, as its operator has decided them, and everything that it was allowed before. */
+/** The current rights of each site, as set by its operator, and all the rights that the site had earlier. */
 export class SiteRights {
   readonly #current = new Map<number, SiteOptions>();
   readonly #everRead = new Map<number, ReadonlySet<unknown>>();
@@ -22,7 +22,7 @@ export class SiteRights {
     return this.#current.get(site) as SiteOptions;
   }
 
-  /** Lets a site read `all` and `area`, in place of its present areas. */
+  /** Lets a site read `all` and `area`, instead of its current areas. */
   grant(site: number, area: string, mayWrite: boolean): void {
     this.#set(site, ["all", area], mayWrite ? [area] : []);
   }

@@ -3,7 +3,7 @@ import type { SiteFeatures } from "../schedule/plan.js";
 
 export const SITE_SCHEMA: Schema = { area: { index: true }, tags: { merge: "set" }, hits: { merge: "counter" } };
 
-/** The schema that nodes change to during a run with sites. It has other indexes. */
+/** The schema that nodes switch to during a run with sites. It has different indexes. */
 export const NEXT_SITE_SCHEMA: Schema = {
   ...SITE_SCHEMA,
   area: { ordered: true },
@@ -12,7 +12,7 @@ export const NEXT_SITE_SCHEMA: Schema = {
 };
 
 /**
- * Returns two versions of an application's kinds. A node changes to the other version at each start.
+ * Returns two versions of an application's kinds. A node switches to the other version at each start.
  *
  * An `item` moves between areas, and may have a parent. A `stock` entry stays in its area, and is written by its key.
  */

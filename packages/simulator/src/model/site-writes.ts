@@ -45,14 +45,16 @@ export class SiteWrites {
     if (uuid) await tallied((this.ledger.item(uuid) as WrittenItem).deletions, replica.delete(uuid));
   }
 
-  /** Returns an area in which the node may create entries, or `undefined` if it is a site that writes none. */
+  /**
+   * Returns an area in which the node may create entries, or `undefined` if the node is a site with no writable area.
+   */
   drawOwnArea(replica: Replica, node: number, random: SeededRandom): string | undefined {
     if (this.#isAwaitingCopy(replica, node)) return undefined;
     const { site } = replica.status();
     return site ? site.writes[0] : this.#drawArea(random);
   }
 
-  /** A site starts as a full node, and stays one until it has taken its first copy. */
+  /** A site starts as a full node, and stays one until it has received its initial copy of the data. */
   #isAwaitingCopy(replica: Replica, node: number): boolean {
     return this.rights.sites.includes(node) && replica.status().site === undefined;
   }
@@ -83,7 +85,7 @@ export class SiteWrites {
     const { area, parent } = place;
     item.areas.add(area);
     if (parent) item.parents.add(parent);
-    // If `belongs` is not in force, the child gets the area that its site writes at that moment.
+    // If `belongs` is not in effect, the child gets the area that its site currently writes to.
     if (parent && this.rights.sites.includes(node))
       for (const own of this.rights.of(node).was ?? []) item.areas.add(own);
     const attributes = { kind: "item", secret: turn, tags: [turn], ...(area && { area }), ...(parent && { parent }) };
@@ -104,7 +106,7 @@ export class SiteWrites {
   }
 }
 
-/** Stands for an item without an area. A stock entry gets it as an area that no site reads. */
+/** A placeholder that means an item has no area. For a stock entry, it is a real area that no site reads. */
 const NO_AREA = "nowhere";
 
 const tallied = async (tally: Tally, writing: Promise<unknown>): Promise<void> => {

@@ -141,8 +141,8 @@ const whyUnexplained = (
 };
 
 /**
- * Returns a problem for each write that `ruv` covers, but that is neither stored nor replaced or deleted by a change
- * that had seen it.
+ * Returns a problem for each missing write that `ruv` covers. A write may be missing only if a change that had seen it
+ * replaced or deleted it.
  */
 const notKept = (state: EntryState | undefined, of: CreationHistory, { isCertain, isRenewed }: Told): string[] => {
   const problems: string[] = [];

@@ -12,7 +12,7 @@ import type { Way } from "./way.js";
 
 /** The frame that a hostile partner sends instead of the real one. Every receiver must reject it. */
 export interface HostileFrame {
-  /** How the frame is damaged. `invented` is a valid message that the receiver should never get in its role. */
+  /** How the frame is damaged. `invented` is a well-formed message that is not allowed for the receiver's role. */
   readonly form: "mutated" | "truncated" | "invented" | "random" | "oversized";
   readonly seed: number;
 }
@@ -56,7 +56,7 @@ const isReadable = (payload: Uint8Array, way: Way): boolean => {
   }
 };
 
-/** Returns a valid message that the receiver never gets in its role. */
+/** Returns a well-formed message that is not allowed for the receiver's role. */
 const inventedMessage = (way: Way): Message => (way === "request" ? { type: "pong" } : { type: "subscribe" });
 
 const framed = (payload: Uint8Array): Uint8Array => joinedBytes([frameHeader(payload.length), payload]);

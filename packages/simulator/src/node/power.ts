@@ -17,7 +17,7 @@ export class Power {
 
   /**
    * Schedules the end of the process. `effects` counts down with each disk or network operation, or only with commits,
-   * and the process ends during the one that reaches zero.
+   * and the process ends during the operation that brings the count to zero.
    */
   cutAfter(effects: number, counted: "middle" | "commit", onEnd: () => void): void {
     this.#counted = counted;

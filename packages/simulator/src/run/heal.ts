@@ -32,9 +32,9 @@ export interface Healed {
 }
 
 /**
- * Ends all faults and writes, and waits until the nodes have converged (invariant 1). The simulated operators do what
- * the link statuses ask for. They also refresh a pull-only node that has extra changes, and refresh all nodes together
- * if a fork is still unresolved after half of the rounds.
+ * Ends all faults and writes, and waits until the nodes have converged (invariant 1). The simulated operators follow
+ * the advice in the link statuses. They also refresh a pull-only node that has extra changes, and refresh all nodes
+ * together if a fork is still unresolved after half of the rounds.
  */
 export const heal = async (world: World): Promise<Healed> => {
   endFaults(world);
@@ -64,7 +64,7 @@ const isAtRest = ({ process }: SimulatedNode): boolean => process?.writes === 0 
 const endFaults = (world: World): void => {
   world.say("all faults end");
   world.rightSinceMs = world.time.nowMs;
-  // No node heals a fork on the word of a site.
+  // A site cannot be the witness, because nodes never heal a fork based on a site's report.
   world.hasForkWitness = world.nodes.some(
     ({ index, ruv }) =>
       !world.isSite(index) && [...ruv].some(([server, row]) => world.history.isLostHistory(row, server)),
@@ -97,7 +97,8 @@ const startProcesses = async (world: World): Promise<void> => {
 const startAll = async (world: World): Promise<void> => {
   await startProcesses(world);
   for (const node of world.nodes) {
-    // A process ends a moment after its disk has failed, which may be while another node gets its schema.
+    // A process ends a moment after its disk has failed, which may happen while this loop is setting another node's
+    // schema.
     if (node.replica === undefined) await startProcesses(world);
     const { replica, index } = node;
     if (replica === undefined) throw new Violation("crash-recovery", `node ${index} failed to start`);
@@ -174,8 +175,8 @@ const NEEDS_REFRESH: ReadonlySet<PartnerStatus["state"]> = new Set([
 ]);
 
 /**
- * Does what the link statuses ask an operator to do, one refresh at a time. If a refresh is rejected, tries the next
- * node that asks for one.
+ * Follows the advice in the link statuses as an operator would, one refresh at a time. If a refresh is rejected, tries
+ * the next node that asks for one.
  */
 const actAsOperator = async (world: World): Promise<void> => {
   for (const node of world.nodes) {
@@ -198,7 +199,7 @@ const actAsOperator = async (world: World): Promise<void> => {
 const seedEmptyPartner = async (world: World, origin: string): Promise<void> => {
   const mayWrite = (one: SimulatedNode): boolean => world.isInDomain(one) && one.index !== world.plan.pullOnly;
   const isDomainEmpty = world.survivingStates().every((states) => states.length === 0);
-  // The other nodes may have entries, but reach the partner only through the node that needs the refresh.
+  // The other nodes may have entries, but their only route to the partner may be the node that needs the refresh.
   const node = (isDomainEmpty ? members(world) : world.nodes.filter((one) => one.origin === origin)).find(mayWrite);
   if (node?.replica === undefined || storedStates(node.disk).length > 0) return;
   world.say(`an operator writes an entry on node ${node.index}, because it is empty`);

@@ -11,7 +11,9 @@ import { entriesOf, members, replicaOf } from "./members.js";
 import { SETTINGS } from "./settings.js";
 import type { World } from "./world.js";
 
-/** Checks the history and reverts on one full node. It writes, so call it after all other checks. */
+/**
+ * Checks the history and reverts on one full node. This function writes to the node, so call it after all other checks.
+ */
 export const checkHistory = async (world: World): Promise<void> => {
   const node = members(world).find(({ index }) => index !== world.plan.pullOnly);
   if (node === undefined) return;
@@ -22,7 +24,10 @@ export const checkHistory = async (world: World): Promise<void> => {
   }
 };
 
-/** Full nodes copy restored entries on their own. Once the nodes are equal, none of them may write again. */
+/**
+ * Checks that no node writes again after the nodes have converged. This could happen because full nodes copy restored
+ * entries automatically.
+ */
 const expectAtRest = async (world: World): Promise<void> => {
   const newestChanges = (): number[] =>
     members(world).map((node) => Math.max(0, ...[...replicaOf(node).ruv().values()].map(({ seen }) => seen)));
@@ -51,7 +56,7 @@ const missingRecord: Check = async ({ plan, history, counts }, replica) => {
   return missing && `The change ${nameOfChange(missing)} has no record.`;
 };
 
-/** Returns whether a change has an effect that none of its other operations can have cancelled. */
+/** Returns whether a change has at least one effect that its other operations cannot have cancelled. */
 const surelyChanges = ({ operations }: RecordedChange): boolean =>
   operations.some((one) => {
     const others = operations.filter((other) => other !== one && other.creation.uuid === one.creation.uuid);
@@ -59,11 +64,14 @@ const surelyChanges = ({ operations }: RecordedChange): boolean =>
     return others.length === 0 && (one.kind === "delete" || changesAnything(one.effect));
   });
 
-/** One more revert of the job repairs every product, whichever reverts ran before, and wherever they ran. */
+/**
+ * Checks that reverting the faulty job once more repairs every product, regardless of which reverts ran earlier and on
+ * which nodes.
+ */
 const wrongProduct: Check = async (world, replica) => {
   const { plan, history, counts, products } = world;
   const { transactions } = await replica.revert({ by: JOB }, { by: "repair" });
-  // After a fork, changes have new IDs, and may count twice.
+  // After a fork, changes have new IDs, and may be counted twice.
   if (history.hasForks) return undefined;
   // An operator may have rejected the writes of a site, or only their records.
   products.hasLoss ||= counts.has("rights-changed") || counts.has("waiting-rejected");
@@ -73,8 +81,8 @@ const wrongProduct: Check = async (world, replica) => {
 const ROUND_TRIP_WRITES = 6;
 
 /**
- * Writes to the entries that the run has left behind, with their conflicts and hidden values. A read as of the time
- * before these writes must return the earlier values, and so must a read after their revert.
+ * Writes to the entries that exist at the end of the run, including those with conflicts and hidden values. A read as
+ * of the time before these writes must return the earlier values, and so must a read after the writes are reverted.
  */
 const wrongRoundTrip: Check = async (world, replica) => {
   if (world.workload !== defaultWorkload) return undefined;
@@ -87,7 +95,7 @@ const wrongRoundTrip: Check = async (world, replica) => {
       if (!isNothingToDo(error)) throw error;
     });
   const all = new Set([...before.keys(), ...(await valuesByUuid(replica)).keys()]);
-  // An earlier revert may have won over a write that it had not seen. The next revert puts that write in force.
+  // An earlier revert may have won over a write that it had not seen. The next revert makes that write visible.
   const uuids = [...all].filter((uuid) => !world.history.settled.has(uuid));
   for (const uuid of uuids) {
     const past = await replica.get(uuid, { at });
@@ -97,7 +105,7 @@ const wrongRoundTrip: Check = async (world, replica) => {
   }
   const { skippedEntries } = await replica.revert({ by: "app round-trip" });
   const after = await valuesByUuid(replica);
-  // Nobody else has written since, so only the schema can keep a value from returning.
+  // Nobody else has written since, so only the schema can prevent the revert from restoring a value.
   const excused = skippedEntries.filter(({ reason }) => reason === "rejected" || reason === "referenced");
   const wrong = uuids.find((uuid) => before.get(uuid) !== after.get(uuid) && !excused.some((one) => one.uuid === uuid));
   if (wrong === undefined) return undefined;

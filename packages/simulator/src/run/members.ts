@@ -19,7 +19,7 @@ export const entriesOf = async (replica: Replica): Promise<Entry[]> => {
   return entries;
 };
 
-/** Returns the entries that the workload and its acts may write, which are all except the products. */
+/** Returns the entries that the workload and the simulated operators may write: all entries except the products. */
 export const workloadEntriesOf = async (replica: Replica): Promise<Entry[]> =>
   (await entriesOf(replica)).filter(({ uuid }) => !isProduct(uuid));
 

@@ -6,7 +6,7 @@ import { restartSoon } from "./disk-failures.js";
 import { SETTINGS } from "./settings.js";
 import type { World } from "./world.js";
 
-/** `partedServersMax` only decides the format of backups here, because `serversMax` still allows 1,000 rows. */
+/** Here, `partedServersMax` affects only the backup format, because `serversMax` still allows 1,000 rows. */
 const PAGING_LIMITS = { wholeRowsMax: 1, pageRowsMax: 3, partedServersMax: 2 };
 
 /** Returns the context through which a node reads the settings of its world, and reports what happens to it. */

@@ -19,7 +19,7 @@ export const unlinkNodes = (world: World, { from, to }: Edge): void => {
   world.node(to).partners.delete(from);
 };
 
-/** Returns the options with which `from` is configured to reach its partner `to`. */
+/** Returns the options that `from` uses to connect to its partner `to`. */
 export const partnerOptions = (
   world: World,
   from: SimulatedNode,

@@ -3,9 +3,9 @@ import { SeededRandom } from "../seeded-random.js";
 import { nodeContext } from "./node-context.js";
 import type { World } from "./world.js";
 
-/** Adds a machine that has the disk, the index and the origin of a site. */
+/** Adds a clone of a site: a machine with the same disk content, index and origin. */
 export const addSiteCopy = (world: World, original: SimulatedNode): SimulatedNode => {
-  // Another seed keeps the two machines from generating the same UUIDs.
+  // A different seed prevents the two machines from generating the same UUIDs.
   const seed = SeededRandom.of(world.plan.seed, 21, world.counts.get("site-cloned") ?? 0).word();
   const context = { ...nodeContext(world), seed };
   const copy = new SimulatedNode(original.index, original.schema, context, original.disk.image());
@@ -13,7 +13,7 @@ export const addSiteCopy = (world: World, original: SimulatedNode): SimulatedNod
   return copy;
 };
 
-/** Switches the copy of a site off permanently. Writes that it has not sent are lost. */
+/** Permanently shuts down the clone of a site. Writes that it has not sent are lost. */
 export const scrapSiteCopy = (world: World, original: SimulatedNode, copy: SimulatedNode): void => {
   if (world.siteCopies.get(original) !== copy) return;
   world.siteCopies.delete(original);

@@ -43,7 +43,7 @@ export class World {
   readonly history = new History();
   readonly counters = new CounterLedger();
   readonly products = new ProductLedger();
-  /** The running copies of sites, by original. They are not among `nodes`, because they do not last. */
+  /** The running clones of sites, keyed by the original site. Clones are not in `nodes`, because they are temporary. */
   readonly siteCopies = new Map<SimulatedNode, SimulatedNode>();
   readonly network: Network;
   readonly nodes: SimulatedNode[] = [];
@@ -51,7 +51,7 @@ export class World {
   /** How often each fault took effect. */
   readonly counts = new Map<string, number>();
   readonly observer: Observer;
-  /** When a snapshot with memory was restored or copied, or when a node last corrected its timestamps. */
+  /** The time at which a memory snapshot was restored or copied, or at which a node last corrected its timestamps. */
   forkedAtMs: number | undefined;
   /** The time up to which a partner had confirmed the forked node's changes, according to that node's disk. */
   agreedAtForkMicros = Number.POSITIVE_INFINITY;
@@ -105,12 +105,12 @@ export class World {
   get mayLoseWrites(): boolean {
     const { counts, history, plan } = this;
     const hasLosingFaults = LOSING.some((kind) => (plan.faults[kind] ?? 0) > 0);
-    // Corrected timestamps count as a fork, but must lose nothing during an incident.
+    // A timestamp correction counts as a fork, but it must not lose any writes during an incident.
     const hasForks = history.hasForks && plan.incident === undefined;
     return hasForks || hasLosingFaults || counts.has("refreshed-by-operator") || counts.has("rebuild");
   }
 
-  /** Makes the counter ledger start again from the surviving disks at the end of this step. */
+  /** Rebuilds the counter ledger from the surviving disks at the end of this step. */
   noteLoss(): void {
     this.#hasLoss = true;
   }
@@ -124,7 +124,7 @@ export class World {
     return this.nodes.filter((node) => node.index !== this.plan.pullOnly && this.isInDomain(node));
   }
 
-  /** Whether the run has one of the simulator's own schemas and workloads, instead of those of an application. */
+  /** Whether the run uses a built-in schema and workload, instead of an application's schema and workload. */
   get hasOwnWorkload(): boolean {
     return this.siteWrites !== undefined || (this.workload === defaultWorkload && this.schema === DEFAULT_SCHEMA);
   }
@@ -154,8 +154,8 @@ export class World {
   }
 
   /**
-   * Reports a rejection of `work` as a violation, unless `mayReject` accepts the error, or the disk or the end of a
-   * process caused it.
+   * Reports a rejection of `work` as a violation, unless `mayReject` accepts the error, or a disk fault or a process
+   * exit caused the error.
    */
   watch(what: string, work: Promise<unknown>, mayReject: (error: unknown) => boolean = () => false): void {
     work.catch((error: unknown) => {

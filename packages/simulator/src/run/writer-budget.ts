@@ -4,12 +4,12 @@ import { storedWriters } from "../disk/stored-states.js";
 import type { World } from "./world.js";
 
 /**
- * Returns the writer that a machine may keep if it starts on `disk` without a marker, or `undefined` if the disk is
- * within its budget of writers.
+ * Returns the writer UUID that a machine may reuse if it starts on `disk` without a marker, or `undefined` if the disk
+ * is within its budget of writer UUIDs.
  *
- * This is the price of the budget (docs/internals/guarantees.md). A rollback or a copy of such a disk can fork its
- * history, exactly as a snapshot with memory does. It is therefore made only in the runs that have such snapshots, and
- * is checked by their rules.
+ * Reusing a writer UUID is the drawback of that budget (docs/internals/guarantees.md). A rollback or a copy of such a
+ * disk can fork its history, exactly as a memory snapshot does. Such a disk is therefore rolled back or copied only in
+ * runs with memory snapshots, where the checks allow for forks.
  */
 export const writerOverBudget = (
   { plan }: World,
@@ -19,7 +19,7 @@ export const writerOverBudget = (
   if (plan.writerBudget === undefined) return undefined;
   const writers = storedWriters(disk, server);
   if (writers.length < plan.writerBudget) return undefined;
-  // A writer that the observed vector lacks has only just made its first commit.
+  // If a writer is missing from the observed version vector, it has only just made its first commit.
   const newestMicros = (writer: ServerUuid): number => (ruv.has(writer) ? seenIn(ruv)(writer) : Infinity);
   return writers.reduce((newest, writer) => (newestMicros(writer) > newestMicros(newest) ? writer : newest));
 };

@@ -22,7 +22,7 @@ export function* drawActions(plan: Plan, random: SeededRandom): Generator<Action
     if (isAct(kind)) {
       const begun = drawAct(kind, plan, random).map(({ afterMs, action }) => actionAt(atMs + afterMs, action));
       later = [...later, ...begun].sort((left, right) => left.atMs - right.atMs);
-      // In most cases, nothing else happens during an act.
+      // In most cases, nothing else happens during an act (a multi-step procedure).
       if (random.chance(0.8)) atMs = Math.max(atMs, ...begun.map((action) => action.atMs));
       continue;
     }
@@ -117,8 +117,8 @@ const drawPartTold = (loss: Loss, { edges, latencyMs }: Plan, random: SeededRand
 };
 
 /**
- * A node writes after a snapshot, is rolled back, and writes again, up to three times in a row. A partition often keeps
- * it from the partners that have its lost writes.
+ * A node writes after a snapshot, is rolled back, and writes again, up to three times in a row. A partition often
+ * separates the node from the partners that have its lost writes.
  */
 const drawRollbacks = (rollback: ActionOf<"roll-back">, plan: Plan, random: SeededRandom): readonly TimedAction[] => {
   const { downMs, node } = rollback;
@@ -128,7 +128,7 @@ const drawRollbacks = (rollback: ActionOf<"roll-back">, plan: Plan, random: Seed
       action: { kind: "write", node, seed: random.word() },
     }));
   const reboot = { kind: "crash", node, inThe: "middle", afterEffects: 1, downMs: 50, unsynced: "lost" } as const;
-  // Only a run that allows for a fork may roll back a disk that has used up its budget of writers.
+  // Only a run that allows for a fork may roll back a disk that has used up its budget of writer UUIDs.
   const reboots = Array.from({ length: plan.memorySnapshots ? (plan.writerBudget ?? 0) : 0 }, () => [
     { afterMs: 200, action: { ...reboot, isSilent: false } },
     ...writesAfter(0).slice(0, 1),

@@ -3,18 +3,18 @@ import type { ActionKind } from "./action.js";
 import type { ActKind } from "./fault-profile.js";
 import type { Plan } from "./plan.js";
 
-/** An action, with its delay in milliseconds after the start of its act. */
+/** An action, with its delay in milliseconds after the start of its act (a multi-step procedure). */
 export interface LaterAction {
   readonly afterMs: number;
   readonly action: ActionKind;
 }
 
-/** The longest time for which an act keeps a node offline. Runs are too short for more. */
+/** The maximum time that a procedure keeps a node offline. Runs are too short for longer outages. */
 const AWAY_MS_MAX = 30_000;
 
 const DAY_MS = 86_400_000;
 
-/** Draws the actions of one act, in time order. Other actions may happen between them. */
+/** Draws the actions of one act (a multi-step procedure), in time order. Other actions may happen between them. */
 export const drawAct = (kind: ActKind, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const node = random.below(plan.nodes);
   switch (kind) {
@@ -137,7 +137,7 @@ const supplierOf = (node: number, { edges, nodes }: Plan, random: SeededRandom):
 };
 
 /**
- * Draws an act in which an application follows the change feed and then pauses, sometimes for longer than
+ * Draws a sequence in which an application follows the change feed and then pauses, sometimes for longer than
  * `changelog_max_age`. An entry is deleted during the pause.
  */
 const drawFollowed = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
@@ -156,8 +156,8 @@ const drawFollowed = (node: number, plan: Plan, random: SeededRandom): readonly 
 };
 
 /**
- * Draws an act in which two nodes change an attribute's merge type one after the other. Both nodes add to the attribute
- * before and after the change.
+ * Draws a sequence in which two nodes change an attribute's merge type one after the other. Both nodes add to the
+ * attribute before and after the change.
  */
 const drawKindChange = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const other = random.below(plan.nodes);
@@ -175,7 +175,7 @@ const drawKindChange = (node: number, plan: Plan, random: SeededRandom): readonl
   return [add(0, node), add(1, node), add(2, other), schema(adoptedMs, node), schema(adoptedMs + 1, other), ...later];
 };
 
-/** Draws an act in which a clock is months ahead during one write, and is then corrected. */
+/** Draws a sequence in which a clock is months ahead during one write, and is then corrected. */
 const drawWrongClock = (node: number, random: SeededRandom): readonly LaterAction[] => {
   const ms = random.between(30, 400) * DAY_MS;
   const write = (afterMs: number): LaterAction => ({ afterMs, action: { kind: "write", node, seed: random.word() } });
@@ -188,8 +188,8 @@ const drawWrongClock = (node: number, random: SeededRandom): readonly LaterActio
 };
 
 /**
- * Draws an act in which two disconnected nodes together fill an entry beyond its size limit. After they reconnect, one
- * of them shrinks the entry.
+ * Draws a sequence in which two disconnected nodes together fill an entry beyond its size limit. After they reconnect,
+ * one of them shrinks the entry.
  */
 const drawOutgrown = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   const other = (node + 1) % nodes;
@@ -206,8 +206,8 @@ const drawOutgrown = (node: number, { nodes }: Plan, random: SeededRandom): read
 };
 
 /**
- * Draws an act in which a node with an empty disk accepts writes while it is disconnected. An operator then joins the
- * node to the others and keeps its content.
+ * Draws a sequence in which a node with an empty disk accepts writes while it is disconnected. An operator then joins
+ * the node to the others and keeps its content.
  */
 const drawMerged = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const downMs = random.between(5, 200);
@@ -223,7 +223,9 @@ const drawMerged = (node: number, plan: Plan, random: SeededRandom): readonly La
   ];
 };
 
-/** Draws an act in which files are imported and imports are undone, mostly on one node, while other writes continue. */
+/**
+ * Draws a sequence in which files are imported and imports are undone, mostly on one node, while other writes continue.
+ */
 const drawImports = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   let afterMs = 0;
   return Array.from({ length: random.between(4, 10) }, (): LaterAction => {
@@ -241,8 +243,8 @@ const drawImports = (node: number, { nodes }: Plan, random: SeededRandom): reado
 };
 
 /**
- * Draws an act in which two users resolve conflicts at the same time. They often pick the same conflict, with the same
- * resolution or different ones.
+ * Draws a sequence in which two users resolve conflicts at the same time. They often pick the same conflict, with the
+ * same resolution or different ones.
  */
 const drawSettled = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   const seed = random.word();
@@ -254,9 +256,10 @@ const drawSettled = (node: number, { nodes }: Plan, random: SeededRandom): reado
 };
 
 /**
- * Draws an act in which a job makes mistakes while clerks continue to work. The mistakes are then reverted, often on
- * two nodes at once, and sometimes a revert or a transaction of the workload is reverted too. In half of the acts, one
- * node is cut off meanwhile, so that the reverts start on unequal nodes and its writes arrive late.
+ * Draws a sequence in which a job makes mistakes while clerks continue to work. The mistakes are then reverted, often
+ * on two nodes at once, and sometimes a revert or a transaction of the workload is reverted too. In half of the
+ * sequences, one node is disconnected throughout, so that the reverts start from different states and that node's
+ * writes arrive late.
  */
 const drawReverted = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   const actions: LaterAction[] = [];
@@ -284,7 +287,7 @@ const drawReverted = (node: number, { nodes }: Plan, random: SeededRandom): read
   return actions;
 };
 
-/** Draws an act in which a node loses its disk, and accepts writes before its operator notices. */
+/** Draws a sequence in which a node loses its disk, and accepts writes before its operator notices. */
 const drawEmptied = (node: number, random: SeededRandom): readonly LaterAction[] => {
   const downMs = random.between(5, 2_000);
   const writes = Array.from({ length: random.between(0, 3) }, (_, index): LaterAction => {

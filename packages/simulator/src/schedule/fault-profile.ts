@@ -53,16 +53,19 @@ const ACTS = [
   ["discarded-recovered", 0.2, 0.01],
 ] as const;
 
-/** Acts that were added later. They are not in `ACT_KINDS`, because its type is part of the released API. */
+/**
+ * Acts (multi-step procedures) that were added later. They are not in `ACT_KINDS`, because the type of that constant is
+ * part of the released API.
+ */
 const LATER_ACTS = [
   ["conflicts-settled", 0.25, 0.02],
   ["brought-back", 0.25, 0.015],
 ] as const;
 
-/** The import act, which is drawn from a separate random generator. */
+/** The import procedure, which is drawn from a separate random generator. */
 const IMPORTED = ["imported", 0.15, 0.02] as const;
 
-/** The act that needs history. `history-plan.ts` gives it its probability. */
+/** The revert procedure, which requires history. Its probability is set in `history-plan.ts`. */
 const REVERTED = "reverted";
 
 type KindsOf<Table extends readonly (readonly [string, ...number[]])[]> = {

@@ -1,22 +1,27 @@
 import type { SeededRandom } from "../seeded-random.js";
 import type { Plan } from "./plan.js";
 
-/** The share of the seeds that record history, unless their options say what to run. */
+/** The fraction of seeds that record history, unless the options specify what to run. */
 const HISTORY_SHARE = 0.4;
-/** The share of those seeds in which transactions are reverted, and the probability of that act. */
+/**
+ * The fraction of the seeds with history that also revert transactions, and the probability of a revert in those seeds.
+ */
 const REVERTS_SHARE = 0.7;
 const REVERT_PROBABILITY = 0.04;
 
 interface HistoryPlanOptions {
-  /** Whether the run records history. By default, it does if reverts were asked for, or if the seed says so. */
+  /** Whether the run records history. By default, it does if reverts were requested, or if the seed selects history. */
   readonly history: boolean | undefined;
-  /** Whether the seed decides everything, because no option says what to run. */
+  /** Whether the seed alone determines the run, because no option specifies what to run. */
   readonly isPlain: boolean;
-  /** The probability of the act `reverted` that the options ask for, or 0. */
+  /** The probability that the options request for the `reverted` fault class, or 0. */
   readonly askedProbability: number;
 }
 
-/** Returns `plan` with or without history and reverts. Without them, it leaves the run of a seed unchanged. */
+/**
+ * Decides whether the run has history and reverts, and returns `plan` with those settings. A run that has neither is
+ * unaffected by this function.
+ */
 export const withHistory = (plan: Plan, options: HistoryPlanOptions, random: SeededRandom): Plan => {
   const { isPlain, askedProbability } = options;
   const [isDrawn, hasReverts] = [random.chance(HISTORY_SHARE), random.chance(REVERTS_SHARE)];

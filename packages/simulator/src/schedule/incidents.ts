@@ -7,7 +7,7 @@ const EVENTS = ["new-areas", "retirement", "hub-switch", "rebuild"] as const;
 
 const MONTH_MS = 30 * 24 * 3_600_000;
 
-/** Draws the incident of a run. A hub switch needs a second full node. */
+/** Draws the incident that ends a run. An incident in which a site switches hubs requires a second full node. */
 export const drawIncident = (fullNodes: number, random: SeededRandom): SiteIncident => {
   const possible = EVENTS.filter((event) => fullNodes > 1 || event !== "hub-switch");
   const events = [random.pick(possible), ...(random.chance(0.3) ? [random.pick(possible)] : [])];
@@ -16,7 +16,8 @@ export const drawIncident = (fullNodes: number, random: SeededRandom): SiteIncid
 
 /**
  * Returns the final actions of a run with an incident. First, all nodes converge. The fault then begins on one site or
- * on one of its full nodes, the events happen while the fault lasts, and both nodes keep writing until after its end.
+ * on one of its full nodes, and the incident's events happen during the fault. Both nodes keep writing until after the
+ * fault has ended.
  */
 export const drawIncidentActions = (
   plan: Plan,

@@ -34,7 +34,8 @@ export interface Plan {
   /** Whether snapshots of disks include the machine's memory, so that restoring or copying one forks a history. */
   readonly memorySnapshots?: boolean;
   /**
-   * A budget of writers that is small enough for nodes to use it up. If it is absent, the replica's default applies.
+   * A limit on the number of writer UUIDs, low enough that nodes reach it. If it is absent, the replica's default
+   * applies.
    */
   readonly writerBudget?: number;
   /** Whether even the smallest version vectors are compared by time, sent in pages and summarized in backups. */
@@ -76,12 +77,14 @@ export const SMALL_ENTRY_BYTES = 16 * 1024;
 /** The probability of a fault class that was explicitly requested. It yields about three faults per run. */
 const ASKED_PROBABILITY = 0.03;
 
-/** The share of seeds that test the healing of forks. The other seeds test that forks are prevented. */
+/** The fraction of seeds that test the healing of forks. The other seeds test that forks are prevented. */
 const MEMORY_SNAPSHOTS_SHARE = 0.2;
 
 /** A node uses up this budget with its first write after a reboot. */
 const SMALL_WRITER_BUDGET = 2;
-/** The share of seeds that treat their few version vector rows as a large cluster treats millions. */
+/**
+ * The fraction of seeds that send even small version vectors in pages, as a large cluster does with millions of rows.
+ */
 const PAGED_VECTORS_SHARE = 0.6;
 /** Larger clusters reach the default thresholds, and would need too many of the tiny pages. */
 const PAGING_NODES_MAX = 40;

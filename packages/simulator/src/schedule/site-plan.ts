@@ -4,18 +4,21 @@ import { drawIncident } from "./incidents.js";
 import type { Plan } from "./plan.js";
 import type { Edge } from "./topology.js";
 
-/** The acts that runs with sites have. The actions of the other acts expect the entries of the default workload. */
+/**
+ * The acts (multi-step procedures) that are available in runs with sites. The other acts depend on the default
+ * workload's entries.
+ */
 const SITE_ACTS: readonly FaultKind[] = ["written-while-away", "backup-restored", "conflicts-settled", "imported"];
 
-/** The probability of each of these acts, in the half of the seeds that has it. */
+/** The probability of each act in `SITE_ACTS` when a seed includes that act, as half of the seeds do. */
 const ACT_PROBABILITY = 0.02;
 
 /** The fault classes that may lose changes. Half of the runs with sites exclude them, and must keep every write. */
 export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back", "disk-cloned", "backup-restored"] as const;
 
 /**
- * Returns `plan` with one to three full nodes in a mesh, and two or three sites that each call up to two of them. A run
- * that cannot lose changes ends with an incident.
+ * Returns `plan` with one to three full nodes in a mesh, and two or three sites that each connect to at most two of the
+ * full nodes. A run that cannot lose changes ends with an incident.
  */
 export const withSites = (plan: Plan, random: SeededRandom): Plan => {
   const fullNodes = Array.from({ length: random.between(1, 3) }, (_, index) => index);

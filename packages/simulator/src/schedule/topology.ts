@@ -1,6 +1,6 @@
 import type { SeededRandom } from "../seeded-random.js";
 
-/** A link between two partners, which says which of them pulls. */
+/** A link between two partners, including the direction in which they pull. */
 export interface Edge {
   readonly from: number;
   readonly to: number;

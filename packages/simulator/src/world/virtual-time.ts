@@ -1,4 +1,4 @@
-/** An event that runs at its time unless it is cancelled. */
+/** An event that runs at its scheduled time unless it is cancelled. */
 export interface TimedEvent {
   readonly atMs: number;
   cancel(): void;
@@ -16,7 +16,7 @@ export class VirtualTime {
   #order = 0;
   #pending = 0;
 
-  /** The number of scheduled events, without cancelled ones. */
+  /** The number of scheduled events, excluding cancelled events. */
   get pending(): number {
     return this.#pending;
   }

@@ -33,7 +33,7 @@ interface Files {
   readonly undone: Set<Uuid>;
   /** The entries that undoing an import has changed or removed. */
   readonly restored: Set<Uuid>;
-  /** The replicas on which an operator is currently working. */
+  /** The replicas that an operator is currently using. */
   readonly busy: Set<Replica>;
 }
 

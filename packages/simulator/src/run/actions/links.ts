@@ -54,7 +54,10 @@ const mayEndPull = (error: unknown): boolean =>
   (error instanceof ReplicaError && error.code === "closed") ||
   isDuplicateChange(error);
 
-/** Returns whether the error means that two histories of one server met. The pull reports this and applies nothing. */
+/**
+ * Returns whether the error means that the pull found two divergent histories under one server UUID. The pull reports
+ * this and applies nothing.
+ */
 const isDuplicateChange = (error: unknown): boolean => error instanceof Error && error.name === "DuplicateChangeError";
 
 export const removePartner = (

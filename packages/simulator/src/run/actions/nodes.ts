@@ -14,7 +14,7 @@ import { refreshNode } from "../replace-content.js";
 import type { World } from "../world.js";
 
 export const write = (world: World, original: SimulatedNode, { seed }: ActionOf<"write">): boolean => {
-  // While a copy of a site runs, it takes half of that site's writes.
+  // While a clone of a site is running, the clone receives half of that site's writes.
   const node = (seed % 2 === 1 && world.siteCopies.get(original)) || original;
   const { replica, index, process } = node;
   if (replica === undefined || process === undefined || index === world.plan.pullOnly) return false;

@@ -50,7 +50,7 @@ export const emptyDisk = (world: World, node: SimulatedNode, { downMs }: ActionO
 };
 
 /**
- * Joins a node that has started a new domain back to the other nodes, and keeps the entries written to it in the
+ * Merges a node that has started a new domain back into the cluster, and keeps the entries written to that node in the
  * meantime.
  */
 export const mergeDomains = (
@@ -136,7 +136,7 @@ interface IntendedWrite {
   readonly write: (transaction: Transaction) => Promise<unknown>;
 }
 
-/** Runs one transaction of a writer that has read all entries first. */
+/** Runs one transaction for a writer that has read all entries first. */
 export const written = (
   world: World,
   node: SimulatedNode,

@@ -9,7 +9,7 @@ import { isNothingToDo } from "../../workload.js";
 import { entriesOf } from "../members.js";
 import type { World } from "../world.js";
 
-/** The actor of the faulty job. */
+/** The actor name under which the history records the faulty job. */
 export const JOB = "app job";
 
 /** The context of a person or a job that works on one node. */
@@ -67,7 +67,7 @@ export const makeMistake = (world: World, node: SimulatedNode, { seed }: ActionO
     });
   });
 
-/** Reverts the mistakes of the job, an earlier revert of them, or any transaction of the workload. */
+/** Reverts the faulty job's mistakes, an earlier revert of those mistakes, or any workload transaction. */
 export const revert = (world: World, node: SimulatedNode, { seed, target }: ActionOf<"revert">): boolean =>
   atDesk(world, node, seed, async ({ replica, random }) => {
     if (target === "mistakes") {
@@ -88,7 +88,9 @@ export const revert = (world: World, node: SimulatedNode, { seed, target }: Acti
     if (outcome.revert) world.count(chosen.revert ? "revert-reverted" : "workload-reverted");
   });
 
-/** The models do not know what a revert writes, so the nodes are only compared with each other for these entries. */
+/**
+ * The models do not know what a revert writes, so for these entries the checks only compare the nodes with each other.
+ */
 const excuseEntries = ({ history, siteWrites }: World, { entries }: RecordedTransaction): void => {
   for (const { uuid } of entries) {
     history.noteReverted(uuid);
@@ -132,7 +134,7 @@ const atDesk = (world: World, node: SimulatedNode, seed: number, work: (desk: De
   const { replica, process, index } = node;
   if (replica === undefined || process === undefined || index === world.plan.pullOnly) return false;
   if (!world.plan.history || !world.hasOwnWorkload || replica.domainUuid !== world.domain) return false;
-  // A site starts as a full node, and stays one until it has taken its first copy.
+  // A site starts as a full node, and stays one until it has received its initial copy of the data.
   if (world.isSite(index) && replica.status().site === undefined) return false;
   world.turns += 1;
   process.writes += 1;

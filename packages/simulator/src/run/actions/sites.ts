@@ -1,4 +1,4 @@
-// The actions that differ in a run with sites, because `SiteLedger` and not the history records its writes.
+// Variants of the actions for runs with sites. Such runs record their writes in `SiteLedger` instead of the history.
 import { randomUuid } from "@concordat/crdt";
 import { type ImportRow, importRows, listImports, RowSearch, undoImport } from "@concordat/import/write";
 import type { Replica } from "@concordat/replica";
@@ -18,7 +18,7 @@ import type { World } from "../world.js";
 import { isRefusal } from "./imports.js";
 import { restart, watched } from "./nodes.js";
 
-/** The longest time until a full node hears of new rights. */
+/** The maximum delay before a full node learns of a site's new rights. */
 const RIGHTS_DELAY_MS_MAX = 5_000;
 
 /** Retires a site, or gives it the area of any site and sometimes takes away its right to write. */
@@ -59,7 +59,10 @@ export const deleteItem = (world: World, node: SimulatedNode, { entry }: ActionO
     world.count("written-while-away");
   });
 
-/** Resolves one of the node's conflicts in a random way. Waiting writes are preferred, because they are rare. */
+/**
+ * Resolves one of the node's conflicts in a random way. Conflicts of the `waiting` kind are preferred, because they are
+ * rare.
+ */
 export const resolveAtSites = (world: World, node: SimulatedNode, { seed }: ActionOf<"settle">): boolean =>
   writing(world, node, "resolving a conflict", async (replica, { ledger }) => {
     const random = SeededRandom.of(seed);
@@ -80,7 +83,7 @@ export const resolveAtSites = (world: World, node: SimulatedNode, { seed }: Acti
     if (kind === "waiting") world.count(action === "keep-loser" ? "waiting-accepted" : "waiting-rejected");
   });
 
-/** Imports a list of stock for one area. Other areas have entries with the same keys, which it must leave alone. */
+/** Imports stock rows for one area. The import must not change entries with the same keys in other areas. */
 export const importStock = (world: World, node: SimulatedNode, { seed }: { readonly seed: number }): boolean =>
   writing(world, node, "an import", async (replica, writes) => {
     const random = SeededRandom.of(seed);
@@ -114,7 +117,7 @@ export const undoStockImport = (world: World, node: SimulatedNode, { seed }: Act
 /** Checks that no site stores an entry or a record of an area that it was never allowed to read. */
 export const expectNoLeak = (world: World): void => {
   for (const site of world.nodes.filter(({ index }) => world.isSite(index))) {
-    // Until its first copy, a site is a full node.
+    // A site is a full node until it has received its initial copy of the data.
     if (site.replica?.status().site === undefined) continue;
     const leak = world.siteWrites?.ledger.leakIn(site.index, storedStates(site.disk));
     if (leak) world.violate("content", leak);
@@ -123,7 +126,7 @@ export const expectNoLeak = (world: World): void => {
   }
 };
 
-/** Runs `work` as a write of the node's process. */
+/** Runs `work`, and counts it as a write in progress in the node's process. */
 const writing = (
   world: World,
   node: SimulatedNode,
