@@ -32,7 +32,7 @@ export const checkAgainstBaseline = async (): Promise<readonly string[]> => {
   return regressed;
 };
 
-/** Saves the worst ratios of several runs of this build as the baseline. */
+/** Runs the workloads several times with this build, and saves the worst ratios as the baseline. */
 export const takeBaseline = async (): Promise<void> => {
   let baseline: Baseline = {};
   for (let left = TRIES; left > 0; left -= 1)

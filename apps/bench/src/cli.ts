@@ -68,10 +68,10 @@ bench
   .addOption(
     new Option(
       "--against <commit>",
-      "Compare with another version, in turns. Fails if a figure is worse beyond its noise.",
+      "Compare with another version in alternating runs. Fails if a regression exceeds the noise.",
     ).conflicts("json"),
   )
-  .option("--runs <number>", "With --against, how often each version runs each workload.", Number, 5)
+  .option("--runs <number>", "With --against, the number of runs per version and workload.", Number, 5)
   .action(run);
 
 bench
@@ -118,11 +118,11 @@ bench
 
 bench
   .command("fleet")
-  .description("Measure what live sites cost their hub over TLS, and what the rows of a large version vector cost.")
+  .description("Measure the load that sites put on their hub over TLS, and the overhead of a large version vector.")
   .option("--sites <numbers>", "The numbers of sites, in ascending order, or `none`.", "20,100,1000")
   .option("--rows <number>", "Add this many former writers to the version vector.", Number, 0)
   .option("--vector-rows <numbers>", "The sizes of the version vector to measure, or `none`.", "50000,365000,3650000")
-  .option("--busy-share <fraction>", "The share of a core that the hub gets on a busy machine.", Number, 0.5)
+  .option("--busy-share <fraction>", "The fraction of a CPU core that the hub gets on a busy machine.", Number, 0.5)
   .action(
     async ({
       sites,
@@ -144,8 +144,8 @@ bench
 
 bench
   .command("client")
-  .description("Measure the client for browsers, and the route that serves it.")
-  .option("--chromium <path>", "The browser in which the start is measured.", "/usr/bin/chromium")
+  .description("Measure the browser client and its sync route.")
+  .option("--chromium <path>", "The browser in which to measure the startup time.", "/usr/bin/chromium")
   .action(async ({ chromium }: { readonly chromium: string }) => {
     await measureClient(chromium, (text) => process.stdout.write(text));
   });

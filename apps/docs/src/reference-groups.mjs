@@ -4,7 +4,7 @@ export const FIRST_EXPORTS = {
   "Main types": ["Replica", "KindOf", "Transaction", "Entry", "ReplicaOptions", "ReplicaError"],
 };
 
-/** The members of `Replica`, by the task that they serve. */
+/** The members of `Replica`, grouped by task. */
 export const REPLICA_MEMBERS = {
   Writing: ["create", "modify", "delete", "transact", "announce"],
   Reading: ["get", "getMany", "lookup", "list", "find", "query", "count", "explain", "entries"],

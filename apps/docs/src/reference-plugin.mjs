@@ -4,7 +4,7 @@ import { Comment, CommentTag, Converter, ReflectionFlag, ReflectionKind } from "
 import { DEPRECATED, FIRST_EXPORTS, REPLICA_MEMBERS } from "./reference-groups.mjs";
 import { ROOT } from "./site-pages.mjs";
 
-/** TypeDoc misses an `@internal` tag on a re-export, but the list of public names has it. */
+/** TypeDoc misses an `@internal` tag on a re-export, so read the tag from the list of public names. */
 const INTERNAL_NAMES = readFileSync(join(ROOT, "packages/concordat/exports.txt"), "utf8").match(
   /\w+(?= .*\(internal\))/g,
 );
@@ -28,7 +28,7 @@ export const load = (app) => {
       groupChildren(module.getChildByName("Replica"), REPLICA_MEMBERS);
     }
   });
-  // TypeDoc forms the groups at the end of its resolution, so this runs with a lower priority.
+  // TypeDoc creates the groups at the end of its resolve phase, so this handler runs with a lower priority.
   app.converter.on(Converter.EVENT_RESOLVE_END, ({ project }) => sortFirstExports(project), -1_000);
 };
 

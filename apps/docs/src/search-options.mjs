@@ -2,7 +2,7 @@
 
 /** The options with which MiniSearch builds and loads the index. */
 export const INDEX_OPTIONS = {
-  /** Drops the filler words of a phrase, and reduces the others to a common stem, so that "undoing imports" matches. */
+  /** Drops stop words and stems the other words, so that a search for "undoing imports" matches. */
   processTerm: (term) => {
     const word = term.toLowerCase();
     if (/^(?:an?|the|to|of|in|on|for|by|and|or|is|do|i|my|its?|how|with)$/.test(word)) return null;

@@ -2,7 +2,7 @@ import { diagramHtml } from "./diagram.mjs";
 import { INDEX_OPTIONS, SEARCH_OPTIONS } from "./search-options.mjs";
 import { SITE_PAGES } from "./site-pages.mjs";
 
-/** The groups of the sidebar that start open. */
+/** The sidebar groups that are expanded by default. */
 const OPEN_GROUPS = ["Getting started", "Building applications", "Running a cluster"];
 
 const API_PAGES = [
@@ -45,12 +45,12 @@ export const SITE_CONFIG = {
   lang: "en",
   outDir: "../site",
   metaChunk: true,
-  // The icon is empty, so that browsers do not ask for one.
+  // The icon is empty, so that browsers do not request a favicon.
   head: [["link", { rel: "icon", href: "data:," }]],
   ignoreDeadLinks: "localhostLinks",
   markdown: {
     anchor: { slugify },
-    // Braces in the manual are text, and not attributes.
+    // Treat braces in the manual as literal text instead of attribute syntax.
     attrs: { disable: true },
     languageAlias: { caddyfile: "nginx", exchange: "http" },
     config: configureMarkdown,

@@ -4,12 +4,15 @@ import { ROOT, SITE_PAGES } from "./site-pages.mjs";
 
 const ROUTES_BY_PATH = new Map(SITE_PAGES.map(({ path, route }) => [path, route]));
 
-/** Matches a fenced block or inline code, whose content must stay as it is, or else a relative link or image. */
+/**
+ * Matches a relative link or image. Also matches fenced blocks and inline code, so that their content can be left
+ * unchanged.
+ */
 const CODE_OR_LINK = /^```.*?^```|(!?)\[((?:[^\]`]|`[^`]*`)*)\]\((?!https?:|#)([^)#\s]+)(#[^)]*)?\)|`[^`]*`/gms;
 
 /**
- * Copies the Markdown of the repository into `folder`, and adapts its links to the site. The Markdown itself needs no
- * front matter, and stays readable in the repository.
+ * Copies the repository's Markdown files into `folder`, and rewrites their links for the site. The original files need
+ * no front matter, and stay readable in the repository.
  *
  * @param {string | undefined} sourceUrl the address under which the repository's files can be viewed. Without it, a link
  * to a source file becomes plain text.
@@ -30,7 +33,8 @@ export const stagePages = (folder, sourceUrl) => {
 };
 
 /**
- * Returns the route of a linked page. An image or a data file of the manual is copied, and gets an absolute address.
+ * Returns the route of a linked page. If the link points to an image or a data file in the manual, copies the file and
+ * returns its absolute URL.
  */
 const targetOf = (path, folder) => {
   const route = ROUTES_BY_PATH.get(path) ?? ROUTES_BY_PATH.get(join(path, "README.md"));

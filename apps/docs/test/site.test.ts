@@ -36,7 +36,7 @@ it("every link and image in the site leads to an existing file and anchor", () =
   expect([...new Set(broken)]).toEqual([]);
 });
 
-it("the site loads nothing from elsewhere", () => {
+it("the site loads no external resources", () => {
   const external =
     /<(?:script|link|img|iframe)\b[^>]*? (?:href|src)="(?:https?:)?\/\/|(?:@import|url\()\s*["']?https?:/;
   expect(files.filter((file) => /\.(html|css)$/.test(file) && external.test(read(file)))).toEqual([]);
@@ -89,12 +89,12 @@ describe("the search", () => {
     ["give a shop only its own orders", "partial-replication"],
   ] as const;
 
-  it("has the right guide among the first three hits for at least nine of ten tasks", () => {
+  it("ranks the right guide in the top three search results for at least 90% of the tasks", () => {
     const missed = TASKS.filter(([phrase, guide]) => !search(phrase).slice(0, 3).includes(`/guides/${guide}`));
     expect(missed.length, JSON.stringify(missed)).toBeLessThanOrEqual(1);
   });
 
-  it("covers the API reference", () => {
+  it("includes the API reference in the search index", () => {
     expect(search("waitUntilSent")).toContain("/api/concordat/interfaces/Replica");
   });
 });

@@ -10,7 +10,8 @@ const BENCHMARK = join("apps", "bench", "dist", "cli.js");
  * user's cache, or the directory of a built checkout.
  */
 export const benchmarkOf = (version: string): string => {
-  // npm runs the benchmark in its own package, but a relative path is meant from where the user typed it.
+  // npm runs the benchmark in its own package, but a relative path must be resolved against the user's working
+  // directory.
   const given = resolve(process.env.INIT_CWD ?? ".", version, BENCHMARK);
   if (existsSync(given)) return given;
   const commit = commitOf(version);
@@ -40,6 +41,6 @@ const build = (commit: string, directory: string): void => {
   mkdirSync(directory, { recursive: true });
   git("clone", "--quiet", "--shared", "--no-checkout", git("rev-parse", "--show-toplevel"), directory);
   git("-C", directory, "checkout", "--quiet", "--detach", commit);
-  // That version's own script installs and builds it before it runs anything.
+  // The other version's `bench` script installs the dependencies and builds the code before it runs anything.
   execFileSync("npm", ["run", "bench", "--", "--help"], { cwd: directory, stdio: ["ignore", "ignore", "inherit"] });
 };

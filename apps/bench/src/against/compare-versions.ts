@@ -13,20 +13,23 @@ export interface AgainstOptions {
   /** A commit, or the directory of a built checkout. */
   readonly against: string;
   readonly workloads: readonly string[];
-  /** How often each version runs each workload. */
+  /** The number of times that each version runs each workload. */
   readonly runs: number;
   readonly entries: number | undefined;
 }
 
-/** This figure repeats almost exactly, so even a harmless change exceeds its noise. It is marked, but fails no run. */
+/**
+ * This metric barely varies between runs, so even a harmless change exceeds its noise. A difference is flagged, but
+ * does not fail the comparison.
+ */
 const WRITTEN = "bytes written by the whole workload";
 
 /** With fewer runs, the noise cannot be estimated. */
 const RUNS_MIN = 3;
 
 /**
- * Runs the workloads of another version and of this one in turns, and prints a row for each figure that both have.
- * Returns whether any figure is worse beyond its noise.
+ * Runs the workloads alternately with another version and with this version, and prints a row for each metric that both
+ * report. Returns whether any metric has regressed by more than its noise.
  */
 export const compareVersions = async ({ against, workloads, runs, entries }: AgainstOptions): Promise<boolean> => {
   if (!(Number.isInteger(runs) && runs >= RUNS_MIN))
@@ -42,7 +45,7 @@ export const compareVersions = async ({ against, workloads, runs, entries }: Aga
     }
     const results = { theirs: [] as Measurement[], ours: [] as Measurement[] };
     for (let run = 0; run < runs; run += 1) {
-      // The order alternates, so that neither version always finds the caches warm.
+      // The order alternates, so that neither version always benefits from warm caches.
       for (const version of run % 2 === 0 ? (["theirs", "ours"] as const) : (["ours", "theirs"] as const))
         results[version].push(...(await measure(programs[version], id, entries)));
     }
@@ -74,8 +77,8 @@ const PRINT_OWN_TIME = `data:text/javascript,${encodeURIComponent(`
   });`)}`;
 
 /**
- * Runs one workload. Its total usage is measured from outside, because older versions do not report any. The CPU time
- * excludes the benchmark's own process, whose modules and bookkeeping differ between versions.
+ * Runs one workload. Its total resource usage is measured externally, because older versions do not report it. The CPU
+ * time excludes the benchmark's own process, whose modules and bookkeeping differ between versions.
  */
 const measure = async (program: string, id: string, entries: number | undefined): Promise<Measurement[]> => {
   const file = join(temporaryDirectory("against"), "results.json");

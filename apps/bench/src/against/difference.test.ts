@@ -11,6 +11,6 @@ test.each([
   expect(differenceOf([95, 100, 105], ours, false).verdict).toBe(verdict);
 });
 
-test("a higher rate is better, and a figure that repeats exactly has no noise", () => {
+test("treats a higher rate as better, and reports no noise if all runs give the same result", () => {
   expect(differenceOf([10, 10, 10], [11, 11, 11], true)).toEqual({ theirs: 10, ours: 11, noise: 0, verdict: "better" });
 });

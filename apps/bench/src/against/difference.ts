@@ -1,18 +1,18 @@
 import { median } from "../report/measurement.js";
 
-/** The comparison of one figure between two versions. */
+/** The comparison of one metric between two versions. */
 export interface Difference {
   /** The medians of the runs. */
   readonly theirs: number;
   readonly ours: number;
-  /** The larger of the two ranges of the runs, as a fraction of `theirs`. */
+  /** The spread between the best and the worst run, for the noisier version, as a fraction of `theirs`. */
   readonly noise: number;
   readonly verdict: "better" | "worse" | "within noise";
 }
 
 /**
  * Compares the runs of two versions. A difference counts only if every run of one version beats every run of the other,
- * and the medians are further apart than the runs of either version are from each other.
+ * and the gap between the medians exceeds the spread of each version's runs.
  */
 export const differenceOf = (
   theirRuns: readonly number[],

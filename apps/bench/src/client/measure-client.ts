@@ -31,7 +31,7 @@ type Row = readonly [measurement: string, result: string];
 const WAITING_CLIENTS = 1_000;
 const STARTS = 9;
 
-/** Measures the client for browsers and the route that serves it, and prints a table. */
+/** Benchmarks the browser client and its sync route, and prints a table. */
 export const measureClient = async (browserPath: string, print: (text: string) => void): Promise<void> => {
   const directory = await mkdtemp(join(process.env.CONCORDAT_BENCH_DIRECTORY ?? tmpdir(), "concordat-client-"));
   const db = await openReplica({ storage: lmdbStorage(join(directory, "data")), kinds });
@@ -55,7 +55,7 @@ export const measureClient = async (browserPath: string, print: (text: string) =
   }
 };
 
-/** Bundles `concordat/client` as an application would. The path starts at the built benchmark. */
+/** Bundles `concordat/client` as an application would. The path is relative to the compiled benchmark. */
 const bundleClient = async (): Promise<string> => {
   const entryPoints = [fileURLToPath(new URL("../../../packages/concordat/dist/client/index.js", import.meta.url))];
   const { outputFiles } = await build({
@@ -101,7 +101,7 @@ class Site {
     this.forgetParts();
   }
 
-  /** Replaces the route, which then knows as little as after a restart. */
+  /** Recreates the sync route, which discards its in-memory state as a server restart would. */
   forgetParts(): void {
     this.#sync = createSync(this.db, {
       rightsOf: ({ url }) => {
@@ -140,7 +140,7 @@ class Site {
   }
 }
 
-/** Measures the time from a navigation until the first page of a sorted query, with IndexedDB on disk. */
+/** Measures the time from navigation until a sorted query returns its first page, with IndexedDB on disk. */
 const measureStarts = async ({ url }: Site, executablePath: string, profile: string): Promise<Row[]> => {
   const args = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
   const context = await chromium.launchPersistentContext(profile, { executablePath, args });
@@ -175,7 +175,7 @@ const measureStarts = async ({ url }: Site, executablePath: string, profile: str
   }
 };
 
-/** Measures the bodies of the request and the response with which a client receives a change. */
+/** Measures the size of the request and response bodies that deliver one change to a client. */
 const measureTraffic = async (site: Site, user: string): Promise<Row[]> => {
   const rows: Row[] = [];
   let bytes = 0;
@@ -191,7 +191,8 @@ const measureTraffic = async (site: Site, user: string): Promise<Row[]> => {
     if (isChanged) await site.vote(user);
     if (isRestarted) site.forgetParts();
     bytes = 0;
-    // On a busy machine, loading a large part can outlast a request. The server continues, and the retry finds it.
+    // On a busy machine, the request can time out while the server loads a large area. The server keeps loading, so the
+    // retry succeeds.
     await client.sync().catch(() => client.sync());
     rows.push([`${Number(user).toLocaleString("en")} entries: ${what}`, kilobytes(bytes)]);
   };
@@ -203,7 +204,7 @@ const measureTraffic = async (site: Site, user: string): Promise<Row[]> => {
   return rows;
 };
 
-/** Measures one change that wakes many clients. The CPU time includes their end of the HTTP connections. */
+/** Measures one change that wakes many clients. The CPU time includes the client side of the HTTP connections. */
 const measureWaiting = async (site: Site): Promise<Row[]> => {
   const post = (user: string, tags: readonly unknown[]): Promise<{ parts: { tag: string }[] }> =>
     new Promise((resolve, reject) => {

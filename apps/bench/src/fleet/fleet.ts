@@ -33,7 +33,7 @@ export class Fleet {
     return fleet;
   }
 
-  /** Adds sites until there are `count`, without the time that an invitation for each would take. */
+  /** Adds sites until there are `count` of them. Skips the individual invitations to save time. */
   async growTo(count: number): Promise<void> {
     const added = Array.from({ length: count - this.names.length }, () => this.#nextName());
     const sites = added.map((name) => ({ name, directory: this.#directoryOf(name) }));
@@ -52,7 +52,10 @@ export class Fleet {
     await this.#processOf(name).startShop(name, this.#directoryOf(name), await this.hub.invite(name));
   }
 
-  /** Kills the hub and starts it again. It gets `share` of a core until it is in sync with all sites. */
+  /**
+   * Kills the hub and starts it again. The hub is limited to the fraction `share` of a CPU core until it is in sync
+   * with all sites.
+   */
   async restart(share: number): Promise<void> {
     await this.#restartHub(async () => undefined);
     await this.hub.limitProcessor(share);
@@ -66,13 +69,13 @@ export class Fleet {
     await Promise.all(this.#processes.map((one) => one.sell(names.filter((name) => this.#processOf(name) === one))));
   }
 
-  /** Creates an order in every shop, and resolves when the traffic has calmed down. */
+  /** Creates an order in every shop, and resolves when the traffic has subsided. */
   async sellEverywhere(): Promise<void> {
     await this.sell(this.names);
     await this.calm();
   }
 
-  /** Brings the version vectors of the named shops up to `token`, as happens to a resting site every four hours. */
+  /** Advances the named shops' version vectors to `token`. An idle site gets such an update every four hours. */
   async catchUp(names: readonly string[], token: string): Promise<void> {
     await Promise.all(names.map((name) => this.#processOf(name).waitFor(name, token)));
   }
@@ -84,7 +87,7 @@ export class Fleet {
     await Promise.all(this.#processes.map((one) => one.showPrice(this.#product, this.#price)));
   }
 
-  /** Resolves when the hub sends little more than heartbeats, which have 28 to 150 bytes. */
+  /** Resolves when the hub sends little more than heartbeats, which are 28 to 150 bytes long. */
   async calm(): Promise<void> {
     for (;;) {
       const before = await this.hub.sample();
@@ -94,7 +97,7 @@ export class Fleet {
   }
 
   async #restartHub(meanwhile: () => Promise<void>): Promise<void> {
-    // The call fails because the process ends.
+    // The call always rejects, because the process exits before it replies.
     await this.hub.crash().catch(() => undefined);
     await meanwhile();
     this.hub = startSubject("hub");

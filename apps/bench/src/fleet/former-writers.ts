@@ -4,8 +4,8 @@ import { channelPair, DEFAULT_LIMITS, type Hello, openConversation, VECTOR_PARTS
 import type { Replica } from "@concordat/replica";
 
 /**
- * Adds `count` rows to the version vector of a new replica, as that many reboots of its sites would. The replica pulls
- * them from a supplier that has no entries.
+ * Adds `count` rows to the version vector of a new replica, to simulate that many site reboots. The replica pulls the
+ * rows from a supplier that has no entries.
  */
 export const addFormerWriters = async (replica: Replica, count: number): Promise<void> => {
   const [near, far] = channelPair();

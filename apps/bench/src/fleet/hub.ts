@@ -22,7 +22,9 @@ export const open = async (directory: string, origin: string): Promise<void> => 
   ({ members } = await serve(replica, { directory, origin }));
 };
 
-/** Limits this process to a share of one core, as other programs on its machine would. A share of 1 ends the limit. */
+/**
+ * Throttles this process to a fraction of one CPU core, to simulate a busy machine. A `share` of 1 removes the limit.
+ */
 export const limitProcessor = (share: number): void => {
   clearInterval(throttle);
   if (share >= 1) return;
@@ -40,7 +42,7 @@ export const seed = async (formerWriters: number): Promise<Uuid> => {
     for (let at = 1; at < PRODUCTS; at += 1)
       await transaction.create({ area: "all", title: `Product ${at}`, price: at });
   });
-  // The first invitation founds the cluster.
+  // The first invitation creates the cluster.
   await members.invite();
   if (formerWriters > 0) await addFormerWriters(replica, formerWriters);
   return replica.create({ area: "all", title: "Tea", price: 0 });
@@ -54,7 +56,7 @@ export const setPrice = async (product: Uuid, price: number): Promise<void> => {
 
 export const token = (): string => replica.token();
 
-/** Returns the number of sites that this hub pulls from, and is in sync with. */
+/** Returns the number of sites that this hub pulls from and is in sync with. */
 export const sitesInSync = (): number =>
   replica.status().partners.filter(({ connected, state }) => connected && state === "in-sync").length;
 

@@ -4,14 +4,14 @@ import { endSubjects } from "../subject/start-subject.js";
 import { Fleet } from "./fleet.js";
 import { standingBytes } from "./traffic.js";
 
-/** Each connection has one heartbeat in this time, so windows of this length contain the same idle traffic. */
+/** The heartbeat interval. All measurement windows of this length contain the same amount of idle traffic. */
 const HEARTBEAT_MS = 30_000;
-/** A site meets its hub within one round after the hub has restarted. */
+/** After the hub restarts, each site exchanges membership statements with it (a meeting) within this time. */
 const ROUND_MS = 10_000;
 /** Sites acknowledge a change within this time. */
 const SETTLE_MS = 1_500;
 const DAY_MS = 86_400_000;
-/** A resting site visits a full node every ten minutes, and its version vector is updated every four hours. */
+/** An idle site contacts a full node every ten minutes, and its version vector is updated every four hours. */
 const VISITS_PER_DAY = 144;
 const CATCH_UPS_PER_DAY = 6;
 const WRITERS = 10;
@@ -21,7 +21,7 @@ const JOINS = 5;
 export interface FleetOptions {
   /** The number of former writers in the version vector. */
   readonly formerWriters: number;
-  /** The share of one core that the hub gets while it restarts on a busy machine. */
+  /** The fraction of one CPU core that the hub gets while it restarts on a busy machine. */
   readonly busyShare: number;
 }
 
@@ -30,7 +30,7 @@ interface Restart {
   readonly processorMs: number;
   readonly connections: number;
   readonly refused: number;
-  /** The average traffic of a meeting after the restart. */
+  /** The average traffic of one membership exchange (a meeting) after the restart. */
   readonly meetingBytes: number;
 }
 
@@ -40,7 +40,7 @@ interface Cost {
   readonly processorMs: number;
 }
 
-/** The results for one size of the fleet. */
+/** The results for one fleet size. */
 interface Figures {
   readonly sites: number;
   readonly sale: Cost;
@@ -84,12 +84,12 @@ const kilobytes = (bytes: number): string => `${(bytes / 1_000).toFixed(2)} KB`;
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(2)} s`;
 
-/** Grows one fleet through `sizes`, and measures it at each size. Returns a Markdown table. */
+/** Grows one fleet to each of `sizes` in turn, and measures it at each size. Returns a Markdown table. */
 export const measureFleet = async (sizes: readonly number[], options: FleetOptions): Promise<string> => {
   if (!sizes.every((size, at) => Number.isInteger(size) && size >= (sizes[at - 1] ?? 0) + JOINS + WRITERS))
     throw new RangeError(`Each number of sites must exceed the previous one by at least ${JOINS + WRITERS}.`);
   if (!(options.busyShare > 0 && options.busyShare <= 1))
-    throw new RangeError(`The busy hub's share of a core must be above 0 and at most 1, but got ${options.busyShare}.`);
+    throw new RangeError(`The busy hub's fraction of a CPU core must be above 0 and at most 1, but got ${options.busyShare}.`);
   const results: Figures[] = [];
   try {
     const fleet = await Fleet.start(options.formerWriters);
@@ -137,7 +137,8 @@ const measureAt = async (fleet: Fleet, sites: number, busyShare: number): Promis
   await fleet.sellEverywhere();
   const token = await fleet.hub.token();
   const catchUps = await measured(fleet, () => fleet.catchUp(fleet.names.slice(0, WRITERS), token), SETTLE_MS);
-  // The site and the hub each repeat the rows of such an update once on the connection on which the hub pulls.
+  // Count the bytes twice, because the site and the hub each send the updated version vector rows once more, on the
+  // hub's pull connection.
   const catchUpBytes = 2 * costOf(catchUps, idle, WRITERS).bytes;
   return {
     sites,
@@ -172,7 +173,7 @@ interface Window extends Cost {
   readonly windowMs: number;
 }
 
-/** Measures the hub's traffic and CPU time during `work`, and until `windowMsMin` has passed. */
+/** Measures the hub's traffic and CPU time while `work` runs, for at least `windowMsMin`. */
 const measured = async ({ hub }: Fleet, work: () => Promise<void>, windowMsMin = 0): Promise<Window> => {
   const before = await hub.sample();
   const startedAtMs = performance.now();

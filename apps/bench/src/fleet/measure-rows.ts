@@ -14,15 +14,16 @@ import { lmdbStorage } from "@concordat/storage-lmdb";
 import { median } from "../report/measurement.js";
 
 /*
- * Measures what the rows of an old version vector cost. The rows are those of 1,000 sites that boot daily, and are
- * written directly into the hub's LMDB database. Both nodes run in this process, and their channel does not compress.
+ * Measures the overhead of a version vector that has grown for a long time. The rows simulate 1,000 sites that boot
+ * daily, and are written directly into the hub's LMDB database. Both nodes run in this process, and their channel is
+ * uncompressed.
  */
 
 const SITES = 1_000;
 const DAY_MICROS = 86_400_000_000;
 const STARTS = 3;
 const ROWS_WRITTEN_TOGETHER = 50_000;
-/** The first byte of the keys of version vector rows. The other eight are the index of the row. */
+/** The first byte of each version vector row's key. The other eight bytes are the row's index. */
 const ROW_KEY_PREFIX = "r".charCodeAt(0);
 const [HUB, SITE] = ["repl://hub", "repl://site"];
 
@@ -113,7 +114,7 @@ const measureSize = async (directory: string, rows: number, withBackup: boolean)
   }
 };
 
-/** Opens the hub, with one site as its partner that connects only when the benchmark makes it. */
+/** Opens the hub with one site as its partner. The site connects only when the benchmark tells it to. */
 const openHub = async (path: string): Promise<Replica> => {
   const hub = await openReplica({ storage: lmdbStorage(path) });
   const site = { reads: ["all", "site"], writes: ["site"] };
@@ -122,7 +123,7 @@ const openHub = async (path: string): Promise<Replica> => {
   return hub;
 };
 
-/** Appends the rows of `count` boots, which end at `untilMicros`, to a closed database. */
+/** Appends version vector rows for `count` boots to a closed database. The simulated boots end at `untilMicros`. */
 const addBoots = async (
   path: string,
   nodeKeys: readonly Buffer[],
@@ -154,7 +155,7 @@ const addBoots = async (
   await storage.close();
 };
 
-/** Measures the median CPU time of a start up to the first status, and the memory that the open replica keeps. */
+/** Measures the median CPU time to open a replica and read its status, and the memory that the open replica retains. */
 const measureStart = async (path: string): Promise<{ readonly processorMs: number; readonly memoryBytes: number }> => {
   const [times, sizes]: [number[], number[]] = [[], []];
   for (let start = 0; start < STARTS; start += 1) {
@@ -178,12 +179,13 @@ const openAndClose = async (path: string): Promise<{ readonly processorMs: numbe
 };
 
 /**
- * Returns the size of the heap and of all buffers. It excludes the pages of the database that the system has mapped.
+ * Returns the size of the heap and of all buffers. Memory-mapped database pages are not included.
  */
 const usedBytes = async (): Promise<number> => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
-  // Buffers are freed in the background after a collection, so only a later one gives a settled figure.
+  // Buffers are freed in the background after a garbage collection, so it takes several collections to get a stable
+  // result.
   for (let round = 0; round < 3; round += 1) {
     collect();
     await new Promise(setImmediate);

@@ -5,8 +5,8 @@ import { openReplica, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
 
 /*
- * The sites of the fleet benchmark. Up to a few hundred share one process. They keep their data in memory, but each has
- * its own keys and connections.
+ * The sites of the fleet benchmark. Up to a few hundred sites share one process. They keep their data in memory, but
+ * each has its own keys and connections.
  */
 
 const PATIENCE = { timeoutMs: 900_000 };
@@ -39,7 +39,7 @@ export const waitFor = async (name: string, token: string): Promise<void> => {
   if (kind !== "seen") throw new Error(`${name} has not caught up with the hub.`);
 };
 
-/** Resolves when every shop shows the price. It polls, because `waitFor` would end the shops' rest. */
+/** Resolves when the price is visible in every shop. It polls, because `waitFor` would wake the idle shops. */
 export const showPrice = async (product: Uuid, price: number): Promise<void> => {
   for (const [name, replica] of shops)
     await until(

@@ -3,7 +3,7 @@ import type { Server, Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { MEETING_PROTOCOL } from "@concordat/protocol/tls";
 
-/** Bytes on the wire, including TLS and excluding the headers of TCP and IP. */
+/** Bytes on the wire, including TLS overhead and excluding TCP and IP headers. */
 export interface Bytes {
   readonly sent: number;
   readonly received: number;
@@ -12,17 +12,17 @@ export interface Bytes {
 export interface TrafficSample {
   /** The number of connections that this process has accepted. */
   readonly accepted: number;
-  /** The number of those connections that have closed without completing their TLS handshake. */
+  /** The number of accepted connections that have closed without completing their TLS handshake. */
   readonly refused: number;
-  /** The bytes of all connections that have closed, in both directions. */
+  /** The bytes sent and received on all closed connections. */
   readonly closedBytes: number;
-  /** The meetings that have ended, and their bytes in both directions. */
+  /** The number of finished membership exchanges (meetings), and the bytes that they sent and received. */
   readonly meetings: { readonly count: number; readonly bytes: number };
-  /** The bytes of each open connection, by its number. */
+  /** The bytes transferred on each open connection, keyed by connection number. */
   readonly open: ReadonlyMap<number, Bytes>;
 }
 
-/** Starts to count the connections that this process accepts. The returned function takes a sample. */
+/** Starts counting the connections that this process accepts. The returned function takes a sample. */
 export const watchTraffic = (): (() => TrafficSample) => {
   const sockets = new Map<number, Socket>();
   const meetings = { count: 0, bytes: 0 };
@@ -59,7 +59,10 @@ export const watchTraffic = (): (() => TrafficSample) => {
   });
 };
 
-/** Returns the bytes between two samples on the connections that were open throughout, which excludes meetings. */
+/**
+ * Returns the bytes transferred between two samples on connections that stayed open the whole time. This excludes the
+ * short-lived connections for membership exchanges.
+ */
 export const standingBytes = (before: TrafficSample, after: TrafficSample): Bytes => {
   let [sent, received] = [0, 0];
   for (const [number, first] of before.open) {

@@ -57,7 +57,8 @@ export class AutomergePeer implements Peer<A.Heads, Uint8Array> {
 }
 
 /**
- * Wraps strings so that they merge as one value, as in Concordat. A plain string would merge character by character.
+ * Wraps strings so that each string merges as a single value, as in Concordat. A plain string would merge character by
+ * character.
  */
 const attributeOf = (value: unknown): Attribute =>
   typeof value === "number" ? value : new A.ImmutableString(String(value));

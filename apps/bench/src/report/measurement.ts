@@ -12,7 +12,7 @@ export interface Measurement {
   readonly limit?: { readonly subject: string; readonly value: number };
   /** The target ratio of `value` to the reference. */
   readonly goal?: number;
-  /** What one round of the measured job has used, including its preparation. */
+  /** The resources that one round of the measured job used, including its setup. */
   readonly usage?: Usage | undefined;
 }
 
@@ -41,13 +41,13 @@ export const percentile = (values: readonly number[], percent: number): number =
   return sorted[Math.max(0, Math.ceil((percent / 100) * sorted.length) - 1)] as number;
 };
 
-/** Each job's median result, and its median usage. */
+/** Each job's median result and median resource usage. */
 export type Medians<Job extends string> = Readonly<Record<Job, number>> & {
   readonly usage: Readonly<Record<Job, Usage | undefined>>;
 };
 
 /**
- * Runs the jobs in alternation, so that background load affects them equally, and returns each job's median result. The
+ * Interleaves the jobs, so that background load affects them equally, and returns each job's median result. The
  * first half of the rounds is warm-up and is discarded.
  */
 export const mediansOf = async <Job extends string>(

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 
-/** What a job has used. Unlike elapsed time, these figures hardly depend on other load on the machine. */
+/** The resources that a job has used. Unlike elapsed time, these figures hardly depend on other load on the machine. */
 export interface Usage {
   readonly processorMs: number;
-  /** The bytes and the number of system calls that have written to files, sockets and pipes. */
+  /** The number of bytes written to files, sockets and pipes, and the number of system calls that wrote them. */
   readonly writtenBytes: number;
   readonly writeCalls: number;
 }
@@ -15,8 +15,8 @@ const TICK_MS = 10;
 const [PARENT, CHILDREN_USER_TICKS, CHILDREN_SYSTEM_TICKS] = [1, 13, 14];
 
 /**
- * Runs a job, and returns its result with what the child processes of the benchmark have used meanwhile. The usage is
- * `undefined` on systems other than Linux.
+ * Runs a job, and returns its result together with the resources that the benchmark's child processes used during the
+ * job. The usage is `undefined` on systems other than Linux.
  */
 export const withUsage = async <T>(job: () => Promise<T>): Promise<readonly [T, Usage | undefined]> => {
   if (process.platform !== "linux") return [await job(), undefined];
@@ -26,14 +26,17 @@ export const withUsage = async <T>(job: () => Promise<T>): Promise<readonly [T, 
   return [result, usageOf((field) => Math.max(0, after[field] - before[field]))];
 };
 
-/** Builds a usage by computing each of its fields. */
+/** Builds a `Usage` object by computing each of its fields. */
 export const usageOf = (compute: (field: keyof Usage) => number): Usage => ({
   processorMs: compute("processorMs"),
   writtenBytes: compute("writtenBytes"),
   writeCalls: compute("writeCalls"),
 });
 
-/** Adds up the running children and those that have ended, whose figures Linux has added to this process's. */
+/**
+ * Sums the resource usage of running and exited child processes. Linux adds an exited child's usage to its parent's
+ * counters.
+ */
 const usageSoFar = (): Usage => {
   const children = namesIn("/proc").filter((pid) => /^\d+$/.test(pid) && statOf(pid)[PARENT] === process.pid);
   const own = statOf("self");

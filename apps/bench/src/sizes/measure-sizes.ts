@@ -11,7 +11,7 @@ type Row = readonly [measurement: string, result: string];
 const ENTRIES = 50_000;
 const SCHEMA: Schema = { name: { index: true } };
 
-/** The first commits also allocate the free pages that LMDB reuses from then on, so they are not counted. */
+/** The first commits also allocate the free pages that LMDB reuses from then on, so these commits are not counted. */
 const WARM_UP_COMMITS = 1_000;
 const COMMITS = 5_000;
 const COMMITS_PER_WEEK = 10 * 7 * 86_400;

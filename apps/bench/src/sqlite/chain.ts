@@ -5,7 +5,7 @@ import { bytesIn } from "../subject/directory-size.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { openSqlite } from "./orders.js";
 
-/** The orders of a chain with 200 shops and 30,000 orders a day. One order in 50 is open. */
+/** The orders of a retail chain with 200 shops and 30,000 orders a day. One order in 50 is open. */
 export interface ChainOrder {
   readonly shop: string;
   readonly number: string;
@@ -18,10 +18,12 @@ export interface ChainOrder {
   readonly note: string;
 }
 
-/** The same reports in either database. Each returns a number, which must be equal in both. */
+/**
+ * The reports that are implemented for both databases. Each report returns a number, which must be the same for both.
+ */
 export interface Chain {
   add(orders: readonly ChainOrder[]): void | Promise<void>;
-  /** Brings the statistics of the query planner up to date, and returns the size on disk in bytes. */
+  /** Updates the query planner's statistics, and returns the size on disk in bytes. */
   settle(): number;
   newestOpen(): number | Promise<number>;
   firstByShopAndTime(): number | Promise<number>;
@@ -36,7 +38,7 @@ export interface Chain {
 export interface ReplicatedChain extends Chain {
   /** Returns the size on disk of a new node that has copied the database, in bytes. */
   refreshedBytes(): Promise<number>;
-  /** Returns the size on disk of such a node after a compaction, in bytes. */
+  /** Returns the size on disk of a newly refreshed node after compaction, in bytes. */
   compactedBytes(): Promise<number>;
 }
 
@@ -52,7 +54,7 @@ const supplierOf = (product: number): string => `supplier-${product % 100}`;
 
 export const placedAtOf = (at: number): number => Date.UTC(2026, 0, 1) + Math.floor((at * DAY_MS) / 30_000);
 
-/** Returns a function that makes the order with a given number. The sequence of orders is the same in every run. */
+/** Returns a function that generates the order with a given number. The sequence of orders is the same in every run. */
 export const orderMaker = (): ((at: number) => ChainOrder) => {
   let seed = 1;
   const pick = (count: number): number => {
@@ -99,7 +101,10 @@ const TABLE = `
 
 const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, one) => total + one, 0);
 
-/** Refreshes a new node from `source`, and returns its size on disk after `prepare`. The source keeps its pages. */
+/**
+ * Refreshes a new node from `source`, and returns its size on disk after `prepare`. The source database keeps its page
+ * layout.
+ */
 const bytesOfCopy = async (
   source: Pick<Replica, "accept">,
   prepare: (copy: Pick<Replica, "compact">) => Promise<unknown>,

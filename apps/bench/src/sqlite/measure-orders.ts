@@ -80,7 +80,7 @@ export const measureOrders = async (sqliteFolder: string): Promise<readonly Orde
   for (const { what, calls, warmUp, prepare, run } of JOBS) {
     for (const store of stores) await prepare?.(store);
     let done = 0;
-    /** Runs the stores in alternation, and returns the median time of each. */
+    /** Alternates between the databases, and returns the median time for each. */
     const timesOf = async (rounds: number): Promise<readonly number[]> => {
       const times = stores.map((): number[] => []);
       for (let round = 0; round < rounds; round += 1, done += calls)

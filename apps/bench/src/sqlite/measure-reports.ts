@@ -34,7 +34,7 @@ const ROUNDS = 5;
 const ROUND_MS = 100;
 const WARM_UP_MS = 1_000;
 
-/** Returns the CPU time of one call in milliseconds, from as many calls as take `totalMs`. */
+/** Returns the CPU time of one call in milliseconds, averaged over as many calls as fit into `totalMs`. */
 export const msPerCall = async (call: () => unknown, totalMs: number): Promise<number> => {
   let [calls, ms] = [0, 0];
   for (let batch = 1; ms < totalMs; batch *= 2) {
@@ -50,7 +50,7 @@ const measure = async ({ what, goal, run }: Report, chains: readonly Chain[], no
   const results = await Promise.all(chains.map((chain) => run(chain, now)));
   if (new Set(results).size > 1) throw new Error(`The results of "${what}" differ: ${results.join(" and ")}.`);
   for (const chain of chains) await msPerCall(() => run(chain, now), WARM_UP_MS);
-  // The databases take turns, so that other load on the machine affects both alike.
+  // The databases take turns, so that other load on the machine affects both equally.
   const times = chains.map((): number[] => []);
   for (let round = 0; round < ROUNDS; round += 1)
     for (const [at, chain] of chains.entries()) times[at]?.push(await msPerCall(() => run(chain, now), ROUND_MS));

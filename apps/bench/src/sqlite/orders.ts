@@ -10,7 +10,7 @@ export interface Orders {
   modify(from: number, to: number): void | Promise<void>;
   /** Changes one order in a durable transaction of its own. */
   modifyOne(at: number): unknown;
-  /** Records the history of all further writes, if the database can. */
+  /** Turns on history for all further writes, if the database supports it. */
   recordHistory(): unknown;
   get(at: number): unknown;
   byNumber(at: number): unknown;

@@ -9,7 +9,9 @@ import { usedPageBytesIn } from "./used-pages.js";
 /** The disk space of a database, in bytes. */
 export interface DiskSpace {
   readonly bytes: number;
-  /** The pages that hold rows. The rest are free pages, whose number depends on the timing of checkpoints. */
+  /**
+   * The size of the pages that hold rows. The rest are free pages, whose number depends on the timing of checkpoints.
+   */
   readonly usedBytes: number;
 }
 

@@ -72,7 +72,7 @@ export const followArrivals = (): void => {
   })();
 };
 
-/** Waits for an entry to become visible, and returns the time at which it did. */
+/** Waits for an entry to become visible, and returns its arrival time. */
 export const arrivalOf = async (uuid: string): Promise<number> => {
   if (!arrivals.has(uuid)) await once(arrived, uuid);
   return arrivals.get(uuid) as number;

@@ -21,7 +21,7 @@ interface Node {
   directory: string;
   replica: Replica;
   partners: readonly PartnerOptions[];
-  /** The limit on the connections that this node accepts. There is no limit by default. */
+  /** The bandwidth limit for the connections that this node accepts. There is no limit by default. */
   bandwidth?: Bandwidth;
 }
 

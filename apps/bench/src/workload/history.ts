@@ -37,7 +37,7 @@ export const historyWrites = async (): Promise<readonly Measurement[]> => {
 };
 
 const FEW_RECORDS = 10_000;
-/** The entries whose history is read, and the number of transactions that have written each of them. */
+/** The number of entries whose history is read, and the number of transactions per entry. */
 const READ = { entries: 200, transactions: 5 };
 const OTHER_ENTRIES = 1_000;
 
@@ -58,7 +58,10 @@ export const entryHistory = async (records = 1_000_000): Promise<readonly Measur
   ];
 };
 
-/** Starts a node with about `records` records, among which those of the entries to read are spread evenly. */
+/**
+ * Starts a node with about `records` history records. The records for the entries that will be read are spread evenly
+ * among them.
+ */
 const nodeWithRecords = async (records: number): Promise<Node> => {
   const node = await startNode();
   await node.turnHistoryOn();

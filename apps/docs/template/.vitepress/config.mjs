@@ -1,2 +1,2 @@
-// This folder is copied to dist/pages, where the pages are staged. The paths start there.
+// This folder is copied to dist/pages, where the pages are staged. Paths are relative to that location.
 export { SITE_CONFIG as default } from "../../../src/site-config.mjs";

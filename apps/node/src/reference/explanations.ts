@@ -102,7 +102,7 @@ const PARTNERS = {
   },
   "writer-budget-reached": {
     cause: "The node has used up its [budget of writers](../internals/guarantees.md#the-budget-of-writers).",
-    remedy: "See [writer-budget-near](#writer-budget-near). Until then, do not copy or roll back the node's disk.",
+    remedy: "See [writer-budget-near](#writer-budget-near). Until the condition clears, do not copy or roll back the node's disk.",
   },
   "partner-restarts-often": {
     cause:
@@ -175,7 +175,7 @@ const MEMBERS = {
       "`concordat join TOKEN --origin repl://ITS-NAME:8444` on the clone.",
   },
   "copied-disk": {
-    cause: "A disk image was made of an outbound-only node after the node had joined.",
+    cause: "An outbound-only node's disk was cloned after the node had joined.",
     remedy: "On every clone except one, run `concordat join TOKEN` with a new token. Each clone keeps its writes.",
   },
   "site-schema-differs": {
@@ -196,10 +196,10 @@ const MEMBERS = {
       "follows.",
     remedy:
       "Run `concordat members` to see when and where the site was last seen, and check its machine and its network. " +
-      "If it may stay offline, [change what is expected](../guides/partial-replication.md#get-an-alert-for-a-silent-site).",
+      "If the site is allowed to stay offline, [change how often it must connect](../guides/partial-replication.md#get-an-alert-for-a-silent-site).",
   },
   "site-trouble": {
-    cause: "The site has a condition of its own, and has reported it to a full node.",
+    cause: "The site has reported a local problem to a full node.",
     remedy:
       "Run `concordat members show` with the site's name on any full node. It prints the site's conditions and " +
       "[their remedies](../guides/monitoring.md#diagnose-a-site-from-headquarters).",
@@ -376,7 +376,7 @@ const CONFIGURATION = {
   "read-only": {
     cause: "`read_only` or `CONCORDAT_READ_ONLY` is true, or the node joined with a read-only invitation.",
     remedy:
-      "To accept writes, set the option to false and reload. Remove a read-only member, and let it join again with " +
+      "To accept writes, set the option to false and reload. If the node joined as read-only, remove it and join again with " +
       "an ordinary invitation.",
   },
   "log-level-verbose": {

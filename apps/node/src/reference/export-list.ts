@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 /** One name that a module exports. */
 export interface ExportedName {
   readonly name: string;
-  /** The doc comments of the declaration, and of each statement that re-exports it. */
+  /** The doc comments on the declaration and on each statement that re-exports it. */
   readonly comments: string;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Replaces the generated parts of a hand-written page. Each part stands between the comments
+ * Replaces the generated parts of a hand-written page. Each part is delimited by the comments
  * `<!-- generated: NAME -->` and `<!-- end -->`.
  */
 export const withGeneratedTables = (page: string, tables: Readonly<Record<string, readonly string[]>>): string =>

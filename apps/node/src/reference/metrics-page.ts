@@ -1,7 +1,7 @@
 import { createNodeMetrics } from "@concordat/daemon/testing";
 import { withGeneratedTables } from "./generated-tables.js";
 
-/** The name, help text and kind of each metric, except those of the process. */
+/** The name, help text and kind of each metric, except for the process metrics. */
 export const metricsOf = async (): Promise<{ name: string; help: string; kind: string }[]> => {
   const metrics = createNodeMetrics();
   metrics.serve({ status: () => NO_STATUS, countConflicts: async () => 0 });

@@ -20,7 +20,7 @@ const startWith = async (section: string): Promise<TestNode> => {
 
 const download = ({ socketPath }: TestNode, name: string) => fetchOnce({ socketPath, path: `${BACKUPS}/${name}` });
 
-it("makes backups on request without a schedule, deletes none, and reports them when compacting", async () => {
+it("keeps all on-demand backups if there is no schedule, and `compact` reports them", async () => {
   const node = await startWith("");
   const directory = join(node.directory, "backups");
   expect(await node.ask("GET", BACKUPS)).toEqual({ directory, files: [] });
@@ -35,7 +35,7 @@ it("makes backups on request without a schedule, deletes none, and reports them 
   expect(stdout + stderr).toContain("still holds 2 backups");
 });
 
-it("counts a requested backup towards the schedule, and does not send one with private keys", async () => {
+it("applies the retention limit to on-demand backups, and forbids downloading a backup with private keys", async () => {
   const node = await startWith("[backup]\nkeep = 1\nwith_identity = true");
   await eventually(
     () => node.ask<BackupsAnswer>("GET", BACKUPS),

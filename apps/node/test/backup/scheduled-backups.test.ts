@@ -53,7 +53,7 @@ it("nodes with different databases can share a backup directory, and each keeps 
   expect(new Set(domains.map(({ origin }) => origin))).toEqual(new Set(nodes.map(({ origin }) => origin)));
 });
 
-it("the next backup removes the partial file of a killed backup, but no files of another database", async () => {
+it("the next backup removes the partial file of a killed backup, but keeps the files of other databases", async () => {
   const [node, other] = await createPair();
   await Promise.all([node.start(), other.start()]);
   const directory = join(node.directory, "backups");
@@ -75,7 +75,7 @@ it("the next backup removes the partial file of a killed backup, but no files of
   expect(names).toContainEqual(expect.stringMatching(/^\.concordat-2026-01-01/));
 });
 
-it("a node that replaces the node that made the backups inherits its backup schedule", async () => {
+it("a replacement node inherits the backup schedule of the node that it replaces", async () => {
   const [a, b] = await createPair();
   await a.editConfig((text) => `${text}\n[backup]\nevery = "2h"\nkeep = 3\n`);
   await Promise.all([a.start(), b.start()]);

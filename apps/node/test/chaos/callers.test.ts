@@ -73,7 +73,8 @@ it("three nodes behind NAT join and keep replicating through reboots, dropped co
     await sleep(random.below(300));
     for (const load of loads) await load.stop();
     const left = end ? all.filter((node) => node !== hub) : all;
-    // While a node is dead, it may hold the only copy of some writes. They are checked after it has restarted.
+    // While a node is dead, it may hold the only copy of some writes. Those writes are checked after the node has
+    // restarted.
     if (!end) await everythingIsOn(left).catch((error) => expect.unreachable(`${again}: ${error}`));
     for (const from of left) {
       const uuid = await from.put({ title: again });

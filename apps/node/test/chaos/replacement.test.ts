@@ -51,7 +51,8 @@ it("refreshes, restores and disk losses under load lose no write and count no in
   for (let cycle = 1; cycle <= cycles; cycle += 1) {
     const act = ACTS[(cycle - 1) % ACTS.length] as Act;
     const again = `cycle ${cycle} (${act}) of CONCORDAT_CHAOS_SEED=${seed}`;
-    // Remove the database before the load starts, while the partner has everything. Otherwise writes would be lost.
+    // Remove the database before the load starts, while the partner still has all writes. Otherwise writes would be
+    // lost.
     if (act === "lose-disk") await loseDisk(b);
     const backup = join(b.directory, `backup-${cycle}`);
     if (act === "restore") expect((await b.run("backup", backup)).exitCode, again).toBe(0);

@@ -32,7 +32,7 @@ afterEach(async () => {
 
 /**
  * Stalls all file operations that leave the main thread, by blocking every thread of Node.js's pool on a named pipe.
- * Returns a function that lets them continue. A write that flushed on the main thread would not be stalled.
+ * Returns a function that unblocks the threads. A write that flushed on the main thread would not be stalled.
  */
 const stallDisk = async (): Promise<() => Promise<void>> => {
   const { path } = await HeldFile.create(join(directory, "pipe"));
@@ -47,7 +47,7 @@ const stallDisk = async (): Promise<() => Promise<void>> => {
 it.each([
   ["the log", 0],
   ["LMDB", 5],
-])("reads are answered while a write to %s waits for a disk that has turned slow", async (_target, largeEntries) => {
+])("serves reads while a write to %s is waiting for a stalled disk", async (_target, largeEntries) => {
   const uuid = await replica.create({ name: "Tea", price: 0 });
   const link = connect(replica, partner);
   for (let price = 1; price <= FAST_WRITES; price += 1) await replica.modify(uuid, { price });

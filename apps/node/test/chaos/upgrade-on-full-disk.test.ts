@@ -51,7 +51,7 @@ const withIndexes = (text: string): string =>
   `${text}\n${NAMES.map((name) => `[attributes.${name}]\nindex = true\nordered = true\n`).join("")}`;
 
 it.for([8, 2])(
-  "after an upgrade from 0.1.0 with %s of 40 MiB free, the node serves all entries and reports what it lacks space for",
+  "after an upgrade from 0.1.0 with %s of 40 MiB free, the node serves all entries and reports any lack of space",
   async (free, { skip }) => {
     const node = await releasedNode(free);
     if (node === undefined) return skip("This user is not allowed to mount a file system.");

@@ -1,5 +1,5 @@
-// The bundled client in real browsers, with IndexedDB, tabs and HTTP. All scenarios share two pages of one browser. A
-// device is a client with a URL of its own, and therefore with its own database.
+// Tests the bundled client in real browsers, with IndexedDB, tabs and HTTP. All scenarios share two pages of one
+// browser. A device is a client with a URL of its own, and therefore with its own database.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -98,13 +98,13 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     expect(errors.splice(0)).toEqual([]);
   });
 
-  it("the IndexedDB storage conforms", async () => {
+  it("the IndexedDB storage passes the conformance tests", async () => {
     const checking = `Promise.all([import("/index.js"), import("/conformance.js")]).then(
       ([{ indexedDbStorage }, { checkClientStorage }]) => checkClientStorage(indexedDbStorage()))`;
     expect(await first.evaluate(checking)).toContain("a watcher is told of the writes of others");
   });
 
-  it("two devices merge their changes, although one was offline and reloaded", async () => {
+  it("two devices merge their changes, even if one device reloads the page while offline", async () => {
     const bob = await deviceIn(second);
     const seeing = bob.run(async (db) => {
       for await (const { entries } of db.kinds.task.live({ orderBy: "title" }))
@@ -130,7 +130,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     expect(await seeing).toEqual(["order", "y"]);
   });
 
-  it("rejected writes survive a reload, and the queue continues", async () => {
+  it("rejected writes survive a reload, and do not block later writes", async () => {
     await ann.route(undefined);
     await modify(ann, id, { title: "mine" });
     await ann.run(async ({ kinds }, team) => {
@@ -145,7 +145,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     expect(await ann.read(id)).toMatchObject({ title: "theirs", votes: 11 });
   });
 
-  it("two tabs share one outbox, and one continues when the other closes", async () => {
+  it("two tabs share one outbox, and the remaining tab takes over when the other closes", async () => {
     const other = await new Tab(second, ann.url, ann.line).open();
     await ann.route(undefined);
     await Promise.all([vote(ann, 5), vote(other, 5)]);
@@ -158,7 +158,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     expect(await other.read(id)).toMatchObject({ votes: 30 });
   });
 
-  it("a visible tab takes the lock from a frozen one", async () => {
+  it("a visible tab takes over the lock from a frozen tab", async () => {
     await first.bringToFront();
     await second.evaluate(`new Promise((held) => {
       navigator.locks.request(${JSON.stringify(ann.storeName)}, { steal: true }, () => new Promise(() => held())).catch(() => {});
@@ -167,7 +167,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     await expect.poll(() => onNode(site.a)).toMatchObject({ votes: 11 });
   });
 
-  it("a retry on the other node after a lost response does not undo an undo", async () => {
+  it("a write that is retried on another node after a lost response does not overwrite later changes", async () => {
     await Promise.all([ann.losesNextResponse(), sell(ann)]);
     await site.a.db.kinds.task.modify(id, { title: "x", tags: [] });
     await site.meet();
@@ -183,7 +183,8 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     if (state !== "unconfirmed") await ann.isSynced();
     await ann.route(undefined);
     if (state === "partly replicated") {
-      // A pull sends entries in the order of their last change, so the receipt arrives, and the two tasks do not.
+      // A pull sends entries in the order of their last change, so the write's receipt arrives, but the two tasks do
+      // not.
       for (let at = 0; at < 60; at += 1) await site.a.db.kinds.salary.create({});
       for (const uuid of [id, order]) await site.a.db.kinds.task.modify(uuid, { status: "seen" });
       await site.pullPartly(40);
@@ -202,7 +203,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     expect((await ann.status()).rejected).toEqual([]);
   });
 
-  it("entries leave the device when they move or the rights shrink", async () => {
+  it("entries are removed from the device when they move to another area or the user loses access", async () => {
     const { task, salary } = site.a.db.kinds;
     const [shared, moved] = [
       await task.create({ area: `${area} b`, title: "s" }),
@@ -223,7 +224,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     expect(hidden.filter((uuid) => ann.line.heard.join().includes(uuid))).toEqual([]);
   });
 
-  it("writes outside the rights are rejected", async () => {
+  it("writes that the user has no permission for are rejected", async () => {
     await modify(ann, id, { area: "secret" });
     await ann.run((db, team) => db.kinds.salary.create({ area: team }), area);
     await ann.isSynced();
@@ -231,7 +232,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     expect(await ann.read(id)).toMatchObject({ area });
   });
 
-  it("the queue waits while another user is signed in", async () => {
+  it("queued writes are held back while another user is signed in", async () => {
     site.areas.set("bob", [area]);
     ann.line.session = "bob";
     await modify(ann, id, { title: "by Ann" });
@@ -240,7 +241,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     await expect.poll(() => onNode(site.a)).toMatchObject({ title: "by Ann" });
   });
 
-  it("a device that is restored from an older copy loses no votes", async () => {
+  it("a device that is restored from an older copy loses no counter increments", async () => {
     await vote(ann, 1);
     await ann.isSynced();
     const restored = new Tab(second, ...site.addLine(area));
@@ -266,7 +267,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     await expect.poll(() => ann.read(id)).toMatchObject({ votes: 11 });
   });
 
-  it("each transaction of three tabs counts once, while responses are lost and the node changes", async () => {
+  it("transactions from three tabs are applied exactly once, despite lost responses and failovers", async () => {
     const tabs = [ann, await new Tab(second, ann.url, ann.line).open(), await deviceIn(second)];
     let responses = 0;
     for (const { line } of tabs) line.losesResponse = () => ++responses % 3 === 0;
@@ -283,7 +284,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     for (const tab of tabs) await expect.poll(() => tab.read(id)).toMatchObject({ votes: 58 });
   });
 
-  it("5,000 cached entries give the server's results after a reload offline", async () => {
+  it("queries over 5,000 cached entries match the server's results after an offline reload", async () => {
     if ((await site.a.db.kinds.task.count({ area: "many" })) === 0)
       await site.a.db.transact(async ({ kinds }) => {
         for (let at = 0; at < 5_000; at += 1)
@@ -303,7 +304,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
 
   // Only Chromium lets a test set the quota.
   if (name !== "Chromium") return;
-  it("a full quota fails the write", async () => {
+  it("a write fails when the storage quota is exceeded", async () => {
     const tools = await (first as Page).context().newCDPSession(first as Page);
     const origin = site.url.replace("127.0.0.1", "localhost");
     await tools.send("Storage.overrideQuotaForOrigin", { origin, quotaSize: 200_000 });

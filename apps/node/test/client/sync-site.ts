@@ -58,7 +58,7 @@ export class SyncSite {
   /** The areas that each user may read and write. */
   readonly areas = new Map<string, readonly string[]>();
   readonly lines = new Map<string, Line>();
-  /** The size of the chunks of a pull. */
+  /** The size limits for each chunk of a pull. */
   readonly chunk = { entriesMax: 1_000, bytesMax: 1_000_000 };
   #server: Server | undefined;
 
@@ -129,7 +129,8 @@ export class SyncSite {
         headers: { "content-type": "text/javascript" },
       });
     if (line === undefined) return new Response("<!doctype html>", { headers: { "content-type": "text/html" } });
-    // A browser silently repeats a request whose connection was reset, so a failure is the answer of a gateway.
+    // A browser silently repeats a request whose connection was reset, so simulate a failure with a 502 response
+    // instead.
     const failure = new Response(null, { status: 502 });
     if (line.node === undefined) return failure;
     const cut = new AbortController();
@@ -152,7 +153,7 @@ const channelTo = ({ db }: SiteNode) => {
   return near;
 };
 
-/** The calls that the drivers of Chromium and Firefox have in common. */
+/** The methods that the Chromium and Firefox drivers have in common. */
 export interface TestPage {
   evaluate(expression: string): Promise<unknown>;
   goto(url: string): Promise<unknown>;
@@ -162,7 +163,7 @@ export interface TestPage {
   setDefaultTimeout(timeoutMs: number): void;
 }
 
-/** One client in a page of a browser. */
+/** One client in a browser page. */
 export class Tab {
   constructor(
     readonly page: TestPage,
@@ -211,7 +212,9 @@ export class Tab {
     await expect.poll(() => this.status()).toMatchObject({ hasData: true, unsent: 0, problem: undefined });
   }
 
-  /** Sends the device's requests to another node or to none, and tells the page as a browser would. */
+  /**
+   * Routes the device's requests to another node, or takes the device offline. Notifies the page as a browser would.
+   */
   async route(node: SiteNode | undefined): Promise<void> {
     this.line.node = node;
     for (const end of this.line.open) end();

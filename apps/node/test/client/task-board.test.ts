@@ -1,5 +1,5 @@
-// Two users work on the example's board, and one of them goes offline. With CONCORDAT_SCREENSHOTS set to a directory,
-// the test also saves pictures of the board there.
+// Two users work on the example task board, and one of them goes offline. With CONCORDAT_SCREENSHOTS set to a
+// directory, the test also saves screenshots of the board there.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";

@@ -200,7 +200,7 @@ describe("doctor", () => {
     expect(await textOf(a)).toContain("but the node is not degraded");
 
     expect((await b.run("pause", a.origin)).exitCode).toBe(0);
-    // The schema rule from the other node applies to the whole domain.
+    // The schema rule that the other node declared applies to the whole cluster.
     await finds(b, "conflicts-waiting", "paused");
   });
 });

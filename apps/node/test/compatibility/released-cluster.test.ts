@@ -54,7 +54,7 @@ describe.each(CLUSTER_RELEASES)("a cluster stored by version %s", (release) => {
     expect((await node.verify()).problems).toEqual([]);
   });
 
-  it("delivers the offline writes, and keeps the site to its areas", async () => {
+  it("delivers the offline writes, and restricts the site to its areas", async () => {
     const { salaries, order, transferred, offlineOrder, offlineNote } = shown.uuids;
     await startAll();
     await eventually(() => laptop.has(offlineOrder), Boolean);
@@ -75,7 +75,7 @@ describe.each(CLUSTER_RELEASES)("a cluster stored by version %s", (release) => {
     }
   });
 
-  it("undoes its imports one after the other, on every node", async () => {
+  it("undoes the stored imports one at a time, and replicates the result to every node", async () => {
     await startAll();
     for (const prices of [{ tea: 480, coffee: 650 }, {}]) {
       expect(await hq.run("import", "--undo")).toMatchObject({ exitCode: 0 });

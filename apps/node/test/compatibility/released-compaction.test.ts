@@ -4,7 +4,9 @@ import { HISTORY_RELEASES } from "../released/releases.js";
 import { createNode } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
-/** Enough for the copy to bypass the log, and to append many pages of entries and index rows. */
+/**
+ * Enough entries for the compaction to bypass the write-ahead log, and to append many pages of entries and index rows.
+ */
 const ENTRIES = 1_500;
 
 describe.each(HISTORY_RELEASES)("release %s", (release) => {

@@ -25,8 +25,9 @@ const withOrigin = <T>(shown: T, { origin }: TestNode): T =>
 
 const entriesIn = (ndjson: string): EntryJson[] => parsedLines(ndjson) as EntryJson[];
 /**
- * Returns the entries as a node without the exporting node's schema would return them. A hidden value becomes visible
- * if there is no other value, and two creations of the same UUID merge into one entry with the newer values.
+ * Converts entries to the form in which they appear on a node that lacks the exporting node's schema. A hidden value
+ * becomes visible if there is no other value, and two creations of the same UUID merge into one entry with the newer
+ * values.
  */
 const contentOf = (entries: readonly EntryJson[]) =>
   joinedEntries(entries).map(({ uuid, attributes, hiddenValues }) => ({
@@ -96,7 +97,7 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
 
     const file = join(node.directory, "entries.ndjson");
     if (RELEASES.indexOf(release) >= RELEASES.indexOf("bba23fc")) {
-      // This version writes nothing from a file that has an invalid line. The earlier partial import can be undone.
+      // This version imports nothing from a file that has an invalid line. The earlier partial import can be undone.
       expect(await node.run("import", "--undo")).toMatchObject({
         exitCode: 0,
         stderr: expect.stringContaining("removed 5"),

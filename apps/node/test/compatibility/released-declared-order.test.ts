@@ -8,7 +8,7 @@ import type { TestNode } from "../testing/node.js";
 import { createLine } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
-it("the declared order of attributes passes through a node of version 0.5.0, which does not show it", async () => {
+it("the declared attribute order replicates through a 0.5.0 node, although that node does not expose it", async () => {
   const [[first, released, last], program] = await Promise.all([createLine(), unpackProgram("8500a0a")]);
   onTestFinished(() => rm(program, { recursive: true }));
   released.program = commandLineOf(program);

@@ -9,7 +9,7 @@ import { createCaller, createNode, createPair } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { joinShop, shopToken, siteIs } from "../testing/sites.js";
 
-/** The first release has no membership. */
+/** The first release does not support cluster membership. */
 const WITH_MEMBERS = [...EARLY_RELEASES.filter((release) => release !== "06b3216"), ...CLUSTER_RELEASES];
 
 describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
@@ -30,7 +30,7 @@ describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
     return { hq, released, atReleased };
   };
 
-  it("stays in a cluster that has cluster tokens, and accepts them once it is upgraded", async () => {
+  it("stays a member when cluster tokens are in use, and accepts the tokens after an upgrade", async () => {
     const { hq, released, atReleased } = await startMixedCluster();
     const created = await hq.json<CreatedTokenAnswer>("token", "create", "job", "--scope", "monitor", "--everywhere");
     // Cluster tokens were introduced in the same release as the history.
@@ -53,7 +53,7 @@ describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
     await expect.poll(() => atReleased(created.token), { timeout: 30_000 }).toBe(200);
   });
 
-  it.runIf(release === "700e82c")("lets a site retire, and the site then says so", async () => {
+  it.runIf(release === "700e82c")("lets a site retire, and the site logs its retirement", async () => {
     const { hq, released } = await startMixedCluster();
     const shop = await joinShop(released, "shop-1");
     await eventually(
@@ -67,7 +67,7 @@ describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
   });
 
   it.runIf((CLUSTER_RELEASES as readonly string[]).includes(release))(
-    "has its sites shown on a newer node, and starts with the files of a newer node",
+    "reports its sites to a newer node, and starts with files that a newer node wrote",
     async () => {
       const { hq, released } = await startMixedCluster();
       const shop = await createCaller("shop-1");

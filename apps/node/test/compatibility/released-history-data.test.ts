@@ -46,7 +46,7 @@ describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (rel
     expect(Object.keys((await node.status()).ruv).length).toBeGreaterThanOrEqual(3);
   });
 
-  it("is rebuilt from the backup with its identity", async () => {
+  it("can be rebuilt from a backup that includes the node's identity", async () => {
     const certificate = await node.certificate();
     await rm(join(directory, "data"), { recursive: true });
     await node.json("restore", join(directory, "identity.concordat"), "--with-identity");
@@ -62,7 +62,7 @@ describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (rel
     expect(await node.has(line)).toBe(false);
   });
 
-  it("reverts the stored revert, and then restores the same entries again", async () => {
+  it("can undo and redo a revert that the released version recorded", async () => {
     await node.start();
     const { attributes } = await node.entry(order);
     const undone = await node.json<{ revert: { id: string } }>("revert", stored.restoringRevert, "--yes");

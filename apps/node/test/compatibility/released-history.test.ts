@@ -11,7 +11,7 @@ import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 describe.each(RELEASES)("a node of release %s in a cluster that records history", (release) => {
   const records = HISTORY_RELEASES.includes(release);
 
-  it("passes records and reverts on, shows no record as an entry, and is reported if it cannot record", async () => {
+  it("relays history records and reverts, never lists a record as an entry, and is flagged if it cannot record", async () => {
     const directory = await unpackProgram(release);
     onTestFinished(() => rm(directory, { recursive: true }));
     const nodes = await createLine();
@@ -31,7 +31,7 @@ describe.each(RELEASES)("a node of release %s in a cluster that records history"
     await converge(a, released);
     await b.start();
     await converge(...nodes);
-    // The oldest releases do not pass the setting on.
+    // The oldest releases do not relay the history setting.
     await b.json("history", "on");
 
     await a.json("entry", "patch", tea, '{"price": 0}');

@@ -99,7 +99,7 @@ describe.each(RELEASES)("a node of release %s with a node of this version", (rel
     expect((await current.status()).conditions?.map(({ code }) => code)).not.toContain("no-backups");
   });
 
-  it("a released node either opens this version's data or refuses it without changing anything", async () => {
+  it("a released node either opens this version's data or rejects it without changing anything", async () => {
     const node = await createNode();
     node.isProcess = true;
     await node.start();

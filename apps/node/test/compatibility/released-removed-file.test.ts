@@ -7,7 +7,7 @@ import { converge } from "../testing/node.js";
 import { createPair } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
-it("import restores the entries that a rejoin of version 0.2.0 moved to a file", async () => {
+it("import restores the entries that version 0.2.0 moved to a file during a rejoin", async () => {
   const directory = await unpackProgram("bba23fc");
   onTestFinished(() => rm(directory, { recursive: true }));
   const [a, b] = await createPair();

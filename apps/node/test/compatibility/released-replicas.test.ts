@@ -82,7 +82,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
 
   afterAll(() => rm(program, { recursive: true }));
 
-  it("converge on an entry that was restored twice, and that the released replica has written to meanwhile", async () => {
+  it("both replicas converge on an entry that was restored twice while the released replica wrote to it", async () => {
     nowMicros = Date.parse("2026-01-01") * 1_000;
     const [a, between, b] = [await open("a", CURRENT), await open("between", released), await open("b", CURRENT)];
     await refresh(between, a);
@@ -96,7 +96,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     await a.replica.modify(uuid, { tags: { remove: ["admin"] } });
     await b.replica.modify(uuid, { hits: { increment: 100 } });
     await between.replica.modify(uuid, { title: "paid", hits: { increment: -3 } });
-    // Everything passes through the released replica.
+    // All changes replicate through the released replica.
     for (let round = 0; round < 5; round += 1)
       for (const node of [a, b]) {
         await pull(between, node);
@@ -183,7 +183,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     },
   );
 
-  it("a released replica receives changes that were written with a clock a year ahead exactly once", async () => {
+  it("a released replica receives each change exactly once, even if the writer's clock was a year ahead", async () => {
     nowMicros = Date.parse("2026-01-01") * 1_000;
     let aheadMicros = 0;
     const a = await open("a", CURRENT, { ...clock, wallMicros: () => clock.wallMicros() + aheadMicros });

@@ -55,7 +55,7 @@ const join = async (name: string, library: ReleasedLibrary): Promise<Node> => {
   return node;
 };
 
-/** Copies a closed storage without its marker, as a snapshot of a disk does. */
+/** Copies a closed storage without its boot marker, as a disk snapshot would. */
 const copyOf = async (source: storage.Storage): Promise<storage.Storage> => {
   const target = storage.memoryStorage();
   const name = (await source.open()) as string;
@@ -98,7 +98,7 @@ const expectNothingLost = async (uuid: Uuid): Promise<void> => {
   }
 };
 
-describe.each(RELEASES)("next to nodes of release %s", (release) => {
+describe.each(RELEASES)("in a cluster with nodes of release %s", (release) => {
   let directory: string;
   let released: ReleasedLibrary;
 
@@ -115,7 +115,7 @@ describe.each(RELEASES)("next to nodes of release %s", (release) => {
     return { current, uuid, witness: await join("witness", released), relay: await join("relay", released) };
   };
 
-  it("a rolled-back node loses nothing, even if a relay reaches the witness first", async () => {
+  it("a rolled-back node recovers its lost writes from a partner, even if its newer writes are relayed there first", async () => {
     const { current, witness, relay, uuid } = await cluster();
     await reboot(current);
     await count(current, uuid, 10);
@@ -131,7 +131,7 @@ describe.each(RELEASES)("next to nodes of release %s", (release) => {
     expect(current.replica.status().rollback).toMatchObject({ recoveredEntries: 1 });
   });
 
-  it("random histories with many rollbacks count every surviving increment once", async () => {
+  it("every surviving increment is counted once in random scenarios with many rollbacks", async () => {
     const index = fc.nat(11);
     const step = fc.tuple(
       fc.constantFrom("count", "count", "pull", "pull", "pull", "reboot", "roll back"),
@@ -157,7 +157,7 @@ describe.each(RELEASES)("next to nodes of release %s", (release) => {
     await fc.assert(property.afterEach(closeNodes), { numRuns: 20, seed: 1 });
   });
 
-  it.runIf(release === "06b3216")("a node remembers the lower limit on servers across a reboot", async () => {
+  it.runIf(release === "06b3216")("a node remembers the reduced server limit across a reboot", async () => {
     const { current, witness, uuid } = await cluster();
     await pull(witness, current);
     for (let boot = 0; boot < 250; boot += 1) {

@@ -9,8 +9,9 @@ import { dialBetween } from "../testing/dial-between.js";
 import { libraryOf, type ReleasedLibrary, unpackProgram } from "../testing/released-program.js";
 
 /*
- * Released nodes replicate with a cluster whose version vector is too large to be sent whole, before and after its
- * limit is raised. Once the vector has outgrown them, they are rejected, and deliver their writes after an upgrade.
+ * Released nodes replicate with a cluster whose version vector is too large to be sent whole, both before and after the
+ * server limit is raised. Once the vector exceeds the size that released nodes support, they are rejected, and deliver
+ * their writes after an upgrade.
  */
 
 const CURRENT: ReleasedLibrary = { protocol, replica, storage };
@@ -75,7 +76,7 @@ const addWriters = (node: Node, count: number): Promise<void> => {
 
 let released: ReleasedLibrary;
 
-/** Makes `released` the library of a release for the tests of the enclosing block. */
+/** Sets `released` to the given release's library for the tests in the enclosing block. */
 const useRelease = (release: string): void => {
   let directory: string;
 
@@ -90,7 +91,7 @@ const useRelease = (release: string): void => {
 describe.each(RELEASES)("release %s", (release) => {
   useRelease(release);
 
-  it("relays the writes and the rows of a large vector, even after the limit has been raised", async () => {
+  it("relays writes and a large version vector, even after the server limit has been raised", async () => {
     const a = await open("a", CURRENT);
     await addWriters(a, 150);
     const relay = await copyOf(a, "relay", released);
@@ -113,10 +114,13 @@ describe.each(RELEASES)("release %s", (release) => {
   });
 });
 
-describe.each(CLUSTER_RELEASES)("release %s with sites and a large vector", (release) => {
+describe.each(CLUSTER_RELEASES)("release %s with sites and a large version vector", (release) => {
   useRelease(release);
 
-  /** Registers sites that read the area `all` and write their own. They connect only when the test makes them. */
+  /**
+   * Registers sites that read the area `all` and write to their own areas. The sites connect only when the test tells
+   * them to.
+   */
   const admit = (hub: Node, names: readonly string[]): void =>
     hub.replica.setPartners(
       names.map((name) => ({
@@ -129,7 +133,7 @@ describe.each(CLUSTER_RELEASES)("release %s with sites and a large vector", (rel
       })),
     );
 
-  it.each(["hub", "site"])("replicates as a %s", async (role) => {
+  it.each(["hub", "site"])("replicates a large version vector when the released node is the %s", async (role) => {
     const a = await open("a", CURRENT);
     await addWriters(a, 150);
     await a.replica.raiseServerLimit();
@@ -158,7 +162,7 @@ describe.each(CLUSTER_RELEASES)("release %s with sites and a large vector", (rel
 describe("version 0.5", () => {
   useRelease("8500a0a");
 
-  it("opens the database while the vector is within its limit", async () => {
+  it("opens the database as long as the version vector is within the size limit", async () => {
     const a = await open("a", CURRENT);
     await addWriters(a, 150);
     const b = await copyOf(a, "b", CURRENT);
@@ -170,7 +174,7 @@ describe("version 0.5", () => {
     expect((await b.replica.verify()).problems).toEqual([]);
   });
 
-  it("is rejected beyond 100,000 rows, and delivers its writes after an upgrade", async () => {
+  it("is rejected once the version vector exceeds 100,000 rows, and delivers its writes after an upgrade", async () => {
     const a = await open("a", CURRENT);
     const old = await copyOf(a, "old", released);
     await a.replica.raiseServerLimit({ force: true });

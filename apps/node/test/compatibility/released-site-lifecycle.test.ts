@@ -10,12 +10,12 @@ import { createCaller, createNode } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { holdsItsPart, shopToken } from "../testing/sites.js";
 
-/** A released site exchanges statements every ten seconds, and may need several exchanges. */
+/** A released site exchanges membership statements every ten seconds, and may need several exchanges. */
 const MEMBERSHIP_DEADLINE_MS = 90_000;
 
 const arrives = (uuid: string, at: TestNode) => eventually(() => at.has(uuid), Boolean, MEMBERSHIP_DEADLINE_MS);
 
-describe.each(CLUSTER_RELEASES)("the life of a site next to release %s", (release) => {
+describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s", (release) => {
   let directory: string;
 
   beforeAll(async () => {
@@ -33,7 +33,7 @@ describe.each(CLUSTER_RELEASES)("the life of a site next to release %s", (releas
     return chain;
   };
 
-  /** Stops a node and copies its files. Returns a function that puts them back, as a rollback of its disk does. */
+  /** Stops a node and copies its files. Returns a function that restores the files, to simulate a disk rollback. */
   const snapshot = async (node: TestNode) => {
     const [data, copy] = [join(node.directory, "data"), join(node.directory, "snapshot")];
     await node.stop();
@@ -49,7 +49,7 @@ describe.each(CLUSTER_RELEASES)("the life of a site next to release %s", (releas
   it.each([
     { released: "shop", rolledBack: "hub" },
     { released: "hub", rolledBack: "shop" },
-  ] as const)("a released $released returns the orders that a rolled-back $rolledBack has lost", async (roles) => {
+  ] as const)("a released $released sends back the orders that a rolled-back $rolledBack has lost", async (roles) => {
     const chain = await startChain(roles.released);
     const { hub, shop } = chain;
     const before = await shop.put({ title: "before the snapshot" });
@@ -58,7 +58,7 @@ describe.each(CLUSTER_RELEASES)("the life of a site next to release %s", (releas
     const lost = await shop.put({ title: "after the snapshot" });
     await arrives(lost, hub);
 
-    // The rolled-back node writes before it meets its partner again.
+    // The rolled-back node writes before it reconnects to its partner.
     await chain[roles.released].stop();
     await rollBack();
     await chain[roles.rolledBack].start();
@@ -69,7 +69,7 @@ describe.each(CLUSTER_RELEASES)("the life of a site next to release %s", (releas
     await holdsItsPart(shop, hub);
   });
 
-  it("a released site hands in its writes when it retires, and erases its files and leaves once upgraded", async () => {
+  it("a released site delivers its writes when it retires, and erases its files and leaves after an upgrade", async () => {
     const { hub, shop } = await startChain("shop");
     await hub.stop();
     const order = await shop.put({ title: "written offline" });
@@ -97,7 +97,7 @@ describe.each(CLUSTER_RELEASES)("the life of a site next to release %s", (releas
       expect((await readFile(join(data, name))).includes("written offline"), name).toBe(false);
   });
 
-  it("a released site reconnects to headquarters that is rebuilt from a backup with its identity", async () => {
+  it("a released site reconnects to a full node that was rebuilt from a backup with the same identity", async () => {
     const { hub, shop } = await startChain("shop");
     await hub.json("backup", "hq.backup", "--with-identity");
     const order = await shop.put({ title: "after the backup" });

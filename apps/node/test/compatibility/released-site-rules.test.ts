@@ -1,4 +1,5 @@
-// Sites and full nodes of a release stay in a cluster that uses waiting writes, parents, keys and changed rights.
+// Tests that sites and full nodes from older releases keep working in a cluster that uses writes held for review,
+// parent references, composite keys and changes to permissions.
 import { rm } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CLUSTER_RELEASES } from "../released/releases.js";
@@ -61,7 +62,7 @@ describe.each(CLUSTER_RELEASES)("release %s", (release) => {
     return shop;
   };
 
-  it("as a site, has its children moved, its forbidden moves kept for a decision, and its rights changed", async () => {
+  it("a released site works with cascading moves, held or rejected moves, and permission changes", async () => {
     const hub = await startHub();
     const shop = await startShop(hub, true, "--gives", "south");
     const patient = await shop.put({ kind: "patient", name: "Pat" });
@@ -91,7 +92,7 @@ describe.each(CLUSTER_RELEASES)("release %s", (release) => {
     expect((await shop.verify()).problems).toEqual([]);
   });
 
-  it("as a full node, replicates moved children and composite keys, and serves a site of this version", async () => {
+  it("a released full node replicates moved children and composite keys, and serves a site of this version", async () => {
     const hub = await startHub();
     const released = await createNode();
     released.program = commandLineOf(directory);

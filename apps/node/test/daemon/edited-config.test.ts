@@ -54,7 +54,7 @@ it("commands report configuration errors once the node is no longer running", as
 });
 
 it("commands find a running node that cannot write to its configuration directory", async () => {
-  // Root can write anywhere, so block the file by creating a directory in its place.
+  // Root can write anywhere, so prevent the write by creating a directory at the file's path.
   const node = await createNode();
   await mkdir(join(node.directory, ".server.toml.running"));
   await node.start();

@@ -231,7 +231,7 @@ describe("graceful shutdown", () => {
   /** The server responds to this header as soon as it starts handling the request. */
   const CONTINUE = { expect: "100-continue" };
 
-  it("shuts down for concordat stop, which returns once the database is closed", async () => {
+  it("shuts down on `concordat stop`, which returns once the database is closed", async () => {
     const node = await createProcess();
     await node.start();
     await node.put({ title: "kept" });

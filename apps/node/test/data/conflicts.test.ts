@@ -133,7 +133,7 @@ describe("concordat conflicts", () => {
     expect((await b.entry(uuid)).attributes).toEqual({ title: "changed", note: "kept" });
   });
 
-  it("names the unique values that a restored entry or a copy does not get", async () => {
+  it("reports the unique values that are omitted when an entry is restored or copied", async () => {
     const [deleted, edited] = [await a.put({ name: "Taken", title: "first" }), await a.put({ name: "Original" })];
     await converge(a, b);
     await apart(
@@ -182,7 +182,7 @@ describe("concordat conflicts", () => {
     await goneOnBoth();
   });
 
-  it("gives a duplicate unique value to the entry that had it first, and moves it to the other on request", async () => {
+  it("keeps a duplicate unique value on the entry that had it first, and moves it to the other entry on request", async () => {
     let first = "";
     let second = "";
     await apart(

@@ -1,5 +1,6 @@
-// The first test tells the story that history exists for. A script with an API token deletes 500 of 2,050 products and
-// sets 500 prices to 0. Work continues on the other two nodes, and then two operators revert the script at once.
+// The first test covers the main use case for history. A script with an API token deletes 500 of 2,050 products and
+// sets 500 prices to 0. Work continues on the other two nodes, and then two operators revert the script's changes at
+// the same time.
 import { randomUUID } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -54,7 +55,7 @@ const attributesByUuid = async (node: TestNode): Promise<Record<string, unknown>
 const historyOf = async (node: TestNode, query = "") =>
   (await node.ask<HistoryPageJson>("GET", `/v1/history?${query}`)).transactions;
 
-it("one revert repairs the mistake of a script on three nodes, and keeps all work since", async () => {
+it("one revert undoes a script's mistake on three nodes, and keeps all later changes", async () => {
   const nodes = await createLine();
   const [a, b, c] = nodes;
   const port = await freePort();
@@ -118,7 +119,7 @@ it("one revert repairs the mistake of a script on three nodes, and keeps all wor
   expect(await b.run(...revert)).toMatchObject({ exitCode: 5, stdout: expect.stringContaining("475 entries") });
   expect(await b.digest()).toBe(digest);
 
-  // Neither node hears of the other's revert until both are done.
+  // Neither node receives the other's revert until both reverts are done.
   expect(await c.run("pause", "--all")).toMatchObject({ exitCode: 0 });
   expect(await b.json(...revert, "--yes")).toMatchObject(plan);
   const apart = await c.run(...revert, "--yes", "--json");
@@ -206,7 +207,7 @@ it.each([
   expect(await attributesByUuid(node)).toEqual(before);
 });
 
-it("revert rejects a selection that is empty or matches nothing, and its own ID undoes it", async () => {
+it("revert rejects a selection that is empty or matches nothing, and a revert can itself be reverted", async () => {
   const node = await startWithHistory();
   const uuid = await node.put({ price: 480 });
   await node.json("entry", "patch", uuid, '{"price": 0}');

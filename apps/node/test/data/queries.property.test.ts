@@ -144,7 +144,7 @@ const follow = <T>(results: AsyncIterable<T>, shown: (result: T) => unknown) => 
 const CASES = [
   ...Object.keys(INDEXES).map((indexes) => ["memory", indexes, 700, 50] as const),
   ["memory", "all indexes", 40, 120] as const,
-  // LMDB lends its rows without copying them.
+  // LMDB returns views of its rows instead of copies.
   ["LMDB", "compound indexes", 700, 40] as const,
   ...(server ? [["PostgreSQL", "all indexes", 700, 20] as const] : []),
 ];
@@ -165,7 +165,7 @@ describe.each(CASES)("in %s, with %s and %i entries,", (store, indexes, count, n
     }
   };
 
-  test("queries and totals equal a plain scan", () =>
+  test("queries and totals return the same results as a full scan", () =>
     using((opened) =>
       fc.assert(
         fc.asyncProperty(queries, totalsQueries, async (query, totals) => {
@@ -176,7 +176,7 @@ describe.each(CASES)("in %s, with %s and %i entries,", (store, indexes, count, n
       ),
     ));
 
-  test("a transaction and live queries see the writes", () =>
+  test("new writes are visible to queries inside the transaction and to live queries", () =>
     using((opened) =>
       fc.assert(
         fc.asyncProperty(queries, totalsQueries, writes, async (query, totals, written) => {

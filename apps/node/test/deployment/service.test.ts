@@ -102,7 +102,8 @@ describe("the systemd unit file", () => {
       if (word.includes("@")) expect(["@system-service", "~@privileged", "@resources"]).toContain(word);
   });
 
-  // Before version 252, other commands get no credentials. RestartPreventExitStatus= never applies to them.
+  // Before systemd 252, commands that run before `ExecStart=` get no credentials. RestartPreventExitStatus= never
+  // applies to them.
   it("the unit runs no other command before the node starts", () => {
     expect(unit).not.toMatch(/^Exec(StartPre|Condition)=/m);
   });

@@ -13,7 +13,8 @@ export interface FuzzTarget {
    */
   readonly read: (input: Uint8Array | string, random: Random) => boolean | Promise<boolean>;
   /**
-   * Returns whether an error is a proper rejection: the package's own error class, with a code that blames the input.
+   * Returns whether an error is a proper rejection: the package's own error class, with a code that indicates invalid
+   * input.
    */
   readonly isRefusal: (error: unknown) => boolean;
 }

@@ -37,7 +37,10 @@ const OPERATIONS = [
 
 const WORDS = [...JSON_WORDS, OWN, FOREIGN, '"__proto__"', '"kind"', '"counter"', '"delete"', '"token":"AQ",'];
 
-/** Returns a fuzz target for the route of offline clients. No request may fail it, or reach another area. */
+/**
+ * Returns a fuzz target for the sync route that offline clients use. No request may cause a server error or access
+ * another area.
+ */
 export const openSyncTarget = async (): Promise<FuzzTarget> => {
   const db = await openReplica({ storage: memoryStorage(), kinds });
   await db.kinds.task.create({ area: "own", title: "a" }, { uuid: OWN });
@@ -58,7 +61,7 @@ export const openSyncTarget = async (): Promise<FuzzTarget> => {
     name: "sync requests",
     share: 4,
     input: (random) => {
-      // Each transaction needs a new number, or the route would only find its receipt.
+      // Each transaction needs a new number, or the route would find an existing receipt and skip the transaction.
       const bodies = bodiesAfter(random.below(2 ** 30));
       return damagedText(random.pick(bodies), random, WORDS, bodies);
     },

@@ -119,7 +119,7 @@ describe("importing an unedited export", () => {
     expect(await desk.content()).toEqual(content);
   });
 
-  it("applies an export that equals an earlier one, if a different export was imported in between", async () => {
+  it("applies an export that is identical to an earlier one, if a different export was imported in between", async () => {
     const { desk: source, ann } = await exported();
     const desk = await ImportingNode.start();
     for (const town of ["Bern", "Zug", "Bern"]) {
@@ -208,7 +208,7 @@ describe("importing a file again", () => {
     },
   );
 
-  it("remembers a file's values when it is imported again after a different version", async () => {
+  it("remembers a file's values when the file is reimported after a different version of it", async () => {
     const desk = await ImportingNode.start("name unique");
     for (const town of ["Bern", "Zug"]) await desk.import(`name,town\nAnn,${town}\n`);
     await desk.node.patch(await desk.uuidOf("Ann"), { town: "Bern" });

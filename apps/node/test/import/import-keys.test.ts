@@ -80,7 +80,7 @@ describe("matching rows to entries by key", () => {
     expect(await desk.content()).toMatchObject([{ sku: "A", price: 3 }]);
   });
 
-  it("matches an unchanged row to an entry whose key has changed, and reports a new entry for a changed row", async () => {
+  it("matches an unchanged row to an entry whose key has changed, but treats a changed row as a new entry", async () => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(JANUARY);
     await desk.node.patch(await desk.uuidOf("Bob"), { number: 20 });
@@ -155,7 +155,7 @@ describe("rejected imports", () => {
   );
 
   it.each(["number,name\n1,Kitchen\n", "number,name,town,seats\n1,Kitchen,,4\n"])(
-    "does not match the rooms in %j by the key that was remembered for people",
+    "does not reuse the key from an import of people for the list of rooms %j",
     async (rooms) => {
       const desk = await ImportingNode.start();
       await desk.import("number,name,town\n1,Ann,\n", ...BY_NUMBER);
@@ -331,7 +331,7 @@ describe("imports on disconnected nodes", () => {
     expect(await namesIn(new ImportingNode(a))).toEqual([...names, "zz"]);
   });
 
-  it("each node reports what remains when both undo the same import", async () => {
+  it("when two nodes undo the same import, each node reports what remains", async () => {
     const [a, b] = await createSyncedPair();
     await Promise.all([a.pause(b), b.pause(a)]);
     for (const node of [a, b]) await new ImportingNode(node).import(JANUARY);
@@ -363,7 +363,7 @@ describe("imports on disconnected nodes", () => {
     await shopToken(hq.node, "shop-1");
     for (const area of ["shop-1", "shop-2"]) await hq.import(`number,name,area\n1,tea,${area}\n`, ...BY_NUMBER);
     expect((await hq.content()).map(({ area }) => area).sort()).toEqual(["shop-1", "shop-2"]);
-    // The deletion in one area says nothing about the same key in a third one.
+    // The deletion in one area does not affect the same key in a third area.
     await hq.node.remove((await hq.node.export()).match(/"uuid":"([^"]+)"[^\n]*"shop-2"/)?.[1] as string);
     await hq.import("number,name,area\n1,tea,shop-3\n", ...BY_NUMBER);
     expect((await hq.content()).map(({ area }) => area).sort()).toEqual(["shop-1", "shop-3"]);

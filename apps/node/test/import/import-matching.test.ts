@@ -7,7 +7,7 @@ const JANUARY = "sku,name,price\nA-1,Assam,12.9\nA-2,Sencha,9.8\n";
 const lastLine = (text: string): string | undefined => text.trimEnd().split("\n").at(-1);
 
 describe("kinds and areas", () => {
-  it("looks up a key within the kind from a column or from --kind", async () => {
+  it("looks up a key only within the kind that a column or --kind specifies", async () => {
     const desk = await ImportingNode.start();
     await desk.import("kind,id,name,town\ncustomer,1,Ann,Basel\n", "--key", "id");
     await desk.import("kind,id,name,price\nproduct,1,Assam,12.9\n", "--key", "id");
@@ -30,7 +30,7 @@ describe("kinds and areas", () => {
     expect((await desk.content()).map(({ count }) => count)).toEqual(areas.map(() => 2));
   });
 
-  it("does not take an entry from another kind by a unique key", async () => {
+  it("does not match a row to an entry of another kind, even by a unique key", async () => {
     const desk = await ImportingNode.start("sku unique");
     await desk.import(JANUARY, "--kind", "product");
     expect(await desk.refusal(JANUARY, "--kind", "offer")).toContain("must be unique");
@@ -48,7 +48,7 @@ describe("kinds and areas", () => {
   });
 });
 
-it("names all columns whose case or type differs from the attributes, and the flags that decide", async () => {
+it("lists all columns that differ from existing attributes in case or type, and suggests flags to fix them", async () => {
   const desk = await ImportingNode.start();
   await desk.import(JANUARY, ...BY_SKU);
   const february = "SKU,Name,price\nA-1,Assam,€13.90\nA-2,Sencha,€9.80\n";
@@ -59,7 +59,7 @@ it("names all columns whose case or type differs from the attributes, and the fl
   expect((await desk.content()).map(({ price }) => price)).toEqual(["€13.90", "€9.80"]);
 });
 
-it("says which cells are nulls, keeps quoted ones, and accepts others with --null", async () => {
+it("treats an unquoted NULL as empty, keeps a quoted NULL, and accepts other null markers with --null", async () => {
   const desk = await ImportingNode.start();
   expect(await desk.import('name,town\n"NULL",NULL\n')).toContain("An unquoted NULL or \\N counts as an empty cell");
   const films = "name,gross\nAlpha,256\nBeta,#N/A\n";
@@ -68,7 +68,7 @@ it("says which cells are nulls, keeps quoted ones, and accepts others with --nul
   expect(await desk.content()).toEqual([{ name: "Alpha", gross: 256 }, { name: "Beta" }, { name: "NULL" }]);
 });
 
-it("prints the explicit command, counts missing entries, and ends with the outcome of every row", async () => {
+it("reports the equivalent explicit command, the number of missing entries, and a summary of all rows", async () => {
   const desk = await ImportingNode.start();
   await desk.import("sku,name,price\nA,a,1\nB,b,1\nC,c,1\nD,d,1\nE,e,1\n", ...BY_SKU);
   await desk.node.patch(await desk.uuidOf("c"), { price: 5 });
@@ -89,7 +89,7 @@ describe("--dry-run", () => {
     ["a missing required value", "sku,name\nA,a\nB,\n", "line 3 "],
     ["a repeated unique value", "sku,name\nA,a\nB,a\n", "must be unique"],
     ["a unique value that is repeated in a later batch", `sku,name\n${many}B,N0\n`, "line 602 "],
-  ])("exits like the import for %s", async (_, text, reason) => {
+  ])("a dry run fails in the same way as a real import for %s", async (_, text, reason) => {
     const desk = await ImportingNode.start("name required unique");
     const options = text.startsWith("sku") ? BY_SKU : [];
     const dry = await desk.tryImport(text, ...options, "--dry-run");
@@ -123,7 +123,7 @@ it("undo keeps an entry from which somebody has removed an attribute", async () 
   expect(await desk.content()).toEqual([{ name: "Ben" }]);
 });
 
-it.each(["point", "comma"])("a CSV export with a decimal %s quotes every usual separator", async (decimal) => {
+it.each(["point", "comma"])("a CSV export with a decimal %s quotes cells that contain any common separator", async (decimal) => {
   const desk = await ImportingNode.start();
   const cells = ["thanks;=1+3", "welcome,=1+4", "bye|=1+5"];
   for (const remark of cells) await desk.node.put({ remark });

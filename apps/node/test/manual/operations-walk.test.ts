@@ -11,7 +11,7 @@ import { textOfFile } from "../testing/repository-files.js";
 
 const GUIDES = ["monitoring", "backup-and-recovery", "administration"];
 
-/** The commands in these guides, except those in shell sessions, which the tests of the installed package run. */
+/** The commands in these guides. Commands in shell sessions are excluded, because the package tests run them. */
 const shown = GUIDES.flatMap((guide) => {
   const page = textOfFile(`docs/guides/${guide}.md`).replace(
     /<!-- shell session -->.*<!-- end of shell session -->/s,
@@ -134,7 +134,7 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
   expect((await follow("concordat reload --dry-run")).stdout).toContain("replication.task_poll_interval: 1 → 2");
   await follow("concordat reload");
 
-  // The members: nodes that joined with a token
+  // The following commands need members, which are nodes that joined with a token.
   const founder = await createNode();
   await founder.start();
   const promoted = await joinedTo(founder);

@@ -119,7 +119,7 @@ it("an outbound-only node connects to two nodes, and fails over to a third when 
   for (const node of left) await expectLive(node, laptop);
 });
 
-it("an outbound-only node and its partner renew their certificates, even while the former is offline", async () => {
+it("an outbound-only node and its partner renew their certificates, even while the outbound-only node is offline", async () => {
   const a = await createNode();
   await a.start();
   const laptop = await addCaller(a, "laptop");

@@ -61,7 +61,7 @@ const expectReplicating = async (nodes: readonly TestNode[]): Promise<void> => {
   await converge(...nodes);
 };
 
-it("four nodes join with tokens: one is removed, one moves, and the founder leaves", async () => {
+it("a four-node cluster keeps working when one node is removed, one changes its address, and the founder leaves", async () => {
   const a = await createNode();
   await a.start();
   await a.put({ class: ["note"], title: "before anybody joined" });
@@ -104,7 +104,7 @@ it("four nodes join with tokens: one is removed, one moves, and the founder leav
   await moved.start();
   await haveEachOther([a, b, moved]);
 
-  // The founder leaves, and another member can invite.
+  // The founder leaves, and another member can then invite new nodes.
   expect(await a.run("members", "promote", moved.origin)).toMatchObject({ exitCode: 0 });
   await a.stop();
   expect(await b.run("members", "remove", a.origin)).toMatchObject({ exitCode: 0 });
@@ -182,7 +182,7 @@ it("if no administrator is left, an operator can promote a new one and approve i
     ({ recoveries }) => recoveries.includes(c.origin),
   );
   expect((await d.run("members")).stdout).toContain(`concordat members approve ${c.origin}`);
-  // Until they approve it, the other nodes ignore the new administrator's decisions.
+  // The other nodes ignore the new administrator's decisions until they have approved that administrator.
   await c.run("members", "remove", a.origin);
   expect((await members(d)).members).toHaveLength(4);
   expect(await d.run("members", "approve", c.origin)).toMatchObject({ exitCode: 0 });

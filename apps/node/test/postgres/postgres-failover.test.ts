@@ -93,7 +93,7 @@ describe.runIf(HAS_PATRONI)("a node on a Patroni cluster whose primary is killed
     expect((await hub.status()).rollback).toBeUndefined();
   });
 
-  it("recovers everything that a partner had with asynchronous replication", async () => {
+  it("with asynchronous replication, recovers every write that had reached a partner", async () => {
     const { cluster, hub, partner } = await startHub("asynchronous");
     const shop = await startShop(hub, "shop-7");
     expect(await hub.run("schema", "set", "page.visits", "merge=counter")).toMatchObject({ exitCode: 0 });
@@ -125,7 +125,8 @@ describe.runIf(HAS_PATRONI)("a node on a Patroni cluster whose primary is killed
     expect(survivors).toContain(deleted);
     const onPartners = [...(await uuidsOn(partner)), ...(await uuidsOn(shop))];
 
-    // A supervisor such as systemd does this. The clients write again before the hub has caught up.
+    // In production, a supervisor such as systemd would restart the hub. The clients write again before the hub has
+    // caught up.
     await hub.start();
     await countVisit();
     const countBefore = clients.acknowledged.length;

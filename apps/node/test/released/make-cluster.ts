@@ -5,7 +5,7 @@ import { concordat, startServer, stopServer, until } from "./make-commands.js";
 import { HQ_PORT, type ShownCluster, shownMember } from "./shown-cluster.js";
 
 /**
- * Creates three nodes below `directory`: a full node (`hq`), an outbound-only node (`laptop`) and a site (`shop`).
+ * Creates three nodes under `directory`: a full node (`hq`), an outbound-only node (`laptop`) and a site (`shop`).
  * They share a schema, and `hq` has two imports that can be undone. The laptop and the shop each hold writes that they
  * made while `hq` was offline, and the shop was killed.
  */

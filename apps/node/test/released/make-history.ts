@@ -29,7 +29,7 @@ export const makeHistory = async (directory: string): Promise<StoredHistory> => 
   const uuids = await writeAcrossReboots(join(directory, "data"));
 
   const server = await startServer(directory);
-  // The first invitation founds the cluster, without which there are no cluster tokens.
+  // Cluster tokens require a cluster, which the first invitation creates.
   await run("invite");
   const { token } = JSON.parse(
     await run("token", "create", "prometheus", "--scope", "monitor", "--everywhere", "--json"),
@@ -42,7 +42,7 @@ export const makeHistory = async (directory: string): Promise<StoredHistory> => 
   return { shownAt: new Date().toISOString(), uuids, token, restoringRevert: revert.id, shown };
 };
 
-/** Makes each of three transactions after a reboot, so that each has a writer of its own. */
+/** Commits three transactions with a reboot before each, so that each transaction has its own writer UUID. */
 const writeAcrossReboots = async (data: string): Promise<StoredHistory["uuids"]> => {
   const boot = async () => {
     await exchangeBootMarker(data, "");

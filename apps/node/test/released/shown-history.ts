@@ -1,7 +1,7 @@
 import type { EntryJson, HistoryPageJson } from "@concordat/http-api/json";
 import { parsedLines } from "./shown-node.js";
 
-/** The replication port of the stored node. Its signed membership statement contains it. */
+/** The replication port of the stored node. The node's signed membership statement contains this port. */
 export const HISTORY_PORT = 9455;
 
 /** What a released version reported about the stored node that records history. */
