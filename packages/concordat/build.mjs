@@ -36,7 +36,8 @@ const bundle = async () => {
 };
 
 /**
- * Bundles the client for browsers. It shares no chunk with the library, and fails if it reaches a module of Node.js.
+ * Bundles the client for browsers. It shares no chunk with the library, and fails if the client imports a Node.js
+ * module.
  */
 const bundleClient = async () => {
   const { metafile } = await build({

@@ -13,7 +13,7 @@ const tree = commandTree(program);
 const linesWiderThan = (columns: number, text: string): string[] =>
   text.split("\n").filter((line) => line.length > columns);
 
-it("prints the same help without loading the commands", async () => {
+it("prints the same help whether or not the commands are loaded", async () => {
   const quick = await createProgram(OPTIONS, "--help");
   expect(quick.commands).toEqual([]);
   expect(quick.helpInformation()).toBe(program.helpInformation());

@@ -27,8 +27,8 @@ const OPTIONS = { url: true, user: true, kinds: true, storage: true, fetch: true
 
 /**
  * Opens an offline-first client. It keeps a copy of the entries that the user may read, and a queue of the user's
- * writes, and syncs both with a route that `createSync` serves. The promise resolves without the network, as soon as
- * the stored copy has been read.
+ * writes, and syncs both with a route that `createSync` serves. The promise resolves as soon as the stored copy has
+ * been read, without waiting for the network.
  *
  * @throws ClientError `storage_failed`, or ReplicaError `invalid_argument`.
  *

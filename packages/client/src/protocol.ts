@@ -1,5 +1,5 @@
-// What the client and @concordat/sync agree on. This entry point is internal. The protocol is described in
-// docs/reference/client-protocol.md.
+// The protocol definitions that the client shares with @concordat/sync. This entry point is internal. The protocol is
+// described in docs/reference/client-protocol.md.
 
 /** @internal */
 export { deriveEntryUuid, uuidOfDigest } from "./api/entry-uuid.js";

@@ -1,9 +1,9 @@
 import { useEffect, useState } from "react";
 
 /**
- * A React hook that returns the latest result of a live query, and renders the component again when it changes. It
- * returns `undefined` until the first result for the current `dependencies` has arrived. An error of the query is
- * thrown to the nearest error boundary.
+ * A React hook that returns the latest result of a live query, and re-renders the component when the result changes. It
+ * returns `undefined` until the first result for the current `dependencies` has arrived. A query error is thrown to the
+ * nearest error boundary.
  *
  * @param follow starts the query. It may call `live`, `liveTotals` or `liveStatus`.
  * @param dependencies the values that `follow` uses, as for `useEffect`.

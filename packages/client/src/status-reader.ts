@@ -25,7 +25,10 @@ export class StatusReader {
     return this.#current;
   }
 
-  /** Yields each new status. After `closing`, it still yields the last one, which may say why the client has closed. */
+  /**
+   * Yields each new status. After `closing` aborts, it still yields the final status, which may say why the client
+   * closed.
+   */
   follow(signal: AbortSignal | undefined, closing: AbortSignal): AsyncIterable<ClientStatus> {
     return endedByReturn((returned) => this.#follow([signal, returned], closing));
   }
@@ -56,7 +59,7 @@ export class StatusReader {
   #read(rejected: ClientStatus["rejected"] | undefined): ClientStatus {
     const { state } = this;
     return {
-      // An empty transaction only stands in for a rejected one.
+      // Do not count empty transactions, which are only placeholders for rejected ones.
       unsent: state.pending().filter(({ operations }) => operations.length > 0).length,
       rejected: rejected ?? state.rejections().map(([id, stored]) => rejectedTransactionOf(id, stored, this.kinds)),
       problem: state.head.isErased ? closedError() : this.loop.problem,

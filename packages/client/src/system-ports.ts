@@ -1,7 +1,7 @@
 import { onAbort } from "@concordat/replica/portable";
 import type { ClientPorts } from "./api/client.js";
 
-/** The clock and the randomness of the device. */
+/** The device's clock and random number generator. */
 export const systemPorts: ClientPorts = {
   clock: {
     wallMicros: () => Date.now() * 1_000,

@@ -37,13 +37,13 @@ const freePorts = async (): Promise<(code: string) => string> => {
   return (code) => code.replace(/\b844[3-7]\b/g, (port) => String(free.get(port)));
 };
 
-it("finds the examples", () => {
+it("finds the example programs and shell sessions in the manual", () => {
   expect(programs.length).toBeGreaterThan(12);
   expect(sessions.length).toBeGreaterThan(4);
 });
 
 it.each(["shops/shops.mjs", "tills/version-2.mjs", "task-board/server.mjs", "task-board/page/board.jsx"])(
-  "the installed package has the code of examples/%s",
+  "the installed package includes examples/%s",
   (file) => expect(existsSync(join(project, "node_modules/concordat/examples", file))).toBe(true),
 );
 
@@ -60,7 +60,7 @@ it("every link in the installed manual leads to an installed file", () => {
 });
 
 describe.each(NODE_VERSIONS)("on $name", ({ directory }) => {
-  it.each(programs)("$name in $page prints what the page shows", async ({ name, code, output }) => {
+  it.each(programs)("$name in $page prints the documented output", async ({ name, code, output }) => {
     const cwd = await mkdtemp(join(project, "program-"));
     await writeFile(join(cwd, name), (await freePorts())(code));
     const { stdout, stderr } = await run(join(directory, "node"), [name], { cwd, timeout: 300_000 });
@@ -68,7 +68,7 @@ describe.each(NODE_VERSIONS)("on $name", ({ directory }) => {
     if (output !== undefined) expect(stdout).toMatch(outputPattern(output));
   });
 
-  it.each(sessions)("the commands in $page work from top to bottom", async ({ blocks }) => {
+  it.each(sessions)("the commands in $page succeed when run in order", async ({ blocks }) => {
     const withFreePorts = await freePorts();
     const cwd = await mkdtemp(join(project, "session-"));
     const shell = new ShellSession(cwd, `${directory}:${join(project, "node_modules/.bin")}`);

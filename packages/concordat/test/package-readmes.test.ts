@@ -29,7 +29,7 @@ const packages = workspacePackages("packages");
 const folderOf = (name: string): string => fileURLToPath(new URL(packages.get(name)?.folder ?? name, root));
 const published = [...packages].filter(([, { manifest }]) => !manifest.private).map(([name]) => name);
 
-it.for(published)("the example in the README of %s prints what the README says", async (name, { skip }) => {
+it.for(published)("the example in the README of %s prints the documented output", async (name, { skip }) => {
   const example = readmeExample(readFileSync(join(folderOf(name), "README.md"), "utf8"));
   expect(example.packages).toContain(name);
 

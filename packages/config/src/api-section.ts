@@ -21,7 +21,9 @@ export const readApi = (table: TableReader | undefined, base: PathBase): ApiConf
   return { tls: isWhole ? { certificateFile, keyFile } : undefined, ...others };
 };
 
-/** Returns whether the table has another purpose than TLS. An empty table counts as an incomplete one for TLS. */
+/**
+ * Returns whether the table contains only non-TLS settings. An empty table counts as an incomplete TLS configuration.
+ */
 const isWithoutTls = (table: TableReader): boolean =>
   !table.has("tls_cert") && !table.has("tls_key") && (table.has("proxy_host") || table.has("site_partner_metrics"));
 

@@ -24,7 +24,7 @@ test.each([
   expect(parseCertificate(text)).toEqual({ ok: true, der: der(certificateA) });
 });
 
-test("returns the decoded certificate in a buffer of its own", () => {
+test("returns the decoded certificate in its own buffer", () => {
   const parsed = parseCertificate(certificateB);
   expect(parsed.ok && parsed.der.buffer.byteLength).toBe(der(certificateB).byteLength);
 });

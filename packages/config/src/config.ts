@@ -96,7 +96,7 @@ export interface ReplicationConfig {
   readonly certificateRenewBeforeMs: number | undefined;
   /** How long a site (a partial replica) waits for its full node before it switches to another (`switch_after`). */
   readonly switchAfterMs?: number;
-  /** How many new writer UUIDs the node may take in a week, or `false` for no limit (`writer_budget`). */
+  /** How many new writer UUIDs the node may create per week, or `false` for no limit (`writer_budget`). */
   readonly writerBudget?: number | false;
   /** The partners in the order of the file. Their origins are unique, and differ from this node's origin. */
   readonly partners: readonly PartnerConfig[];
@@ -157,6 +157,6 @@ export interface AttributeConfig {
   readonly reference: boolean;
   /** Reports entries that lack this attribute as conflicts. */
   readonly required: boolean;
-  /** If it is `false`, the history does not record the values of this attribute. By default, it records them. */
+  /** Whether the history records this attribute's values. Defaults to `true`. */
   readonly history?: boolean;
 }

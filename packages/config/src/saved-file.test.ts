@@ -120,7 +120,7 @@ test.each([
   ["remove the NUL bytes", Buffer.from(`${text}\0\0\0`)],
   ["remove the prefix", "> a = 1\n> b = 2\n"],
   ["keeping its line breaks", 'db_path = "a" log_level = "warn"'],
-])("says '%s' without a POSIX command if the shell is PowerShell", (action, written) => {
+])("suggests '%s' without a POSIX command if the shell is PowerShell", (action, written) => {
   const help = expect.stringMatching(new RegExp(`${action}$`));
   expect(parseConfig(written, { ...options, shell: "powershell" })).toMatchObject({ errors: [{ help }] });
 });

@@ -29,6 +29,6 @@ const suggested = (Object.keys(HEADERS) as TableKind[]).flatMap((kind) =>
   ),
 );
 
-it.each(suggested)("accepts $key = $suggestion, which the error for $value suggests", ({ kind, key, suggestion }) => {
+it.each(suggested)("accepts $key = $suggestion, the fix that is suggested for the invalid value $value", ({ kind, key, suggestion }) => {
   expect(issueOf(textOf(kind, key, suggestion), key)).toBeUndefined();
 });

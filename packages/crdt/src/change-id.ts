@@ -22,8 +22,8 @@ export const laterChangeId = (left: ChangeId, right: ChangeId): ChangeId =>
 
 /**
  * Returns the timestamp for the next transaction, in microseconds. As in a Lamport clock, it is later than every change
- * that this replica has written or applied (`seenMicros`). A slow or jumping clock therefore never reuses a change ID,
- * and can still overwrite the values that it has read.
+ * that this replica has written or applied (`seenMicros`). A replica whose clock is slow or jumps therefore never
+ * reuses a change ID, and can still overwrite the values that it has read.
  */
 export const nextTimestamp = (wallMicros: number, seenMicros: number): number => Math.max(wallMicros, seenMicros + 1);
 

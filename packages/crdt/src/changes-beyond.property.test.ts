@@ -24,7 +24,7 @@ const text = (state: EntryState): string => JSON.stringify(state, plain);
 const renewer = randomUuid<ServerUuid>(new Uint8Array(16).fill(99));
 const later: ChangeId = { ts: 1_000, server: renewer };
 
-/** Returns another replica's state of the same creation, under either its original or its derived UUID. */
+/** Returns another replica's state for the same entry creation, under either its original or its derived UUID. */
 const heldBy = ({ entries }: ToyReplica, state: EntryState): EntryState | undefined =>
   [state, underOtherUuid(state)]
     .map(({ uuid }) => entries.get(uuid))

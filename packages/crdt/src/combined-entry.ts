@@ -17,9 +17,9 @@ export type ShownAttribute = (name: string, state: AttributeState) => AttributeS
  * Combines the live creations of a UUID, except those that are kept apart, into the one entry that readers see. If none
  * is live, it returns the creation that was deleted last, or `undefined` if there are no creations.
  *
- * The newest register value wins, sets and maps are united, and counters are summed. A removal hides only the values of
- * its own creation, which its writer had seen. The result does not depend on anything that a purge removes. See section
- * 3 of the data model.
+ * The newest register value wins, sets and maps are combined by union, and counters are summed. A removal hides only
+ * the values of its own creation, which its writer had seen. The result does not depend on anything that a purge
+ * removes. See section 3 of the data model.
  */
 export const combinedEntry = (creations: readonly EntryState[], visibleOf: ShownAttribute): EntryState | undefined => {
   const [first, ...others] = liveCreations(creations);
@@ -70,7 +70,8 @@ export const creationsApart = (creations: readonly EntryState[]): EntryState[] =
 };
 
 /**
- * Returns the creations of a UUID that must move to their other UUID, so that only the earliest has the original one.
+ * Returns the creations that must switch between their original and derived UUIDs, so that only the earliest creation
+ * has the original UUID.
  */
 export const misplacedAmong = (creations: readonly EntryState[]): EntryState[] =>
   [...creations]

@@ -52,7 +52,7 @@ export const diffRuv = (consumer: Ruv, supplier: Ruv): RuvDifference => {
   if (!overlaps(consumer, supplier)) return { kind: "no-overlap" };
   if (!(consumer instanceof PartedRuv && supplier instanceof PartedRuv))
     return { kind: "supply", ranges: rangesBeyond(consumer, supplier) };
-  // Most callers need only the kind, and a resting site is behind by a row for every other site.
+  // Compute the ranges lazily. Most callers need only `kind`, and an idle site can be behind in every other site's row.
   let ranges: ChangeRange[] | undefined;
   return {
     kind: "supply",

@@ -72,7 +72,7 @@ it("a revocation names the node that is offline, reaches it later, and survives 
   expect((await a.run("token", "revoke", "leaked")).stderr).toContain("concordat token revoke leaked --everywhere");
   expect(await atA(token)).toBe(200);
   const { stderr } = await a.run("token", "revoke", "leaked", "--everywhere");
-  expect(stderr).toContain(`may accept the token until they next meet a member: ${b.origin}`);
+  expect(stderr).toContain(`may accept the token until they next contact a member: ${b.origin}`);
   await a.json("restore", backup, "--discard-local-changes");
   expect(await atA(token)).toBe(401);
 

@@ -1,4 +1,4 @@
-/** A duration that a form offers. Its value is the notation of the command line, such as `12h`. */
+/** A duration that a form offers. Its value uses the command-line notation, such as `12h`. */
 export interface DurationChoice {
   readonly value: string;
   readonly label: string;

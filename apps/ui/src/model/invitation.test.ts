@@ -22,7 +22,7 @@ it("invites a site with its areas", () => {
   );
 });
 
-it("gives a site no right to move entries unless the form lists areas for that", () => {
+it("allows a site to move entries only if the form lists destination areas", () => {
   expect(inviteRequest({ ...FORM, gives: " " }).gives).toEqual([]);
   expect(inviteTwin({ ...FORM, gives: "" })?.("")).toContain("--gives none");
 });
@@ -33,7 +33,7 @@ it("never turns a site without areas into a full node", () => {
   expect(inviteTwin(empty)).toBeUndefined();
 });
 
-it("ignores the hidden fields of another type of node", () => {
+it("ignores hidden form fields that belong to another node type", () => {
   expect(inviteRequest({ ...FORM, type: "reader" })).toEqual({ readOnly: true, ttlMs: 900_000 });
   expect(inviteRequest({ ...FORM, type: "full", isOutboundOnly: true })).toEqual({ name: "basel", ttlMs: 900_000 });
 });

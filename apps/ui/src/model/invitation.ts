@@ -7,10 +7,10 @@ export type InvitedType = "site" | "full" | "reader";
 /** The fields of the invitation form. */
 export interface InvitationForm extends AreaTexts {
   readonly type: InvitedType;
-  /** Whether a full or read-only node accepts no connections. A site never accepts any. */
+  /** Whether a full or read-only node accepts no connections. A site never accepts connections. */
   readonly isOutboundOnly: boolean;
   readonly name: string;
-  /** The attribute that holds an entry's area. If it is empty, the node chooses the usual one. */
+  /** The attribute that holds an entry's area. If this field is empty, the node chooses the default attribute. */
   readonly attribute: string;
   readonly expectEvery: string;
   readonly ttl: string;

@@ -1,7 +1,7 @@
 import type { Capabilities } from "./capabilities.js";
 import { isOutboundOnly, type NodeRow } from "./node-rows.js";
 
-/** The actions that the page of a node offers. Each one is false if the daemon would always reject it. */
+/** The actions that are available on a node's page. A flag is false if the daemon would always reject the action. */
 export interface NodeActions {
   readonly pause: boolean;
   /** Replaces this node's data with a copy of the other node's. */

@@ -35,7 +35,7 @@ export const nodeQueryText = ({ search, role, state, sort, page = 1 }: NodeQuery
 export const hasState = (row: NodeRow, state: NodeStateFilter): boolean =>
   state === "attention" ? needsAttention(row) : row.isOnline === (state === "online");
 
-/** Returns the rows that match the query, in its order. By default, full nodes come before sites. */
+/** Returns the rows that match the query, in the query's sort order. By default, full nodes come before sites. */
 export const selectNodes = (
   rows: readonly NodeRow[],
   { search = "", role, state, sort = "" }: NodeQuery,

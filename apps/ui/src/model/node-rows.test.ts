@@ -35,7 +35,7 @@ describe("nodeRows", () => {
     expect(row).toMatchObject({ state: "Offline", tone: "neutral", lastSeenAt: EARLIER, lagMs: undefined });
   });
 
-  it("shows a site as offline on a daemon that reports no contact, even if its last report is fresh", () => {
+  it("shows a site as offline despite a recent report if the daemon provides no contact information", () => {
     const row = rowOf(siteAnswer("zug", report("2026-11-27T11:59:59.000Z")), partnerAnswer("zug", AWAY));
     expect(row).toMatchObject({ state: "Offline", isOnline: false });
   });
@@ -61,7 +61,7 @@ describe("nodeRows", () => {
     expect(rowOf(member, partner)).toMatchObject({ state, tone });
   });
 
-  it("takes the larger lag of both directions, and the version of a partner that is not a member", () => {
+  it("shows the larger of the two directions' lags, and the version of a partner that is not a member", () => {
     const lags = { lag: { seconds: 2 }, behindBy: { seconds: 5, changes: 1 } };
     const row = rowOf(undefined, partnerAnswer(B, { ...lags, peer: peerAnswer("x") }));
     expect(row).toMatchObject({ lagMs: 5_000, version: "0.1.0" });
@@ -82,13 +82,13 @@ describe("nodeActions", () => {
     expect(offered(site)).toEqual(["pause", "changeSite", "remove"]);
   });
 
-  it("offers only what the node's role, its version and read-only mode allow", () => {
+  it("offers only the actions that the node's role, its version and read-only mode allow", () => {
     expect(offered(full, writer)).toEqual(["pause", "refresh"]);
     expect(offered(site, { ...administrator, manageSites: false })).toEqual(["pause", "remove"]);
     expect(offered(full, none)).toEqual([]);
   });
 
-  it("offers no refresh over a link that is paused or only supplies", () => {
+  it("does not offer a refresh over a paused or supply-only link", () => {
     for (const link of [{ state: "paused" }, { direction: "supply" }] as const)
       expect(offered(rowOf(undefined, partnerAnswer(B, link)))).toEqual(["pause"]);
   });

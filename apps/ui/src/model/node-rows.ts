@@ -31,7 +31,7 @@ export interface NodeRow extends NodeState {
   readonly areas: SiteAreas | undefined;
   /** Absent for a partner that is configured in `server.toml` and has not joined with an invitation. */
   readonly member: MemberJson | undefined;
-  /** Absent if this node has no link to the node. */
+  /** Absent if this node has no link to the node in this row. */
   readonly partner: NodePartnerJson | undefined;
 }
 
@@ -137,7 +137,7 @@ const isOnlineNow = (
 
 const ONLINE: NodeState = { state: "Online", tone: "well", isOnline: true };
 
-/** Returns the most important thing to say about a node. */
+/** Returns the state to display for a node. If several states apply, the most important one is chosen. */
 const stateOf = (
   member: MemberJson | undefined,
   partner: NodePartnerJson | undefined,
@@ -170,6 +170,6 @@ const lagOf = (
     ? [partner.lag?.seconds, partner.behindBy?.seconds]
     : (report?.pullsFrom.map(({ lagSeconds }) => lagSeconds) ?? []);
   const highest = Math.max(-1, ...seconds.filter((one) => one !== undefined));
-  // A node that is not online may have changes that nobody knows of, so a lag of 0 would be a false comfort.
+  // A node that is not online may have unreported changes, so a lag of 0 would be misleading.
   return highest > 0 || (highest === 0 && isOnline) ? highest * 1_000 : undefined;
 };

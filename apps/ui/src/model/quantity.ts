@@ -45,7 +45,7 @@ export const formatTime = (at: string): string => localText(at).slice(0, DAY_AND
 /** Returns the browser's UTC offset at the given time, for example `UTC+01:00`. */
 export const zoneAt = (at: string): string => localText(at).slice(DAY_AND_HOUR_CHARACTERS + 1);
 
-/** Returns the latest of some times in ISO 8601. */
+/** Returns the latest of the given ISO 8601 timestamps. */
 export const latestOf = (times: readonly (string | undefined)[]): string | undefined =>
   times
     .filter((at) => at !== undefined)

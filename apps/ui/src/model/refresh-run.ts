@@ -3,9 +3,11 @@ import type { RefreshJson } from "@concordat/http-api/json";
 import { formatBytes, formatEntries } from "./quantity.js";
 import { withStop } from "./sentence.js";
 
-/** The local changes about which the user has to decide. */
+/** The local changes that require a decision from the user before the refresh can continue. */
 export interface RefreshQuestion extends WouldDiscardLine {
-  /** Whether the user has already decided, but the changes were other ones by then. */
+  /**
+   * Whether the user is being asked again because the set of local changes is no longer the one that they decided on.
+   */
   readonly hasChanged?: boolean;
 }
 

@@ -14,7 +14,7 @@ export interface RuvRow {
   readonly shortName: string;
   /** The name of the node with this server UUID, if it is this node or a partner. */
   readonly owner: string | undefined;
-  /** The time of this server's newest change that any replica has. */
+  /** The time of the newest change from this server that has reached any replica. */
   readonly newest: string;
   readonly cells: readonly RuvCell[];
   /** The time up to which this node has purged the server's tombstones. */

@@ -9,7 +9,7 @@ export const FLAGS = ["required", "unique", "index", "ordered"] as const;
  */
 export type Settings = Readonly<Record<string, string>>;
 
-/** Parses settings in the notation of the command line, such as `type=number` and `required`. */
+/** Parses settings in command-line notation, such as `type=number` and `required`. */
 export const settingsOf = (words: readonly string[]): Settings =>
   Object.fromEntries(
     words.map((word) => {
@@ -19,15 +19,15 @@ export const settingsOf = (words: readonly string[]): Settings =>
   );
 
 /**
- * Returns the words that turn `before` into `after`. Unchanged settings are left out, so that settings that the form
- * does not know, and concurrent changes to other settings, are kept.
+ * Returns the command-line settings that turn `before` into `after`. Unchanged settings are omitted. This preserves
+ * settings that the form does not support, as well as concurrent changes to other settings.
  */
 export const changedWords = (before: Settings, after: Settings): readonly string[] =>
   Object.keys({ ...before, ...after }).flatMap((name) => {
     const value = after[name] ?? "";
     if (value === (before[name] ?? "")) return [];
     if (name === "default") return [defaultWord(value, after)];
-    // History is the one setting that is on unless it is set.
+    // History is the only setting that is on by default.
     if (value === "") return [`${name}=${name === "history"}`];
     if (name === "uniqueWith" || name === "indexWith")
       return [
@@ -47,7 +47,7 @@ const defaultWord = (value: string, { type, merge = "" }: Settings): string => {
 };
 
 export interface AttributeName {
-  /** The kind, or an empty string for an attribute of every kind. */
+  /** The kind, or an empty string for an attribute that applies to all kinds. */
   readonly kind: string;
   readonly attribute: string;
 }
@@ -76,7 +76,10 @@ const LABELS = new Map<string, (value: string) => string>([
   ["indexWith", (names) => `Indexed with ${names.replaceAll(",", ", ")}`],
 ]);
 
-/** Describes every setting except the type and the merge type. A setting of a newer version keeps its notation. */
+/**
+ * Describes every setting except the type and the merge type. An unknown setting from a newer version is shown in its
+ * command-line notation.
+ */
 export const constraintLabels = ({ type: _type, merge: _merge, ...others }: Settings): readonly string[] =>
   Object.entries(others).map(([name, value]) => LABELS.get(name)?.(value) ?? `${name}=${value}`);
 

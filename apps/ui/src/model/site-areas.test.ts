@@ -3,11 +3,11 @@ import { areaChange, areaOptions, areasIn, areaTextsOf, knownAreas, parseAreas }
 
 const SITE = { attribute: "area", reads: ["all", "basel"], writes: ["basel"], gives: ["shop-*"] };
 
-it("parses a list without its spaces, empty items and repetitions", () => {
+it("drops spaces, empty items and duplicates when it parses a list of areas", () => {
   expect(parseAreas(" all,, New York ,all,")).toEqual(["all", "New York"]);
 });
 
-it("keeps areas with commas, quotes and spaces whole, and prints no command that would split them", () => {
+it("keeps area names with commas, quotes or spaces intact, and prints no command that would split them", () => {
   const reads = ["Portland, OR", 'the "old" town', " padded", "none"];
   const areas = { reads, writes: ["none"], gives: [] };
   expect(areasIn(areaTextsOf({ attribute: "area", ...areas }))).toEqual(areas);
@@ -27,14 +27,14 @@ it("lets a site move entries anywhere only if the user asks for that", () => {
   expect(areaChange(unlimited, areaTextsOf(unlimited))).toEqual({});
 });
 
-it("keeps the areas that someone else has added, and does not bring back those that they have removed", () => {
+it("preserves another user's concurrent additions and removals of areas", () => {
   const before = { ...SITE, reads: ["all", "basel", "old", "west"] };
   const now = { ...SITE, reads: ["all", "basel", "offers", "west"], writes: [] };
   const texts = { ...areaTextsOf(before), reads: "all, basel, old, north" };
   expect(areaChange(before, texts, now)).toEqual({ reads: ["all", "basel", "north", "offers"] });
 });
 
-it("offers shared areas before the areas of single sites", () => {
+it("lists shared areas before areas that belong to a single site", () => {
   const sites = [SITE, { ...SITE, reads: ["bern", "all"], writes: ["bern"] }];
   expect(knownAreas(sites, ["basel", "offers"])).toEqual(["all", "offers", "basel", "bern"]);
 });

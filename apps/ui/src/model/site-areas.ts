@@ -11,7 +11,7 @@ export interface AreaTexts {
   readonly gives: string;
 }
 
-/** The lists of a site that a request sets. A list that is absent keeps its value. */
+/** The area lists that a request sets for a site. An omitted list is left unchanged. */
 export type AreaChange = Partial<Readonly<Record<keyof AreaTexts, readonly string[]>>>;
 
 const LISTS = ["reads", "writes", "gives"] as const;
@@ -37,7 +37,7 @@ export const areaTextsOf = ({ reads, writes, gives = ANY_AREA }: SiteAreas): Are
   gives: formatAreas(gives),
 });
 
-/** Returns the lists of a new site. */
+/** Parses the form's text fields into the area lists for a new site. */
 export const areasIn = ({ reads, writes, gives }: AreaTexts): Required<AreaChange> => ({
   reads: parseAreas(reads),
   writes: listIn(writes),
@@ -59,7 +59,7 @@ export const areaChange = (before: SiteAreas, texts: AreaTexts, now = before): A
   return Object.fromEntries(merged);
 };
 
-/** Adds an area to a list as the user types it. */
+/** Adds an area to the comma-separated list in a text field. */
 export const withArea = (text: string, area: string): string => formatAreas([...listIn(text), area]);
 
 /** Returns the command-line options for the lists, or `undefined` if the command line cannot express an area. */
@@ -68,7 +68,9 @@ export const areaOptions = (change: AreaChange): readonly string[] | undefined =
   return LISTS.flatMap((list) => (change[list] ? [`--${list}`, change[list].join() || "none"] : []));
 };
 
-/** Returns the known areas, with those first that several sites hold, and those last that belong to one site. */
+/**
+ * Returns the known areas. Areas that several sites share come first, and areas that belong to a single site come last.
+ */
 export const knownAreas = (sites: readonly SiteAreas[], others: readonly string[]): readonly string[] => {
   const ranks = new Map(others.map((area) => [area, 1]));
   for (const area of sites.flatMap(({ reads }) => reads)) ranks.set(area, 0);

@@ -6,13 +6,13 @@ import { formatDuration } from "./quantity.js";
 /** What a site last reported about itself. */
 export type SiteHealth = NonNullable<NonNullable<MemberJson["contact"]>["health"]>;
 
-/** A finding of this node, or a condition that a site has reported, whose code this version may not know. */
+/** A finding from this node, or a condition that a site has reported. A site's code may be unknown to this version. */
 export interface ListedFinding extends Pick<ShownFinding, "about" | "origin" | "message" | "degrades" | "ways"> {
   readonly code: string;
   readonly meaning?: string;
 }
 
-/** Converts the conditions of the site `name` for a list of findings. */
+/** Converts the conditions that the site `name` has reported into findings. */
 export const reportedFindings = (name: string, { conditions }: SiteHealth): readonly ListedFinding[] =>
   conditions.map(({ code, severity, message, remedies }) => ({
     code,
@@ -28,7 +28,7 @@ export const reportedFindings = (name: string, { conditions }: SiteHealth): read
     })),
   }));
 
-/** The report needs some time to arrive, so a smaller offset cannot be measured. */
+/** The site's report takes time to arrive, so a smaller clock offset cannot be measured. */
 const CLOCK_PRECISION_SECONDS = 2;
 
 export const clockOffsetText = (aheadSeconds: number): string =>

@@ -43,10 +43,10 @@ export const EMPTY_VIEW: View = {
   activity: [],
 };
 
-/** The number of nodes that add one second to the polling interval. */
+/** The number of nodes in the cluster per second of polling interval. */
 const NODES_PER_SECOND = 200;
 
-/** Returns the pause between polls. It grows with the cluster, so that an open tab costs a large hub little. */
+/** Returns the pause between polls. It grows with the cluster, so that an open tab puts little load on a large hub. */
 export const pollIntervalMs = (overview: Overview | undefined): number => {
   const nodes = Math.max(overview?.status.partners.length ?? 0, overview?.members?.members.length ?? 0);
   return Math.min(5, Math.max(1, nodes / NODES_PER_SECOND)) * 1_000;

@@ -56,7 +56,7 @@ export const memberAnswer = (origin: string, more: Partial<MemberJson> = {}): Me
   ...more,
 });
 
-/** Returns a site that holds the shared area and its own. `more` overrides fields. */
+/** Returns a site that holds the shared area and its own area. `more` overrides fields. */
 export const siteAnswer = (name: string, more: Partial<MemberJson> = {}): MemberJson =>
   memberAnswer(name, { role: "reader", site: { attribute: "area", reads: ["all", name], writes: [name] }, ...more });
 

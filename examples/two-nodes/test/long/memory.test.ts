@@ -40,7 +40,9 @@ const report = (side: string, entries: number, { privateBytes, residentBytes }: 
   process.stdout.write(`${text}\n`);
 };
 
-/** Fills one node, restarts it so that only the refresh counts, and refreshes another node from it. */
+/**
+ * Imports the data into one node, restarts it so that only the refresh is measured, and refreshes another node from it.
+ */
 const refreshPeaks = async (lines: readonly string[]): Promise<RefreshPeaks> => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-memory-"));
   const a = new DemoNode("A", directory, await freePort(0));

@@ -13,7 +13,7 @@ import { problemOf } from "./problem-of.js";
 export interface DaemonRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly path: string;
-  /** The request body, which is sent as JSON. A string is taken to be JSON already, and is sent unchanged. */
+  /** The request body, which is sent as JSON. A string is assumed to be JSON already, and is sent unchanged. */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;

@@ -3,10 +3,10 @@ import { nameAttributeOf } from "@concordat/http-api/names";
 import type { DaemonClient } from "./daemon-client.js";
 import { DaemonProblem } from "./problem-of.js";
 
-/** The names by which people know entries, by UUID. An entry without a name is absent. */
+/** The display names of entries, by UUID. An entry without a name is absent. */
 export type EntryNames = ReadonlyMap<string, string>;
 
-/** An entry to name, with its values if the caller has them, as it has for a deletion. */
+/** An entry whose display name is needed. Its values are included if the caller already has them, as for a deletion. */
 export interface EntryToName {
   readonly uuid: string;
   readonly attributes?: JsonObject | undefined;
@@ -15,7 +15,9 @@ export interface EntryToName {
 /** The maximum number of UUIDs in one request. */
 const UUIDS_MAX = 200;
 
-/** The name of a deleted entry takes one request, so only this many are looked up in the history. */
+/**
+ * The maximum number of deleted entries whose names are looked up in the history, because each lookup takes a request.
+ */
 const DELETED_MAX = 20;
 
 /** Reads the names of entries. Names are a convenience, so a request that an older daemon rejects is ignored. */
@@ -30,7 +32,7 @@ export const readEntryNames = async (daemon: DaemonClient, wanted: readonly Entr
   const uuids = [...new Set(wanted.map(({ uuid }) => uuid))];
   for (let at = 0; at < uuids.length; at += UUIDS_MAX) {
     const page = await read<{ entries: EntryJson[] }>(`/v1/entries?uuids=${uuids.slice(at, at + UUIDS_MAX).join()}`);
-    // A duplicate of a unique value is hidden, but still names its entry.
+    // A duplicate unique value is hidden from reads, but can still serve as the entry's display name.
     for (const { uuid, attributes, hiddenValues } of page?.entries ?? [])
       values.set(uuid, { ...hiddenValues, ...attributes });
   }

@@ -11,8 +11,9 @@ export interface OfflineWriter {
 }
 
 /**
- * Returns the nodes from which no chain of working links leads to this node. Beyond this node's own links, the chain
- * follows what `concordat members` shows: whom each member pulls from, and which full node each site follows.
+ * Returns the nodes whose writes cannot reach this node through any chain of working links. Links between other nodes
+ * are taken from the information in `concordat members`: which nodes each member pulls from, and which full node each
+ * site follows.
  */
 export const offlineWriters = (
   { partners }: Pick<NodeStatus, "partners">,
@@ -76,9 +77,9 @@ const freshReport = (member: MemberJson | undefined, nowMs: number): MemberJson[
 
 /** Returns whether a node is running, given that another member has reported a working link to it. */
 const isRunning = ({ member, link }: KnownNode, nowMs: number): boolean => {
-  // A site that is idle sends no reports, so its contact with the full nodes decides.
+  // An idle site sends no reports, so use its connection state as the full nodes see it.
   if (member?.contact) return member.contact.isOnline;
-  // If this node's own link has just failed, a fresh report may date from before the failure. The state `away` is no
+  // If this node's own link has just failed, a fresh report may date from before the failure. The state `away` is not a
   // failure, because an outbound-only node may have moved to other full nodes.
   const silentMs = (link?.lag?.secondsMax ?? Number.POSITIVE_INFINITY) * 1_000;
   const hasJustFailed = link?.state !== "away" && silentMs < REPORT_FRESH_MS;

@@ -16,7 +16,7 @@ export class DaemonProblem extends CommandError {
 export const problemOf = (status: number, text: string): DaemonProblem => {
   const { type, title, detail, operation } = parsed(text);
   const code = typeof type === "string" ? type.replace(/^.*:/, "") : "request_failed";
-  // The detail of this problem comes from the library, and already says what the title says.
+  // For this error, the detail comes from the library and repeats the title, so the title is omitted.
   const parts = code === "transaction_not_found" ? [detail] : [title, detail];
   const message = parts.filter((part) => typeof part === "string").join(": ");
   return new DaemonProblem(

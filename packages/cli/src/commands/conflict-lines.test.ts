@@ -28,7 +28,7 @@ const CAUSES = new Map([
 
 const NAMES = new Map([[UUID, "Menu"]]);
 
-it("lists conflicts on a terminal with one line each, with the name of the entry and the values", () => {
+it("prints one line per conflict on a terminal, with the entry's name and the values", () => {
   expect(conflictListLines(CAUSES, { ...PIPE, width: 80 }, NOW_MS, NAMES)).toEqual([
     "AGE    ID                        WHAT",
     '3 min  overwrite.3f2b8c1e.title  Menu: kept "Tea", lost "Coffee"',
@@ -42,7 +42,7 @@ it("prints complete IDs if their short forms are the same", () => {
   expect(lines.at(-1)).toContain(other.id);
 });
 
-it("lists conflicts to a pipe with one line per cause and exact times", () => {
+it("prints one line per cause, with exact times, when the output is piped", () => {
   expect(conflictListLines(CAUSES, PIPE, NOW_MS, NAMES).map((line) => line.split(/ {2,}/))).toEqual([
     ["KIND", "LOST AT", "ID", "WHAT"],
     ["overwrite", WRITTEN_AT, `overwrite.${UUID}.title`, 'Menu: kept "Tea", lost "Coffee"'],

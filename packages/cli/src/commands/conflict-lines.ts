@@ -37,7 +37,7 @@ export const conflictListLines = (
     const age = lostAt ? formatDuration(nowMs - Date.parse(lostAt)) : "";
     return [age, printable(isClear ? short : id), withShortUuids(summary)] as const;
   });
-  // One long ID must not take the space of every summary, so it only pushes its own summary to the right.
+  // Cap the width of the ID column, so that a long ID shifts only its own summary instead of narrowing all of them.
   const [ageWidth = 0, idWidth = 0] = columnWidths([["AGE", "ID"], ...rows]);
   const lineOf = ([age, id, summary]: readonly [string, string, string]): string => {
     const start = `${age.padEnd(ageWidth)}  ${id.padEnd(Math.min(idWidth, ID_WIDTH_MAX))}  `;
@@ -66,7 +66,7 @@ const summaryOf = (conflict: ConflictJson, entryNames: EntryNames): string => {
   return `${nameOf(uuid)}: ${printable(reasons ?? message)}`;
 };
 
-/** Returns the entries that a conflict mentions, with the values that it has of them. */
+/** Returns the entries that a conflict mentions, with any of their values that the conflict contains. */
 export const entriesOfConflict = ({ uuid, winner, losers, target }: ConflictJson): readonly EntryToName[] => {
   const sides = [winner, ...losers, target].filter((side) => side !== undefined);
   const referred = sides.flatMap(({ value }) => (typeof value === "string" ? uuidsIn(value) : []));
@@ -148,7 +148,7 @@ const resolutionLines = (
     `# ${(kind === "waiting" ? WAITING_MEANINGS : MEANINGS)[action] ?? ""}`,
   ]);
   if (commands.length === 0) return [];
-  // A command with a conflict ID fills most of a terminal's line, so its explanation goes above it.
+  // A command with a conflict ID fills most of a terminal line, so the explanation goes above the command.
   const stacked = commands.flatMap(([command = "", meaning]) => [style.dim(`  ${meaning}`), command]);
   return ["", title, ...(style.width === undefined ? formatTable(commands) : stacked)];
 };

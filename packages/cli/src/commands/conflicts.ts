@@ -84,7 +84,7 @@ const addShow = (conflicts: Command): void => {
 /**
  * Expands an ID whose UUIDs `conflicts list` has shortened. Any other ID is returned as it is.
  *
- * @throws CommandError if the short ID fits several conflicts or causes
+ * @throws CommandError if the short ID matches several conflicts or causes
  */
 const completeId = async (daemon: DaemonClient, typed: string): Promise<string> => {
   if (withShortUuids(typed) !== typed || !/\.[\da-f]{8}(\.|$)/.test(typed)) return typed;
@@ -154,7 +154,8 @@ const addResolve = (conflicts: Command): void => {
           found.push(one);
           if (conflict && one.uuid) omitted.push(...(await omittedValueLines(daemon, conflict, body, one.uuid)));
         } catch (error) {
-          // Resolving one conflict can end a later one in the same page, such as the same change from two sites.
+          // Resolving one conflict can also resolve a later one in the same page, for example if two sites made the
+          // same change.
           const hasEnded = ids.length === 0 && error instanceof DaemonProblem && error.code === "conflict_not_found";
           if (!hasEnded) throw error;
         }
@@ -177,7 +178,7 @@ async function* namedConflicts(daemon: DaemonClient, ids: readonly string[]): As
   for (const id of ids) complete.push(await completeId(daemon, id));
   for (const id of complete) {
     const found = await foundBy(daemon, id).catch((error: unknown) => {
-      // The request that resolves the conflict reports what is wrong with its ID.
+      // Ignore an invalid ID here, because the request that resolves the conflict will report it.
       if (!(error instanceof DaemonProblem)) throw error;
     });
     yield { id, conflict: found?.[0] };

@@ -23,7 +23,7 @@ const COLUMN_WIDTH_MIN = 12;
  */
 export const entryTable = (entries: readonly EntryJson[], width: number, first?: string): EntryTable => {
   const names = attributeNames(entries, first);
-  // Even the narrowest columns take three characters each, so there is no need to format more attributes than this.
+  // Even the narrowest columns take three characters each, which limits how many attributes need to be formatted.
   const candidates = names.slice(0, Math.floor(width / 3));
   const rows = [
     ["UUID", ...candidates.map(printable)],

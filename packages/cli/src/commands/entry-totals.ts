@@ -19,9 +19,9 @@ export const addTotals = (entry: Command): void => {
     .description("Count entries and sum an attribute, optionally grouped by attributes and calendar periods.")
     .option("--kind <kind>", "Include only the entries of this kind, and use its indexes.")
     .option("--filter <filter>", "Include only matching entries. The syntax is the same as for `concordat entry list`.")
-    .option("--of <attribute>", "The attribute of which to print the sum, the minimum and the maximum.")
+    .option("--of <attribute>", "Print the sum, minimum and maximum of this attribute.")
     .option("--by <attribute...>", "The attributes to group by.")
-    .option("--per <period>", "Group the last of them by hour, day, week, month, quarter or year.")
+    .option("--per <period>", "Group the last --by attribute by hour, day, week, month, quarter or year.")
     .option("--time-zone <zone>", "The IANA time zone of the periods, such as Europe/Zurich. The default is UTC.");
   const example = "concordat entry totals --kind order --of cents --by shop placedAt --per month";
   defineCommand(command, example, async ({ terminal, withDaemon }, { kind, filter, of, by = [], per, timeZone }) => {

@@ -1,7 +1,7 @@
 import { parseDuration } from "@concordat/config";
 import { usageError } from "../terminal/usage-error.js";
 
-/** The help of `--expect-every`, which `invite` and `members set` share. */
+/** The help text for `--expect-every`, which `invite` and `members set` share. */
 export const EXPECT_EVERY_HELP =
   "Report the site as silent when it has been offline for longer than this, such as 12h, or never.";
 

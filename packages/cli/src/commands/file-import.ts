@@ -52,8 +52,8 @@ export class FileImport {
   #sending: SendOptions;
 
   /**
-   * @param mayBeRefused whether a comparison could reject the file. In an empty database, that happens only if the file
-   * contradicts itself, the options or the schema.
+   * @param mayBeRefused whether a comparison could reject the file. In an empty database, the file is rejected only if
+   * it contradicts itself, the options or the schema.
    */
   private constructor(
     private readonly terminal: Terminal,
@@ -195,8 +195,8 @@ export class FileImport {
     if (!mayAsk || decision.kind === "note") return {};
     for (const line of plan ? [...reportLines(plan, { isPlan: true }), `Planned: ${summaryLine(plan)}`] : [])
       terminal.say(line);
-    // Other clients may have created entries while the prompt was open, so a new attempt ID makes the node search
-    // again.
+    // Other clients may have created entries while the prompt was open, so use a new attempt ID to make the node look
+    // for matching entries again.
     if (await confirm("Import this file?")) return { attempt: randomUUID() };
     throw new CommandError("Cancelled. Nothing was imported.", { code: "cancelled" });
   }

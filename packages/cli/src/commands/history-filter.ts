@@ -5,7 +5,7 @@ import { printable } from "../terminal/printable.js";
 import { typedEndTime, typedTime } from "../terminal/typed-time.js";
 import { usageError } from "../terminal/usage-error.js";
 
-/** The options with which `history` and `revert` select transactions. */
+/** The options that `history` and `revert` use to select transactions. */
 export interface HistoryFilter {
   readonly by?: string;
   readonly since?: string;

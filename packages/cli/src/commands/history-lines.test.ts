@@ -28,7 +28,7 @@ it("shows the name and the values of a changed entry on one line of 80 columns",
   ]);
 });
 
-it("shortens the other columns before the changes, and never hides that a transaction was reverted", () => {
+it("shortens the other columns before the changes, and always shows that a transaction was reverted", () => {
   const by = `import ${COFFEE} /var/imports/prices.csv`;
   const old = { by, at: new Date(2026, 0, 31, 12).toISOString(), isReverted: true, areas: ["shop-7", "shop-8"] };
   const lines = historyTable([rowOf(), rowOf(old, "x".repeat(100))], 80);
@@ -37,7 +37,7 @@ it("shortens the other columns before the changes, and never hides that a transa
   expect(lines[2]).toMatch(/2026-01-31 {2}import prices.* \(from a site; reverted\)$/);
 });
 
-it("shortens nothing for a pipe", () => {
+it("does not shorten lines when the output is piped", () => {
   expect(historyTable([rowOf()], undefined)[1]).toContain(
     `headquarters.example.com:8444  changed ${COFFEE} (Coffee): price 600 → 0`,
   );

@@ -14,7 +14,7 @@ import { shortTimeText } from "../terminal/typed-time.js";
 import { uuidsIn, withNames, withShortUuids } from "./named-uuids.js";
 import type { ServerNames } from "./server-names.js";
 
-/** What is needed to format the time and the node of a transaction. */
+/** The context needed to format a transaction's time and node name. */
 export interface HistoryView {
   readonly names: ServerNames;
   readonly now: Date;
@@ -55,12 +55,12 @@ export const cellsOf = ({ author, what, note }: HistoryRow): string[] => [...aut
 export const detailedTable = (rows: readonly HistoryRow[], width?: number): string[] =>
   formatTable([HISTORY_HEADER, ...rows.map(cellsOf)], width);
 
-/** The other columns are narrowed until the column WHAT has this width. */
+/** The other columns are narrowed until the WHAT column has this width. */
 const WHAT_WIDTH_MIN = 44;
 const ACTOR_WIDTH = 15;
 const NOTE_WIDTH_MAX = 24;
 
-/** The ways to narrow the cells before WHAT, with the least loss first. */
+/** The ways to narrow the columns to the left of WHAT, starting with the one that loses the least information. */
 const NARROWINGS: readonly ((cells: readonly string[]) => readonly string[])[] = [
   (cells) => cells.slice(0, 3),
   ([id = "", when = "", by = ""]) => [
@@ -71,7 +71,7 @@ const NARROWINGS: readonly ((cells: readonly string[]) => readonly string[])[] =
   ([id = "", when = "", by = ""]) => [id, when.replace(/ .*/, ""), by],
 ];
 
-/** Formats rows with one line each. On a terminal, the lines are shortened to fit. A pipe gets everything. */
+/** Formats rows with one line each. On a terminal, the lines are shortened to fit. Piped output is not shortened. */
 export const historyTable = (rows: readonly HistoryRow[], width: number | undefined): string[] => {
   if (width === undefined) return detailedTable(rows);
   const texts = [
@@ -114,7 +114,10 @@ const purposeOf = ({ revert, resolvesConflict }: RecordedTransactionJson): strin
   return `${parts.join(" and ") || `continued the revert ${revert.shortId}`}: `;
 };
 
-/** Summarizes a transaction, as in `changed price of 500 entries`. A single entry is named, with its changed values. */
+/**
+ * Summarizes a transaction, as in `changed price of 500 entries`. If the transaction wrote a single entry, the summary
+ * shows the entry's name and changed values.
+ */
 export const summaryText = ({ summary, entries }: RecordedTransactionJson, entryNames: EntryNames): string => {
   const { created, changed, deleted, attributes } = summary;
   const [only] = created + changed + deleted === 1 ? entries : [];
@@ -131,7 +134,10 @@ export const summaryText = ({ summary, entries }: RecordedTransactionJson, entry
   return parts.join(", ") || "changed no entry";
 };
 
-/** Returns the entries that changes write or refer to. A creation and a deletion have all values of their entry. */
+/**
+ * Returns the entries that the changes write or refer to. Created and deleted entries are returned with all their
+ * values.
+ */
 export const entriesIn = (changes: readonly RecordedChangeJson[]): readonly EntryToName[] =>
   changes.flatMap(({ uuid, action, before, after }) =>
     action === "changed"

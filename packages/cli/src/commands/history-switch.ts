@@ -14,7 +14,7 @@ export const addHistorySwitch = (history: Command<[string | undefined]>): void =
     .description("Record transactions on every node of the cluster, or change the history settings.")
     .option(
       "--max-size <size>",
-      "Purge the oldest records beyond this total size, such as 500MiB. It is 1GiB at first.",
+      "Purge the oldest records beyond this total size, such as 500MiB. The initial limit is 1GiB.",
     )
     .option("--exclude-kinds <kinds>", 'Do not record entries of these comma-separated kinds. "" records every kind.');
   const example = "concordat history on\nconcordat history on --max-size 5GiB --exclude-kinds reading";

@@ -67,7 +67,7 @@ export const addHistory = (program: Command): void => {
 
 type Subject = { readonly entry?: string; readonly transactions?: string };
 
-/** The ID of a transaction has the form of a UUID, but begins with eight f's, which no entry's UUID is given. */
+/** A transaction ID looks like a UUID, but begins with `ffffffff`. No entry is assigned a UUID with that prefix. */
 const subjectOf = (argument: string | undefined): Subject => {
   if (argument === undefined) return {};
   if (/^([\da-f]{8}$|ffffffff-)/i.test(argument)) return { transactions: argument };
@@ -115,7 +115,7 @@ const listOf = (rows: readonly HistoryRow[], { style }: Terminal): Pick<Answer, 
 
 const listTransactions = async (listing: Listing): Promise<Answer> => {
   const { daemon, terminal, query } = listing;
-  // The table names an entry only if the transaction wrote no other.
+  // Fetch one entry per transaction, because the table shows an entry's name only for single-entry transactions.
   const path = pathOf("", terminal.json ? query : { ...query, entries: "1" });
   const { transactions, next, similarActors } = await daemon.json<HistoryPageJson>({ method: "GET", path });
   if (transactions.length === 0)
@@ -129,7 +129,7 @@ const listTransactions = async (listing: Listing): Promise<Answer> => {
   return { json: transactions, ...listOf(rows, terminal), notes: nextPageNotes(next) };
 };
 
-/** Reads the selected transaction with up to `limit` of its entries, which take several pages if they are large. */
+/** Reads the selected transaction with up to `limit` of its entries. Large entries may span several pages. */
 const readTransaction = async (
   daemon: DaemonClient,
   query: Listing["query"],
@@ -174,7 +174,7 @@ const listDeleted = async ({ daemon, terminal, query, view }: Listing): Promise<
 };
 
 const EVENT_DATA = "data: ";
-/** The most changes that the data API lists for one transaction. */
+/** The maximum number of changes that the data API lists for one transaction. */
 const ENTRIES_MAX = "10000";
 
 const followTransactions = (listing: Listing): Promise<ExitCode> =>

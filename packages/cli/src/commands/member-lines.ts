@@ -8,7 +8,7 @@ import { type ContactedSite, siteLines } from "./site-lines.js";
 const HEADER = ["ORIGIN", "ID", "ROLE", "STATE", "VERSION", "ATTENTION"];
 
 /**
- * Formats a table of the full nodes and one of the sites, followed by one line for each action that an operator has to
+ * Formats a table of full nodes and a table of sites, followed by one line for each action that an operator has to
  * take.
  */
 export const memberLines = (
@@ -16,7 +16,7 @@ export const memberLines = (
   nowMs: number,
   width?: number,
 ): string[] => {
-  // Sites and older daemons have no contact details, and list sites in the first table.
+  // When the command runs on a site or an older daemon, `contact` is absent, so sites appear in the first table.
   const sites = members.filter((member): member is ContactedSite => member.contact !== undefined);
   const others = members.filter(({ contact }) => contact === undefined);
   const rows = others.map((member) => [

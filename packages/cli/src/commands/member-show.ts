@@ -26,7 +26,7 @@ export const addMemberShow = (members: Command): void => {
   });
 };
 
-/** The shortest prefix of an ID that names a member. */
+/** The minimum length of an ID prefix that identifies a member. */
 const ID_LENGTH_MIN = 4;
 
 const detailsOf = (name: string, members: readonly MemberJson[], status: NodeStatus): NodeDetails => {

@@ -13,7 +13,10 @@ export const nameText = (uuid: string, names: EntryNames): string | undefined =>
   return name && truncated(printable(name), NAME_CHARACTERS_MAX);
 };
 
-/** Puts the name of each entry after its UUID, as in `3f2b8c1e-… (Coffee)`. A UUID in quotes keeps them. */
+/**
+ * Puts the name of each entry after its UUID, as in `3f2b8c1e-… (Coffee)`. If the UUID is quoted, the name goes after
+ * the closing quote.
+ */
 export const withNames = (text: string, names: EntryNames): string =>
   text.replace(new RegExp(`(${UUIDS.source})"?`, "g"), (match, uuid: string) =>
     names.has(uuid) ? `${match} (${nameText(uuid, names)})` : match,

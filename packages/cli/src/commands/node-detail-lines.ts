@@ -13,9 +13,9 @@ import { adviceLines, expiryText, lagText } from "./status-lines.js";
 export interface NodeDetails {
   /** Absent for a partner that is only configured in `server.toml`. */
   readonly member?: MemberJson;
-  /** This node's link to the node, if it has one. */
+  /** This node's link to the described node, if there is one. */
   readonly link?: NodePartnerJson;
-  /** The conditions that this node has about the node. */
+  /** The conditions that this node reports about the described node. */
   readonly conditions: readonly ConditionJson[];
 }
 
@@ -33,7 +33,7 @@ export const nodeDetailLines = (details: NodeDetails, style: Style, nowMs: numbe
   const { member, link, conditions } = details;
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : ["", style.bold(title), ...lines];
-  // The site's own report follows, and says more than the condition that points to it.
+  // Omit the condition that only refers to the site's own report, because the full report is printed below.
   const found = conditions.filter(({ code }) => code !== "site-trouble");
   const health = member?.contact?.health;
   return [
@@ -91,7 +91,7 @@ const linkFacts = (link: NodePartnerJson, nowMs: number): Fact[] => {
   const { behindBy, certificates, direction, lag, lastPullAt, message, remedy, state } = link;
   const pulls = direction !== "supply";
   return [
-    // A message with a remedy is printed with the conditions.
+    // If the message has a remedy, it is printed with the conditions instead of here.
     ["State", state === "in-sync" || remedy !== undefined ? state : `${state}. ${message}`],
     ["Direction", direction],
     ["Lag", pulls && lagText(lag)],
@@ -121,7 +121,7 @@ const healthLines = (health: SiteHealthJson, style: Style): string[] => {
   ];
 };
 
-/** The report needs some time to arrive, so a smaller offset cannot be measured. */
+/** The site's report takes time to arrive, so a smaller clock offset cannot be measured. */
 const CLOCK_PRECISION_SECONDS = 2;
 
 const clockText = (aheadSeconds: number): string =>

@@ -29,7 +29,7 @@ export const omittedValueLines = async (
   const result = source && (await entryOf(daemon, uuid));
   if (source === undefined || result === undefined) return [];
   return Object.entries(source).flatMap(([name, value]) => {
-    // A copy is meant to differ in the attribute of the conflict, and a hidden value is a conflict of its own.
+    // A copy is expected to differ in the conflicting attribute, and a hidden value is reported as a separate conflict.
     if ((isCopy && name === conflict.attribute) || result.hidden?.includes(name)) return [];
     const omitted = omittedOf(value, result.attributes[name]);
     if (omitted.length === 0) return [];

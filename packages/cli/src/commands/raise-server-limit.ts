@@ -7,7 +7,7 @@ export const addRaiseServerLimit = (program: Command): void => {
   const command = program
     .command("raise-server-limit")
     .description(
-      "Let the version vector of the whole cluster grow to 10 million rows instead of 100,000, so that the protection against rollbacks lasts. The limit cannot be lowered again. Once the vector has more than 100,000 rows, you cannot downgrade, and version 0.5 and earlier cannot replicate with the cluster.",
+      "Let the version vector of the whole cluster grow to 10 million rows instead of 100,000, so that rollback protection lasts longer. The limit cannot be lowered again. Once the vector has more than 100,000 rows, you cannot downgrade, and version 0.5 and earlier cannot replicate with the cluster.",
     )
     .option(
       "--force",

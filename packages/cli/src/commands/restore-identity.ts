@@ -9,8 +9,8 @@ const IDENTITY_RESTORED = [
 ];
 
 /**
- * Restores a backup together with the identity in it. The content comes first, so that the other members never meet
- * the restored node without its data.
+ * Restores a backup together with the identity that it contains. The data is restored first, so that the node never
+ * contacts the other members without its data.
  */
 export const restoreWithIdentity = async (
   context: CommandContext,

@@ -85,7 +85,7 @@ const checkFile = async ({ terminal }: CommandContext, file: string, signal: Abo
   return checkBackup(bytesOf(file, signal), { onProgress: progress.update }).finally(() => progress.finish());
 };
 
-/** Returns a function that prints those warnings about the other nodes that it has not printed yet. */
+/** Returns a function that prints the warnings about the other nodes, skipping any that it has already printed. */
 const warningOnce = ({ loadConfig, terminal }: CommandContext, ageMs: number): (() => Promise<void>) => {
   const said = new Set<string>();
   return async () => {

@@ -15,13 +15,13 @@ const skippedFor = (reason: RevertOutcomeJson["skippedEntries"][number]["reason"
   skippedEntries: [{ uuid: UUID, reason, attributes: [], message: "The reason." }],
 });
 
-it.each(["plan", "done"] as const)("gives a remedy only for earlier values that are rejected (%s)", (stage) => {
+it.each(["plan", "done"] as const)("prints a remedy only for entries that were skipped because their earlier values are rejected (%s)", (stage) => {
   expect(revertLines(skippedFor("rejected"), stage).join("\n")).toMatch(/remove the cause, and run the revert again/);
   expect(revertLines(skippedFor("changed-since"), stage).at(-1)).toBe(`    ${UUID}  The reason.`);
 });
 
 const NOW = new Date("2026-11-27T12:00:00.000Z");
-it("warns only if the selection reaches further back than the records", () => {
+it("warns of a gap only if the selected period starts before the oldest history record", () => {
   const outcome = skippedFor("unrecorded");
   expect(gapLines(outcome, NOW)).toEqual([]);
   expect(gapLines({ ...outcome, recordsSince: "2026-11-20T12:00:00.000000Z" }, NOW)[0]).toContain("2026-11-2");
@@ -43,7 +43,7 @@ const member = (origin: string, more: Partial<MemberJson> = {}): MemberJson => (
   ...more,
 });
 
-/** Returns a member whose report is `ageSeconds` old, and gives the states of its links by origin. */
+/** Returns a member whose report is `ageSeconds` old. `links` holds the states of the member's links, by origin. */
 const reporting = (origin: string, links: Record<string, string> = {}, ageSeconds = 5): MemberJson => {
   const pullsFrom = Object.entries(links).map(([origin, state]) => ({ origin, state }));
   return member(origin, { report: { at: ago(ageSeconds), version: "1", certificateEnds: ago(0), pullsFrom } });
@@ -52,7 +52,7 @@ const reporting = (origin: string, links: Record<string, string> = {}, ageSecond
 const shop = (isOnline: boolean): MemberJson =>
   member("shop", { contact: { isOnline, follows: A, writesWaitingAt: [], isOverdue: false } });
 
-/** Returns the nodes that the warning names on B. */
+/** Returns the nodes that the offline warning lists when the revert runs on node B. */
 const named = (partners: NodePartnerJson[], ...others: MemberJson[]): (string | undefined)[] =>
   offlineLines({ partners }, [member(B, { isSelf: true }), ...others], NOW)
     .slice(1)
@@ -61,36 +61,36 @@ const named = (partners: NodePartnerJson[], ...others: MemberJson[]): (string | 
 describe("the warning about offline nodes", () => {
   const toA = link(A, "in-sync");
 
-  it("omits a site that follows another full node, unless the site is offline", () => {
+  it("warns about a site that follows another full node only if the site is offline", () => {
     const partners = [toA, link("shop", "away")];
     expect(named(partners, reporting(A), shop(true))).toEqual([]);
     expect(named(partners, reporting(A, { shop: "in-sync" }), shop(false))).toEqual(["shop"]);
   });
 
-  it("omits an outbound-only node that is connected to another full node, unless it has disconnected", () => {
+  it("warns about an outbound-only node that uses another full node only after it disconnects", () => {
     const partners = [toA, link("laptop", "away", { lag: { seconds: 0, secondsMax: 12 } })];
     expect(named(partners, reporting(A, { laptop: "in-sync" }), reporting("laptop"))).toEqual([]);
     expect(named(partners, reporting(A, { laptop: "away" }), reporting("laptop"))).toEqual(["laptop"]);
   });
 
-  it("omits the nodes whose writes arrive through a chain of relays", () => {
+  it("does not warn about nodes whose writes arrive through a chain of relays", () => {
     const c = { ...reporting(C, { laptop: "in-sync" }), answers: false };
     expect(named([toA, link(C, "unreachable")], reporting(A, { [C]: "in-sync" }), c, reporting("laptop"))).toEqual([]);
   });
 
-  it("names a node that has stopped reporting, or whose link has just failed, even if a relay still lists it", () => {
+  it("warns about a node that has stopped reporting or whose link has just failed, even if a relay lists it", () => {
     const relay = reporting(A, { [C]: "in-sync" });
     expect(named([toA], relay, reporting(C, {}, 90))).toEqual([C]);
     const failed = link(C, "unreachable", { lag: { seconds: 0, secondsMax: 3 } });
     expect(named([toA, failed], relay, reporting(C))).toEqual([C]);
   });
 
-  it("names the nodes behind a relay from which this node does not pull", () => {
+  it("warns about nodes behind a relay that this node does not pull from", () => {
     const others = [reporting(A, { [C]: "in-sync" }), reporting(C), shop(true)];
     expect(named([link(A, "paused")], ...others)).toEqual([A, C, "shop"]);
   });
 
-  it("omits a read-only node, and a member that is linked under its former origin", () => {
+  it("does not warn about a read-only node, or about a member that is linked under its former origin", () => {
     expect(named([toA], member(C, { formerOrigins: [A] }), member("kiosk", { role: "reader" }))).toEqual([]);
   });
 });

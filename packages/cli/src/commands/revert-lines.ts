@@ -13,7 +13,7 @@ const REJECTED_REMEDY = [
   "  For example, if another entry now has the same unique value, change or delete that entry.",
 ];
 
-/** Formats the plan or the result of a revert. A plan has examples of its changes, and both name skipped entries. */
+/** Formats the plan or the result of a revert. Both list the skipped entries, and a plan also shows sample changes. */
 export const revertLines = (outcome: RevertOutcomeJson, stage: "plan" | "done"): string[] => {
   const { transactions, returned, changed, deleted, skipped, entries, skippedEntries } = outcome;
   const selected = `${formatCount(transactions.length)} ${transactions.length === 1 ? "transaction" : "transactions"}`;
@@ -37,7 +37,9 @@ export const revertLines = (outcome: RevertOutcomeJson, stage: "plan" | "done"):
   return [heading, ...(sections.length > 0 ? sections : ["  no entries affected"])];
 };
 
-/** Warns that the selection reaches further back than the records, so that a part of the mistake may stay. */
+/**
+ * Warns if the selected period starts before the oldest history record, because part of the mistake may then remain.
+ */
 export const gapLines = ({ recordsSince }: RevertOutcomeJson, now: Date): string[] =>
   recordsSince === undefined
     ? []
@@ -54,8 +56,8 @@ const exampleLines = (examples: readonly string[], total: number): string[] => {
 };
 
 /**
- * Names the nodes whose latest writes may not have reached this node. A revert can overwrite such a write, and puts it
- * back when it is run again.
+ * Lists the nodes whose latest writes may not have reached this node. A revert can overwrite such a write. Running the
+ * revert again restores the write.
  */
 export const offlineLines = (
   status: Pick<NodeStatus, "partners" | "site">,
@@ -70,7 +72,7 @@ export const offlineLines = (
   if (lines.length === 0) return [];
   // An idle site receives reports only rarely, so it cannot tell whether a node that it does not follow is offline.
   const heading = status.site
-    ? "This site has no recent news of these nodes, and may lack their writes. If one of them is offline, run the revert again when it is back:"
+    ? "This site has no recent reports from these nodes, and may lack their writes. If one of them is offline, run the revert again when it is back:"
     : "These nodes are offline, and may have writes that this node lacks. Run the revert again when they are back:";
   return [heading, ...exampleLines(lines, lines.length).map((line) => `  ${line}`)];
 };

@@ -4,7 +4,7 @@ import { formatCount } from "@concordat/system";
 import { agoText } from "../terminal/ago-text.js";
 import { fittedTable } from "../terminal/table.js";
 
-/** A site as a full node of this version lists it. */
+/** A site with its contact information, as listed by a full node that runs this version. */
 export type ContactedSite = MemberJson & { readonly contact: SiteContactJson };
 
 const HEADER = ["SITE", "STATE", "WRITES ARRIVED", "FOLLOWS", "VERSION", "ATTENTION"];
@@ -22,7 +22,7 @@ export const siteLines = (sites: readonly ContactedSite[], nowMs: number, width?
   return [...fittedTable([HEADER, ...rows], ["VERSION", "FOLLOWS", "WRITES ARRIVED"], width), summaryOf(sites)];
 };
 
-/** A site that changes its hub or takes a new copy is without a connection for a moment. */
+/** A site disconnects briefly when it switches hubs or downloads a new copy of its data. */
 const MOMENT_MS = 5_000;
 
 export const siteState = ({ isOnline, lastSeenAt }: SiteContactJson, nowMs: number): string => {

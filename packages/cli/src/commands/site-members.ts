@@ -71,7 +71,7 @@ const addSet = (members: Command): void => {
       names.length === 1 ? `The site ${names[0]}` : `${formatCount(count)} ${count === 1 ? "site" : "sites"}`;
     const effect =
       expectEveryMs === 0
-        ? "may now stay offline for any time"
+        ? "may now stay offline indefinitely"
         : `will be reported as silent after ${intervalText(expectEveryMs)} offline`;
     return { json: [answer], says: [`${subject} ${effect}.`] };
   });
@@ -80,9 +80,9 @@ const addSet = (members: Command): void => {
 const addRetire = (members: Command): void => {
   const command = members
     .command("retire")
-    .summary("Have a site hand in its writes and leave")
+    .summary("Have a site send its writes and leave")
     .description(
-      "Retire a site: it stops accepting writes, hands in the writes that it has, erases its data and leaves the cluster. For a lost or stolen site, use `concordat members remove` instead.",
+      "Retire a site: it stops accepting writes, sends its remaining writes, erases its data and leaves the cluster. For a lost or stolen site, use `concordat members remove` instead.",
     )
     .argument("<site>", SITE_HELP);
   defineCommand(command, "concordat members retire shop-7", async (context, _, name) => {
@@ -91,7 +91,7 @@ const addRetire = (members: Command): void => {
     return {
       json: [answer],
       says: [
-        `The site ${origin} is retiring. It disappears from \`concordat members\` once it has handed in its writes and erased its data.`,
+        `The site ${origin} is retiring. It disappears from \`concordat members\` once it has sent its remaining writes and erased its data.`,
         ...silenceWarning(answer.member, "Do not wipe it yet: it may have writes that no other node has."),
       ],
     };

@@ -33,10 +33,10 @@ export const statusLines = (status: NodeStatus, style: Style, nowMs: number, fil
   ...refusedLines(status.refusedConnections, nowMs),
 ];
 
-/** The width at which facts are broken if the output is not a terminal. */
+/** The width at which the line of node details is wrapped if the output is not a terminal. */
 const FACTS_WIDTH = 80;
 
-/** Breaks a line of facts that is wider than the terminal, between two facts. */
+/** Wraps a line of node details that is wider than the terminal, breaking only between items. */
 const factLines = (line: string, width = FACTS_WIDTH): string[] => {
   const end = line.length <= width ? -1 : line.lastIndexOf(" · ", width);
   return end < 0 ? [line] : [line.slice(0, end), ...factLines(line.slice(end + " · ".length), width)];
@@ -65,7 +65,7 @@ const SERVERS_WARNED_PART = 0.9;
  */
 export const serverLines = ({ partners, servers }: Pick<NodeStatus, "partners" | "servers">): string[] =>
   partners.flatMap(({ origin, peer }) => {
-    // Older daemons report neither number.
+    // Older daemons report neither the server count nor the limit.
     const { serversMax } = peer ?? {};
     if (serversMax === undefined || !(servers >= serversMax * SERVERS_WARNED_PART)) return [];
     const [count, most] = [servers, serversMax].map(formatCount);
@@ -128,7 +128,7 @@ const partnerLines = (status: NodeStatus, style: Style, nowMs: number, file: str
 const cellsOf = (partner: NodePartnerJson, status: NodeStatus, nowMs: number): string[] => {
   const { origin, direction, lag, behindBy, lastPullAt, onlineAt } = partner;
   const state = stateText(partner, status);
-  // The figures of a link that is not in use say nothing about the partner.
+  // The lag and last pull time of an unused link say nothing about the partner.
   if (onlineAt !== undefined || state === "standby") return [origin, state, ...HEAD.slice(2).fill(NOT_APPLICABLE)];
   const pulls = direction !== "supply";
   return [
@@ -140,7 +140,7 @@ const cellsOf = (partner: NodePartnerJson, status: NodeStatus, nowMs: number): s
   ];
 };
 
-/** Says why a link is `away`, where that is known. */
+/** Returns the link's state, replacing `away` with a more specific reason if one is known. */
 const stateText = ({ onlineAt, origin, state }: NodePartnerJson, { site }: NodeStatus): string => {
   if (onlineAt !== undefined) return "online elsewhere";
   return state === "away" && site && origin !== site.follows ? "standby" : state;
@@ -173,7 +173,7 @@ export const expiryText = (certificates: readonly CertificateJson[], nowMs: numb
   return (lastMs > nowMs ? `${formatDuration(lastMs - nowMs)} left` : "expired") + pins;
 };
 
-/** Returns the explanation of a partner's state, unless the state says everything. */
+/** Returns the explanation of a partner's state, unless the state is self-explanatory. */
 const explanation = (partner: NodePartnerJson, file: string | undefined, style: Style): string[] => {
   const { state, message, catchingUp } = partner;
   if (state === "in-sync" || state === "away" || state === "supply-only") return [];

@@ -70,7 +70,7 @@ const addCreate = (token: Command): void => {
           ? ["The node does not serve the data API over TCP yet. Set bindaddress and restart it."]
           : []),
         ...(everywhere && unreached.length + outdated.length === 0 ? ["Every full node now accepts the token."] : []),
-        ...warning("These nodes could not be reached, and reject the token until they next meet a member", unreached),
+        ...warning("These nodes could not be reached, and reject the token until they next contact a member", unreached),
         ...warning("These nodes run an older version, and reject the token until they are upgraded", outdated),
       ],
     };
@@ -101,7 +101,10 @@ const createHere = async ({ loadConfig }: CommandContext, request: TokenRequest)
   return { token, ...shown };
 };
 
-/** Reads the cluster tokens from the node's files. The code for that is loaded only if the node has any. */
+/**
+ * Reads the cluster tokens from the node's files. The module that reads them is loaded only if the node has cluster
+ * tokens.
+ */
 const clusterTokensIn = async (dbPath: string): Promise<Parameters<typeof listTokens>[1]> =>
   existsSync(clusterSettingsPath(dbPath)) ? (await import("@concordat/daemon/stopped")).readClusterTokens(dbPath) : [];
 
@@ -169,13 +172,13 @@ const revokeHere = async ({ loadConfig }: CommandContext, name: string): Promise
 const revokeEverywhere = async (context: CommandContext, name: string): Promise<Answer> => {
   const path = `/v1/admin/tokens/${encodeURIComponent(name)}?everywhere=true`;
   const answer = await withMembers(context, (daemon) => daemon.json<RevokedTokenAnswer>({ method: "DELETE", path }));
-  // An older version has never accepted the token, so it needs no warning.
+  // Nodes that run an older version never accepted the token, so the warning omits them.
   const { unreached = [] } = answer.uninformed ?? {};
   return {
     json: [answer],
     says: [
       `Revoked ${name}.${unreached.length === 0 ? " No full node accepts it any more." : ""}`,
-      ...warning("These nodes could not be reached, and may accept the token until they next meet a member", unreached),
+      ...warning("These nodes could not be reached, and may accept the token until they next contact a member", unreached),
     ],
   };
 };

@@ -31,7 +31,8 @@ export const configFindings = ({ config, isRemoved, role }: PartnersOfFiles): Fo
   if (replication === undefined) return all;
 
   const { origin, bindAddress, partners } = replication;
-  // For an outbound-only node that was removed, `membership-ended` has the remedy, with the areas of a site.
+  // Skip an outbound-only node that was removed. The `membership-ended` condition already gives the remedy, which
+  // includes a site's areas.
   if (partners.length === 0 && !(isRemoved && isCaller(origin))) {
     const words =
       'add a [replication."repl://host:port"] table for each partner, as shown in docs/guides/deployment.md';

@@ -120,7 +120,8 @@ const knownPartners = async (config: Config): Promise<PartnersOfFiles & { readon
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     if (isDenied(error)) return { config, memberOrigins: new Set(), unusable: [] };
-    // A node does not need to rejoin after losing its sites or settings, because the other members send them again.
+    // A node does not need to rejoin after losing its sites file or settings file, because the other members resend the
+    // contents.
     const resent = [sitesPath, clusterSettingsPath]
       .map((pathIn) => pathIn(config.dbPath))
       .find((one) => error.message.includes(one));

@@ -37,7 +37,7 @@ it.each([
   ["lacks a value", {}, "changed"],
   ["has hidden values", { attributes: { a: 1, b: 2 }, hiddenValues: { c: 3 } }, "changed"],
   ["has the same values", { attributes: { b: 2, a: 1 } }, "same"],
-])("compares a line with its entry when the line has a UUID and %s", async (_, line, outcome) => {
+])("compares an input line with the entry that has its UUID when the line %s", async (_, line, outcome) => {
   const node = await nodeUnderTest();
   const uuid = await node.replica.create({ a: 1, b: 2 });
   const sent = await compare(node, `${JSON.stringify({ uuid, attributes: { a: 1 }, ...line })}\n`);
@@ -53,7 +53,7 @@ it("an emptied cell removes a value that a constraint hides", async () => {
 describe.each([
   ["without an index", {}],
   ["with an index", { number: { index: true } }],
-])("a key %s", (_, schema) => {
+])("a key column %s", (_, schema) => {
   const importing = (node: NodeUnderTest, text: string) =>
     node.import(Buffer.from(text), { key: "number", id: randomUUID() as Uuid });
 

@@ -27,7 +27,7 @@ const nodeWithHidden = async (): Promise<NodeUnderTest> => {
   await here.replica.create({ title: "first" });
   await meet(here.replica, there.replica);
   await here.replica.create({ name: "x" }, { uuid: WINNER });
-  // Make sure that this entry is later, so that the first one keeps the name.
+  // Make sure that this entry has a later timestamp, so that the first entry keeps the name.
   const writtenAtMs = Date.now();
   await expect.poll(Date.now, { interval: 1 }).toBeGreaterThan(writtenAtMs);
   await there.replica.create({ name: "x", owner: late, members: [WINNER, late] }, { uuid: LOSER });

@@ -52,7 +52,7 @@ it("a second import does not restore deleted entries or removed set elements", a
   expect((await node.replica.list()).entries).toMatchObject([{ attributes: { groups: ["staff"] } }]);
 });
 
-it("the later of two lines with the same UUID wins, whatever their sizes and the entry's current values", async () => {
+it("the later of two lines with the same UUID wins, regardless of their sizes or the entry's current values", async () => {
   const node = await nodeUnderTest();
   const lines = (...texts: string[]): Buffer =>
     Buffer.from(texts.map((text) => `${JSON.stringify({ uuid: ID, attributes: { text } })}\n`).join(""));
@@ -93,7 +93,7 @@ it("rows without a key get the same UUIDs as in 0.3.0", async () => {
   ]);
 });
 
-it("merges an old export's second creation of a UUID into the entry without removing values", async () => {
+it("merges a UUID's second creation from an old export into the existing entry, without removing values", async () => {
   const node = await nodeUnderTest();
   const later = { uuid: OTHER, conflictOf: ID, attributes: { title: "later", note: "only here" } };
   const lines = [later, { uuid: ID, attributes: { title: "earlier", town: "Lund" } }];
@@ -149,7 +149,7 @@ it("writes only the cells that changed in the file, even after the import record
   expect(entries.map(({ attributes }) => attributes)).toEqual([{ name: "Ben", town: "Zug", phone: 999 }]);
 });
 
-it("the records of a nightly import do not grow, and drop the values that it replaced", async () => {
+it("the records of a nightly import do not accumulate, and replaced values are eventually dropped from them", async () => {
   const node = await nodeUnderTest();
   await node.replica.create({ number: 1, name: "Erika Mustermann" });
   const notes = async (): Promise<string> => {

@@ -62,7 +62,10 @@ export const summaryLine = ({ counts: { created, changed, same, kept, deleted } 
 interface ReportOptions {
   /** Whether the report describes what an import would do. */
   readonly isPlan?: boolean;
-  /** The number of entries that the file no longer has, which only the comparison before a write counts. */
+  /**
+   * The number of previously imported entries that are no longer in the file. Only the comparison that runs before the
+   * import counts them.
+   */
   readonly missing?: number | undefined;
 }
 

@@ -13,13 +13,13 @@ const REMEDY = [
   },
 ];
 
-it("prints a remedy on one line to a pipe", () => {
+it("prints a remedy on one line when the output is piped", () => {
   expect(remedyLines(REMEDY, undefined, undefined)).toEqual([
     expect.stringMatching(/^ {2}→ if it should stay, concordat resume --all; otherwise, remove .*:8444$/),
   ]);
 });
 
-it("starts a line for each option of a remedy on a terminal, and wraps instructions but not commands", () => {
+it("prints each alternative remedy on a new line on a terminal, and wraps instructions but not commands", () => {
   expect(remedyLines(REMEDY, undefined, 50)).toEqual([
     "  → if it should stay, concordat resume --all",
     "  → otherwise:",

@@ -7,7 +7,7 @@ const ROWS = [
   ["repl://b:8444", "unreachable", ""],
 ];
 
-it("leaves out columns and characters of a list only on a terminal", () => {
+it("omits columns and truncates lines only on a terminal", () => {
   const rows = [...ROWS, ["repl://c:8444", "up", "x".repeat(100)]];
   expect(fittedTable(rows, ["STATE"])).toEqual(formatTable(rows));
   const lines = fittedTable(rows, ["STATE"], 80);
@@ -35,7 +35,7 @@ it("moves columns that do not fit below their rows, and wraps them", () => {
   ]);
 });
 
-it("fits a table into any width that holds its longest word, without losing a word", () => {
+it("fits a table into any width that can hold its longest word, without dropping any text", () => {
   for (let width = 20; width < 60; width += 1) {
     const lines = formatTable(ROWS, width);
     expect(lines.filter((line) => line.length > width)).toEqual([]);

@@ -33,11 +33,11 @@ export const tableRows = (rows: Rows, width = Number.POSITIVE_INFINITY): string[
 };
 
 /**
- * Aligns rows in columns with exactly one line per row, for a list whose details another command prints. Cells may be
- * untrusted text.
+ * Aligns rows in columns with exactly one line per row, for a summary list whose details are available from another
+ * command. Cells may be untrusted text.
  *
  * @param expendable the headers of the columns to omit, in this order, while the table is wider than `width`. If that
- * is not enough, the lines are truncated. The first cell stays whole, so that it can be copied.
+ * is not enough, the lines are truncated. The first cell is never truncated, so that it can be copied.
  * @param width the width of the terminal. Without it, nothing is left out, because a script may search the output.
  */
 export const fittedTable = (rows: Rows, expendable: readonly string[], width = Number.POSITIVE_INFINITY): string[] => {

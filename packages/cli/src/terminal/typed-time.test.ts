@@ -13,7 +13,7 @@ it.each([
   ["2026-07-01", "2026-06-30T22:00:00.000Z"],
   ["90m", "2026-11-05T10:00:00.000Z"],
   ["2026-11-05T10:14:02.000001Z", "2026-11-05T10:14:02.000001Z"],
-])("reads %s as %s", (text, expected) => {
+])("parses the time %s as %s", (text, expected) => {
   expect(typedTime("--since", text, NOW)).toBe(expected);
 });
 
@@ -23,7 +23,7 @@ it.each([
   ["2026-10-25", "2026-10-25T22:59:59.999999Z"],
   ["90m", "2026-11-05T10:00:00.000Z"],
   ["2026-11-05T10:14:02Z", "2026-11-05T10:14:02Z"],
-])("ends a period until %s at %s", (text, expected) => {
+])("parses --until %s as the end time %s", (text, expected) => {
   expect(typedEndTime("--until", text, NOW)).toBe(expected);
 });
 
@@ -35,10 +35,10 @@ it.each([
   ["2026-03-29 02:30", "does not exist"],
   ["2026-10-25 02:30", "occurs twice"],
   ["23:00", "in the future"],
-])("rejects %s", (text, reason) => {
+])("rejects the time %s", (text, reason) => {
   expect(() => typedTime("--since", text, NOW)).toThrow(reason);
 });
 
-it.each(["2026-11-05T09:00:07.000Z", "2026-07-01T08:00:00.000Z"])("prints %s in a format that it reads", (iso) => {
+it.each(["2026-11-05T09:00:07.000Z", "2026-07-01T08:00:00.000Z"])("prints %s in a format that can be parsed back", (iso) => {
   expect(typedTime("--at", shortTimeText(iso, NOW), NOW)).toBe(iso);
 });

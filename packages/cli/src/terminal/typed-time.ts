@@ -1,7 +1,7 @@
 import { parseDuration } from "@concordat/config";
 import { usageError } from "./usage-error.js";
 
-/** The sentence that explains the formats in the help of an option. */
+/** The help text that explains the accepted time formats. */
 export const TIME_HELP = 'Give a local time (10:00 or "2026-01-31 10:00"), an ISO 8601 time, or an age such as 2h.';
 
 const WITH_ZONE = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/i;
@@ -11,7 +11,8 @@ const DATE = /^\d{4}-\d\d-\d\d$/;
 const CLOCK_CHANGES_MS = [1_800_000, 3_600_000];
 
 /**
- * Converts the value of a time option to RFC 3339. A time of day means today, and a date means its midnight.
+ * Converts the value of a time option to RFC 3339. A time of day means today, and a date means midnight at the start of
+ * that day.
  *
  * @throws CommandError if the time is malformed, does not exist, occurs twice, or is a local time in the future.
  */

@@ -18,7 +18,7 @@ it("the redirect file points to the link, is readable only by its owner, and is 
 
 // Windows has no snaps, and does not take the home directory from HOME.
 it.skipIf(isWindows)(
-  "creates the redirect file in a visible home directory folder when browsers are snaps",
+  "creates the redirect file in a non-hidden folder of the home directory when browsers are snaps",
   async () => {
     const home = await mkdtemp(join(tmpdir(), "home-"));
     vi.stubEnv("HOME", home);

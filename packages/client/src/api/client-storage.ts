@@ -1,4 +1,4 @@
-/** Where a client keeps its cache and its outbox. Test an adapter of your own with `checkClientStorage`. */
+/** Where a client keeps its cache and its outbox. Test a custom adapter with `checkClientStorage`. */
 export interface ClientStorage {
   /** Opens the store with this name, and creates it if necessary. Stores with different names share nothing. */
   open(name: string): Promise<ClientStore>;
@@ -6,25 +6,25 @@ export interface ClientStorage {
 
 /** A durable map of strings to strings. Several clients may have the same store open, such as the tabs of a browser. */
 export interface ClientStore {
-  /** Returns those of `keys` that exist, or all rows if `keys` is omitted. The rows come from one snapshot. */
+  /** Returns the existing rows for `keys`, or all rows if `keys` is omitted. The rows come from one snapshot. */
   read(keys?: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /**
    * Writes all rows atomically if the row `expected.key` has the value `expected.value` (compare and swap). `undefined`
    * stands for a missing row, in `rows` as well as in `expected`. The write must be durable when the promise resolves.
    *
-   * @returns false if the row has another value. Nothing is written then.
+   * @returns false if the row has a different value, in which case nothing is written.
    * @throws an error with the name `QuotaExceededError` if there is no space left.
    */
   write(
     rows: ReadonlyMap<string, string | undefined>,
     expected: { readonly key: string; readonly value: string | undefined },
   ): Promise<boolean>;
-  /** Calls `listener` after writes by others who have the store open. Omit it if there can be no others. */
+  /** Calls `listener` after another client writes to the store. Omit this method if the store cannot be shared. */
   watch?(listener: () => void): void;
   /**
-   * Waits for a lock that all users of the store share, and returns a function that releases it. The lock only saves
-   * requests, so it may be taken from a holder that has not released it within `patienceMs`. If `signal` aborts, the
-   * promise resolves without the lock.
+   * Waits for a lock that all users of the store share, and returns a function that releases it. The lock only avoids
+   * redundant requests, so it may be taken from a holder that has not released it within `patienceMs`. If `signal`
+   * aborts, the promise resolves without the lock.
    */
   lock?(patienceMs: number, signal: AbortSignal): Promise<() => void>;
   close(): Promise<void>;

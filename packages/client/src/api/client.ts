@@ -26,14 +26,14 @@ export interface ClientOptions<All> {
   /** With `false`, the client contacts the server only when you call `sync`. The default is true. */
   readonly autoSync?: boolean | undefined;
   /**
-   * Replaces the clock and the randomness in tests.
+   * Replaces the clock and the random number generator in tests.
    *
    * @internal
    */
   readonly ports?: Partial<ClientPorts> | undefined;
 }
 
-/** The second argument with which the client calls `fetch`. */
+/** The second argument that the client passes to `fetch`. */
 export interface SyncRequestInit {
   readonly method: "POST";
   readonly headers: Readonly<Record<string, string>>;
@@ -46,14 +46,16 @@ export interface ClientPorts {
   readonly random: Pick<Random, "bytes">;
 }
 
-/** Reads and writes the entries of one kind in a client's transaction. The reads are those of the library. */
+/**
+ * Reads and writes the entries of one kind in a client's transaction. The read methods are the same as in the library.
+ */
 export interface ClientKindWriter<All, K, Name = never>
   extends Omit<KindWriter<All, K, Name>, "create" | "modify" | "delete" | "put" | "save"> {
   /** Creates an entry of this kind, and returns its UUID. */
   create(attributes: NewKindAttributes<K>): Promise<Uuid>;
   /**
-   * Changes the given attributes of an entry. The server rejects the transaction if somebody else has meanwhile changed
-   * the same register or map key to another value. Changes to sets and counters always merge.
+   * Changes the given attributes of an entry. The server rejects the transaction if somebody else has changed the same
+   * register or map key to a different value in the meantime. Changes to sets and counters always merge.
    */
   modify(uuid: Uuid, changes: KindChanges<K>): Promise<void>;
   /** Deletes an entry of this kind. */
@@ -83,12 +85,12 @@ export interface RejectedWrite {
 export interface RejectedTransaction {
   readonly id: string;
   readonly code: RejectionCode;
-  /** Explains `code` in English. */
+  /** A human-readable explanation of `code`, in English. */
   readonly message: string;
-  /** The entry whose write was rejected, if the server could tell. */
+  /** The entry whose write was rejected, if the server could identify it. */
   readonly entry: Uuid | undefined;
   readonly writes: readonly RejectedWrite[];
-  /** When the transaction was made, by the clock of the device. */
+  /** When the transaction was made, according to the device's clock. */
   readonly madeAt: Date;
   /** Whether an earlier attempt may have reached another node, which may have applied the transaction. */
   readonly mayHaveBeenApplied: boolean;
@@ -98,9 +100,9 @@ export interface RejectedTransaction {
 export interface ClientStatus {
   /** The number of transactions that no server has confirmed. They may exist only on this device. */
   readonly unsent: number;
-  /** The rejected transactions, oldest first. Show them, because their writes are no longer visible. */
+  /** The rejected transactions, oldest first. Show them to the user, because their writes are no longer visible. */
   readonly rejected: readonly RejectedTransaction[];
-  /** Why the last attempt to sync has failed, or `undefined` if it has succeeded. */
+  /** The error from the last sync attempt, or `undefined` if that attempt succeeded. */
   readonly problem: ClientError | undefined;
   /** Whether a server has ever answered. Until then, an empty result does not mean that there are no entries. */
   readonly hasData: boolean;
@@ -137,8 +139,8 @@ export interface Client<All> {
    */
   sync(): Promise<void>;
   /**
-   * Queues a rejected transaction again. This time it overwrites the values that the client shows now. It does nothing
-   * if the ID is unknown, because another tab may have retried or discarded the transaction.
+   * Queues a rejected transaction again. The retried transaction overwrites the values that the client currently shows.
+   * Does nothing if the ID is unknown, because another tab may have retried or discarded the transaction.
    */
   retry(id: string): Promise<void>;
   /** Removes a rejected transaction permanently. It does nothing if the ID is unknown. */

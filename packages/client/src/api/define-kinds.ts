@@ -1,8 +1,9 @@
 import type { Kinds, KnownKindRules } from "@concordat/replica/portable";
 
 /**
- * Declares the kinds (collections) of an application, in a module that the page and the server share. It has the same
- * types as the library's `defineKinds`. To keep the page small, it leaves the validation to the server's `openReplica`.
+ * Declares the kinds (collections) of an application, in a module that the browser and the server share. It has the
+ * same types as the library's `defineKinds`. To keep the browser bundle small, it leaves the validation to the server's
+ * `openReplica`.
  *
  * @example
  * ```ts

@@ -1,6 +1,6 @@
 import { type Uuid, uuidFromBytes } from "@concordat/replica/portable";
 
-/** Makes a UUID of version 8 from the first bytes of a hash. */
+/** Builds a version 8 UUID from the first bytes of a hash. */
 export const uuidOfDigest = (digest: Uint8Array): Uuid => {
   const bytes = Uint8Array.from(digest);
   bytes[6] = 0x80 | ((bytes[6] as number) & 0x0f);
@@ -8,7 +8,7 @@ export const uuidOfDigest = (digest: Uint8Array): Uuid => {
   return uuidFromBytes<Uuid>(bytes);
 };
 
-/** Returns the UUID of a new entry. A user who could choose it freely could probe for the entries of others. */
+/** Derives the UUID of a new entry. If users could choose UUIDs freely, they could probe for other users' entries. */
 export const deriveEntryUuid = async (user: string, salt: string): Promise<Uuid> => {
   const text = new TextEncoder().encode(JSON.stringify(["entry", user, salt]));
   return uuidOfDigest(new Uint8Array(await crypto.subtle.digest("SHA-256", text)));

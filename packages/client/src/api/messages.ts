@@ -4,23 +4,31 @@ import type { ServerUuid, Uuid } from "@concordat/replica/portable";
 /** The version that this client sends. A server must keep accepting it, because a cached page can be months old. */
 export const PROTOCOL_VERSION = 1;
 
-/** The limits that both ends know, so that a client never queues a transaction that no server would accept. */
+/**
+ * The limits that the client and the server share, so that a client queues only transactions that a server can accept.
+ */
 export const PROTOCOL_LIMITS = {
-  /** This is below the default limit of nginx. */
+  /** The maximum request size, which is below nginx's default limit. */
   requestBytesMax: 1_000_000,
-  /** The limit for one transaction, and for all those in a request. The rest of a request is left for the tags. */
+  /**
+   * The size limit for one transaction, and for all transactions in a request combined. The remaining space in a
+   * request is reserved for the part tags.
+   */
   writeBytesMax: 500_000,
   /** The server commits the transactions of a request one by one, so this bounds the time until it answers. */
   writesMax: 100,
-  /** A transaction holds the write lock of its node. The steps of counters are also computed from this number. */
+  /**
+   * The operations per transaction are limited because a transaction holds its node's write lock. Counter steps
+   * (sequence numbers) are also computed from this limit.
+   */
   operationsMax: 1_000,
-  /** The tags of all parts must fit into a request. */
+  /** The number of parts (one kind in one area) is limited because all their tags must fit into one request. */
   partsMax: 1_000,
   /** Many proxies close a request after 30 seconds of silence. */
   waitMsMax: 25_000,
 } as const;
 
-/** A change to one attribute. It names its merge type, so that a server with another schema cannot misread it. */
+/** A change to one attribute. It names its merge type, so that a server with a different schema cannot misread it. */
 export type ValueChange =
   /** `value` is absent for a removal. `seen` is the stored value that the client had, if it had one. */
   | { readonly merge: "register"; readonly value?: Json | undefined; readonly seen?: Json | undefined }
@@ -42,13 +50,19 @@ export interface Operation {
 /** One transaction in a request. */
 export interface Write {
   readonly number: number;
-  /** A random number, which tells this transaction from one that a copy of the client has given the same number. */
+  /**
+   * A random value that distinguishes this transaction from another one with the same number, made by a copy of the
+   * client.
+   */
   readonly nonce: number;
   /** If this is absent, the client only asks whether the transaction has been applied. */
   readonly operations?: readonly Operation[] | undefined;
   /** Whether an earlier request with this transaction may have reached a server. */
   readonly isRetry?: boolean | undefined;
-  /** The token of the response that had confirmed the transaction, if the client has to repeat it. */
+  /**
+   * The token of the response that originally confirmed the transaction. Present only if the client has to resend the
+   * transaction.
+   */
   readonly token?: string | undefined;
 }
 
@@ -61,14 +75,14 @@ export interface SyncRequest {
   readonly client: string;
   /** The number of the last transaction that a server has confirmed. */
   readonly last: number;
-  /** The number of the oldest transaction that the client can still repeat. */
+  /** The number of the oldest transaction that the client can still resend. */
   readonly floor: number;
   /** The token of the last response. */
   readonly token?: string | undefined;
   readonly tags: readonly PartTag[];
   /** Consecutive transactions, starting with the one after `last`. */
   readonly writes: readonly Write[];
-  /** How long the server may wait if it has nothing to say. */
+  /** How long the server may hold the request open while it waits for changes (long polling). */
   readonly waitMs: number;
 }
 
@@ -79,31 +93,36 @@ export interface EntryRow {
   readonly uuid: Uuid;
   readonly version: string;
   readonly createdAt: Stamp;
-  /** It is absent if it equals `createdAt`. */
+  /** Omitted if it equals `createdAt`. */
   readonly modifiedAt?: Stamp;
   readonly attributes: JsonObject;
 }
 
-/** How a part differs from the one that the client has. */
+/** The changes that bring the client's cached copy of a part up to date. */
 export interface PartChange {
   readonly area: string;
   readonly kind: string;
   readonly tag: string;
-  /** Whether `entries` replaces everything that the client has of this part. */
+  /** Whether `entries` replaces the client's entire copy of this part. */
   readonly isWhole: boolean;
   readonly removed: readonly Uuid[];
   readonly entries: readonly EntryRow[];
 }
 
 export interface SyncResponse {
-  /** The number of the last transaction that this node has. It is lower than the request's if the node lacks some. */
+  /**
+   * The number of the last transaction that this node has. It is lower than `last` in the request if the node is
+   * missing some transactions.
+   */
   readonly last: number;
   readonly token: string;
   /** The attribute that holds the area of an entry. */
   readonly areaAttribute: string;
-  /** Why the transaction after `last` was not applied. `entry` is always one that the transaction names. */
+  /**
+   * Why the transaction after `last` was not applied. `entry` is always an entry that the transaction itself refers to.
+   */
   readonly rejected?: { readonly code: RejectionCode; readonly entry?: Uuid | undefined } | undefined;
-  /** Says that a copy of the client has already used the number after `last`. */
+  /** Indicates that a copy of the client has already used the transaction number after `last`. */
   readonly fork?: "certain" | "suspected" | undefined;
   /** The parts in the request that the user may no longer read. */
   readonly dropped: readonly (readonly [area: string, kind: string])[];
@@ -121,10 +140,10 @@ export const REJECTION_CODES = [
   "entry_too_large",
 ] as const;
 
-/** The reason for which a server has rejected a transaction. */
+/** The reason why a server rejected a transaction. */
 export type RejectionCode = (typeof REJECTION_CODES)[number];
 
-/** The reason for which a server has not handled a request. The client keeps its transactions, and tries again. */
+/** The reason why a server did not process a request. The client keeps its transactions, and tries again. */
 export type SyncProblemCode =
   | "unauthorized"
   | "wrong_user"

@@ -4,10 +4,12 @@ import type { Rows } from "../local/shared-rows.js";
 import { HEAD, type Head, OUTBOX, type QueuedTransaction } from "../local/stored-rows.js";
 import { bytesOf } from "../write/draft.js";
 
-/** A confirmed transaction is kept for a day, so that it can be repeated if its node dies before it has replicated. */
+/**
+ * A confirmed transaction is kept for a day, so that the client can resend it if the node fails before replicating it.
+ */
 const KEEP_MICROS = 86_400_000_000;
 
-/** One request, with the state that it was made from. */
+/** One request, together with the client state from which it was built. */
 export interface Attempt {
   readonly request: SyncRequest;
   readonly head: Head;
@@ -19,8 +21,8 @@ export interface AttemptOptions {
   readonly user: string;
   readonly nowMicros: number;
   /**
-   * Whether the last request has succeeded. If not, the client only asks what became of its earlier attempts. A device
-   * that is offline therefore does not come to doubt transactions that never left it.
+   * Whether the last request succeeded. If not, the client only asks for the outcome of its earlier attempts, and sends
+   * no operations. An offline device therefore never marks an unsent transaction as possibly applied.
    */
   readonly isReachable: boolean;
   readonly writesMax: number;
@@ -33,7 +35,7 @@ export const isExpired = ({ confirmed }: QueuedTransaction, nowMicros: number): 
 /**
  * Builds the next request.
  *
- * @param uncounted the nonces of the transactions that have had an attempt which the store does not know of.
+ * @param uncounted the nonces of the transactions that were sent without the attempt being recorded in the store.
  */
 export const attemptOf = (state: LocalState, options: AttemptOptions, uncounted: ReadonlySet<number>): Attempt => {
   const { isReachable, nowMicros, user, waitMs, writesMax } = options;
@@ -64,14 +66,20 @@ export const attemptOf = (state: LocalState, options: AttemptOptions, uncounted:
   return { request, head, sent };
 };
 
-/** Returns the rows that count an attempt. They are written before the request, in case its response never arrives. */
+/**
+ * Returns the rows that increment the attempt counters. They are written before the request is sent, in case the
+ * response never arrives.
+ */
 export const rowsBeforeSending = ({ head, sent }: Attempt): Rows =>
   new Map<string, unknown>([
     ...sent.map((one) => [OUTBOX + one.number, { ...one, attempts: one.attempts + 1 }] as const),
     ...(sent.length > 0 ? [[HEAD, { ...head, sends: head.sends + 1 }] as const] : []),
   ]);
 
-/** Returns the rows that take an attempt out of the count again, for the transactions after `last`. */
+/**
+ * Returns the rows that decrement the attempt counters of the transactions after `last`, which the server did not
+ * apply.
+ */
 export const rowsOfUnapplied = (state: LocalState, { head, sent }: Attempt, last: number): Map<string, unknown> => {
   const unapplied = state.head.client === head.client ? sent.filter(({ number }) => number > last) : [];
   const queued = unapplied.flatMap(({ number }) => state.queued(number) ?? []);

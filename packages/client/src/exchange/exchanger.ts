@@ -6,11 +6,11 @@ import { type Attempt, attemptOf, rowsBeforeSending, rowsOfUnapplied } from "./a
 import { type Endpoint, postRequest, type Reply } from "./post-request.js";
 import { addRejection, addResponse, isCurrent, queuedIn } from "./response-rows.js";
 
-/** Makes single exchanges with the server: it sends a request, and stores the response. */
+/** Performs individual exchanges with the server. An exchange sends a request and stores the response. */
 export class Exchanger {
   #isReachable = false;
   #writesMax: number = PROTOCOL_LIMITS.writesMax;
-  /** The nonces of the transactions that were sent although a full disk kept the attempt from being counted. */
+  /** The nonces of the transactions that were sent while the disk was too full to record the attempt. */
   readonly #uncounted = new Set<number>();
 
   constructor(
@@ -20,9 +20,9 @@ export class Exchanger {
   ) {}
 
   /**
-   * Makes one exchange.
+   * Performs one exchange.
    *
-   * @param interruption ends a request that only waits for news. The exchange then counts as skipped.
+   * @param interruption cancels a request that is only waiting for changes. The exchange then counts as skipped.
    * @returns whether the response has been stored.
    * @throws ClientError
    */
@@ -55,7 +55,8 @@ export class Exchanger {
       });
       for (const { nonce } of attempt.sent) this.#uncounted.delete(nonce);
     } catch (error) {
-      // A device with a full disk needs its transactions on the server most of all. The response could not be stored.
+      // Send the request even though the disk is full, because the transactions are safer on the server. Ignore the
+      // response, which cannot be stored.
       if (!(error instanceof ClientError && error.code === "storage_full")) throw error;
       for (const { nonce } of attempt.sent) this.#uncounted.add(nonce);
       await postRequest(this.endpoint, attempt.request, closing);

@@ -3,10 +3,13 @@ import type { ClientOptions, ClientPorts } from "../api/client.js";
 import { ClientError } from "../api/client-error.js";
 import type { SyncProblemCode, SyncRequest, SyncResponse } from "../api/messages.js";
 
-/** A server may wait for replication twice before it waits for news, and each of these waits is up to 30 seconds. */
+/**
+ * A server may wait for replication twice before it waits for changes, and each of these waits can take up to 30
+ * seconds.
+ */
 const HEADERS_TIMEOUT_MS = 120_000;
 
-/** The first download can be large, and the connection slow. */
+/** The first download can be large, and the connection can be slow. */
 const BODY_TIMEOUT_MS = 600_000;
 
 export interface Endpoint {
@@ -50,7 +53,7 @@ const parseJson = (text: string): Readonly<Record<string, unknown>> => {
   }
 };
 
-/** The codes for the statuses of a proxy, or of the application's own middleware. */
+/** The error codes for HTTP statuses that a proxy or the application's own middleware may return. */
 const CODES: Readonly<Record<number, SyncProblemCode | "offline">> = {
   401: "unauthorized",
   403: "unauthorized",
@@ -64,7 +67,7 @@ const replyOf = (status: number, body: Readonly<Record<string, unknown>>, reques
   const { code, dropped, last, message, parts, token } = body;
   const isInRange =
     typeof last === "number" && last >= request.floor - 1 && last <= request.last + request.writes.length;
-  // The login page of a public network also has the status 200.
+  // Check the body too, because a captive portal's login page also returns status 200.
   if (status === 200 && isInRange && typeof token === "string" && Array.isArray(parts) && Array.isArray(dropped))
     return { kind: "answered", response: body as unknown as SyncResponse };
   const error =
@@ -72,7 +75,7 @@ const replyOf = (status: number, body: Readonly<Record<string, unknown>>, reques
       ? new ClientError(code as SyncProblemCode, String(message))
       : new ClientError(
           CODES[status] ?? "server_error",
-          `${url} has responded with status ${status}, and not with a sync response. Check that createSync serves this URL.`,
+          `${url} returned status ${status} instead of a sync response. Check that createSync serves this URL.`,
         );
   return { kind: "failed", error, isUnapplied: status >= 400 && status < 500 };
 };

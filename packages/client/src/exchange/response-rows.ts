@@ -17,8 +17,9 @@ import { type Attempt, isExpired } from "./attempt.js";
 type Rows = Map<string, unknown>;
 
 /**
- * Returns whether a response still fits the state. It does not if another tab has stored a response first. Nor does a
- * response that may contain the writes of another tab without confirming them, because they would be shown twice.
+ * Returns whether a response still applies to the local state. A response is stale if another tab has stored a response
+ * first. It is also stale if it may contain another tab's writes without confirming them, because those writes would be
+ * shown twice.
  */
 export const isCurrent = ({ head }: LocalState, attempt: Attempt): boolean =>
   head.client === attempt.head.client &&
@@ -28,7 +29,7 @@ export const isCurrent = ({ head }: LocalState, attempt: Attempt): boolean =>
   (attempt.sent.length > 0 || head.sends === attempt.head.sends);
 
 /**
- * Adds to `rows` what stores a current response. It adds nothing if the response has no news.
+ * Adds the writes that store an up-to-date response to `rows`. Adds nothing if the response contains no changes.
  *
  * @param rows the rows from `rowsOfUnapplied`.
  */
@@ -49,7 +50,7 @@ export const addResponse = (rows: Rows, state: LocalState, response: SyncRespons
   const head = { ...before, last, token, tags, areaAttribute, responses: before.responses + 1 };
   const next = queuedIn(rows, state, last + 1);
   if (rejected && next) addRejection(rows, state, next, rejected);
-  // What the server suspects may also be this client's own doing, if it has sent the transaction more than once.
+  // If this client has sent the transaction more than once, a suspected fork may just be the result of its own retry.
   const isForked = fork === "certain" || (fork === "suspected" && next?.attempts === 0);
   rows.set(HEAD, isForked ? addNewIdentity(rows, state, head) : head);
 };
@@ -57,7 +58,10 @@ export const addResponse = (rows: Rows, state: LocalState, response: SyncRespons
 export const queuedIn = (rows: Rows, state: LocalState, number: number): QueuedTransaction | undefined =>
   (rows.get(OUTBOX + number) as QueuedTransaction | undefined) ?? state.queued(number);
 
-/** Moves a transaction to the list of rejections. An empty one takes its place, so that the numbers have no gap. */
+/**
+ * Moves a transaction to the list of rejections. An empty transaction takes its place, so that there is no gap in the
+ * transaction numbers.
+ */
 export const addRejection = (
   rows: Rows,
   state: LocalState,
@@ -70,7 +74,10 @@ export const addRejection = (
   rows.set(OUTBOX + number, { ...transaction, operations: [], confirmed: undefined });
 };
 
-/** Continues under a new client ID, because this store is an old copy of one that has made other transactions since. */
+/**
+ * Continues under a new client ID, because this store is a stale copy, and the original has made other transactions
+ * since it was copied.
+ */
 const addNewIdentity = (rows: Rows, state: LocalState, head: Head): Head => {
   const pending = Array.from({ length: head.next - head.last - 1 }, (_, at) =>
     queuedIn(rows, state, head.last + 1 + at),
@@ -80,7 +87,7 @@ const addNewIdentity = (rows: Rows, state: LocalState, head: Head): Head => {
   return { ...head, client: state.randomId(), next: pending.length + 1, last: 0 };
 };
 
-/** Adds the buckets that the response changes, and returns the new tags. */
+/** Adds the cache buckets that the response changes to `rows`, and returns the new part tags. */
 const addEntries = (rows: Rows, state: LocalState, { dropped, parts }: SyncResponse): Head["tags"] => {
   const nameOf = (area: string, kind: string): string => `${kind}\0${area}`;
   const bucketOf = (uuid: Uuid): Record<Uuid, CachedEntry> => {

@@ -9,7 +9,10 @@ import type { Exchanger } from "./exchanger.js";
 const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 15_000;
 
-/** How long a tab waits for the lock. A tab that works releases it after each request, and at once for a new write. */
+/**
+ * How long a tab waits for the lock. A responsive tab releases the lock after each request, and immediately when there
+ * is a new write.
+ */
 const PATIENCE_MS = { withWrites: 3_000, idle: PROTOCOL_LIMITS.waitMsMax + 10_000 };
 
 export interface LoopContext extends ClientPorts {
@@ -19,17 +22,17 @@ export interface LoopContext extends ClientPorts {
   readonly closing: AbortSignal;
 }
 
-/** Decides when a tab talks to the server, and remembers why the last attempt has failed. */
+/** Decides when a tab talks to the server, and remembers why the last attempt failed. */
 export class SyncLoop {
   problem: ClientError | undefined;
   readonly problemChanged = new CommitSignal();
   readonly #mutex = new Mutex();
-  /** Ends the current wait for the lock or for news. */
+  /** Cancels the current wait for the lock or for changes from the server. */
   #waiting = new AbortScope([]);
   /** Ends the current pause after a failure. */
   #pausing = new AbortScope([]);
   #requestedSyncs = 0;
-  /** The number of failures since the last progress. */
+  /** The number of failures since the client last made progress. */
   #failures = 0;
 
   constructor(private readonly context: LoopContext) {
@@ -54,7 +57,7 @@ export class SyncLoop {
         isRoutine = true;
       } catch {
         isRoutine = false;
-        // The random part keeps the clients of a restarted server from all returning at once.
+        // Add jitter, so that clients do not all reconnect at once after a server restart.
         const share = 0.5 + (random.bytes(1)[0] as number) / 512;
         this.#pausing = new AbortScope([closing]);
         await clock.sleep(share * Math.min(RETRY_MS_MIN * 2 ** this.#failures, RETRY_MS_MAX), this.#pausing.signal);
@@ -87,8 +90,8 @@ export class SyncLoop {
   }
 
   /**
-   * Makes one exchange. Tabs take turns, because they share what any of them receives. A tab that has just started or
-   * failed does not wait for its turn, so that its status is soon right.
+   * Performs one exchange. Tabs take turns, because every tab sees the responses that any tab receives. A tab that has
+   * just started or has just failed does not wait for its turn, so that its status becomes accurate quickly.
    */
   async #exchangeInTurn(isRoutine: boolean): Promise<void> {
     const { closing, state, store } = this.context;
@@ -117,7 +120,10 @@ export class SyncLoop {
     }
   }
 
-  /** Notes a response. A server that answers may still fail at each write, so only progress ends the backoff. */
+  /**
+   * Records a response. A server that responds may still fail on every write, so the backoff is reset only when the
+   * client makes progress.
+   */
   #noteResponse(hasConfirmed: boolean): void {
     const { last, next } = this.context.state.head;
     const hasProgressed = hasConfirmed || last === next - 1;

@@ -79,7 +79,7 @@ export class LocalState {
     this.#expectUsable();
   }
 
-  /** Reads what other tabs have written. */
+  /** Reads the rows that other tabs have written. */
   async refresh(): Promise<void> {
     await this.#shared.refresh();
     if (this.#evicted.size > 0) await this.update(() => new Map([[HEAD, this.head]]));

@@ -18,10 +18,13 @@ import {
 import type { Operation, ValueChange } from "../api/messages.js";
 import type { LocalTransaction } from "./stored-rows.js";
 
-/** The server in the change IDs of writes that no server has confirmed. */
+/** The placeholder server UUID in the change IDs of writes that no server has confirmed. */
 const NO_SERVER = "00000000-0000-0000-0000-000000000000" as ServerUuid;
 
-/** Lays the expected results of unconfirmed operations over other entries. The server's response replaces them. */
+/**
+ * Overlays the expected results of unconfirmed operations on the underlying entries (optimistic updates). The server's
+ * response replaces these predictions.
+ */
 export class Prediction implements MemoryEntries {
   /** The entries that the operations have written. A deleted entry is `undefined`. */
   readonly written = new Map<Uuid, Entry | undefined>();
@@ -62,7 +65,7 @@ export class Prediction implements MemoryEntries {
     return this.#write(uuid, Object.fromEntries(values), made);
   }
 
-  /** Writes or deletes an entry, and lets its children follow it. */
+  /** Writes or deletes an entry, and cascades a deletion or a change of area to its children. */
   #write(uuid: Uuid, attributes: Attributes | undefined, made: Omit<LocalTransaction, "operations">): Uuid[] {
     const before = this.get(uuid);
     const modifiedAt = { ts: made.madeMicros, server: NO_SERVER };
@@ -89,7 +92,7 @@ export class Prediction implements MemoryEntries {
   }
 }
 
-/** Completes an entry. A client has no hidden values, and none of an unknown merge type. */
+/** Fills in the remaining fields of an entry. A client has no hidden values, and no values of an unknown merge type. */
 export const entryWith = (known: Omit<Entry, "conflictOf" | "hidden" | "unread">): Entry => ({
   uuid: known.uuid,
   attributes: known.attributes,
@@ -109,7 +112,8 @@ export const decodeValues = (json: JsonObject): Attributes => mapMembers(json, d
 export const keyOf = (value: Value): string => elementKey(encodeValue(value));
 
 const changedValue = (had: Value | undefined, change: ValueChange, attribute?: EntryAttribute): Value | undefined => {
-  // The outbox holds what the application wrote, because the server applies the transform of a validator itself.
+  // The outbox holds the untransformed values that the application wrote, because the server applies a validator's
+  // transform itself.
   const converted = <T extends Value>(value: T): T => {
     if ((attribute?.rules.merge ?? "register") !== change.merge || value === null) return value;
     const convert = exceptUnchanged(() => had, change.merge);

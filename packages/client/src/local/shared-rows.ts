@@ -5,7 +5,10 @@ import type { ClientStore } from "../api/client-storage.js";
 /** Values that can be written as JSON, by key. `undefined` stands for a missing row. */
 export type Rows = ReadonlyMap<string, unknown>;
 
-/** The row that every write replaces and compares. It also tells other tabs which rows they have to read again. */
+/**
+ * The key of the row that every write updates with a compare-and-swap. The row also tells other tabs which rows they
+ * have to read again.
+ */
 const REVISION = "revision";
 
 interface Revision {
@@ -14,12 +17,12 @@ interface Revision {
   readonly journal: readonly (readonly [before: string, keys: readonly string[]])[];
 }
 
-/** A tab that is further behind than the journal reaches reads all rows again. */
+/** The size limit of the journal. A tab that has missed more writes than the journal holds reads all rows again. */
 const JOURNAL_KEYS_MAX = 128;
 
 /**
- * A copy in memory of all rows in a store that other tabs write to as well. An update is computed from the copy, and is
- * computed again if another tab has written first. No tab ever waits for another.
+ * An in-memory copy of all rows in a store that other tabs write to as well. An update is computed from the copy, and
+ * is computed again if another tab has written first. No tab ever waits for another.
  */
 export class SharedRows {
   readonly #rows = new Map<string, unknown>();
@@ -38,12 +41,15 @@ export class SharedRows {
     return this.#rows;
   }
 
-  /** Reads what other tabs have written. */
+  /** Reads the rows that other tabs have written. */
   refresh(): Promise<void> {
     return this.#run(() => this.#refresh());
   }
 
-  /** Writes the rows that `change` returns. It may be called several times, and must not have lasting effects. */
+  /**
+   * Writes the rows that `change` returns. `change` may be called several times, so it must not have lasting side
+   * effects.
+   */
   update(change: () => Rows): Promise<void> {
     return this.#run(async () => {
       for (let rows = change(); rows.size > 0; rows = change()) {

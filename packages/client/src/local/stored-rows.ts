@@ -9,7 +9,7 @@ import type { EntryRow, Operation, PartTag, RejectionCode } from "../api/message
  *     rejected/ID     one transaction that a server has rejected
  *     entries/XX      the cached entries whose UUIDs start with two hexadecimal digits
  *
- * The entries are grouped because reading one row for each entry would dominate the start of a page.
+ * The entries are grouped because reading one row per entry would dominate the page's startup time.
  */
 
 export const STORAGE_FORMAT = 1;
@@ -28,7 +28,7 @@ export interface Head {
   readonly next: number;
   /** The number of the last transaction whose writes are in the cached entries. */
   readonly last: number;
-  /** The token of the last response. It is absent until there has been one. */
+  /** The token of the last response. Absent until the first response arrives. */
   readonly token?: string | undefined;
   readonly tags: readonly PartTag[];
   readonly areaAttribute: string;
@@ -48,7 +48,7 @@ export interface LocalTransaction {
 
 export interface QueuedTransaction extends LocalTransaction {
   readonly number: number;
-  /** The number of requests with this transaction that may have led to its being applied. */
+  /** The number of requests in which a server may have received and applied this transaction. */
   readonly attempts: number;
   /** The token and the time of the response that confirmed the transaction. */
   readonly confirmed?: { readonly token: string; readonly micros: number } | undefined;

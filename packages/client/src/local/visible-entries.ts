@@ -11,7 +11,7 @@ import { decodeValues, entryWith, Prediction } from "./prediction.js";
 import type { Rows } from "./shared-rows.js";
 import { type Bucket, bucketKeyOf, type CachedEntry, ENTRIES, type QueuedTransaction } from "./stored-rows.js";
 
-/** The entries that a client shows: its cache, with the unconfirmed transactions laid over it. */
+/** The entries that a client shows: its cache, with the unconfirmed transactions applied on top. */
 export class VisibleEntries implements MemoryEntries {
   readonly #listeners = new Set<(uuids: readonly Uuid[]) => void>();
   readonly #cached: MemoryEntries;
@@ -53,7 +53,8 @@ export class VisibleEntries implements MemoryEntries {
     const pending = this.state.pending();
     const isStillPending = ({ nonce, operations }: QueuedTransaction, at: number): boolean =>
       pending[at]?.nonce === nonce && pending[at].operations.length === operations.length;
-    // A new transaction is laid on top. Starting again for each one would take quadratic time while offline.
+    // Apply a new transaction on top of the existing prediction. Rebuilding the prediction each time would take
+    // quadratic time while offline.
     const isAppended = !hasCacheChanged && this.#predicted.every(isStillPending);
     const withdrawn = isAppended ? [] : [...this.#prediction.written.keys()];
     if (!isAppended) this.#prediction = new Prediction(this.#cached, this.kinds, this.state.head.areaAttribute);

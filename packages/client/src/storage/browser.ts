@@ -1,5 +1,5 @@
-// The browser APIs that the client uses. They are declared here because the other packages are compiled without the
-// types of the DOM. Each one is optional, as workers, Node.js and React Native lack some of them.
+// The browser APIs that the client uses. They are declared here because the other packages are compiled without the DOM
+// types. Each one is optional, as workers, Node.js and React Native lack some of them.
 
 export interface IdbRequest<T> {
   readonly result: T;

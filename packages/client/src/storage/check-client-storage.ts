@@ -2,7 +2,7 @@ import type { ClientStorage, ClientStore } from "../api/client-storage.js";
 
 type Rows = Readonly<Record<string, string | undefined>>;
 
-/** Opens the store of the current check, or another one that has a `suffix`. */
+/** Opens the store for the current check. With `suffix`, opens a separate store. */
 type Open = (suffix?: string) => Promise<ClientStore>;
 
 /**

@@ -5,7 +5,7 @@ import { memoryClientStorage } from "./memory-storage.js";
 
 // The adapter for IndexedDB is checked in real browsers, by the end-to-end tests.
 
-test("the memory storage conforms", async () => {
+test("the memory storage passes the conformance suite", async () => {
   expect(await checkClientStorage(memoryClientStorage())).not.toEqual([]);
 });
 
@@ -21,7 +21,7 @@ const FLAWS: Readonly<Record<string, (store: ClientStore) => Partial<ClientStore
   }),
 };
 
-test.for(Object.keys(FLAWS))("the suite finds an adapter that %s", async (flaw) => {
+test.for(Object.keys(FLAWS))("the conformance suite rejects an adapter that %s", async (flaw) => {
   const inner = memoryClientStorage();
   const storage: ClientStorage = {
     open: (name) => inner.open(name).then((store) => ({ ...store, ...FLAWS[flaw]?.(store) })),

@@ -88,7 +88,8 @@ class IndexedDbStore implements ClientStore {
       this.#connection ??= this.#connect();
       return (await this.#connection).transaction(ROWS, mode, { durability: "strict" });
     };
-    // Browsers close connections without notice, Safari especially in the background. Nothing has been written yet.
+    // Browsers close connections without notice, especially Safari in the background. Retrying is safe, because nothing
+    // has been written yet.
     const transaction = await begin().catch(() => {
       this.#disconnect();
       return begin();
@@ -112,7 +113,7 @@ class IndexedDbStore implements ClientStore {
       opening.onupgradeneeded = () => opening.result.createObjectStore(ROWS);
       opening.onerror = () => reject(opening.error);
       opening.onsuccess = () => {
-        // An open connection would block whoever deletes the database.
+        // An open connection would block any attempt to delete the database.
         opening.result.onversionchange = () => opening.result.close();
         resolve(opening.result);
       };

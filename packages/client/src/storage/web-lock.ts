@@ -3,7 +3,8 @@ import { browser } from "./browser.js";
 
 /**
  * Implements `ClientStore.lock` with a Web Lock. A browser may freeze a background tab while it holds the lock, so a
- * visible tab takes the lock once its patience has run out. Where Web Locks are not available, every tab goes ahead.
+ * visible tab steals the lock after waiting for `patienceMs`. Where Web Locks are not available, every tab proceeds
+ * without a lock.
  */
 export const webLock = (name: string, patienceMs: number, signal: AbortSignal): Promise<() => void> => {
   const locks = browser.navigator?.locks;

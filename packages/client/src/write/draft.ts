@@ -36,7 +36,7 @@ export interface DraftContext {
   readonly randomId: () => string;
 }
 
-/** A transaction that the application is still making. It collects the operations, and reads its own writes. */
+/** A transaction that the application is still building. It collects the operations, and reads its own writes. */
 export class Draft {
   readonly calls = new TransactionCalls();
   readonly entries: Prediction;
@@ -59,7 +59,7 @@ export class Draft {
   }
 
   /**
-   * Ends the transaction, and checks what can be checked without the server.
+   * Ends the transaction, and runs the checks that do not need the server.
    *
    * @throws ReplicaError `entry_invalid`, or ClientError `transaction_too_large`.
    */
@@ -152,8 +152,7 @@ export class DraftKind extends KindReader {
       const attribute = this.kind.attributes.get(name);
       if (attribute === undefined) throw unknownAttribute(this.kind, name, "invalid_change");
       const had = storedValueOf(entry, attribute.stored);
-      // A form that writes all its fields back must not collide with changes to the fields that the user has left
-      // alone.
+      // When a form writes back all its fields, the unedited fields must not conflict with other users' changes.
       const isUnchanged =
         change === undefined
           ? had === undefined
@@ -168,7 +167,7 @@ export class DraftKind extends KindReader {
 export const storedValueOf = (entry: Entry | undefined, name: string): Value | undefined =>
   entry && Object.hasOwn(entry.attributes, name) ? entry.attributes[name] : undefined;
 
-/** Returns the size of operations in a request. */
+/** Returns the number of bytes that the operations take up in a request. */
 export const bytesOf = (operations: readonly Operation[]): number =>
   new TextEncoder().encode(JSON.stringify(operations)).length;
 

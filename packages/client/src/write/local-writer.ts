@@ -11,7 +11,7 @@ const IDLE_MS_MAX = 5_000;
 
 /** Runs the transactions of one tab, and appends them to the outbox. */
 export class LocalWriter {
-  /** Each transaction must see the earlier ones, or the server would take them for concurrent changes. */
+  /** Each transaction must see the earlier ones, or the server would mistake them for concurrent changes. */
   readonly #mutex = new Mutex();
   #lastMicros = 0;
 
@@ -30,7 +30,9 @@ export class LocalWriter {
     });
   }
 
-  /** Moves a rejected transaction back to the outbox, with the values that are visible now as the ones it has seen. */
+  /**
+   * Moves a rejected transaction back to the outbox, and updates its `seen` values to the values that are visible now.
+   */
   retry(id: string): Promise<void> {
     const rejection = () => this.state.rejections().find(([one]) => one === id)?.[1];
     return this.#withDraft(async (draft, made) => {
@@ -59,7 +61,7 @@ export class LocalWriter {
   #withDraft<T>(work: (draft: Draft, made: ConstructorParameters<typeof Draft>[1]) => Promise<T>): Promise<T> {
     return this.#mutex.run(async () => {
       await this.state.refresh();
-      // The time orders the list of rejections, so it never repeats.
+      // Rejections are sorted by this timestamp, so it must be unique.
       this.#lastMicros = Math.max(this.ports.clock.wallMicros(), this.#lastMicros + 1);
       const nonce = this.ports.random.bytes(6).reduce((high, byte) => high * 256 + byte, 0);
       const made = { nonce, madeMicros: this.#lastMicros };
@@ -67,7 +69,10 @@ export class LocalWriter {
     });
   }
 
-  /** Runs the application's callback, and gives up if it waits for too long, because all later writes wait for it. */
+  /**
+   * Runs the application's callback, and fails if the callback is idle for too long, because it blocks all later
+   * writes.
+   */
   async #watched<T>(draft: Draft, work: (draft: Draft) => T | Promise<T>): Promise<T> {
     const running = new AbortScope([]);
     const watch = async (giveUp: (error: Error) => void): Promise<void> => {

@@ -13,11 +13,12 @@ import type { ValueChange } from "../api/messages.js";
 import { keyOf } from "../local/prediction.js";
 
 /**
- * Converts what the application has written to the change that the server applies. A complete set, map or counter
- * becomes its difference from `had`, so that it merges with the changes of others.
+ * Converts a value that the application has written into the change that the server applies. A complete set, map or
+ * counter becomes its difference from `had`, so that it merges with other users' changes.
  *
  * @param had the stored value that the client shows.
- * @param isNew whether the entry is being created. Everything is a complete value then, as in the library.
+ * @param isNew whether the entry is being created. If so, every input is treated as a complete value, as in the
+ * library.
  * @throws ReplicaError `invalid_change`.
  */
 export const valueChangeOf = (
@@ -26,7 +27,7 @@ export const valueChangeOf = (
   { rules }: EntryAttribute,
   isNew: boolean,
 ): ValueChange => {
-  // Validators are left to the prediction and to the server, so that each applies a transform only once.
+  // Do not run validators here. The prediction and the server each run them, and must apply a transform only once.
   const change = given === undefined ? undefined : storable(storedChange(given, rules, (_, part) => part));
   const isOperation = (...names: string[]): boolean =>
     !isNew &&
@@ -56,7 +57,7 @@ export const valueChangeOf = (
   }
 };
 
-/** Notes in a change which values it replaces. The server rejects the change if it has other values. */
+/** Adds to a change the values that it replaces. The server rejects the change if the server's values are different. */
 export const withSeen = (change: ValueChange, had: Value | undefined): ValueChange => {
   if (change.merge === "register") return { ...change, seen: had === undefined ? undefined : valueToJson(had) };
   if (change.merge !== "map") return change;
@@ -64,7 +65,7 @@ export const withSeen = (change: ValueChange, had: Value | undefined): ValueChan
   return { ...change, seen: jsonOf(Object.fromEntries(Object.entries(keysOf(had)).filter(isNamed))) };
 };
 
-/** Rejects what no node could store, such as NaN, and drops the members that are `undefined`. */
+/** Rejects values that a node cannot store, such as NaN, and drops properties that are `undefined`. */
 const storable = (change: AttributeChange): Value => {
   encodeValue(change as Value);
   return withoutUndefined(change) as Value;

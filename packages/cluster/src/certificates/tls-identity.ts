@@ -3,7 +3,10 @@ import type { TlsIdentity } from "@concordat/protocol/tls";
 
 const converted = new WeakMap<Identity, TlsIdentity>();
 
-/** Converts an identity to the form that TLS needs. The result is always the same object, which is parsed only once. */
+/**
+ * Converts an identity to the form that TLS needs. The same identity always yields the same object, so that it is
+ * parsed only once.
+ */
 export const tlsIdentity = (identity: Identity): TlsIdentity => {
   const tls = converted.get(identity) ?? {
     certificatePem: identity.certificate.pem,

@@ -7,7 +7,8 @@ export const membershipPath = (directory: string): string => join(directory, "me
 export const sitesPath = (directory: string): string => join(directory, "sites.json");
 
 /**
- * Returns the path of the file with the cluster's API tokens and the expectations of sites. Only full nodes have it.
+ * Returns the path of the file with the cluster's API tokens and the sites' expected contact intervals. Only full nodes
+ * have it.
  *
  * @internal
  */

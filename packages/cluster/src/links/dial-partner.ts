@@ -27,7 +27,8 @@ export const dialWith =
   };
 
 /**
- * Creates the holder of the connections from outbound-only partners. `replica` returns the replica once it is open.
+ * Creates the object that holds incoming connections from outbound-only partners. `replica` returns the replica once it
+ * is open.
  *
  * @internal
  */

@@ -10,7 +10,7 @@ const refusal = (remoteAddress: string, port: number, fingerprint = "AA:BB") => 
 });
 
 describe("refused connections", () => {
-  it("groups refusals of one kind from any port, and logs them once a minute", () => {
+  it("groups refusals with the same reason regardless of the client's port, and logs them once a minute", () => {
     const refused = new RefusedConnections();
     expect(refused.note(refusal("10.0.0.1", 50_001), 0)).toBe(true);
     expect(refused.note(refusal("10.0.0.1", 50_002), 59_999)).toBe(false);

@@ -4,7 +4,7 @@ import { QUEUE_TIMEOUT_MS, SpreadDialling } from "./spread-dialling.js";
 
 afterEach(() => vi.restoreAllMocks());
 
-/** Fails one attempt with `code`, and returns whether the next attempt at `origin` starts at once. */
+/** Fails one attempt with `code`, and returns whether the next attempt to connect to `origin` starts immediately. */
 const retriesAtOnce = async (spreadMs: number, code: string, origin = "hub"): Promise<boolean> => {
   vi.spyOn(Math, "random").mockReturnValue(0.9);
   const dialling = new SpreadDialling({ site: undefined, spreadMs });
@@ -20,17 +20,17 @@ const retriesAtOnce = async (spreadMs: number, code: string, origin = "hub"): Pr
   return hasStarted;
 };
 
-it("a site of a large fleet waits for its moment after its hub has refused a connection", async () => {
+it("a site in a large fleet waits for a random delay after its hub refuses a connection", async () => {
   expect(await retriesAtOnce(60_000, "ECONNREFUSED")).toBe(false);
 });
 
-it("a site does not wait in a small fleet, for another hub, or because it was offline itself", async () => {
+it("a site retries immediately if its fleet is small, it dials a different hub, or its own network was down", async () => {
   expect(await retriesAtOnce(0, "ECONNREFUSED")).toBe(true);
   expect(await retriesAtOnce(60_000, "ECONNREFUSED", "another hub")).toBe(true);
   expect(await retriesAtOnce(60_000, "ENETUNREACH")).toBe(true);
 });
 
-it("waits longer after a timeout than after a refusal", async () => {
+it("a site waits longer to retry after a timeout than after a refused connection", async () => {
   vi.spyOn(Math, "random").mockReturnValue(0.5);
   const now = vi.spyOn(performance, "now").mockReturnValue(0);
   const dialling = new SpreadDialling({ site: undefined, spreadMs: 60_000 });
@@ -51,7 +51,9 @@ it("waits longer after a timeout than after a refusal", async () => {
   await Promise.all(next);
 });
 
-/** Dials one hub three times, and returns the attempts that have started, which the test settles. */
+/**
+ * Dials one hub three times, and returns the attempts that have started, so that the test can resolve or reject them.
+ */
 const dialThrice = (spreadMs: number) => {
   const dialling = new SpreadDialling({ site: undefined, spreadMs });
   const stops = [1, 2, 3].map(() => new AbortController());
@@ -74,7 +76,7 @@ const dialThrice = (spreadMs: number) => {
   return { outcomes, started, stops };
 };
 
-it("a site of a large fleet waits in the hub's queue, and opens each connection after the previous answer", async () => {
+it("a site in a large fleet waits in the hub's queue, and opens its connections one at a time", async () => {
   const { outcomes, started } = dialThrice(5_000);
   for (const count of [1, 2, 3]) {
     await setImmediate();
@@ -84,7 +86,7 @@ it("a site of a large fleet waits in the hub's queue, and opens each connection 
   expect(await Promise.all(outcomes)).toEqual(["connected", "connected", "connected"]);
 });
 
-it("a site of a small fleet opens its connections together, with the usual timeout", () => {
+it("a site in a small fleet opens its connections concurrently, with the usual timeout", () => {
   expect(dialThrice(0).started.map(({ queueTimeoutMs }) => queueTimeoutMs)).toEqual([undefined, undefined, undefined]);
 });
 

@@ -2,36 +2,39 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { MembershipService } from "@concordat/membership";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 
-/** These errors say that this machine is offline, and nothing about the partner. */
+/** These errors mean that this machine is offline. They say nothing about the partner. */
 const OFFLINE = /^(ENETUNREACH|ENETDOWN|EADDRNOTAVAIL|ENOTFOUND|EAI_AGAIN)$/;
 
-/** The time doubles with each consecutive timeout, up to this limit. */
+/** The maximum retry delay doubles with each consecutive timeout, up to this limit. */
 const WAIT_MS_MAX = 120_000;
 
 /**
- * How long a site of a large fleet waits in its hub's queue. A longer time would delay the failover from a hub whose
+ * How long a site in a large fleet waits in its hub's queue. A longer timeout would delay the failover from a hub whose
  * process is frozen, because the operating system still accepts that hub's connections.
  */
 export const QUEUE_TIMEOUT_MS = 60_000;
 
-/** Opens one connection. `queueTimeoutMs` is the option of `connectTls`. */
+/** Opens one connection. `queueTimeoutMs` is passed on to `connectTls`. */
 export type Connect<T> = (queueTimeoutMs?: number) => Promise<T>;
 
 /**
- * Paces the connections of a site in a large fleet, so that a hub that restarts is not overwhelmed.
+ * Paces a site's connections in a large fleet, so that a restarting hub is not overwhelmed.
  *
- * - After a failed attempt, the site picks one random moment for its next connections to that hub. A connection that
- *   merely broke is opened again at once.
+ * - After a failed attempt, the site picks one random delay for all its next connections to that hub. An established
+ *   connection that breaks is reopened immediately.
  * - The site keeps its place in the hub's queue, and opens its next connection only when the hub has answered. A slow
- *   hub therefore slows its sites down, and spends no time on handshakes that they have given up.
- * - If even that wait times out, the next moment is drawn from a longer time.
+ *   hub therefore slows its sites down, and wastes no time on abandoned handshakes.
+ * - If the wait in the queue times out, the next random delay is drawn from a longer range.
  */
 export class SpreadDialling {
-  /** For each origin, the monotonic time before which it is not dialled. */
+  /** For each origin, the earliest time on the monotonic clock at which it may be dialled. */
   readonly #notBeforeMs = new Map<string, number>();
   /** For each origin, the number of consecutive timeouts. */
   readonly #timeouts = new Map<string, number>();
-  /** For each origin, the attempt in progress. It rejects only if the attempts that wait for it would fail too. */
+  /**
+   * For each origin, the attempt in progress. The promise rejects only if the attempts that are queued behind it would
+   * fail too.
+   */
   readonly #attempts = new Map<string, Promise<void>>();
 
   constructor(private readonly membership: Pick<MembershipService, "site" | "spreadMs">) {}
@@ -72,7 +75,7 @@ export class SpreadDialling {
 
   #noteFailure(origin: string, error: Error, elapsedMs: number): void {
     if (OFFLINE.test(codeOf(error.cause))) return;
-    // An overloaded hub may end a handshake with its own timeout before this site's has passed.
+    // An overloaded hub may time out the handshake before this site's own timeout expires.
     const isDropped = codeOf(error) === "connection_lost" && elapsedMs >= DEFAULT_LIMITS.handshakeTimeoutMs;
     const timeouts = codeOf(error) === "timeout" || isDropped ? (this.#timeouts.get(origin) ?? 0) + 1 : 0;
     this.#timeouts.set(origin, timeouts);
@@ -81,7 +84,9 @@ export class SpreadDialling {
   }
 }
 
-/** Returns whether the hub did not answer. Any other error, such as a rejected certificate, concerns one connection. */
+/**
+ * Returns whether the hub did not answer. Any other error, such as a rejected certificate, affects only one connection.
+ */
 const isUnanswered = (error: Error): boolean =>
   ["connection_refused", "connection_lost", "name_not_resolved", "timeout"].includes(codeOf(error));
 

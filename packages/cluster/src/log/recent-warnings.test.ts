@@ -10,7 +10,7 @@ it("keeps only the error code of a message that could quote an entry", () => {
   expect(warnings.list().map(({ message }) => message)).toEqual(["", "EROFS", "store_full", "Cannot reach the hub."]);
 });
 
-it("counts repetitions, so that one event cannot push out the others", () => {
+it("counts repeated warnings, so that one event cannot evict the others", () => {
   const warnings = new RecentWarnings();
   for (let index = 0; index < 20; index += 1) warnings.note({ event: `event_${index}` }, "");
   for (let index = 0; index < 100; index += 1) warnings.note({ event: "again" }, "");

@@ -4,8 +4,8 @@ import type { LogFields, Logger } from "./logger.js";
 const EVENTS_MAX = 6;
 
 /**
- * The events whose messages are known to quote no value of an entry. Any other message could, for example in the path
- * of a request or in the text of an error, so a new event stays private until it is listed here.
+ * The events whose messages are known not to contain entry values. Any other message might contain one, for example in
+ * a request path or an error message. A new event's message therefore stays private until the event is listed here.
  */
 const QUOTABLE: ReadonlySet<string> = new Set([
   "changes_ahead",
@@ -52,7 +52,7 @@ export class RecentWarnings {
       .map(([event, { atMs, ...rest }]) => ({ event, ageMs: Math.round(nowMs - atMs), ...rest }));
   }
 
-  /** Returns a logger that writes to `logger`, and notes its warnings and errors here. */
+  /** Returns a logger that writes to `logger`, and also records warnings and errors in this list. */
   watching(logger: Logger): Logger {
     const noting =
       (level: "warn" | "error"): Logger["warn"] =>

@@ -23,7 +23,7 @@ export interface AreaList {
 export interface AreaUse {
   readonly area: string;
   readonly entries: number;
-  /** The names of the sites that hold the area. If there is none, its entries reach no site. */
+  /** The names of the sites that hold the area. If the list is empty, no site receives the area's entries. */
   readonly readBy: readonly string[];
   /** The names of the sites that may change entries in the area. */
   readonly writtenBy: readonly string[];

@@ -12,7 +12,7 @@ import {
 import { readMembership, writeMembership } from "./membership-file.js";
 
 /**
- * A site that reads the area `all` and the area with its name, and writes the latter.
+ * A site that reads the area `all`, and reads and writes the area that is named after the site.
  *
  * @internal
  */
@@ -23,8 +23,8 @@ export interface EnrolledSite {
 }
 
 /**
- * Makes many sites members at once, by writing the files that their joins would leave. Each site takes its first copy
- * when it starts. This is for the project's own tests and benchmarks.
+ * Enrols many sites at once, by writing the files that joining would create. Each site downloads its initial copy of
+ * the data when it starts. This is for the project's own tests and benchmarks.
  *
  * @param directory The directory of an administrator that is not running.
  * @internal

@@ -14,7 +14,7 @@ const areas = v.array(v.string());
 
 const FILE = v.object({
   token: v.string(),
-  /** The token has its expiry time only in whole seconds. */
+  /** The expiry time is stored separately, because the token holds it only in whole seconds. */
   expiresAtMs: v.number(),
   terms: v.object({
     role: v.exactOptional(v.picklist(ROLES)),
@@ -60,7 +60,7 @@ const invitationOf = (content: unknown): StoredInvitation => {
 };
 
 /**
- * Writes the file of an invitation, or deletes it if `invitation` is undefined. Resolves once the change is durable.
+ * Writes an invitation's file, or deletes it if `invitation` is undefined. Resolves once the change is durable.
  */
 export const writeInvitation = async (
   directory: string,

@@ -172,7 +172,7 @@ const missingChange = async (
 ): Promise<string | undefined> => {
   // The inviter and the other members start pulling from this node once they hear from it.
   const theirs = await service.askForChange(inviter);
-  // The empty change is in no area, so a site hears about it only if it asks.
+  // The empty change is in no area, so a site learns of it only by pulling explicitly.
   replica.pullNow();
   await service.exchange();
   const link = () => replica.status().partners.find(({ origin }) => origin === inviter);

@@ -52,7 +52,10 @@ export const readMembership = async (directory: string): Promise<MembershipState
   return readMembershipWith(directory, ofSites);
 };
 
-/** Reads the membership file alone, and adds the given statements about sites. Without them, it has only full nodes. */
+/**
+ * Reads only the main membership file, and adds the given statements about sites. Without those statements, the result
+ * contains only full nodes.
+ */
 export const readMembershipWith = (
   directory: string,
   ofSites: readonly Statement[] | undefined,

@@ -19,7 +19,7 @@ export class MembershipLog {
     this.#logged = originsOf(this.#service);
   }
 
-  /** Logs the differences from the members of the previous call. */
+  /** Logs the membership changes since the previous call. */
   logChanges(): void {
     const before = this.#logged;
     const after = originsOf(this.#service);

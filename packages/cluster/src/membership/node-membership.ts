@@ -75,7 +75,7 @@ const JOIN_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 20_000, frameTimeou
  */
 export class NodeMembership {
   readonly service: MembershipService;
-  /** All connections that this node opens to other members go through this. */
+  /** Paces all connections that this node opens to other members. */
   readonly dialling: SpreadDialling;
   readonly #logger: Logger;
   readonly #log: MembershipLog;
@@ -194,13 +194,14 @@ export class NodeMembership {
   }
 
   /**
-   * Why this node's writes could never replicate, if that is so. No partner pulls from a reader or from a removed site.
-   * A site that only reads rejects writes by area instead.
+   * The reason why this node's writes could never replicate, or `undefined` if they can. No partner pulls from a reader
+   * or from a removed site. A site that only reads rejects writes by area instead.
    */
   get readOnlyBecause(): "reader" | "removed" | "retiring" | undefined {
     const { removal, role, site } = this.service;
     if (removal !== undefined && this.#effects?.replica.status().site !== undefined) return "removed";
-    // A full node of version 0.4 leaves a retiring site an area to write, which would keep the site from leaving.
+    // A full node that runs version 0.4 still grants a retiring site a writable area. New writes would prevent the site
+    // from leaving.
     if (site && isRetiring(site) && this.#effects?.replica.status().site?.writes.length) return "retiring";
     return role === "reader" && site === undefined ? "reader" : undefined;
   }
@@ -279,7 +280,7 @@ export class NodeMembership {
   async #leaveIfRetired(): Promise<void> {
     try {
       if (!(await leaveIfRetired(this.service, this.#node.replica, this.origin))) return;
-      const message = "This site has handed in its writes, erased its data and left the cluster.";
+      const message = "This site has sent its remaining writes, erased its data and left the cluster.";
       this.#logger.info({ event: "site_retired" }, message);
     } catch (err) {
       if (this.#stopping.signal.aborted) return;
@@ -336,7 +337,7 @@ export class NodeMembership {
         queueTimeoutMs,
         signal: stop,
       });
-    // A patient connection belongs to a join, for which an operator is waiting.
+    // `isPatient` marks a connection for a join. It skips the pacing, because an operator is waiting.
     return isPatient ? meet() : this.dialling.dial(text, stop, meet);
   }
 

@@ -3,10 +3,13 @@ import { isTransient, type ReportedCondition, type SiteHealth } from "@concordat
 import type { LinkState, Replica, ReplicaStatus } from "@concordat/replica";
 import type { NodeFindings } from "./own-report.js";
 
-/** How long a transient condition must last while a full node responds, before the site reports it. */
+/**
+ * How long a transient condition must last before the site reports it. The time is reset whenever no full node
+ * responds.
+ */
 const LASTING_MS = 15_000;
 
-/** Counting reads every unsent entry, so a larger backlog than this is counted less often than every round. */
+/** Counting reads every unsent entry, so a backlog above this size is not recounted in every round. */
 const CHEAP_COUNT_MAX = 1_000;
 const RECOUNT_MS = 300_000;
 
@@ -74,7 +77,10 @@ const WORKING: readonly LinkState[] = [
   "away",
 ];
 
-/** Returns the conditions of a site that an application runs, which are the problems of its links. */
+/**
+ * Returns the conditions for a site that is embedded in an application. Such a site reports only problems with its
+ * links.
+ */
 const linkConditions = ({ partners }: ReplicaStatus): readonly ReportedCondition[] =>
   partners
     .filter(({ state }) => !WORKING.includes(state))

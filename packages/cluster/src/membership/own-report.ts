@@ -6,7 +6,7 @@ import { VERSION } from "../version.js";
 
 /** Stores what a node knows about its own backups and those of the other members. */
 export interface BackupReports {
-  /** Returns the backups to report to the other members, given those that they have reported. */
+  /** Returns the backups to report to the other members, given the backups that those members have reported. */
   known(origin: string, reported: readonly NodeBackup[]): readonly NodeBackup[];
   /** Remembers the newest of the reported backups. */
   noteNewest(reported: readonly NodeBackup[]): Promise<void>;

@@ -28,21 +28,28 @@ const LIST = v.object({
 
 const FILE = v.object({ shared: LIST, inferred: LIST });
 
-/** Reads the stored sightings, if there are any. Throws a `CommandError` if the file cannot be read. */
+/**
+ * Reads the stored sightings (when each site was last seen), if there are any. Throws a `CommandError` if the file
+ * cannot be read.
+ */
 export const readSightings = (directory: string): Promise<StoredSightings | undefined> =>
   readKeptFile(sightingsPath(directory), "sightings", (content) => v.parse(FILE, content), {
     code: "membership_unreadable",
     remedy: "No action is needed. The node replaces the file, and learns the sightings again.",
   });
 
-/** The shortest time between two writes, which limits the cost of many sites coming and going. */
+/** The minimum interval between writes of the file, which limits the cost when many sites connect and disconnect. */
 const CHANGED_WRITE_MS = 30_000;
 /**
- * The time between two writes while only the heartbeats change. A crash makes "last seen" at most this much too early.
+ * The time between two writes while only the heartbeats change. After a crash, a site's "last seen" time is out of date
+ * by at most this much.
  */
 const UNCHANGED_WRITE_MS = 300_000;
 
-/** Stores a node's sightings from time to time. They are only for display, so a crash may lose the latest ones. */
+/**
+ * Periodically saves the times at which sites were last seen. These times are only for display, so a crash may lose the
+ * latest ones.
+ */
 export class SightingsFile {
   readonly #directory: string;
   readonly #service: Pick<MembershipService, "observeSites" | "sightings">;
@@ -53,7 +60,7 @@ export class SightingsFile {
     this.#service = service;
   }
 
-  /** Looks at the links to sites, and writes the file if that is due. Calls must not overlap. */
+  /** Checks the links to sites, and writes the file if a write is due. Calls must not overlap. */
   async update({ isLast = false } = {}): Promise<void> {
     const revision = this.#service.observeSites();
     const atMs = Date.now();

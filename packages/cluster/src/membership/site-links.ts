@@ -17,7 +17,8 @@ const siteLink = (partner: PartnerStatus, hasWaitingWrites: boolean): SiteLink =
     heardAtMs: lastSuppliedAtMicros && lastSuppliedAtMicros / 1_000,
     isInSync,
     inSyncAtMs: inSyncAtMicros && inSyncAtMicros / 1_000,
-    // An application chooses this string itself. Its version is then taken from its membership report.
+    // An application can set `software` to any string. In that case, the version comes from the site's membership
+    // report.
     version: /^concordat\/(\S+)$/.exec(peer?.software ?? "")?.[1],
     hasWaitingWrites,
   };

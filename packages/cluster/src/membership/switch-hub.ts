@@ -2,8 +2,8 @@ import type { Replica } from "@concordat/replica";
 import type { Logger } from "../log/logger.js";
 
 /**
- * Makes a site take a new copy from the full node at `origin`. The site keeps its unsent writes. If the copy fails,
- * the site stays with its current full node. Never rejects.
+ * Makes a site download a new copy of its data from the full node at `origin`. The site keeps its unsent writes. If the
+ * copy fails, the site stays with its current full node. Never rejects.
  */
 export const switchHub = async (
   replica: Replica,

@@ -20,7 +20,7 @@ export interface NodeNetworkOptions {
   readonly replication: MembershipConfig & Pick<ReplicationConfig, "bindAddress">;
   /** Whether the node is configured to reject writes. A member with the reader role rejects them regardless. */
   readonly readOnly: boolean;
-  /** The directory of the node's key, its certificate and its membership. */
+  /** The directory that holds the node's key, certificate and membership files. */
   readonly directory: string;
   readonly logger: Logger;
   /** Stores a new origin durably. Omitted if an application controls the node's origin. */
@@ -112,7 +112,7 @@ export class NodeNetwork {
     this.#listening = { replica, listener };
   }
 
-  /** Starts the exchange with the other members, the renewal of the certificate and the watch for sleep. */
+  /** Starts the exchange with the other members, certificate renewal and sleep detection. */
   async start(findings?: NodeFindings): Promise<void> {
     const { membership, certificates, partners } = this;
     const { replica, listener } = this.#started;

@@ -9,7 +9,7 @@ it.each([
   ["both clocks count a minute of sleep", { monotonicMs: 61_000, upMs: 61_000, processorMs: 5 }, "slept"],
   ["the process waits three seconds for the disk", { monotonicMs: 3_100, upMs: 3_000, processorMs: 5 }, "stalled"],
   ["the process is busy for three seconds", { monotonicMs: 3_100, upMs: 3_000, processorMs: 2_900 }, "ran"],
-])("tells a sleep from a stall when %s", (_, now, expected) => {
+])("distinguishes system sleep from a process stall when %s", (_, now, expected) => {
   expect(activityBetween(before, now)).toBe(expected);
 });
 

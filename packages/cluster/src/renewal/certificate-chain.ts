@@ -15,7 +15,7 @@ export interface CertificateChain {
  * per learned certificate.
  *
  * @param isTaken returns whether a certificate belongs to another partner
- * @param isMember whether `pinned` comes from the partner's signed profile. Only a newer profile ends those
+ * @param isMember whether `pinned` comes from the partner's signed profile. Only a newer profile invalidates those
  * certificates. A member that is restored from a backup can replace its profile, but not an announcement.
  */
 export const followChain = (

@@ -14,7 +14,7 @@ export interface OptionCheck {
 /** Lists every option of `T`. The compiler rejects a list that omits an option. */
 export type OptionChecks<T> = Readonly<Record<keyof T, OptionCheck>>;
 
-/** The check of an option that is parsed from a string, or from a value that converts to one, such as a `URL`. */
+/** The check for an option that is parsed from a string, or from a value that converts to one, such as a `URL`. */
 export const PARSED_STRING: OptionCheck = {
   takes: "a string",
   accepts: (value) => typeof value === "string",
@@ -24,9 +24,9 @@ export const PARSED_STRING: OptionCheck = {
 /**
  * Validates options for callers that have no type checking, and returns the names of the unknown ones.
  *
- * Applications pass objects with members of their own, so an unknown name is never rejected.
+ * Unknown names are never rejected, because applications pass objects with extra properties.
  *
- * @param subject names `given` at the start of an error message.
+ * @param subject the name for `given` at the start of an error message.
  * @throws ReplicaError `invalid_argument`.
  */
 export const expectOptions = (

@@ -60,7 +60,7 @@ const arrives = async (from: Replica, to: Replica, attributes: Record<string, st
   expect(await to.waitFor(from.token(), PROMPTLY)).toEqual({ kind: "seen" });
 };
 
-/** Speeds up all timers, and lets the connections do their work in between. */
+/** Advances the fake timers in small steps, and lets network I/O run between the steps. */
 const passSeconds = async (seconds: number): Promise<void> => {
   for (let step = 0; step < 2 * seconds; step += 1) {
     await vi.advanceTimersByTimeAsync(500);
@@ -75,13 +75,13 @@ it.each([
   ["a laptop", { name: "laptop" }],
   ["a site", SHOP],
 ])(
-  "the writes of %s arrive promptly after it has moved to another network",
+  "writes from %s arrive promptly after it moves to another network",
   async (_, invitation) => {
     const { hub, node, connections } = await joinedThroughRouter(invitation);
     await arrives(node, hub, { title: "at home" });
     await arrives(hub, node, { area: "all" });
 
-    // The node's connections are reset, while the hub hears nothing.
+    // The node's connections are reset, but the hub is not notified.
     for (const { inner, outer } of connections) {
       inner.unpipe(outer);
       outer.unpipe(inner).resume();
@@ -100,8 +100,8 @@ it("an idle site opens no connections, and still learns of its removal in the ne
   const before = connections.length;
   await hub.create({ area: "north" });
   await passSeconds(120);
-  // A site that connected in every round would open twelve. The hub connects to its own origin to detect clones of
-  // itself, and repeats that if the fast timers have made its attempt time out.
+  // A site that connected in every round would open twelve connections. The hub connects to its own origin to detect
+  // clones of itself, and retries if the fake timers make that attempt time out.
   expect(connections.length - before).toBeLessThan(4);
   expect(await node.waitFor(hub.token(), PROMPTLY)).toEqual({ kind: "seen" });
 
@@ -110,7 +110,7 @@ it("an idle site opens no connections, and still learns of its removal in the ne
   await vi.waitFor(() => expect(link.members.list().some(({ isSelf }) => isSelf)).toBe(false));
 }, 60_000);
 
-it("a closed site opens no connection, even if its partners are set afterwards", async () => {
+it("a closed site opens no connection, even if setPartners() is called afterwards", async () => {
   const { hub, node, link, connections } = await joinedThroughRouter(SHOP);
   await node.close();
   await hub.close();

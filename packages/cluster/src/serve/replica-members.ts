@@ -48,13 +48,14 @@ export interface ReplicaMembers {
   /** Changes the areas of a running site. The site sends all its writes, and then fetches a new copy of its data. */
   setAreas(name: string, areas: Pick<InviteOptions, "reads" | "writes" | "gives">): Promise<void>;
   /**
-   * Sets how often a site is expected to connect, in milliseconds. `list` reports a site that stays offline for longer
-   * with `contact.isOverdue`. Pass 0 to expect nothing.
+   * Sets how often a site is expected to connect, in milliseconds. If the site stays offline for longer, `list` sets
+   * its `contact.isOverdue`. Pass 0 to turn this check off.
    */
   expectEvery(name: string, everyMs: number): Promise<void>;
   /**
-   * Tells a site to retire. When it next connects, the site stops accepting writes, hands in the writes that it has,
-   * erases its data and leaves the cluster. The promise resolves at once, and `list` has the site until it has left.
+   * Tells a site to retire. When it next connects, the site stops accepting writes, sends its remaining writes,
+   * erases its data and leaves the cluster. The promise resolves immediately, and `list` includes the site until it has
+   * left.
    */
   retire(name: string): Promise<void>;
   /** Lists each area with its number of entries and the sites that use it. It reads every entry. */

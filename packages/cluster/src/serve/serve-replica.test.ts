@@ -175,7 +175,7 @@ it("rejects serve() arguments of the wrong type before it creates the directory"
   expect(existsSync(directory)).toBe(false);
 });
 
-it("logs and ignores the other members of an application's configuration", async () => {
+it("logs and ignores unknown properties in the serve() options", async () => {
   const replica = await openReplica({ storage: memoryStorage() });
   replicas.push(replica);
   const warn = vi.fn();
@@ -210,7 +210,7 @@ it("starts even if a site's profile contains an invalid certificate", async () =
   expect(again.status().partners).toEqual([]);
 });
 
-it("invites sites with the area attribute that the replica was opened with, and rejects another one", async () => {
+it("invites sites with the area attribute that the replica was opened with, and rejects any other attribute", async () => {
   const [hq, shop] = [
     await openReplica({ storage: memoryStorage(), area: "branch" }),
     await openReplica({ storage: memoryStorage() }),

@@ -29,7 +29,8 @@ const PARTNER_CHECKS: OptionChecks<ServedPartner> = {
   origin: PARSED_STRING,
   certificate: PARSED_STRING,
   type: { takes: `one of ${TYPES.map((type) => `"${type}"`).join(", ")}`, accepts: (value) => TYPES.includes(value) },
-  // Applications pass truthy values such as `1` on purpose, but a string such as "false" would mean its opposite.
+  // Applications pass truthy values such as `1` on purpose, but a string such as "false" is rejected because it would
+  // count as true.
   automaticRefresh: {
     takes: "true or false",
     accepts: (value) => typeof value !== "string" || !/^(false|0|no|off)$/i.test(value),

@@ -5,9 +5,9 @@ const DOCS = new URL("../../../../docs/", import.meta.url);
 export interface CodeBlock {
   readonly language: string;
   readonly code: string;
-  /** The block follows `<!-- eventually -->`: it is repeated until replication has caught up. */
+  /** Whether the block follows `<!-- eventually -->`. Such a block is retried until replication has caught up. */
   readonly eventually: boolean;
-  /** What the block prints, if the next block on the page is marked `text output`. */
+  /** The block's expected output, if the next block on the page is marked `text output`. */
   readonly output: string | undefined;
 }
 
@@ -40,7 +40,8 @@ const codeBlocks = (markdown: string): CodeBlock[] => {
 };
 
 /**
- * Returns the programs of a page. A `js` block that begins with `// NAME.mjs` starts one, and later blocks continue it.
+ * Returns the example programs on a page. A `js` block that begins with `// NAME.mjs` starts a program, and later
+ * blocks continue it.
  */
 export const programsOf = (page: string): Program[] => {
   const programs: Program[] = [];
@@ -62,7 +63,7 @@ export const shellSessionOf = (page: string): CodeBlock[] => {
   return codeBlocks(session).filter(({ language }) => language === "sh");
 };
 
-/** The `npm install` command of the tutorial. */
+/** The tutorial's `npm install` command. */
 export const installCommand = (): string =>
   codeBlocks(textOf("getting-started/library.md"))
     .find(({ language }) => language === "sh")

@@ -15,7 +15,7 @@ const consuming = requirementsOf("both", "7.4 The consumer's part");
 const LARGE_BYTES = 40 * 1024;
 const LARGE_COUNT = 3;
 
-/** Requirements that the peer passes on the changes that it has pulled. */
+/** Requirements that check that the peer relays the changes that it has pulled. */
 export const relayRequirements: readonly Requirement[] = [
   stream(
     "relay.entries",

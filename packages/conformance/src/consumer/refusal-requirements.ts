@@ -16,7 +16,7 @@ const messages = requirementsOf("consumer", "6. Messages");
 
 const FUTURE_MICROS = 3_600_000_000;
 
-/** Requirements that the peer rejects streams that each contain one error. */
+/** Requirements that check that the peer rejects invalid streams. Each stream contains one error. */
 export const refusalRequirements: readonly Requirement[] = [
   lies("consumer.count", "rejects a stream whose End has the wrong record count", "stream_digest", {
     "a record count that is one too high": ({ records = [] }) => ({ count: records.length + 1 }),

@@ -61,7 +61,7 @@ export class PlayedSite {
     return this.gives === undefined || this.writes.includes(area) || this.gives.some(matches);
   }
 
-  /** An area to which the site may move entries, and that it does not read. Throws `NotTested` if there is none. */
+  /** An area that the site may move entries to but does not read. Throws `NotTested` if there is none. */
   get givenArea(): string {
     const areas = (this.gives ?? ["*"]).map((name) => (name.endsWith("*") ? name.slice(0, -1) + ELSEWHERE : name));
     const area = areas.find((one) => !this.reads.includes(one));
@@ -69,7 +69,10 @@ export class PlayedSite {
     return area;
   }
 
-  /** A kind whose entries have a parent, and the name of that reference. Throws `NotTested` if there is none. */
+  /**
+   * A kind whose entries have a parent, and the name of the attribute that refers to the parent. Throws `NotTested` if
+   * there is none.
+   */
   get childKind(): { readonly kind: string; readonly reference: string } {
     const schema = this.domainRules instanceof Uint8Array && this.domainRules.length > 0 && decoded(this.domainRules);
     for (const [key, statement] of schema instanceof Map ? schema : []) {
@@ -152,7 +155,7 @@ export class PlayedSite {
     return { ...entry, attributes: { ...entry.attributes, ...own } };
   }
 
-  /** Builds a change that gives `child` another parent. */
+  /** Builds a change that gives `child` a different parent. */
   adopted(child: DescribedRecord, parent: string): DescribedRecord {
     return this.changed(child, this.childKind.reference, uuidText(parent));
   }

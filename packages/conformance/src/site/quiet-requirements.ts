@@ -9,13 +9,13 @@ import { PlayedSite } from "./played-site.js";
 
 const ofQuietSites = requirementsOf("both", "13.9 Quiet sites");
 
-/** A full node that has a reply at hand will have sent it within this time. */
+/** If a full node has a reply ready, it sends the reply within this time. */
 const SILENT_MS = 1_500;
 
 /** A full node may first send a membership digest, and a stream that covers the site's earlier changes. */
 const REPLIES_BEFORE_REST_MAX = 4;
 
-/** Requirements on how a full node lets a site rest. They need a site's key, and run only on request. */
+/** Requirements on how a full node treats an idle site. They need a site's key, and run only on request. */
 export const quietRequirements: readonly Requirement[] = [
   ofQuietSites(
     "site.quiet",
@@ -26,7 +26,7 @@ export const quietRequirements: readonly Requirement[] = [
       await asQuietSite(trial, async (asking) => {
         await rest(asking, await played.copy());
         await played.give([entry]);
-        const { type } = (await asking.receive()) ?? violation("the peer closed the connection of a resting site");
+        const { type } = (await asking.receive()) ?? violation("the peer closed an idle site's connection");
         must(type === TYPE.begin || type === TYPE.changed, `expected begin or changed, but got ${nameOfType(type)}`);
       });
       await played.give([played.deleted(entry)]);
@@ -54,7 +54,7 @@ const asQuietSite = (trial: Trial, use: (asking: Asking) => Promise<void>): Prom
     { features: [FEATURE.site, FEATURE.quiet] },
   );
 
-/** Sends quiet `Follow` requests, starting from the end of `copy`, until one stays unanswered. */
+/** Sends quiet `Follow` requests, starting from the end of `copy`, until a request gets no reply. */
 const rest = async (asking: Asking, copy: Stream): Promise<void> => {
   let { rows, end: cursor } = copy;
   for (let replies = 0; replies < REPLIES_BEFORE_REST_MAX; replies += 1) {
@@ -68,7 +68,7 @@ const rest = async (asking: Asking, copy: Stream): Promise<void> => {
 
 const replyOrSilence = async (asking: Asking): Promise<ReceivedMessage | undefined> => {
   try {
-    return (await asking.receive(SILENT_MS)) ?? violation("the peer closed the connection of a resting site");
+    return (await asking.receive(SILENT_MS)) ?? violation("the peer closed an idle site's connection");
   } catch (error) {
     if (error instanceof Silence) return undefined;
     throw error;

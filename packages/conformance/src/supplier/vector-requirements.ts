@@ -44,7 +44,7 @@ const seenOf = (row: Uint8Array): number => Number(new DataView(row.buffer, row.
 export const vectorRequirements: readonly Requirement[] = [
   pages(
     "vector.pages",
-    "sends the rows of a final range that differs, and the digest of its whole vector",
+    "sends its rows for a final range whose digest differs, along with the digest of its whole version vector",
     async (trial) => {
       const { rows: earlier } = await trial.refreshed();
       await withPaging(trial, async (asking) => {
@@ -56,7 +56,7 @@ export const vectorRequirements: readonly Requirement[] = [
       });
     },
   ),
-  pages("vector.ranges", "sends no rows of a range whose digest equals its own", (trial) =>
+  pages("vector.ranges", "sends no rows for a range whose digest matches its own", (trial) =>
     withPaging(trial, async (asking) => {
       const { rows } = await compare(asking, [finalRange(1, END_OF_TIME, [])]);
       const newest = rows.reduce((micros, row) => Math.max(micros, seenOf(row)), 0);

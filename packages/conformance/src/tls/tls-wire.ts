@@ -131,7 +131,7 @@ class SocketWire implements TlsWire {
       host,
       port,
       ...(isIP(host) === 0 && { servername: host.replace(/\.$/, "") }),
-      // Give a distant address enough time before trying the next one, which may not work.
+      // Give a high-latency address enough time to connect before trying the next address, which may be unreachable.
       autoSelectFamilyAttemptTimeout: Math.ceil(handshakeTimeoutMs / 3),
       ...(protocols.length > 0 && { ALPNProtocols: [...protocols] }),
       ...(ticket && { session: Buffer.from(ticket) }),
@@ -164,7 +164,7 @@ class SocketWire implements TlsWire {
     });
   }
 
-  /** Waits for the next connection that the peer has opened with this protocol and has not closed again. */
+  /** Waits for the next connection that the peer has opened with this protocol and has not yet closed. */
   async #take(protocol: string, timeoutMs: number): Promise<Connection | undefined> {
     if (this.#server === undefined) return undefined;
     const deadline = performance.now() + timeoutMs;

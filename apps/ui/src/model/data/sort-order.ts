@@ -14,24 +14,27 @@ export const nextSort = (sort: string | undefined, name: string, isDefault: bool
   return sort === `-${name}` && !isDefault ? undefined : name;
 };
 
-/** Returns whether sorting by a column gives an order that can be seen. A reference would be sorted by its UUID. */
+/**
+ * Returns whether sorting by a column produces an order that makes sense to the user. A reference column does not,
+ * because it would be sorted by UUID.
+ */
 export const isSortable = (rules: AttributeRulesJson | undefined): boolean =>
   !rules?.reference && rules?.merge !== "map";
 
-/** The order of a list whose user has not chosen one. If it is empty, the list is in the order of the UUIDs. */
+/** The sort order of a list until the user chooses one. An empty object means that the list is sorted by UUID. */
 export interface DefaultOrder {
   readonly sort?: string;
   readonly isNewestFirst?: boolean;
 }
 
-/** Without an index, the node reads all entries for each page. That takes about 0.1 s for this many. */
+/** Without an index, the node reads all entries for each page. Reading this many entries takes about 0.1 s. */
 const UNINDEXED_SORT_MAX = 20_000;
 
 /**
- * Returns the order in which the entries of a kind are listed at first: by name, or else with the newest first. A large
- * kind gets only an order for which it has an index.
+ * Returns the default sort order for a kind: by name if possible, and otherwise newest first. A kind with many entries
+ * is sorted only by an indexed attribute.
  *
- * @param count at least the number of the kind's entries
+ * @param count an upper bound on the number of entries in the kind
  */
 export const defaultOrder = (
   schema: SchemaJson,

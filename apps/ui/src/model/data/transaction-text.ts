@@ -41,7 +41,10 @@ export const importIn = (actor: string): string | undefined => {
 
 export const fileName = (path: string): string => (path === "-" ? "standard input" : path.replace(/^.*[/\\]/, ""));
 
-/** Returns what the Revert button of a transaction reverts. An import and a revert can consist of many transactions. */
+/**
+ * Returns the transactions that a transaction's Revert button undoes. An import and a revert can consist of many
+ * transactions.
+ */
 export const revertTarget = ({
   id,
   shortId,
@@ -108,10 +111,13 @@ export const skipText = ({ reason, attributes, message }: RevertOutcomeJson["ski
   return reason === "referenced" ? "is not deleted, because other entries refer to it." : `${kept}. ${message}`;
 };
 
-/** The words with which the actors of tokens, commands, the web UI and applications begin. */
+/** The prefixes of the actor names for tokens, commands, the web UI and applications. */
 const ACTOR_PREFIXES = ["app", "token", "cli", "ui"];
 
-/** Returns the actors that the user may have meant by `typed`: those with a usual prefix, and similar recent ones. */
+/**
+ * Returns the actors that the user may have meant by `typed`: the input with each standard prefix, and recent actors
+ * with similar names.
+ */
 export const actorCandidates = (typed: string, recent: readonly string[]): readonly string[] => {
   const similar = recent.filter((actor) => actor.toLowerCase().includes(typed.toLowerCase()));
   const candidates = new Set([...similar, ...ACTOR_PREFIXES.map((prefix) => `${prefix} ${typed}`)]);

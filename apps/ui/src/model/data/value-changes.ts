@@ -7,7 +7,7 @@ export interface ValueChange {
   readonly name: string;
   readonly before: Json | undefined;
   readonly after: Json | undefined;
-  /** Whether the sides are only the removed and the added elements of a set. */
+  /** Whether `before` and `after` hold only the removed and added elements of a set, rather than the whole set. */
   readonly isPartial?: boolean;
 }
 
@@ -21,7 +21,7 @@ export const changesBetween = (before: JsonObject, after: JsonObject): readonly 
 
 const VALUE_CHARACTERS = 200;
 
-/** Names the changed attributes with their new values, as in "price (12), note (removed)". */
+/** Lists the changed attributes with their new values, as in "price (12), note (removed)". */
 export const changesText = (changes: readonly ValueChange[]): string =>
   changes
     .map(
