@@ -10,8 +10,8 @@ import type { ServerUuid } from "./uuid.js";
 export const ELSEWHERE = "00000000-0000-0000-0000-000000000000" as ServerUuid;
 
 /**
- * The timestamp of a hiding deletion while a full node may still lack the content. It precedes all changes, and is
- * never purged.
+ * The timestamp of the local deletion that hides an entry whose content may not have reached a full node yet. Such a
+ * deletion is older than every change, and is never purged.
  */
 export const HANDING_OVER_MICROS = 1;
 

@@ -34,7 +34,10 @@ export const deletedAtOf = ({ deletion }: Tombstone): ChangeId => (deletion.sibl
 export interface EntryIdentity {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
-  /** The original UUID, if this entry lost it to an entry created earlier and now has a derived UUID. */
+  /**
+   * The entry's original UUID. It is set if an entry created earlier has the same UUID, so that this entry was given a
+   * derived UUID.
+   */
   readonly conflictOf: Uuid | undefined;
 }
 

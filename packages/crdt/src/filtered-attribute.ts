@@ -8,7 +8,7 @@ import type { SetElement } from "./set-state.js";
 
 /** Selects the parts of an attribute to keep. `other` is the corresponding part of a second state of the attribute. */
 export interface AttributeFilter {
-  /** Returns the part to keep of a register, a map key or a custom merge type. */
+  /** Filters the state of a register, a map key or a custom merge type, and returns the part to keep. */
   register(state: RegisterState, other: RegisterState | undefined): RegisterState | undefined;
   element(element: SetElement, other: SetElement | undefined): SetElement | undefined;
   /** Returns whether to keep a counter total. */
@@ -49,8 +49,8 @@ export const filteredAttribute = (
 };
 
 /**
- * Returns the part of `state` that a consumer with `seen` lacks, or `undefined` if there is none. Every change ID is
- * checked.
+ * Returns the part of `state` that the consumer's version vector `seen` does not cover, or `undefined` if there is
+ * none. Every change ID is checked.
  *
  * @internal
  */

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ASSIGNED, COUNTED, HIDDEN_NOTES } from "./hidden-notes.js";
 
 it.each([ASSIGNED, COUNTED])(
-  "restamping corrects the time in the row of a plain number in %s, and no other step",
+  "restamping the note %s corrects a step that is a timestamp, but not a client's sequence number",
   (type) => {
     const rows = [
       ["", 900, 5],

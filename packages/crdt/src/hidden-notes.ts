@@ -5,7 +5,8 @@ import type { Value } from "./value.js";
 
 /*
  * A hidden note is metadata that is stored in an attribute, and replicates with it like a custom merge type. Released
- * nodes therefore store and forward the notes that they do not know. This file declares every type of note.
+ * nodes therefore store and forward even the types of note that they do not recognise. This file declares every type of
+ * note.
  */
 
 /**
@@ -18,68 +19,71 @@ import type { Value } from "./value.js";
 export const JOINT: NamedKind = "x.concordat/joint";
 
 /**
- * Accompanies a counter that clients update with their own running totals. A server adds the new part of a total to the
- * counter like any increment, and records that here. If two servers add the same part, the note cancels the duplicate.
- * Its value is a list of rows `[key, step, amount]`. See section 2 of the data model.
+ * A hidden note on a counter that clients update with their own running totals. A server applies the growth of a total
+ * as an ordinary increment, and records the increment in this note. If two servers apply the same increment, the note
+ * cancels the duplicate. Its value is a list of rows `[key, step, amount]`. See section 2 of the data model.
  *
  * @internal
  */
 export const COUNTED: NamedKind = "x.concordat/counted";
 
 /**
- * Accompanies a counter that was set to a number. Setting a counter adds the difference to the writer's own total, so
- * two nodes that set it at once both add theirs. This note records the differences, and two concurrent notes reveal the
- * conflict. It never changes the value of the counter. Its value is a list of rows `[key, step, amount]`.
+ * A hidden note on a counter that was set to an absolute value. Setting a counter adds the difference to the writer's
+ * own total, so if two nodes set the counter concurrently, both differences are added. This note records the
+ * differences, and two concurrent notes reveal the conflict. It never changes the value of the counter. Its value is a
+ * list of rows `[key, step, amount]`.
  *
  * @internal
  */
 export const ASSIGNED: NamedKind = "x.concordat/assigned";
 
 /**
- * Accompanies values that a conflict resolution has rewritten. It records their original change IDs, so that the entry
- * does not lose a unique value by appearing newer. Its value is a list of rows `[value, time of the rewrite, original
- * time, original server, is accepted]`. See section 3 of the data model.
+ * A hidden note on values that were rewritten to resolve a conflict. It records their original change IDs, so that the
+ * entry does not lose a unique value by appearing newer. Its value is a list of rows `[value, time of the rewrite,
+ * original time, original server, is accepted]`. See section 3 of the data model.
  *
  * @internal
  */
 export const STANDING: NamedKind = "x.concordat/standing";
 
 /**
- * Holds the `STANDING` notes of all creations in their combined entry. It is never stored in a creation, and does not
- * affect the entry's version.
+ * A hidden note that collects the original change IDs of rewritten values (the `STANDING` notes) when several creations
+ * of one UUID are read as one entry. This note is never stored in an individual creation, and does not affect the
+ * entry's version.
  *
  * @internal
  */
 export const COMBINED_STANDING: NamedKind = "x.concordat/united-standing";
 
 /**
- * Accompanies a reference to a UUID that was created more than once, and names the creation that holds the UUID. Older
- * versions hide the reference without it. Its value is a list of rows `[target, time of its creation, time of the
- * reference]`.
+ * A hidden note on a reference to a UUID that was created more than once. The note identifies the creation that holds
+ * the UUID. Without this note, older versions hide the reference. Its value is a list of rows `[target, time of its
+ * creation, time of the reference]`.
  *
  * @internal
  */
 export const MEANT: NamedKind = "x.concordat/meant";
 
 /**
- * Accompanies the area of a child. Its value is `[uuid of the parent, time of the parent's area]`. It stops a node that
- * has an older area of the parent from moving the child back. See section 10 of the data model.
+ * A hidden note on the area attribute of a child entry, whose area follows its parent's. Its value is `[uuid of the
+ * parent, time of the parent's area]`. The note prevents a node with a stale copy of the parent from moving the child
+ * back to its previous area. See section 10 of the data model.
  *
  * @internal
  */
 export const FOLLOWS: NamedKind = "x.concordat/follows";
 
 /**
- * A hidden note next to the area of a creation. A creation with this note forms one entry only with the creations of
- * its UUID that are in the same area. See section 10 of the data model.
+ * A hidden note on an entry's area attribute. If the same UUID was created several times, a creation with this note is
+ * combined only with creations in the same area. See section 10 of the data model.
  *
  * @internal
  */
 export const APART: NamedKind = "x.concordat/apart";
 
 /**
- * Names the creations that a restored entry continues. Its value is `[role, is deleted, [[time, server, role], ...]]`.
- * See section 11 of the data model.
+ * A hidden note that lists the earlier creations from which an entry was restored. Its value is `[role, is deleted,
+ * [[time, server, role], ...]]`. See section 11 of the data model.
  *
  * @internal
  */
@@ -98,7 +102,7 @@ export interface Restamping {
 }
 
 /**
- * Says what happens to one type of hidden note in each operation that handles whole attributes.
+ * Defines how one type of hidden note is treated by each operation that handles whole attributes.
  *
  * @internal
  */
@@ -111,8 +115,8 @@ export interface HiddenNote {
    */
   readonly combined: "applied" | "merged";
   /**
-   * What happens when a deleted entry is restored. A `kept` note goes into the new creation with its change ID, and a
-   * `rebuilt` note is derived again from the notes of all former creations.
+   * What happens when a deleted entry is restored. A `kept` note is copied to the new creation with its change ID, and
+   * a `rebuilt` note is derived again from the notes of all former creations.
    */
   readonly copied: "kept" | "rebuilt" | "dropped";
   /**
@@ -136,11 +140,17 @@ const inEachRow =
   (rows, how) =>
     (rows as readonly Value[]).map((row) => restamp(row, how));
 
-/** Restamps the rows `[key, step, amount]` whose step is a time. A step from the future would beat all later rows. */
+/**
+ * Restamps the rows `[key, step, amount]` whose step is a timestamp. A row with a future timestamp would otherwise win
+ * over all later rows.
+ */
 const stepsWhere = (isTime: RegExp): Restamp =>
   inEachRow((row, how) => (isTime.test((row as readonly string[])[0] ?? "") ? timesAt(1)(row, how) : row));
 
-/** Another node may have written the parent's area. Its time then stays, and a later one would block the next move. */
+/**
+ * Restamps the recorded time of the parent's area, but never increases it. If another node wrote that area, the area
+ * keeps its timestamp, and a later time in the note would block the child's next move.
+ */
 const restampedParent: Restamp = (cells, how) =>
   timesAt(1)(cells, { ...how, timeOf: (micros) => Math.min(micros, how.timeOf(micros)) });
 
@@ -171,7 +181,7 @@ export const HIDDEN_NOTES: ReadonlyMap<NamedKind, HiddenNote> = new Map<NamedKin
 ]);
 
 /**
- * Returns whether a merge type is a hidden note. That includes the notes of later versions.
+ * Returns whether a merge type is a hidden note. This includes note types that later versions introduce.
  *
  * @internal
  */

@@ -23,8 +23,8 @@ export interface BothSeen {
  * Returns `ours` itself if it already contains everything. See section 6 of the data model.
  *
  * A value that one side has seen but no longer has must have been removed or replaced there, so it is dropped. Removals
- * and deletions are always kept, because only a purge discards them. Counter totals that a live entry lacks are kept
- * too.
+ * and deletions are always kept, because only a purge discards them. A counter total is also kept if it is missing from
+ * a live entry on one side.
  *
  * @param missed If given, values that arrived too late for the other side are rewritten with a new change ID.
  * @throws DuplicateChangeError if one change ID has two values.
@@ -77,7 +77,10 @@ export const settledDeletion = (
   return isSame ? undefined : renewedRemovals(held, () => true, nextChange());
 };
 
-/** Returns whether `sent` adds a purged deletion to a tombstone that another deletion and a lost update have kept. */
+/**
+ * Returns whether `sent` reintroduces a purged deletion into a tombstone that still exists because it has another
+ * deletion and a lost update.
+ */
 const bringsPurgedDeletion = (sent: Tombstone, held: Tombstone, purged: Seen): boolean => {
   const deletions = versionsOf(sent.deletion).map(({ changeId }) => changeId);
   const isSent = ({ changeId }: CausalChange): boolean =>
@@ -110,8 +113,8 @@ export const deletedElsewhere = (
 };
 
 /**
- * Returns whether a deletion by a replica with `seen` would lose an update to `entry`, or an existing deletion already
- * has.
+ * Returns whether `entry` already has a lost update, or would have one if a replica with the version vector `seen`
+ * deleted it.
  */
 export const losesUpdates = (entry: EntryState, seen: Seen): boolean =>
   entry.kind === "tombstone"

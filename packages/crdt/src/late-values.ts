@@ -51,8 +51,8 @@ export interface Purger {
 
 /**
  * Rewrites the values of `entry` that arrived too late for the other replica, or returns `undefined` if there are none.
- * That replica may have purged a removal that beats them, while other replicas still have the removal. With a new
- * change ID, the values are visible on all replicas. See section 6 of the data model.
+ * That replica may have purged a removal that beats them, while other replicas still have the removal. Giving the
+ * values a new change ID makes them visible on all replicas. See section 6 of the data model.
  */
 export const lateValues = (
   entry: LiveEntry,
@@ -84,8 +84,8 @@ export const lateValues = (
 };
 
 /**
- * Returns the part of an attribute that can get a new change ID without changing the attribute's value. That matters if
- * a plain value shares its attribute with a set or a map, because their change IDs decide which replaces which.
+ * Returns the part of an attribute that can get a new change ID without changing the attribute's value. This matters if
+ * an attribute has both a plain value and a set or a map, because their change IDs determine which of them wins.
  */
 const rewritable = (state: AttributeState): AttributeState => {
   const { register, set, map } = state;
@@ -104,7 +104,10 @@ const rewritable = (state: AttributeState): AttributeState => {
   return { ...state, register: isEdited ? undefined : register, set: left?.set, map: left?.map };
 };
 
-/** Makes each rewritten note that needs its original change ID concurrent with the original, so that both are kept. */
+/**
+ * Some hidden notes are valid only with their original change ID. This function makes the rewritten copy of such a note
+ * concurrent with the original, so that both are kept.
+ */
 const keepingOriginalNotes = (late: AttributeState): AttributeState => {
   const duplicated = [...(late.named ?? [])].filter(([type]) => HIDDEN_NOTES.get(type)?.rewritten === "duplicated");
   if (duplicated.length === 0) return late;

@@ -7,8 +7,8 @@ import type { ServerUuid } from "./uuid.js";
 const [NODE_HIGH, NODE_LOW] = [2, 3];
 
 /**
- * Returns the row of each node's latest writer. Rows that cover nothing are left out. It reads every row, but creates
- * objects only for those that it returns.
+ * Returns the row of each node's latest writer. Rows that cover no changes are omitted. This function reads every row,
+ * but creates objects only for the returned rows.
  *
  * @internal
  */

@@ -22,7 +22,7 @@ export const extendLineage = (lineage: Lineage, ts: number, commitName: Uint8Arr
   return { at: ts, hash: mix(lineage.hash ^ mix(BigInt(ts) ^ mix(name))) };
 };
 
-/** Returns the lineage that extends to the later timestamp. */
+/** Returns whichever of two lineages has the later timestamp. */
 export const laterLineage = (left: Lineage, right: Lineage): Lineage => (right.at > left.at ? right : left);
 
 /** The finalizer of SplitMix64 (Steele, Lea and Flood, 2014). Each input bit changes about half of the output bits. */

@@ -27,7 +27,7 @@ export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, Attribute
 
 /**
  * Returns a tombstone's content as a live entry. Where a register has values that no deletion had seen, only those are
- * kept, so that they win over the values that the deleting writer knew.
+ * kept, so that they win over the values that the deleting writer had seen.
  */
 export const undeletedEntry = ({ deletion, ...tombstone }: Tombstone): LiveEntry => {
   const known = knownToAny({ deletion, ...tombstone });
@@ -48,7 +48,7 @@ export const deletedWith = (tombstone: Tombstone, creations: readonly EntryState
   return creations.filter((one): one is Tombstone => one.kind === "tombstone" && versionsOf(one.deletion).some(isSame));
 };
 
-/** Returns whether `state` has a value, element or increment that a replica with `seen` lacks. */
+/** Returns whether `state` has a value, element or increment that the version vector `seen` does not cover. */
 export const hasUnseenValue = (state: AttributeState, seen: Seen): boolean =>
   filteredAttribute(state, {
     register: (one) => filteredRegister(one, ({ changeId, value }) => value !== undefined && isUnseen(changeId, seen)),

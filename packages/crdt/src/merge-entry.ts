@@ -41,8 +41,8 @@ export const mergeEntry = (local: EntryState, incoming: EntryState): EntryState 
 };
 
 /**
- * Returns the state under which an entry is stored after it loses its UUID to an entry created earlier. It keeps its
- * change IDs, gets a derived UUID that is the same on all nodes, and records the lost UUID in `conflictOf`.
+ * Returns the state to store for an entry whose UUID is taken by an entry created earlier. The entry keeps its change
+ * IDs, gets a derived UUID that is the same on all nodes, and records the lost UUID in `conflictOf`.
  */
 export const asConflict = <E extends EntryState>(state: E): E => ({
   ...state,

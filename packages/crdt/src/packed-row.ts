@@ -28,7 +28,7 @@ export const newPackedRow = (): PackedRow => new Int32Array(ROW_WORDS);
 
 const WORD_RANGE = 2 ** 32;
 
-/** Reads the 64-bit number that starts at the word `at`. */
+/** Reads the 64-bit number that starts at index `at` in `words`. */
 export const numberAt = (words: Int32Array, at: number): number =>
   (words[at] as number) * WORD_RANGE + ((words[at + 1] as number) >>> 0);
 
@@ -40,7 +40,7 @@ const writeNumber = (words: Int32Array, at: number, value: number): void => {
 export const seenOf = (row: PackedRow): number => numberAt(row, SEEN);
 export const purgedOf = (row: PackedRow): number => numberAt(row, PURGED);
 
-/** Returns whether a row covers nothing. Such a row is equivalent to a missing one. */
+/** Returns whether a row covers no changes. Such a row is equivalent to a missing one. */
 export const isBlank = (row: PackedRow): boolean => seenOf(row) === 0 && purgedOf(row) === 0;
 
 /** Returns whether two rows have the same values. Their UUIDs are not compared. */
@@ -52,7 +52,7 @@ export const sameValues = (one: PackedRow, other: PackedRow): boolean => {
 /** Converts between a 64-bit hash and its two words without `BigInt` arithmetic. */
 const HASH = new DataView(new ArrayBuffer(8));
 
-/** Decodes the values of a row, which start at the word `at`. */
+/** Decodes the values of a row, starting at index `at` in `words`. */
 export const unpackValues = (words: Int32Array, at = UUID_WORDS): RuvRow => {
   const start = at - UUID_WORDS;
   HASH.setInt32(0, words[start + LINEAGE_HASH] as number);
@@ -96,12 +96,12 @@ export const packServer = (server: string, row: Int32Array): boolean => {
   return true;
 };
 
-/** Returns the last word of the UUIDs that end with `suffix`, which must have at least eight digits. */
+/** Returns the last 32-bit word of any UUID that ends with `suffix`. The suffix must have at least eight digits. */
 export const lastWordOfSuffix = (suffix: string): number => Number.parseInt(suffix.slice(-8), 16) | 0;
 
 const UUID = new Uint8Array(UUID_BYTES);
 
-/** Returns the UUID whose words start at `at`. */
+/** Decodes the UUID that starts at index `at` in `words`. */
 export const unpackServer = (words: Int32Array, at = 0): ServerUuid => {
   for (let word = 0; word < UUID_WORDS; word += 1) writeWord(words[at + word] as number, UUID, 4 * word);
   return uuidFromBytes<ServerUuid>(UUID);
@@ -110,7 +110,7 @@ export const unpackServer = (words: Int32Array, at = 0): ServerUuid => {
 /** @internal */
 export const unpackRow = (row: PackedRow): [ServerUuid, RuvRow] => [unpackServer(row), unpackValues(row)];
 
-/** The highest first word of a safe integer. */
+/** The largest value that the upper 32 bits of a safe integer can have. */
 const HIGH_WORD_MAX = 2 ** 21 - 1;
 
 /**
@@ -139,7 +139,7 @@ export const writeWord = (word: number, bytes: Uint8Array, offset: number): void
 };
 
 /**
- * Returns whether a row claims nothing beyond its own `seen` time, as every honest row does.
+ * Returns whether a row's `purged` and lineage times are no later than its `seen` time, as in every valid row.
  *
  * @internal
  */

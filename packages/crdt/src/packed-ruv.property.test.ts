@@ -29,8 +29,8 @@ import {
 } from "./index.js";
 
 /*
- * Each case builds a family of vectors from one another, next to plain maps with the same rows, while the server table
- * grows. Every answer of a packed vector must equal the answer that is computed from its map.
+ * Each test case derives several version vectors from one another while the server table grows, and keeps a plain map
+ * with the same rows for each vector. Every query must return the same result for a packed vector and for its map.
  */
 
 type Rows = readonly (readonly [ServerUuid, RuvRow])[];
@@ -43,7 +43,7 @@ const serverOf = (number: number): ServerUuid => {
   return `${first}-0000-4000-8000-${suffixOf(number % 7)}` as ServerUuid;
 };
 
-/** The numbers cluster around the ends of the first pages and of the first branch. */
+/** The generated server indexes cluster around the boundaries of the first pages and of the first branch. */
 const TABLE_LENGTH = 33_000;
 const number = fc.oneof(
   fc.nat(12),
@@ -89,7 +89,7 @@ const familyOf = (plan: typeof steps extends fc.Arbitrary<infer T> ? T : never, 
       map.delete(unpackRow(packed)[0]);
     }
     const derived = action === "copy" ? PartedRuv.of(map) : draft.finish();
-    // The database adopts a server that the vector already has a row for.
+    // Add a server to the database's table after the vector already has a row for that server.
     if (over !== table && changed[0]) over.indexOf(changed[0][0]);
     const ours = (family[other % family.length] as Pair).ruv;
     family.push({ ruv: action === "align" ? alignedRuv(derived, ours) : derived, map });
@@ -97,7 +97,7 @@ const familyOf = (plan: typeof steps extends fc.Arbitrary<infer T> ? T : never, 
   return family;
 };
 
-/** Runs `check` on families over a large fixed table, and over a small table that grows. */
+/** Runs `check` on sets of related vectors, using both a large fixed server table and a small growing one. */
 const forFamilies = (check: (family: readonly Pair[], over: ServerTable) => void): void =>
   fc.assert(
     fc.property(steps, fc.boolean(), (plan, isLarge) => {
@@ -111,7 +111,7 @@ const textOf = (one: RuvRow | undefined): string =>
   one ? [one.seen, one.purged, one.lineage.at, one.lineage.hash].join() : "";
 
 describe("a packed version vector", () => {
-  test("has the rows of a plain map, whatever is derived from it later", () => {
+  test("has the same rows as a plain map, even after other vectors are derived from it", () => {
     forFamilies((family, over) => {
       for (const { map, ruv } of family) {
         expect([ruv.size, sorted(ruv)]).toEqual([map.size, sorted(map)]);
@@ -128,7 +128,7 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("differs from another in exactly the rows in which their maps differ", () => {
+  test("finds the same differing rows between two vectors as between the equivalent plain maps", () => {
     forFamilies((family) => {
       for (const one of family) {
         for (const other of family) {
@@ -139,7 +139,7 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("answers queries by time and by node as a walk over its map does", () => {
+  test("returns the same results for queries by time and by node as a scan of a plain map", () => {
     forFamilies((family) => {
       const { map, ruv } = family.at(-1) as Pair;
       const times = [...map.values()]
@@ -173,7 +173,7 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("survives its stored encoding, which rejects a second row for a server", () => {
+  test("round-trips through the storage encoding, and rejects a duplicate row for a server", () => {
     forFamilies((family) => {
       const { map, ruv } = family.at(-1) as Pair;
       const [loader, bytes, read] = [new RuvLoader(), new Uint8Array(49), newPackedRow()];
@@ -185,7 +185,7 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("has a row for each server of a list or a table, with zeros where its map has none", () => {
+  test("yields a row for each server in a list or table, with zeros for servers that the vector lacks", () => {
     const blank: RuvRow = { seen: 0, purged: 0, lineage: NO_LINEAGE };
     forFamilies((family, over) => {
       const { map, ruv } = family.at(-1) as Pair;
@@ -197,7 +197,7 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("becomes this node's own vector again when it is aligned with equal rows", () => {
+  test("alignedRuv reuses this node's own vector if all rows are equal", () => {
     const all: Rows = [3, 300, 32_770].map((at) => [serverOf(at), { seen: at, purged: 0, lineage: NO_LINEAGE }]);
     const ours = emptyRuvOver(table).with(all);
     expect(alignedRuv(PartedRuv.of(new Map(all)), ours)).toBe(ours);

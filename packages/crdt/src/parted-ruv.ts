@@ -12,7 +12,7 @@ export type RuvPart = ReadonlyMap<ServerUuid, RuvRow>;
 
 /** The rows of a vector. No server has a row in both trees. */
 export interface RuvTrees {
-  /** The rows of the servers in a database's table. A vector never adds to that table. */
+  /** The rows of the servers in a database's table. A vector never adds servers to that table. */
   readonly known: RowTree;
   /** The rows of other servers, in a table that belongs to this vector and to those derived from it. */
   readonly foreign: RowTree;
@@ -41,7 +41,7 @@ export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
   readonly size: number;
   readonly #trees: RuvTrees;
   #parts: readonly RuvPart[] | undefined;
-  /** The last result of `get`. Comparing entries asks once for each attribute, and usually for the same server. */
+  /** The last result of `get`. An entry comparison calls `get` once per attribute, usually for the same server. */
   #lastServer: ServerUuid | undefined;
   #lastRow: RuvRow | undefined;
 
@@ -147,7 +147,7 @@ export class RuvDraft {
     const index = this.#known.base.table.findPacked(row);
     if (index >= 0) {
       this.#known.set(index, row);
-      // The table may have gained the server since the base vector was made.
+      // The server may have been added to the table since the base vector was created.
       this.#foreign.delete(this.#foreign.base.table.findPacked(row));
       return;
     }
@@ -155,7 +155,7 @@ export class RuvDraft {
     this.#foreign.set(this.#foreign.base.table.addPacked(row), row);
   }
 
-  /** Removes the row of the server at the start of `row`. */
+  /** Removes the row for the server whose UUID is at the start of `row`. */
   delete(row: PackedRow): void {
     for (const draft of [this.#known, this.#foreign]) draft.delete(draft.base.table.findPacked(row));
   }
@@ -174,8 +174,8 @@ export const partIndexOf = (server: ServerUuid): number =>
 const digitOf = (character: number): number => (character < 58 ? character - 48 : character - 87);
 
 /**
- * Yields the rows of `ruv` in the order of its server table. Every row is the same array, which the next one
- * overwrites.
+ * Yields the rows of `ruv` in the order of its server table. The same array is reused for every row, so each row
+ * overwrites the previous one.
  *
  * @internal
  */
@@ -187,8 +187,8 @@ export function* packedRowsOf(ruv: PartedRuv, isVisited?: IsVisited): Generator<
 }
 
 /**
- * Like `packedRowsOf`, for the rows that `other` lacks or has with other values. It reads every row if the two vectors
- * belong to different databases.
+ * Like `packedRowsOf`, but yields only the rows that are missing or different in `other`. It reads every row if the two
+ * vectors belong to different databases.
  *
  * @internal
  */
@@ -211,7 +211,7 @@ export function* differingPackedRows(ruv: PartedRuv, other: PartedRuv): Generato
 
 /**
  * Yields the rows of `ruv` that may differ from `other`. If both are `PartedRuv` objects, these are exactly the rows
- * that `other` lacks or has with other values, and the pages that both share are not read.
+ * that are missing or different in `other`, and the pages that both share are not read.
  */
 export function* differingRows(ruv: Ruv, other: Ruv): Generator<readonly [ServerUuid, RuvRow]> {
   if (!(ruv instanceof PartedRuv && other instanceof PartedRuv)) yield* ruv;

@@ -32,7 +32,7 @@ const live = (attributes: Record<string, AttributeState>): LiveEntry => ({
 const through = (micros: number) => (change: ChangeId) => change.ts <= micros;
 const always = () => true;
 
-test("purges due element tombstones and reports them by server, but keeps later tombstones and values", () => {
+test("purges expired element tombstones and reports them by server, but keeps later tombstones and values", () => {
   const entry = live({
     gone: { register: writtenRegister(undefined, at(3), undefined) },
     young: { register: writtenRegister(undefined, at(9), undefined) },
@@ -75,7 +75,7 @@ test("finds nothing to purge in an entry without removals", () => {
   expect(purgeableSince(entry)).toBeUndefined();
 });
 
-test("purges a deleted entry entirely once all of its deletions are due", () => {
+test("purges a deleted entry entirely once all of its deletions have expired", () => {
   const entry = live({ name: { register: writtenRegister(undefined, at(2), value) } });
   const both = mergeEntry(deletedEntry(entry, at(4)), deletedEntry(entry, at(7, b)));
   expect(purgeableSince(both)).toBe(7);
@@ -89,7 +89,7 @@ test("purges a deleted entry entirely once all of its deletions are due", () => 
   });
 });
 
-test("purges a deletion that is not due together with a due deletion that has the same timestamp", () => {
+test("purges an unexpired deletion along with an expired deletion that has the same timestamp", () => {
   const entry = live({ name: { register: writtenRegister(undefined, at(2), value) } });
   const twice = mergeEntry(deletedEntry(entry, at(4)), deletedEntry(entry, at(4, b)));
   const ofA = ({ server }: ChangeId) => server === a;

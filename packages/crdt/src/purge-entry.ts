@@ -21,12 +21,13 @@ export interface PurgedEntry {
 export type IsDue = (change: ChangeId, context: CausalContext) => boolean;
 
 /**
- * Purges a deleted entry, or those of its element tombstones that are due. An element tombstone records the removal of
- * a value, set element or map key. Returns `undefined` if nothing is purged.
+ * Purges a deleted entry, or the element tombstones in an entry that are due for purging. An element tombstone records
+ * the removal of a value, set element or map key. Returns `undefined` if nothing is purged.
  *
  * - A deleted entry is purged entirely once all of its deletions are due, unless it contains a lost update.
- * - A deletion that is not due is purged along with a due one that has the same timestamp. It may have reappeared under
- *   a server UUID from which it was withdrawn, and then no version vector would ever cover it.
+ * - A deletion that is not due is purged along with a due one that has the same timestamp. Such a deletion may have
+ *   been moved to a new server UUID and then reappeared under the old UUID, where no version vector would ever cover
+ *   it.
  * - An element tombstone that beat a concurrent write is kept until a later write resolves the conflict.
  * - Element tombstones are kept in an attribute with several merge types, because they may hide another type.
  * - Element tombstones are also purged inside a deleted entry, because another node may have purged them before the
@@ -65,7 +66,10 @@ const purgeTombstone = (entry: Tombstone, isDue: IsDue): PurgedEntry | undefined
   return { entry: undefined, purged: newestRemovals(entry, isDue) };
 };
 
-/** Returns, for each server, the latest timestamp among the due deletions and element tombstones, in microseconds. */
+/**
+ * Returns, for each server, the latest timestamp among the deletions and element tombstones that are due for purging,
+ * in microseconds.
+ */
 export const newestRemovals = (entry: EntryState, isDue: IsDue = () => true): Map<ServerUuid, number> => {
   const newest = new Map<ServerUuid, number>();
   const observe = ({ changeId, context }: CausalChange): void => {

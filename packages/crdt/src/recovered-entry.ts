@@ -80,8 +80,8 @@ const withLacking = (
 };
 
 /**
- * Stores a state under its original UUID, or as a conflict if that is taken. The commit later gives the UUID to the
- * earliest entry.
+ * Stores a state under its original UUID, or as a conflict entry if that UUID is taken. The commit later gives the UUID
+ * to the earliest entry.
  */
 const placed = (state: EntryState, held: readonly EntryState[]): readonly EntryState[] => {
   const uuid = state.conflictOf ?? state.uuid;
@@ -113,7 +113,10 @@ const copied = (
   return [{ kind: "live", uuid, createdAt: changeId, conflictOf: undefined, attributes: shownCopy() }];
 };
 
-/** Derives the UUID of a copy. It is derived twice, because a single derivation may be in use after a UUID conflict. */
+/**
+ * Derives the UUID of a copy. The derivation is applied twice, because a conflict entry may already use the result of
+ * applying it once.
+ */
 const uuidOfCopy = (discarded: EntryState): Uuid => {
   const newest = newestChangeOfEntry(discarded);
   return conflictUuid(conflictUuid(discarded.uuid, newest), newest);

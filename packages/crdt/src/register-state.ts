@@ -35,8 +35,8 @@ export const writtenRegister = (
 
 /**
  * Returns the state after a write that removes the versions with the value `gone` and keeps the other values. Without
- * `gone`, the write repeats the visible value. In that case, `state` itself is returned if it has other concurrent
- * values, which the write could replace.
+ * `gone`, the write repeats the visible value. If `gone` is omitted and the register has differing concurrent values,
+ * `state` is returned unchanged, because the write could replace those values.
  */
 export const settledRegister = (
   state: RegisterState,
@@ -81,7 +81,10 @@ export const registerOf = ([newest, ...siblings]: readonly [Version, ...Version[
   siblings: siblings.length === 0 ? NO_SIBLINGS : siblings.map(plain),
 });
 
-/** Copies a version without the siblings that it had as the newest version of another state. */
+/**
+ * Copies a version without its `siblings` property, which is present if the version was the newest in another register
+ * state.
+ */
 const plain = ({ changeId, value, context }: Version): Version => ({ changeId, value, context });
 
 /**

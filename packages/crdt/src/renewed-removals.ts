@@ -12,12 +12,13 @@ import type { ElementKey, SetElement } from "./set-state.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * Rewrites each due deletion and element tombstone at `changeId`, which must be later than all changes in `entry`. This
- * prevents them from being purged before all nodes have received them. Returns `entry` itself if nothing is due.
+ * Rewrites the deletions and element tombstones that are due for purging, using `changeId`, which must be later than
+ * all changes in `entry`. This prevents them from being purged before all nodes have received them. Returns `entry`
+ * itself if nothing is due.
  *
  * An element tombstone is left unchanged if it beat a concurrent write or its attribute has several merge types,
- * because it is then not purged. Those in a deleted entry are left unchanged too, because the deletion covers them. See
- * section 6 of the data model.
+ * because it is then not purged. Element tombstones in a deleted entry are left unchanged too, because the deletion
+ * covers them. See section 6 of the data model.
  */
 export const renewedRemovals = (
   entry: EntryState,
@@ -33,8 +34,8 @@ export const renewedRemovals = (
 };
 
 /**
- * Renews an attribute's element tombstones, unless it has several merge types, where a newer tombstone could hide
- * another type.
+ * Gives an attribute's element tombstones a new change ID. An attribute with several merge types is skipped, because a
+ * newer tombstone could hide another type.
  */
 const renewedTombstones = (
   state: AttributeState,
@@ -130,7 +131,7 @@ export const removedAsBefore = (entry: EntryState, before: EntryState, nextChang
   return mergeEntry(entry, { ...entry, attributes });
 };
 
-/** Replaces the due deletions with a single deletion that has seen the same changes. */
+/** Replaces the deletions that are due for purging with a single deletion that has seen the same changes. */
 const renewedDeletion = (
   deletion: RegisterState,
   isDue: (changeId: ChangeId) => boolean,

@@ -8,7 +8,8 @@ import { isBlank, type PackedRow, purgedOf, seenOf, writeWord } from "./packed-r
 export const ROWS_DIGEST_BYTES = 16;
 
 /**
- * The count, the extreme times and the digest of a set of version vector rows. Rows that cover nothing are left out.
+ * Summarises a set of version vector rows by their count, their minimum and maximum times, and a digest. Rows that
+ * cover no changes are ignored.
  *
  * The digest is the sum of the rows' hashes. It does not depend on their order, and the summaries of two disjoint sets
  * add up to the summary of their union. See section 13.10 of the protocol.
@@ -43,8 +44,8 @@ export class RowSummary {
 
   /**
    * Adds a row. Its hash is the 128-bit MurmurHash3 for x86 (Austin Appleby, public domain) of its twelve words. A
-   * cryptographic hash would take longer than reading the row from disk, and a partner gains nothing from a collision
-   * that it could not get by reporting false rows.
+   * cryptographic hash would take longer than reading the row from disk, and would add no security, because a malicious
+   * partner can achieve the same effect as a collision by reporting false rows.
    */
   addRow(row: PackedRow): void {
     if (isBlank(row)) return;

@@ -9,7 +9,7 @@ const BRANCH_BITS = 7;
 const PAGE_ROWS = 1 << PAGE_BITS;
 const BRANCH_PAGES = 1 << BRANCH_BITS;
 
-/** The first word of a missing row. No time starts with it. */
+/** The sentinel in the first 32-bit word of a missing row. No valid timestamp starts with this value. */
 const ABSENT = -1;
 
 interface Page {
@@ -38,7 +38,8 @@ const isPresent = (words: Int32Array, at: number): boolean => at < words.length 
  * Immutable version vector rows, addressed by their indexes in a server table.
  *
  * A tree shares all unchanged pages with the tree that it was derived from. Active writers are neighbours in the table,
- * so a change copies few pages, and a comparison reads few. Pages and branches compute their summaries on first use.
+ * so a change copies only a few pages, and a comparison reads only a few. Pages and branches compute their summaries on
+ * first use.
  */
 export class RowTree {
   #summary: RowSummary | undefined;
@@ -73,7 +74,7 @@ export class RowTree {
     return true;
   }
 
-  /** Yields the indexes of the rows in ascending order, without the branches and pages that `isVisited` rejects. */
+  /** Yields the indexes of the rows in ascending order, skipping the branches and pages that `isVisited` rejects. */
   *indexes(isVisited?: IsVisited): Generator<number> {
     for (const [branchAt, branch] of this.branches.entries()) {
       if (branch === undefined || isVisited?.(this.#branchSummary(branch, branchAt)) === false) continue;
@@ -86,7 +87,9 @@ export class RowTree {
     }
   }
 
-  /** Yields the indexes of the rows that `other` lacks or has with other values. It must have the same table. */
+  /**
+   * Yields the indexes of the rows that are missing or different in `other`. Both trees must use the same server table.
+   */
   *indexesDifferingFrom(other: RowTree): Generator<number> {
     for (let branchAt = 0; branchAt < this.branches.length; branchAt += 1) {
       const pages = this.branches[branchAt]?.pages;
@@ -104,7 +107,10 @@ export class RowTree {
     }
   }
 
-  /** Returns the same rows, using the pages of `other` wherever they are equal. It must have the same table. */
+  /**
+   * Returns a tree with the same rows that reuses the pages of `other` wherever they are equal. Both trees must use the
+   * same server table.
+   */
   sharedWith(other: RowTree): RowTree {
     const branches = this.branches.map((branch, branchAt) => {
       const theirs = other.branches[branchAt];
@@ -157,7 +163,7 @@ export class RowTree {
 
 const SUMMED = newPackedRow();
 
-/** Returns the first word of the next row from `start` on that differs, or the length of `words` if there is none. */
+/** Returns the offset of the first differing row at or after `start`, or the length of `words` if no row differs. */
 const nextDifference = (words: Int32Array, other: Int32Array, start: number): number => {
   const end = Math.min(words.length, other.length);
   let at = start;
@@ -206,7 +212,7 @@ export class RowTreeDraft {
     return this.#branches ? new RowTree(this.base.table, this.#branches, this.#size) : this.base;
   }
 
-  /** Returns this draft's own copy of the page around `index`, with space for that row. */
+  /** Returns this draft's own copy of the page that contains `index`, with space for that row. */
   #ownWords(index: number): Int32Array {
     this.#branches ??= this.base.branches.slice();
     const shared = this.base.branches[branchOf(index)];
@@ -218,7 +224,8 @@ export class RowTreeDraft {
     const page = branch.pages[pageOf(index)];
     const before = page?.words ?? NO_WORDS;
     if (page !== shared?.pages[pageOf(index)] && wordOf(index) < before.length) return before;
-    // Only the first page is ever short. Its length is a power of two, so that equal pages usually have equal lengths.
+    // Only the first page can be smaller than the full size. Its length is a power of two, so that equal pages usually
+    // have equal lengths.
     const rows = index < PAGE_ROWS ? 1 << (32 - Math.clz32(index)) : PAGE_ROWS;
     const words = new Int32Array(Math.max(before.length, rows * VALUE_WORDS)).fill(ABSENT, before.length);
     words.set(before);

@@ -50,8 +50,8 @@ export const rangeSummaries = (ruv: PartedRuv, ranges: readonly SeenRange[]): Ro
 };
 
 /**
- * Like `packedRowsOf`, for the rows in `ranges`, which must be in ascending order and must not overlap. The ranges must
- * start after 0.
+ * Like `packedRowsOf`, but yields only the rows in `ranges`, which must be in ascending order and must not overlap. The
+ * ranges must start after 0.
  *
  * @internal
  */
@@ -88,13 +88,13 @@ export function* rowsAfter(ruv: Ruv, micros: number): Generator<[ServerUuid, Ruv
 }
 
 /**
- * Returns the `count` rows with the latest `seen` times, latest first. Rows that cover nothing are left out.
+ * Returns the `count` rows with the latest `seen` times, latest first. Rows that cover no changes are omitted.
  *
  * @internal
  */
 export const newestRows = (ruv: Ruv, count: number): [ServerUuid, RuvRow][] => {
   const parted = PartedRuv.of(ruv);
-  // Each page has a row with its newest time, so the `count` newest pages have enough rows between them.
+  // Each page's latest time belongs to one of its rows, so the `count` newest pages together contain enough rows.
   const pageTimes = Object.values(treesOf(parted)).flatMap((tree) => tree.newestSeenOfPages());
   const from = pageTimes.sort((one, other) => other - one)[count - 1] ?? 0;
   const rows = [...rowsAfter(parted, from)].sort(([, one], [, other]) => other.seen - one.seen).slice(0, count);
@@ -134,7 +134,7 @@ export function* rowsEndingWith(ruv: Ruv, suffix: string): Generator<[ServerUuid
 }
 
 /**
- * Like `differingRows`, for the servers whose UUIDs end with `suffix`, which must have at least eight digits.
+ * Like `differingRows`, but only for the servers whose UUIDs end with `suffix`, which must have at least eight digits.
  *
  * @internal
  */

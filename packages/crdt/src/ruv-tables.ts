@@ -5,8 +5,8 @@ import { expectServer, type ServerList, ServerTable } from "./server-table.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * Returns the empty vector of the database that has `table`. Vectors that are derived from it address their rows by the
- * table's indexes, so they can share pages.
+ * Returns an empty version vector that uses a database's server table. Vectors that are derived from it address their
+ * rows by the table's indexes, so they can share pages.
  *
  * @internal
  */
@@ -35,8 +35,8 @@ export class RuvLoader {
 }
 
 /**
- * Returns the rows of `ruv` in a form that shares every equal page with `ours`, a vector of this node's database. That
- * saves memory, and lets later comparisons skip those pages.
+ * Returns the rows of `ruv` in a form that shares every equal page with `ours`, a version vector from this node's
+ * database. That saves memory, and lets later comparisons skip those pages.
  *
  * @internal
  */
@@ -49,7 +49,9 @@ export const alignedRuv = (ruv: PartedRuv, ours: PartedRuv): PartedRuv => {
   return shared === treesOf(ruv).known && foreign === treesOf(ruv).foreign ? ruv : ruvOfTrees(shared, foreign);
 };
 
-/** Returns the rows of `ruv`, with all servers that `table` has by now addressed by their indexes there. */
+/**
+ * Returns the rows of `ruv`, re-indexed so that every server that is currently in `table` uses its index in that table.
+ */
 const overTable = (ruv: PartedRuv, table: ServerTable): PartedRuv => {
   const { known, foreign } = treesOf(ruv);
   const isSameTable = known.table === table;
@@ -61,8 +63,8 @@ const overTable = (ruv: PartedRuv, table: ServerTable): PartedRuv => {
 };
 
 /**
- * Yields a row for each of `servers` from the index `start` on, in their order. It has the values of `ruv`, or zeros if
- * `ruv` lacks the server. Every row is the same array, which the next one overwrites.
+ * Yields a row for each server in `servers`, in order, starting at index `start`. Each row has the values from `ruv`,
+ * or zeros if `ruv` lacks the server. The same array is reused for every row, so each row overwrites the previous one.
  *
  * @internal
  */
@@ -102,7 +104,8 @@ export const seenByIndex = (ruv: PartedRuv, table: ServerTable): ((index: number
   const seenByUuid = (index: number): number => ruv.get(table.at(index) as ServerUuid)?.seen ?? 0;
   const seenAt = (index: number): number =>
     known.table === table ? (known.seenAt(index) ?? (foreign.size > 0 ? seenByUuid(index) : 0)) : seenByUuid(index);
-  // A pull asks once for each attribute, and consecutive attributes usually have the same writer.
+  // Cache the last lookup. A pull does one lookup per attribute, and consecutive attributes usually have the same
+  // writer.
   let [lastIndex, lastSeen] = [Number.NaN, 0];
   return (index) => {
     if (index !== lastIndex) {

@@ -46,7 +46,7 @@ describe("diffRuv", () => {
     });
   });
 
-  test("reports whether the consumer, the supplier or both lag", () => {
+  test("reports whether the consumer, the supplier or both have missed purged changes", () => {
     const behind = { [a]: { seen: 2 } };
     const purged = { [a]: { seen: 9, purged: 3 } };
     expect(diffRuv(ruv(behind), ruv(purged)).kind).toBe("consumer-lags");

@@ -16,7 +16,7 @@ export interface ServerList {
 const CACHED_MAX = 8_192;
 /** The size of the hash index relative to the table's capacity, which keeps it at most three quarters full. */
 const SLOTS_PER_SERVER = 4 / 3;
-/** The number of chains in the index by node. */
+/** The number of hash chains in the index that groups servers by node. */
 const CHAINS = 4_096;
 /** Up to this length, scanning the table is cheaper than keeping an index by node. */
 const SCANNED_MAX = 256;
@@ -34,18 +34,21 @@ export class ServerTable implements ServerList {
   #length = 0;
   #words = new Int32Array(0);
   /**
-   * An open-addressing hash index. A free slot is 0. Any other has a server's index plus one in the bits of
+   * An open-addressing hash index. A free slot is 0. An occupied slot has a server's index plus one in the bits of
    * `#indexMask`, and its hash in the remaining bits, so that a search rarely reads the UUID of another server.
    */
   #slots = new Int32Array(1);
   #indexMask = 0;
-  /** The capacity that `reserve` was last asked for. */
+  /** The capacity that was last passed to `reserve`. */
   #reserved = 0;
   readonly #indexes = new Map<ServerUuid, number>();
-  /** Each cached string is at its index modulo `CACHED_MAX`, and `#stringIndexes` says which index that is. */
+  /**
+   * A cache of UUID strings, addressed by server index modulo `CACHED_MAX`. `#stringIndexes` records which server
+   * occupies each slot.
+   */
   readonly #strings: ServerUuid[] = [];
   readonly #stringIndexes: number[] = [];
-  /** Chains the first `length` servers by the end of their UUIDs, which the writers of one node share. */
+  /** Hash chains that group the first `length` servers by UUID suffix. All writers of one node share a suffix. */
   #chains: { readonly last: Int32Array; readonly previous: Int32Array; length: number } | undefined;
 
   constructor(servers: Iterable<ServerUuid> = []) {
@@ -71,7 +74,7 @@ export class ServerTable implements ServerList {
     return server;
   }
 
-  /** Returns the servers from the index `start` on. */
+  /** Returns the servers from index `start` onwards. */
   slice(start = 0, end = this.#length): ServerUuid[] {
     return Array.from({ length: Math.min(end, this.#length) - start }, (_, at) => this.at(start + at) as ServerUuid);
   }
@@ -98,20 +101,20 @@ export class ServerTable implements ServerList {
   };
 
   /**
-   * Like `find`, for the UUID at the start of a packed row.
+   * Like `find`, but takes the UUID at the start of a packed row.
    *
-   * @param likelyIndex an index to try first. A copy of a database has the table of its original.
+   * @param likelyIndex an index to try first. A copy of a database has the same table as the original.
    */
   findPacked(row: Int32Array, likelyIndex = NONE): number {
     if (likelyIndex >= 0 && likelyIndex < this.#length && this.#isAt(likelyIndex, row)) return likelyIndex;
     return this.#indexIn(this.#slotOf(row, hashOf(row, 0)));
   }
 
-  /** Like `indexOf`, for the UUID at the start of a packed row. */
+  /** Like `indexOf`, but takes the UUID at the start of a packed row. */
   addPacked(row: Int32Array): number {
     const length = this.#length;
-    // Each growth hashes all servers again, so a table that is being filled doubles. A table that was loaded at its
-    // reserved size gains few servers, and grows by a sixteenth to leave little memory unused.
+    // Resizing rehashes all servers, so a table that is being filled doubles its capacity. A table that was loaded at
+    // its reserved size gains few servers, and grows by a sixteenth to leave little memory unused.
     if (length * UUID_WORDS === this.#words.length)
       this.#growTo(length + Math.max(4, length >> 4, length - this.#reserved));
     const hash = hashOf(row, 0);
@@ -134,7 +137,10 @@ export class ServerTable implements ServerList {
     if (capacity * UUID_WORDS > this.#words.length) this.#growTo(capacity);
   }
 
-  /** Yields the indexes of the servers whose UUIDs end with `suffix`, last first. It needs at least eight digits. */
+  /**
+   * Yields the indexes of the servers whose UUIDs end with `suffix`, newest first. The suffix must have at least eight
+   * digits.
+   */
   *indexesEndingWith(suffix: string): Generator<number> {
     const lastWord = lastWordOfSuffix(suffix);
     const chains = this.#length > SCANNED_MAX ? this.#currentChains() : undefined;
@@ -194,7 +200,7 @@ export class ServerTable implements ServerList {
   }
 }
 
-/** Hashes the UUID that starts at the word `at`. */
+/** Hashes the UUID that starts at index `at` in `words`. */
 const hashOf = (words: Int32Array, at: number): number => {
   let hash = 0;
   for (let word = 0; word < UUID_WORDS; word += 1) hash = avalanche(hash ^ (words[at + word] as number));

@@ -6,8 +6,8 @@ import { unseenRegister, versionsOf } from "./register-state.js";
 import { isUnseen, type Seen } from "./ruv.js";
 
 /**
- * Returns the part of `entry` that a consumer with `seen` lacks, or `undefined` if there is none. The result contains
- * every state with an unseen change. See section 5 of the data model.
+ * Returns the part of `entry` that the consumer's version vector `seen` does not cover, or `undefined` if there is
+ * none. The result contains every state with an unseen change. See section 5 of the data model.
  *
  * An entry whose creation is unseen is returned in full. So is a tombstone that has a lost update or a deletion that
  * the consumer has seen, because the consumer may have purged the rest.

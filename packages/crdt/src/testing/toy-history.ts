@@ -22,7 +22,7 @@ const uuidOf = <U extends Uuid | ServerUuid>(seed: number): U => randomUuid<U>(n
 /** The entries that histories write to. */
 export const ENTRY_UUIDS: readonly Uuid[] = Array.from({ length: ENTRIES }, (_, index) => uuidOf<Uuid>(100 + index));
 
-/** Creates replicas of one empty domain, which the first replica founds. */
+/** Creates replicas that share one empty domain. The first replica creates the domain. */
 export const toyReplicas = (): ToyReplica[] => {
   const founder = new ToyReplica(uuidOf<ServerUuid>(1));
   founder.found();

@@ -74,7 +74,7 @@ export class ToyReplica {
     this.#stamp(changeId.ts);
   }
 
-  /** Founds the domain with a change that has no entry, and that all replicas then have in common. */
+  /** Creates the domain with an initial change that writes no entry. All replicas then have that change in common. */
   found(): void {
     this.#stamp(this.#next());
   }
@@ -121,7 +121,8 @@ export class ToyReplica {
   }
 
   /**
-   * Returns a change after all of `entry`, under a new server UUID, because a deletion covers its own server's writes.
+   * Returns a change ID that is later than every change in `entry`. It uses a new server UUID, because a deletion
+   * covers all earlier writes by its own server.
    */
   #changeOfAnother(entry: EntryState): ChangeId {
     this.server = randomUuid(uuidToBytes(this.server).map((byte) => byte + 8));
