@@ -1,3 +1,3 @@
-// This entry point was released, so it keeps working. New code imports from @concordat/http-api/server.
+// This entry point is kept for backward compatibility. New code should import from @concordat/http-api/server.
 
 export { listenHttp } from "@concordat/http-api/server";

@@ -18,14 +18,17 @@ export interface BackupsAnswer {
   readonly directory: string;
   /** The settings of `[backup]`. Absent if this node makes no automatic backups. */
   readonly schedule?: { readonly everySeconds: number; readonly keep: number };
-  /** The newest backup that any node of the cluster is known to have made, including by `concordat backup`. */
+  /**
+   * The newest backup that any node of the cluster is known to have made, including manual backups from `concordat
+   * backup`.
+   */
   readonly last?: LastBackupJson;
   /** This node's backups in `directory`, newest first. */
   readonly files: readonly BackupFileJson[];
 }
 
 /**
- * The time and the place of the newest backup.
+ * When and where the newest backup was made.
  *
  * @internal
  */

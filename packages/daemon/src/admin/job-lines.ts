@@ -21,7 +21,7 @@ export type CompareLine = JobLine<CompareProgress, ComparisonOutcome>;
 /** A line of the response to a restore request. */
 export type RestoreLine = JobLine<BackupProgress, RestoreOutcome>;
 
-/** A line of a join's response. After `failed`, the next attempt resumes where this one stopped. */
+/** A line of the response to a join request. After `failed`, the next attempt resumes where this one stopped. */
 export type JoinLine = JobLine<JoinProgress, JoinOutcome>;
 /** A line of the response to a refresh request. */
 export type RefreshLine = JobLine<RefreshProgress, RefreshOutcome & { readonly discardedFile?: string }>;
@@ -29,5 +29,5 @@ export type RefreshLine = JobLine<RefreshProgress, RefreshOutcome & { readonly d
 /** The refresh changed nothing, because the operator has to decide what happens to local changes. */
 export type WouldDiscardLine = Extract<RefreshLine, { readonly kind: "would-discard" }>;
 
-/** A line of a verification's response, for clients that accept NDJSON. */
+/** A line of the response to a verification request, for clients that accept NDJSON. */
 export type VerifyLine = JobLine<VerifyProgress, { readonly kind: "verified" } & VerifyReport>;

@@ -3,7 +3,7 @@ import { MembershipError } from "@concordat/membership";
 import { CommandError } from "@concordat/system";
 
 /**
- * Runs a change of the membership, and converts a rejection or a file that could not be written into a `Problem`.
+ * Runs a membership change, and throws a `Problem` if the change is rejected or a file cannot be written.
  *
  * @param otherwise the remedy for a `CommandError` that has none
  */

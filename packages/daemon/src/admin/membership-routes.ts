@@ -33,15 +33,17 @@ import { contactJson } from "./site-json.js";
 export interface MembersAnswer {
   /** The members in the order in which they joined. The list is empty until this node invites or joins another. */
   readonly members: readonly MemberJson[];
-  /** The nodes that are waiting for approval, by the names that `members approve` accepts. */
+  /** The names of the nodes that are waiting for approval, in the form that `members approve` accepts. */
   readonly waiting: readonly string[];
-  /** The member ID of each node in `waiting`, by its name. It changes if another machine asks for that name. */
+  /**
+   * The member ID of each node in `waiting`, keyed by name. The ID changes if another machine requests the same name.
+   */
   readonly waitingIds?: Readonly<Record<string, string>>;
   /** The nodes that were approved, and will join the next time they connect. */
   readonly approved?: readonly string[];
   /**
-   * The members that made themselves administrators because no other was left. This node accepts them after `members
-   * approve`.
+   * The members that made themselves administrators because no administrator was left. This node accepts them once an
+   * operator runs `members approve`.
    */
   readonly recoveries: readonly string[];
   /**
@@ -62,8 +64,8 @@ export interface MembersAnswer {
 export interface MemberJson {
   readonly id: string;
   /**
-   * The member's origin, or its name if it is outbound-only. It is absent for a reader that has neither, and if an
-   * earlier member has the same origin.
+   * The member's origin, or its name if it is outbound-only. It is absent for a read-only member that has neither. It
+   * is also absent if an earlier member has the same origin.
    */
   readonly origin?: string;
   /** The member's previous origins, which commands still accept. Omitted if this node knows of none. */
@@ -75,7 +77,7 @@ export interface MemberJson {
   readonly siteTag?: string;
   /** Set for a site that was told to retire and has not left yet. */
   readonly isRetiring?: true;
-  /** What the full nodes know about their contact with a site. Present only for a site, and only on a full node. */
+  /** The site's connection status, as known to the full nodes. Present only for a site, and only on a full node. */
   readonly contact?: SiteContactJson;
   readonly isSelf: boolean;
   /**
@@ -107,7 +109,8 @@ export interface SiteAnswer {
 }
 
 /**
- * The body of `POST /v1/admin/members/set`, which responds with the members. It has either `names` or `allSites`.
+ * The request body of `POST /v1/admin/members/set`, which responds with the member list. The body has either `names` or
+ * `allSites`.
  *
  * @internal
  */
@@ -115,7 +118,7 @@ export interface MemberSettingsRequest {
   /** The names or IDs of the sites to change. */
   readonly names?: readonly string[] | undefined;
   readonly allSites?: boolean | undefined;
-  /** How often each site is expected to connect, or 0 to expect nothing. */
+  /** How often each site is expected to connect, or 0 to turn this check off. */
   readonly expectEveryMs: number;
 }
 

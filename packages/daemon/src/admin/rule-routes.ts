@@ -13,7 +13,7 @@ import { changeOf, nameOf, wordsOf } from "./rule-words.js";
 export interface RuleJson {
   /** The attribute name, prefixed with its kind if it has one, as in `product.price`. */
   readonly name: string;
-  /** The settings, such as `type=number` or `required`. The list is empty after they were removed. */
+  /** The settings, such as `type=number` or `required`. The list is empty if all settings have been removed. */
   readonly rules: readonly string[];
   readonly statedAt: string;
   /** The server UUID of the node that declared the settings. */
@@ -110,7 +110,10 @@ const rejectInvalidChange = (cause: unknown): never => {
   throw new Problem("invalid_change", cause.message, { cause });
 };
 
-/** No partner accepts the schema of a site or of a read-only member, so a change there would affect that node alone. */
+/**
+ * Rejects a change on a site or a read-only member. No partner accepts the schema from such a node, so the change would
+ * only apply locally.
+ */
 const expectChangeIsShared = (subject: string, replica: Replica, membership: MembershipService | undefined): void => {
   const isSite = replica.status().site !== undefined || membership?.site !== undefined;
   if (!isSite && membership?.role !== "reader") return;

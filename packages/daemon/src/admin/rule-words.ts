@@ -41,10 +41,10 @@ export const changeOf = (name: string, words: readonly string[] | undefined): Ru
 const ruleIn = (word: string): readonly [rule: string, value: ReturnType<typeof valueFromJson> | undefined] => {
   const end = word.indexOf("=");
   const [rule, text] = end < 0 ? [word, "true"] : [word.slice(0, end), word.slice(end + 1)];
-  // `default=false` sets the default to false, so removing a default needs a word of its own.
+  // `default=false` sets the default to false, so removing a default needs a separate keyword.
   if (word === "no-default") return ["default", undefined];
   if (rule === "default") return [rule, valueFromJson(jsonOf(text), "/default")];
-  // Attributes are recorded by default, so it is `false` that has to be stored.
+  // History records attributes by default, so `history=false` has to be stored explicitly.
   if (rule === "history" && (text === "true" || text === "false")) return [rule, text === "true" ? undefined : false];
   if (LIST_RULES.includes(rule) && end >= 0 && text !== "false") return [rule, text.split(",")];
   return [rule, text === "true" || (text === "false" ? undefined : text)];

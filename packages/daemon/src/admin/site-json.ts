@@ -55,7 +55,7 @@ const healthJson = (name: string, health: CurrentHealth): SiteHealthJson => {
   };
 };
 
-/** Converts a site's remedies for a reader on another node, for whom every step has to say where it belongs. */
+/** Converts a site's remedies for display on another node, so that every step names the node on which to perform it. */
 const remedyAt = (site: string, remedies: ReportedCondition["remedies"]): Remedy =>
   remedies.map(({ when, steps }) => ({
     ...(when !== undefined && { when }),
@@ -65,7 +65,7 @@ const remedyAt = (site: string, remedies: ReportedCondition["remedies"]): Remedy
   }));
 
 /**
- * Converts a condition of this node for its report.
+ * Converts one of this node's conditions to the format used in its health report.
  *
  * @param file the configuration file, if this node's commands need `-c`
  */

@@ -1,8 +1,10 @@
-/** The requests of `concordat stop`. Each response stays open until the daemon has closed its database. */
+/**
+ * Tracks shutdown requests from `concordat stop`. Each response stays open until the daemon has closed its database.
+ */
 export class StopRequests {
   #onRequest: () => void = () => undefined;
   #onFinish: () => void = () => undefined;
-  /** Resolves at the first request. */
+  /** Resolves when the first stop request arrives. */
   readonly first = new Promise<void>((resolve) => {
     this.#onRequest = resolve;
   });

@@ -3,7 +3,7 @@ import { StartTime } from "./start-time.js";
 
 const YEARS_MS = 10 * 365 * 86_400_000;
 
-test("moves the start time when the clock is set", () => {
+test("recalculates the start time when the system clock jumps", () => {
   const start = new StartTime({ wallMs: 1_000, monotonicMs: 50 });
   expect(start.seenAt({ wallMs: 4_000, monotonicMs: 3_050 })).toBe(1_000);
   expect(start.seenAt({ wallMs: YEARS_MS, monotonicMs: 4_050 })).toBe(YEARS_MS - 4_000);

@@ -76,8 +76,8 @@ export class BackupRecord {
   }
 
   /**
-   * Returns the backups to report to other members: this node's latest, and the newest in the cluster, whose node may
-   * no longer exist.
+   * Returns the backups to report to other members: this node's latest backup, and the newest backup in the cluster,
+   * even if the node that made it no longer exists.
    *
    * @param reported the backups that other members have reported
    */

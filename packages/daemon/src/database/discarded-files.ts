@@ -88,8 +88,8 @@ const writeEntries = async (
   let count = 0;
   try {
     for await (const entry of entries) {
-      // A file of removed entries holds only live entries, without their state. With the state, an import would recover
-      // only the values that the deletion had not seen.
+      // A file of removed entries holds only live entries, without their state. If the state were included, an import
+      // would recover only the values that the deletion had not seen.
       if (name === "removed" && entry.deletedAt) continue;
       const json = name === "removed" ? entryToJson(entry) : discardedToJson(entry);
       await file.write(`${JSON.stringify(json)}\n`);

@@ -8,7 +8,7 @@ const FULL = new StorageError("store_full", "no room");
 const batchOf = (bytes: number): Batch => ({ operations: [{ key: Uint8Array.of(1), value: new Uint8Array(bytes) }] });
 const [SALE, BOOKKEEPING] = [batchOf(500), batchOf(50)];
 
-it("reports a full disk from a failed commit until a commit of that size succeeds", () => {
+it("reports a full disk after a commit fails, until a commit of the same size succeeds", () => {
   const room = new DiskSpace(undefined, () => 0);
   expect(room.isFull).toBe(false);
   room.note(SALE, new StorageError("store_io", "broken"));

@@ -4,7 +4,7 @@ import { type Batch, StorageError } from "@concordat/storage";
 /** After a write fails, the disk counts as full until this much additional space has been freed. */
 const FREED_BYTES_MIN = 1024 * 1024;
 
-/** How long the disk counts as full after a failed write, if the free space does not tell. */
+/** How long the disk counts as full after a failed write, if the amount of free space is inconclusive. */
 const REJECTION_COUNTS_MS = 300_000;
 
 interface Rejection {
@@ -19,8 +19,8 @@ interface Rejection {
 /**
  * Tracks whether the disk is full, based on the results of commits and on the space freed since the last failure.
  *
- * The success of a smaller commit does not end the state. Replication's bookkeeping often fits into space that is
- * already allocated, while all of the application's writes fail.
+ * The disk still counts as full after a smaller commit succeeds. Replication's bookkeeping often fits into space that
+ * is already allocated, while all of the application's writes fail.
  */
 export class DiskSpace {
   readonly #directory: string | undefined;

@@ -21,7 +21,9 @@ import { writeWholeFile } from "@concordat/system/files";
 
 type IdentityFiles = NonNullable<BackupHeader["identity"]>;
 
-/** Relative to `db_path`. The membership comes last, so that an interrupted restore can be run again. */
+/**
+ * The paths are relative to `db_path`. The membership file comes last, so that an interrupted restore can be run again.
+ */
 const FILES = [
   identityFilePath,
   successorFilePath,
@@ -50,9 +52,10 @@ export const identityBackupOptions = async (dbPath: string, origin: string | und
 };
 
 /**
- * Checks that the node of `config` can take the identity in a backup, and returns the files. It changes nothing.
+ * Checks that the node configured in `config` can adopt the identity in a backup, and returns the identity files. It
+ * changes nothing.
  *
- * @throws CommandError if the backup has no identity, the node has another origin, or the node is already a member.
+ * @throws CommandError if the backup has no identity, the node has a different origin, or the node is already a member.
  * @internal
  */
 export const identityToRestore = async (config: Config, { identity, origin }: BackupHeader): Promise<IdentityFiles> => {
@@ -83,7 +86,8 @@ export const identityToRestore = async (config: Config, { identity, origin }: Ba
 };
 
 /**
- * Makes `identity` the identity of the stopped node in `dbPath`. A different private key is kept as `.replaced`.
+ * Makes `identity` the identity of the stopped node in `dbPath`. If the node had a different private key, that key is
+ * kept with the suffix `.replaced`.
  *
  * @internal
  */

@@ -2,7 +2,7 @@ import { rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 // History is a setting in the database, but `concordat init` cannot create the database, because the operator may still
-// choose another storage. It leaves this file for the first start instead.
+// choose another storage. Instead, `init` writes this marker file, which the node reads when it first starts.
 
 const pathIn = (dbPath: string): string => join(dbPath, "new-cluster");
 
@@ -19,5 +19,5 @@ export const writeNewClusterMark = (dbPath: string): Promise<void> =>
 export const hasNewClusterMark = async (dbPath: string): Promise<boolean> =>
   (await stat(pathIn(dbPath)).catch(() => undefined)) !== undefined;
 
-/** Removes the mark. A mark that cannot be removed is harmless, because it has no effect on an existing database. */
+/** Removes the marker file. A failure is harmless, because the file has no effect on an existing database. */
 export const removeNewClusterMark = (dbPath: string): Promise<void> => rm(pathIn(dbPath)).catch(() => undefined);

@@ -52,7 +52,8 @@ export const openNodeReplica = async ({
   const { dbPath, attributes, replication } = config;
   await ensureDirectory(dbPath);
   const isMarked = await hasNewClusterMark(dbPath);
-  // A restore may have created the database since `init`. That database keeps the setting of its own cluster.
+  // A restore may have created the database since `init`. That database keeps the history setting of the cluster that
+  // it came from.
   const isNewCluster = isMarked && !(await hasReplica(await nodeStorage(config)));
   const replica = await openReplica({
     storage: timedStorage(await nodeStorage(config), (seconds, error, batch) => {
@@ -72,7 +73,8 @@ export const openNodeReplica = async ({
     log: replicaLog(logger, tellOfLink),
     onDiscard: keepDiscarded(discardedFiles, logger),
   });
-  // The option `history` of `openReplica` would also turn history on in any cluster that this node joins later.
+  // Do not pass the `history` option to `openReplica`, because that would also turn history on in any cluster that this
+  // node joins later.
   if (isNewCluster && !config.readOnly)
     await replica.setHistory({ enabled: true }).catch(async (error: unknown) => {
       await replica.close();

@@ -28,7 +28,7 @@ test("deletes the backup with the oldest content, regardless of its timestamp", 
   expect(gone(former.slice(2), backup(5, { [A]: 5 }), 2)).toEqual(["day 400"]);
 });
 
-test("reads a backup whose header has only a digest before deleting it, and keeps it if it is not covered", async () => {
+test("if a backup's header has only a digest, reads the backup and keeps it unless the new one covers it", async () => {
   const summarized = (day: number): FoundBackup => {
     const { header, path } = backup(day, {});
     return { path, header: { ...header, vector: { servers: 200_000 + day, newestMicros: day, digest: "" } } };

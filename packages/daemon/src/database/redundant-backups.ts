@@ -8,10 +8,10 @@ export interface FoundBackup {
 /**
  * Selects the backups to delete now that `made` has been written and verified, so that `keepCount` remain.
  *
- * The oldest backups go first, except that a backup followed by another within half an interval goes before the rest. A
+ * Backups that were followed by another within half an interval are deleted first, and then the oldest ones. A
  * backup is never deleted if it has a change that `made` lacks, or if it has entries and `made` is empty.
  *
- * @param isCovered returns whether `made` has every change of another backup.
+ * @param isCovered returns whether `made` contains every change in another backup.
  */
 export const redundantBackups = (
   former: readonly FoundBackup[],
@@ -34,8 +34,8 @@ export const redundantBackups = (
 };
 
 /**
- * Like `redundantBackups`, but also for backups whose headers do not list their version vectors. Such a backup is read
- * with `readsAsCovered` once it has been selected for deletion.
+ * Like `redundantBackups`, but also handles backups whose headers do not list their version vectors. Such a backup is
+ * read with `readsAsCovered` once it has been selected for deletion.
  */
 export const confirmedRedundantBackups = async (
   former: readonly FoundBackup[],

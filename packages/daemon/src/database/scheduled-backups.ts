@@ -66,12 +66,12 @@ export class ScheduledBackups {
     return { directory, everyMs, lastAtMs, failure, failureCode };
   }
 
-  /** The settings of `[backup]`, if the node has any. */
+  /** The `[backup]` settings, if that section is configured. */
   get config(): BackupConfig | undefined {
     return this.#config;
   }
 
-  /** The directory of `[backup]`, or the default directory if the node has no such section. */
+  /** The directory configured in `[backup]`, or the default directory if the node has no such section. */
   get directory(): string {
     return this.#config?.directory ?? this.#node.record.usualDirectory;
   }
@@ -82,8 +82,8 @@ export class ScheduledBackups {
   }
 
   /**
-   * Makes a backup as soon as any running one has finished. With `[backup]`, it counts as a scheduled backup. Without
-   * that section, it is written to the default directory, and no older backup is deleted.
+   * Makes a backup as soon as any running one has finished. If `[backup]` is configured, the backup counts as a
+   * scheduled one. Otherwise, it is written to the default directory, and no older backup is deleted.
    *
    * @throws CommandError if the node is still waiting for its data, or the file cannot be written.
    */

@@ -2,8 +2,9 @@ import { memoryStorage, StorageError } from "@concordat/storage";
 import { expect, it, vi } from "vitest";
 import { timedStorage } from "./timed-storage.js";
 
-// Writes and pulls read before they commit, so after a failover of PostgreSQL no commit may ever be attempted.
-it.each(["getMany", "snapshot"] as const)("reports a final error of %s, but no other", async (read) => {
+// Writes and pulls read before they commit, so after a PostgreSQL failover they may fail without ever attempting a
+// commit.
+it.each(["getMany", "snapshot"] as const)("reports a fatal storage error from %s, but not a recoverable one", async (read) => {
   const inner = memoryStorage();
   await inner.open();
   const store = await inner.openStore("main");

@@ -2,8 +2,8 @@ import { lchown, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 
 /**
- * When running as root, gives everything in `directory` to the directory's owner, because the node runs as that user
- * and has to open the files. Does nothing for other users.
+ * When running as root, changes the ownership of everything in `directory` to the directory's owner, because the node
+ * runs as that user and has to open the files. Does nothing for other users.
  */
 export const giveToOwner = async (directory: string): Promise<void> => {
   if (process.getuid?.() !== 0) return;

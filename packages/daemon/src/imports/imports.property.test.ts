@@ -54,7 +54,7 @@ interface Life {
 class PlainModel {
   readonly events: Event[] = [];
   readonly undone = new Set<string | undefined>();
-  /** The creations that survived the undo of their import. */
+  /** The entry creations that remain even though the import that made them was undone. */
   readonly whole = new Set<number>();
   readonly said = new Map<Uuid, { run: string; names: JsonObject; values: Values }[]>();
   /** The counter values that edited exports contained. */
@@ -122,7 +122,9 @@ class PlainModel {
     }
   }
 
-  /** Returns whether a user deleted the entry and nothing but an undone import has restored it since. */
+  /**
+   * Returns whether a user deleted the entry and it has not been restored since. Imports that were undone are ignored.
+   */
   #isDeleted(uuid: Uuid): boolean {
     const lives = this.events.filter((one) => one.uuid === uuid && one.op !== "put");
     return lives.findLast(({ op, run }) => op === "kill" || !this.undone.has(run))?.op === "kill";
@@ -333,7 +335,8 @@ const runHistory = async (seed: number): Promise<void> => {
         replaces,
         rows,
       });
-      // A key matches the entry that has it now. An entry that used to have the key matches only its exact former row.
+      // A row matches the entry that currently has its key. An entry that used to have the key matches only if the row
+      // has exactly the entry's former values.
       const wasSaid = (uuid: Uuid, at: number): boolean =>
         Object.entries(rows[at]?.attributes ?? {}).every(([name, json]) =>
           model.said

@@ -6,8 +6,8 @@ import type { Replica, Uuid } from "@concordat/replica";
 import { readableContent } from "@concordat/system/files";
 
 /**
- * How long import records are kept. This matches the default tombstone lifetime, so that values which an import
- * replaced do not long outlive the deletion of their entry.
+ * How long import records are kept. This matches the default tombstone lifetime, so that the values that an import
+ * replaced are not kept for long after their entry is deleted.
  */
 const KEPT_MS = 7 * 24 * 3_600_000;
 

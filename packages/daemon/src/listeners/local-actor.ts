@@ -2,8 +2,8 @@ import { actorInHeader, problemOfError, problemResponse, setActor } from "@conco
 import type { MiddlewareHandler } from "hono";
 
 /**
- * Takes the actor of a request from its `Concordat-Actor` header, in which the commands and the web UI name their user.
- * Use it only on the admin socket, whose clients have full control of the node anyway.
+ * Reads a request's actor from the `Concordat-Actor` header, which the CLI and the web UI set to identify their user.
+ * Use this middleware only on the admin socket, whose clients have full control of the node anyway.
  */
 export const localActor: MiddlewareHandler = async ({ req }, next) => {
   try {

@@ -13,7 +13,7 @@ const openssl = (...args: string[]): Buffer =>
   execFileSync("openssl", args, { cwd: directory, stdio: ["ignore", "pipe", "ignore"] });
 const file = (name: string): string => readFileSync(join(directory, name), "utf8");
 
-/** The fixture is a chain of three certificates that is delivered without its root, as CAs do. */
+/** The fixture is a chain of three certificates. The root is omitted, as in the chains that CAs deliver. */
 const EC = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
 openssl("req", "-x509", ...EC, "-keyout", "root.key", "-out", "root.pem", "-days", "30", "-subj", "/CN=root");
 writeFileSync(join(directory, "authority"), "basicConstraints=critical,CA:TRUE\n");
@@ -55,7 +55,7 @@ const AROUND: readonly string[] = [
   openssl("x509", "-in", "leaf.pem", "-noout", "-text").toString(),
 ];
 
-it("reads the same certificate and key however they were saved", () => {
+it("reads the same certificate and key regardless of how the files are formatted", () => {
   const expected = read(LEAF + MIDDLE, KEY);
   expect(expected.cert).toBe(LEAF + MIDDLE);
   const saved = fc.record({

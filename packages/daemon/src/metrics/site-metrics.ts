@@ -1,7 +1,7 @@
 import { CONDITION_KINDS, type SiteJson } from "@concordat/http-api/json";
 import { type StatusMetric, sample, seconds } from "./status-metrics.js";
 
-/** The sites of a cluster, as one scrape sees them. */
+/** A snapshot of the cluster's sites, taken for one scrape. */
 export interface ScrapedSites {
   readonly domainUuid: string;
   readonly sites: readonly SiteJson[];
@@ -35,7 +35,7 @@ const INFO: StatusMetric<ScrapedSites> = {
     })),
 };
 
-/** A site chooses its codes itself, so only the known ones become labels. */
+/** A site can report arbitrary condition codes, so only known codes are used as labels. */
 const codeLabel = (code: string): string => (code === "" || Object.hasOwn(CONDITION_KINDS, code) ? code : "unknown");
 
 const PROBLEMS: StatusMetric<ScrapedSites> = {

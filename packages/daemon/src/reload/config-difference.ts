@@ -104,7 +104,7 @@ const PARTNER: Readings<PartnerConfig> = {
   automatic_refresh: (partner) => partner.type !== "allow-pull" && partner.automaticRefresh,
 };
 
-/** The type requires a reading for every option, so that a new option cannot be forgotten here. */
+/** The type requires a getter for every option, so that a new option cannot be forgotten here. */
 const ATTRIBUTE: Readings<AttributeConfig, keyof AttributeConfig> = {
   merge: ({ merge }) => merge,
   index: ({ index }) => index,
@@ -156,7 +156,7 @@ const settingChanges = <T>(readings: Readings<T>, before: T, after: T): SettingC
     return isDeepStrictEqual(from, to) ? [] : [{ key, from, to }];
   });
 
-/** Compares storage URLs including their passwords, but reports them without. */
+/** Compares storage URLs including their passwords, but omits the passwords from the reported change. */
 const storageUrlChanges = ({ storage: before }: Config, { storage: after }: Config): SettingChange[] => {
   const from = urlOf(before);
   const to = urlOf(after);

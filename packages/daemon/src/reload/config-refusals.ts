@@ -134,8 +134,8 @@ const refuseFileAsDatabase = async ({ dbPath, storage, replication }: Config): P
 };
 
 /**
- * Returns whether a check failed only for lack of access. A user who cannot read the node's directory can still check
- * the configuration file.
+ * Returns whether a check failed only because permission was denied. A user who cannot read the node's directory can
+ * still check the configuration file.
  */
 const isOutOfSight = (error: unknown): boolean => {
   const cause = error instanceof Error ? error.cause : undefined;

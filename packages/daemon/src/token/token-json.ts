@@ -41,12 +41,12 @@ export interface TokenRequest {
 }
 
 /**
- * The full nodes that do not know yet that a cluster token was created or revoked, by origin.
+ * The origins of the full nodes that have not yet learned that a cluster token was created or revoked.
  *
  * @internal
  */
 export interface UninformedJson {
-  /** The nodes that could not be reached. They learn of the change when they next meet a member. */
+  /** The nodes that could not be reached. They learn of the change the next time they connect to a member. */
   readonly unreached: readonly string[];
   /**
    * The nodes whose version does not support cluster tokens. They reject all cluster tokens until they are upgraded.
