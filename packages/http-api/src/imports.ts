@@ -1,4 +1,4 @@
-// This entry point was released, so it keeps working. New code imports from @concordat/import/write.
+// This entry point is kept for backward compatibility. New code should import from @concordat/import/write.
 
 export {
   allPlaces,

@@ -1,15 +1,15 @@
 import { Problem } from "@concordat/json";
 import { actingAs, type Replica } from "@concordat/replica";
 
-/** The header with which a client says on whose behalf it writes. */
+/** The header in which a client names the user on whose behalf it writes. */
 const BY_HEADER = "Concordat-By";
 const CHARACTERS_MAX = 200;
 
 const actors = new WeakMap<Request, string>();
 
 /**
- * Says who has sent a request, so that the history records its writes under that actor instead of `app`. Call it after
- * you have authenticated the request. `guardApi` calls it with `token NAME`.
+ * Sets the actor (the sender) of a request, so that the history records its writes under that actor instead of `app`.
+ * Call it after you have authenticated the request. `guardApi` calls it with `token NAME`.
  *
  * @example
  * ```ts
@@ -29,17 +29,19 @@ export const setActor = (request: Request, actor: string): void => {
   actors.set(request, actor);
 };
 
-/** Who makes a write: the authenticated actor, followed by the words that the client has added, if any. */
+/** The author of a write: the authenticated actor, followed by any name that the client has appended. */
 export type Actor = readonly string[];
 
 /** Returns a view of `replica` whose writes the history records under `actor`. */
 export const writingAs = (replica: Replica, actor: Actor): Replica =>
   actor.reduce<Replica>((view, words) => actingAs(view, words), replica);
 
-/** Returns the replica with which to write on behalf of a request. */
+/** Returns a view of the replica that attributes writes to the request's actor. */
 export const writerOf = (replica: Replica, request: Request): Replica => writingAs(replica, actorOf(request));
 
-/** Returns the actor of a request's writes. A client can add words with `Concordat-By`, but cannot replace any. */
+/**
+ * Returns the actor of a request's writes. A client can append to the actor with `Concordat-By`, but cannot replace it.
+ */
 export const actorOf = (request: Request): Actor => {
   const actor = actors.get(request) ?? "app";
   const by = actorInHeader(request, BY_HEADER);
@@ -47,7 +49,7 @@ export const actorOf = (request: Request): Actor => {
 };
 
 /**
- * Reads the words of an actor from a header. Returns `undefined` if the header is missing or empty.
+ * Reads an actor name from a request header. Returns `undefined` if the header is missing or empty.
  *
  * @throws Problem `invalid_parameter`
  * @internal
@@ -65,7 +67,10 @@ export const actorInHeader = (request: Request, header: string): string | undefi
 
 const UTF_8 = new TextDecoder("utf-8", { fatal: true });
 
-/** A header holds one character for each byte. `curl` sends UTF-8 in it, whereas `fetch` sends Latin-1. */
+/**
+ * Decodes a header value, which arrives as one character per byte. `curl` encodes headers as UTF-8, whereas `fetch`
+ * uses Latin-1.
+ */
 const decoded = (bytes: string): string => {
   try {
     return UTF_8.decode(Uint8Array.from(bytes, (character) => character.charCodeAt(0)));

@@ -1,23 +1,23 @@
 import type { Json, JsonObject } from "@concordat/json";
 
 /**
- * The attributes that usually name an entry, with the best one first.
+ * The attributes that usually hold an entry's display name, in order of preference.
  *
  * @internal
  */
 export const NAME_ATTRIBUTES: readonly string[] = ["name", "title", "label", "subject", "number", "key", "email", "id"];
 
-/** Many entries share these attributes, so their values do not name an entry. */
+/** Many entries have the same values for these attributes, so the values are not used as display names. */
 const SHARED = ["kind", "area"];
 
 const UUID_OR_TIME = /^(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d))$/i;
 
-/** The settings by which an attribute is preferred as a name. */
+/** The schema settings that determine which attribute is preferred as the display name. */
 type NamingRules = Readonly<Record<string, { readonly unique?: boolean }>>;
 
 /**
- * Returns the attribute by which people recognise an entry, or `undefined` if it has none. Prefers a usual name such as
- * `title`, then a unique attribute, and then the first string in the order of `declared`.
+ * Returns the attribute to use as an entry's display name, or `undefined` if there is none. Prefers a conventional
+ * attribute such as `title`, then a unique attribute, and then the first string in the order of `declared`.
  *
  * @internal
  */

@@ -7,9 +7,9 @@ import type { Transaction } from "@concordat/replica";
 export type ExpectedValues = Readonly<Record<string, Value | undefined>>;
 
 /**
- * Checks the condition `ifValues` of an operation. A missing entry passes, because the operation reports that itself.
+ * Checks an operation's `ifValues` precondition. A missing entry passes, because the operation reports that itself.
  *
- * @throws Problem `precondition_failed`, with the first attribute that has another value
+ * @throws Problem `precondition_failed`, with the first attribute that has a different value
  */
 export const expectValues = async (transaction: Transaction, uuid: Uuid, expected: ExpectedValues): Promise<void> => {
   const attributes = (await transaction.get(uuid))?.attributes;

@@ -63,7 +63,10 @@ const countedKinds = async (replica: Replica, after: Uuid | undefined): Promise<
   const counts = new Map<string, number>();
   let unnamed = 0;
   let searched = 0;
-  /** Counts each entry. It matches an entry, which ends the page, only when there are too many kinds. */
+  /**
+   * Counts each entry as a side effect. The filter returns true only when there are too many kinds, which ends the
+   * page.
+   */
   const filter = ({ attributes: { [KIND]: kind } }: Entry): boolean => {
     searched += 1;
     if (typeof kind === "string") counts.set(kind, (counts.get(kind) ?? 0) + 1);

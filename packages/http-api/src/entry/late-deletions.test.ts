@@ -42,7 +42,7 @@ it("keeps a pending deletion across a restart, but does not apply it again to a 
   expect(await statusOf(again, path)).toBe(200);
 });
 
-it("a late deletion spares an entry that this node creates afterwards, and deletes an existing entry immediately", async () => {
+it("a late deletion skips an entry that this node creates afterwards, but deletes an existing one at once", async () => {
   const { b, path } = await apart();
   await b.send("DELETE", `${path}?late=true`);
   await b.send("PUT", path, { attributes: { title: "anew" } });
@@ -51,7 +51,7 @@ it("a late deletion spares an entry that this node creates afterwards, and delet
   expect((await b.send("DELETE", `${path}?late=true`)).status).toBe(204);
 });
 
-it("a late deletion spares an entry that this node created before a reboot", async () => {
+it("a late deletion does not delete an entry that this node created before a reboot", async () => {
   const storage = memoryStorage();
   const { b, path } = await apart(storage);
   const uuid = path.slice(path.lastIndexOf("/") + 1) as Uuid;

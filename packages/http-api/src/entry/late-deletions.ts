@@ -3,12 +3,15 @@ import { isWriterOf, notesIn, type Replica, type Transaction } from "@concordat/
 import { type Actor, writingAs } from "../actor/request-actor.js";
 
 /**
- * The name prefix of the note for a pending deletion, followed by the UUID. The note holds its arrival time in
- * microseconds.
+ * The key prefix of the local note that stores a pending deletion. The entry's UUID follows the prefix. The note holds
+ * the time at which the deletion arrived, in microseconds.
  */
 const NOTE = "late-deletion/";
 
-/** The name prefix of the note that holds the actor of a pending deletion. Deletions of older versions have none. */
+/**
+ * The name prefix of the note that holds the actor of a pending deletion. Deletions that older versions stored have no
+ * such note.
+ */
 const ACTOR_NOTE = "late-deletion-by/";
 
 /** An entry that has not arrived within 30 days was either deleted and purged, or never existed. */
@@ -59,7 +62,10 @@ export class LateDeletions {
     }
   }
 
-  /** Deletes the entries that have arrived, in one transaction for each actor. Returns the UUIDs that are awaited. */
+  /**
+   * Deletes the entries that have arrived, in one transaction for each actor. Returns the UUIDs of the entries that
+   * have not arrived yet.
+   */
   async #carryOut(): Promise<ReadonlySet<Uuid>> {
     const { result: pending } = await this.replica.transact(pendingByActor);
     const waiting = new Set<Uuid>();
@@ -86,8 +92,8 @@ const pendingByActor = async (transaction: Transaction): Promise<ReadonlyMap<str
 };
 
 /**
- * Deletes those of `uuids` that have arrived, and returns the others. A deletion that has waited for 30 days is
- * dropped.
+ * Deletes the entries in `uuids` that have arrived, and returns the remaining UUIDs. A deletion that has waited for 30
+ * days is dropped.
  */
 const carryOut = async (transaction: Transaction, uuids: readonly Uuid[]): Promise<readonly Uuid[]> => {
   const { server, ts } = transaction.changeId;

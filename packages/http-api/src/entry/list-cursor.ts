@@ -20,10 +20,13 @@ export const invalidCursor = (cause?: unknown): Problem =>
     { cause },
   );
 
-/** Versions up to 0.5.0 began the cursors among the entries without a sort value with this character. */
+/** In versions up to 0.5.0, this prefix marked a cursor that points into the entries that have no sort value. */
 export const AMONG_MISSING = ".";
 
-/** Decodes such a cursor. It ends with a UUID, unless it points to the first of those entries. */
+/**
+ * Decodes a cursor that starts with `AMONG_MISSING`. The cursor ends with a UUID, unless it points to the first entry
+ * that has no sort value.
+ */
 export const decodeMissingCursor = (cursor: string): Uuid | undefined => {
   if (cursor === AMONG_MISSING) return undefined;
   const bytes = Buffer.from(cursor.slice(AMONG_MISSING.length), "base64url");

@@ -22,11 +22,11 @@ const attributeRulesShape = shape({
     v.pipe(v.boolean(), v.description("Whether the entry is always in the area of the entry that it refers to.")),
   ),
   history: v.exactOptional(v.pipe(v.boolean(), v.description("False if the history does not record the attribute."))),
-  initial: v.exactOptional(v.pipe(v.string(), v.description("The value that a new entry gets unless it has one."))),
+  initial: v.exactOptional(v.pipe(v.string(), v.description("The value stored if a new entry lacks the attribute."))),
   default: v.exactOptional(
-    v.pipe(defaultShape, v.description("The value that counts for an entry of the kind that has none.")),
+    v.pipe(defaultShape, v.description("The value that reads return if the entry lacks this attribute.")),
   ),
-  target: v.exactOptional(v.pipe(v.string(), v.description("The kind that a reference of a kind points to."))),
+  target: v.exactOptional(v.pipe(v.string(), v.description("The kind of entry that this reference points to."))),
 });
 
 export const schemaShape = shape({

@@ -105,7 +105,8 @@ type HeaderValues = Readonly<Record<string, string>>;
 
 /**
  * Returns the headers of a response to a write. A client can use the consistency token on any node to wait for
- * everything that `replica` has seen. With the ID of a recorded transaction, it can revert the write.
+ * everything that `replica` has seen. If the transaction was recorded in the history, the client can use the
+ * transaction ID to revert the write.
  */
 export const writeHeaders = (replica: Replica, transactionId: string | undefined): HeaderValues => ({
   "Concordat-Token": replica.token(),

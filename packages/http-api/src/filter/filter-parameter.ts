@@ -39,7 +39,7 @@ export const orderParameter = (text: string): SortKey[] => {
   }
 };
 
-/** Converts the errors of the query engine that are the client's fault to the problem `invalid_parameter`. */
+/** Converts query engine errors caused by invalid client input to the problem `invalid_parameter`. */
 export const queryProblem = (error: unknown): unknown =>
   error instanceof ReplicaError && (error.code === "invalid_argument" || error.code === "not_indexed")
     ? new Problem("invalid_parameter", error.message, { cause: error })

@@ -24,8 +24,8 @@ export interface Condition {
 }
 
 /**
- * Creates a condition. `subject` is a partner or a description of another subject. `severity` defaults to that of the
- * code.
+ * Creates a condition. `subject` is a partner or a description of another subject. The default `severity` depends on
+ * the condition code.
  */
 export const conditionOf = (
   subject: string | { readonly origin: string },

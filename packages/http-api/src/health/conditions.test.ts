@@ -26,7 +26,7 @@ const node = (more: Partial<NodeFacts> = {}): NodeFacts => ({
   ...more,
 });
 
-/** Creates a partner whose last complete pull was that many seconds ago. Deletions are kept for a week. */
+/** Creates a partner whose last complete pull was the given number of seconds ago. Deletions are kept for a week. */
 const heard = (origin: string, state: PartnerStatus["state"], seconds: number, more: Partial<PartnerStatus> = {}) =>
   partner(state, {
     origin,
@@ -47,7 +47,7 @@ const reportedOf = (of: ReplicaStatus, facts = node()) =>
 const [MONTH, MINUTE] = [30 * 86_400, 60];
 const refreshFrom = (origin: string) => `concordat refresh-replication-consumer --from ${origin}`;
 
-it("reports one remedy for a cloned membership, which also covers the members that reject the node", () => {
+it("reports a single remedy for a cloned node, instead of one for each member that rejects it", () => {
   const facts = node({ isInUseElsewhere: true });
   expect(reportedOf(status([heard(B, "certificate-refused", MINUTE)]), facts)).toEqual([
     ["membership-copied", "degraded", "on another member: concordat invite, then concordat join TOKEN"],
@@ -67,7 +67,7 @@ describe("a node that is no longer a member", () => {
     ]);
   });
 
-  it("a node that left voluntarily reports only a note", () => {
+  it("a node that left its cluster voluntarily reports only an informational note", () => {
     const [reported] = reportedOf(status([]), node({ removal: { atMs: NOW_MS, by: "itself" } }));
     expect(reported?.slice(0, 2)).toEqual(["membership-ended", "note"]);
   });
@@ -96,7 +96,7 @@ it("tells a new node to refresh from one of its partners", () => {
   expect(links.map(([, , remedy]) => remedy)).toEqual([refreshFrom(B), refreshFrom(B)]);
 });
 
-it("suggests no refresh of a partner that never pulls from this node", () => {
+it("does not suggest refreshing a partner that never pulls from this node", () => {
   const states = ["refresh-required", "critical", "no-overlap", "domain-mismatch", "unwilling"] as const;
   for (const state of states) {
     const source = heard(B, state, MONTH, { type: "pull", ...(state === "unwilling" && { reason: "partner-lags" }) });

@@ -133,7 +133,7 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
 
 const readOnlyConditions = (node: NodeFacts | undefined): Condition[] => {
   const { administrator, origin = "", readOnlyBecause } = node ?? {};
-  // `membership-ended` explains a removal, and ends every retirement.
+  // The `membership-ended` condition already explains a removal, and is also reported at the end of every retirement.
   if (readOnlyBecause === "removed" || readOnlyBecause === "retiring") return [];
   if (readOnlyBecause === "reader") {
     const steps = [

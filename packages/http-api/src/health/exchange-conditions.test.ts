@@ -126,7 +126,7 @@ it("reports expiring certificates, a pin of this node's own certificate, and a p
   expect(found(undefined, [...ofB], ["c", pinned(certificate(100, "same"))])).toEqual(["pin-shared"]);
 });
 
-it("ignores the silence of a partner that also pulls from other nodes", () => {
+it("does not report a silent partner if that partner also pulls from other nodes", () => {
   const silent = { lastSuppliedAtMicros: at(9_999), behindBy: { seconds: behindSeconds + 1, changes: 3 } };
   expect(codes(silent)).toEqual(["partner-behind", "partner-does-not-pull"]);
   expect(codes(silent, undefined, { occasional: new Set([B]) })).toEqual([]);
@@ -161,7 +161,7 @@ it("does not report a port scan as a refused certificate", () => {
   expect(codes({}, undefined, { refused })).toEqual([]);
 });
 
-it("reports a refused certificate once if a partner also presents it at its origin", () => {
+it("reports a refused certificate only once if it appears on both incoming and outgoing connections", () => {
   const refusal = { code: "certificate_not_pinned", from: "127.0.0.1", partner: undefined, count: 2, lastAtMs: NOW_MS };
   const refused = [{ ...refusal, message: "got 12:AB, made 2026-06-01T11:00:00.000Z", fingerprintSha256: "12:AB" }];
   expect(codes({}, undefined, { refused })).toEqual(["refused-connections"]);

@@ -22,11 +22,14 @@ export interface NodeFacts {
   readonly occasional?: ReadonlySet<string>;
   /** The sites of the cluster. Present only on a full node that is a member. */
   readonly sites?: readonly SiteFacts[];
-  /** The origin of an administrator on which to run commands. Absent if this node is one, or knows of none. */
+  /**
+   * The origin of an administrator on which to run commands. Absent if this node is an administrator itself, or does
+   * not know of any.
+   */
   readonly administrator?: string;
   /** The origins of the administrators. Present only on a member that is not an administrator itself. */
   readonly administrators?: readonly string[];
-  /** Why the membership makes this node reject writes, whatever `read_only` says. */
+  /** The membership state that makes this node reject writes, regardless of the `read_only` setting. */
   readonly readOnlyBecause?: "reader" | "removed" | "retiring";
   /** The connections that the replication port refused most recently. */
   readonly refused: readonly RefusalFacts[];
@@ -62,7 +65,7 @@ export interface NodeFacts {
 }
 
 /**
- * What the full nodes know about their contact with a site.
+ * A site's connection status, as known to the full nodes.
  *
  * @internal
  */
@@ -78,7 +81,7 @@ export interface SiteFacts {
   readonly expectEveryMs: number | undefined;
   /** Whether the site has been offline for longer than `expectEveryMs`. */
   readonly isOverdue: boolean;
-  /** The conditions in the site's last report that may still hold. */
+  /** The conditions in the site's last report that may still apply. */
   readonly health?:
     | { readonly atMs: number; readonly conditions: readonly { readonly code: string; readonly severity: string }[] }
     | undefined;
@@ -148,7 +151,7 @@ export interface TokenFacts {
 export interface PinFacts {
   /** The certificates that the partner may present. */
   readonly accepted: readonly CertificateFacts[];
-  /** Whether server.toml pins none of the certificates that the partner still uses. */
+  /** Whether all of the partner's certificates that are pinned in server.toml are outdated. */
   readonly isOutdated: boolean;
   /** Whether the partner joined with a token and has no table in server.toml. */
   readonly isMember?: boolean;

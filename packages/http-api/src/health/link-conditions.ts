@@ -52,8 +52,8 @@ const linkCondition = (link: Link): Condition => {
 const refreshHere = ({ partner }: Link): Step => run(REFRESH, "--from", partner.origin);
 
 /**
- * Refreshes the partner from this node. On a `pull` link this node never supplies the partner, so it refreshes itself
- * instead.
+ * Returns the step that refreshes the partner from this node. On a `pull` link this node never supplies the partner, so
+ * the step refreshes this node instead.
  */
 const refreshThere = (link: Link): Step =>
   link.status.site
@@ -66,7 +66,10 @@ const refreshThere = (link: Link): Step =>
 const repairedHub = ({ partner: { origin } }: Link): Step =>
   doing("replace-file", `restore a backup on ${origin}, or refresh it from another full node`, origin);
 
-/** The remedy for two databases of one domain that cannot supply each other. The operator has to choose one. */
+/**
+ * The remedy for two databases of one domain that cannot supply each other. The operator has to choose which database
+ * to keep.
+ */
 const decided = (link: Link): Remedy =>
   link.partner.type === "pull"
     ? oneWay(refreshHere(link))

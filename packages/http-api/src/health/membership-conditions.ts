@@ -56,7 +56,7 @@ const ended = (
       ? `This node left its cluster at ${time}.`
       : `This node was removed from the cluster by ${by} at ${time}.`;
   const message = site ? `${fact} It rejects all writes.` : fact;
-  // A site holds only a part of the data and may write only with the rights of a cluster, so it cannot stand alone.
+  // A site holds only part of the data and gets its write permissions from the cluster, so it cannot run standalone.
   const otherwise = site
     ? { when: "if the site is no longer needed", steps: [run("stop")] }
     : { when: "to keep running it as a standalone node", steps: [run("members", "remove", origin)] };

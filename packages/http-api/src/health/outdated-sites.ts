@@ -3,13 +3,13 @@ import { type Condition, conditionOf } from "./condition.js";
 import type { NodeFacts } from "./health-facts.js";
 import { doing, oneWay } from "./remedy.js";
 
-/** More sites than this are reported as one condition. */
+/** If more than this many sites are outdated, they are reported together as one condition. */
 const SEPARATE_MAX = 3;
 
-/** Matches the versions that record no history. */
+/** Matches the Concordat versions that do not support history. */
 const WITHOUT_HISTORY = /^0\.[0-4]\./;
 
-/** Returns the condition for one node whose version records no history. */
+/** Returns the condition for a node whose version does not support history. */
 export const historyUnsupported = (origin: string): Condition => {
   const message = `${origin} runs a version without history, so its writes are not recorded and cannot be reverted.`;
   const remedy = oneWay(doing("replace-program", `upgrade Concordat on ${origin}`, origin));
@@ -17,8 +17,8 @@ export const historyUnsupported = (origin: string): Condition => {
 };
 
 /**
- * Returns the conditions for the sites that record no history, wherever they are connected and even if they are
- * offline.
+ * Returns the conditions for the sites whose version does not support history. This includes sites that are offline or
+ * connected to another node.
  *
  * @param known the conditions that this node has derived from its own links
  */

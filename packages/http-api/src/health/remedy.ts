@@ -39,7 +39,7 @@ export type Act =
 
 /** One way to solve a problem, as a sequence of steps. */
 export interface Way {
-  /** When to choose this way, if there are several. */
+  /** The situation in which to choose this alternative, if the remedy has several. */
   readonly when?: string;
   readonly steps: readonly Step[];
 }
@@ -56,7 +56,10 @@ export const runProgram = (...argv: readonly string[]): Step => ({ act: "run", a
 /** Creates a step that runs a `concordat` command on the node with the origin `on`. */
 export const runOn = (on: string, ...args: readonly string[]): Step => ({ ...run(...args), on });
 
-/** Creates a step that runs a `concordat` command on an administrator. Without its origin, that is this node. */
+/**
+ * Creates a step that runs a `concordat` command on an administrator. If no administrator's origin is given, the
+ * command runs on this node.
+ */
 export const runAsAdministrator = (administrator: string | undefined, ...args: readonly string[]): Step =>
   administrator === undefined ? run(...args) : runOn(administrator, ...args);
 

@@ -67,7 +67,7 @@ const BY_HAND_MS = 7 * DAY_MS;
 
 /**
  * Reports missing backups for the whole cluster. Every member checks this, because the node that made them may be gone.
- * A site holds only a part of the data, so its remedy is for its hub.
+ * A site holds only part of the data, so on a site the remedy applies to the site's hub (its full node).
  */
 const missingBackups = (
   { isKnown, last }: TopologyBackupFacts,

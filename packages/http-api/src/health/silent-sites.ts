@@ -27,7 +27,10 @@ export const sitesOnlineElsewhere = (node: NodeFacts | undefined): ReadonlyMap<s
     ),
   );
 
-/** More silent sites than this are reported as one condition, because they probably have one cause. */
+/**
+ * If more than this many sites are overdue, they are reported together as one condition, because the cause is probably
+ * the same.
+ */
 const SEPARATE_MAX = 3;
 
 /** Returns the conditions for the sites that have been offline for longer than `--expect-every` allows. */

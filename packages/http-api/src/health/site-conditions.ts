@@ -15,7 +15,8 @@ export const isRetiring = ({ reads }: Pick<SiteOptions, "reads">): boolean =>
   reads.length > 0 && reads.every((area) => area.startsWith("x.concordat/"));
 
 /**
- * Returns the conditions of a site that has no full node, and of a full node at which writes from sites are waiting.
+ * Returns a condition if this node is a site without a full node, or a full node on which writes from sites are waiting
+ * for a decision.
  */
 export const siteConditions = ({
   status: { partners, site, waitingWrites },
@@ -65,8 +66,8 @@ const waitingCondition = (
 };
 
 /**
- * Returns the remedy for writes that are left out. A full node accepts a site's writes to an entry once it learns that
- * the entry has moved to the site's area.
+ * Returns the remedy for a site's writes that the full node does not accept. A full node accepts a site's writes to an
+ * entry once it learns that the entry has moved to the site's area.
  */
 export const heardBy = (fullNode: string): Remedy =>
   oneWay(
@@ -77,8 +78,8 @@ export const heardBy = (fullNode: string): Remedy =>
   );
 
 /**
- * Adds a site's areas to any `invite` command in the remedy, so that the site rejoins with the same areas. A
- * retired site has none, so the operator has to fill them in.
+ * Adds a site's areas to any `invite` command in the remedy, so that the site rejoins with the same areas. A retired
+ * site has no areas, so the operator has to specify them.
  */
 export const withAreas = (condition: Condition, { partners, site: own }: ReplicaStatus): Condition => {
   const invitingSite = (way: Way): Way => {

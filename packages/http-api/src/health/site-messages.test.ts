@@ -38,20 +38,20 @@ describe("on a site", () => {
   it.each([
     [[HUB], `on ${HUB}: concordat invite --reads ${shellWord("all,shop")} --writes shop, then concordat join TOKEN`],
     [[HUB, OTHER_HUB], `on ${OTHER_HUB}: concordat invite, then on ${HUB}: concordat join TOKEN`],
-  ])("an invitation comes from one of the administrators %j", (administrators, steps) => {
+  ])("a site's remedy runs the invite command on one of the administrators %j", (administrators, steps) => {
     const [found] = reported(status([partner("certificate-not-pinned")], AT_SITE), { administrators });
     expect(found?.remedy).toContain(steps);
   });
 
   it.each(["domain-mismatch", "no-overlap"] as const)(
-    "the remedy for %s never copies a full node from the site",
+    "the remedy for %s never refreshes a full node from a site",
     (state) => {
       const [found] = reported(status([partner(state)], AT_SITE), { administrators: [HUB] });
       expect(found?.remedy).not.toMatch(/--from shop|--keep-local-changes/);
     },
   );
 
-  it("a new administrator and the backups of the cluster are the tasks of a full node", () => {
+  it("a site refers the operator to a full node to recover an administrator or set up backups", () => {
     const facts = { succession: {}, topologyBackups: { isKnown: true } };
     expect(reported(status([partner("in-sync", { hasOwnChanges: true })], AT_SITE), facts)).toMatchObject([
       { code: "administrator-missing", remedy: expect.stringMatching(/^on a full node: concordat members recover/) },
@@ -59,7 +59,7 @@ describe("on a site", () => {
     ]);
   });
 
-  it("a retirement is one condition, which names neither the reserved area nor read_only", () => {
+  it("a retired site reports a single condition, which does not mention the reserved area or read_only", () => {
     const retired = { site: { ...AT_SITE.site, reads: ["x.concordat/retired"], writes: [] }, readOnly: true };
     const found = reported(status([], retired), { removal: { atMs: 0, by: "itself" }, readOnlyBecause: "removed" });
     expect(found).toMatchObject([{ code: "membership-ended", message: expect.stringContaining("erased its data") }]);
@@ -68,14 +68,14 @@ describe("on a site", () => {
 });
 
 describe("on a full node", () => {
-  it("waiting writes call for a decision, and not for waiting", () => {
+  it("asks the operator to accept or reject a site's waiting writes, instead of reporting lag", () => {
     const lag = { seconds: 9_999, secondsMax: 9_999, changes: undefined };
     const shop = partner("in-sync", { origin: "shop", site: AREAS, lag, hasOwnChanges: true });
     const found = reported(status([shop], { waitingWrites: { entries: 1, sites: ["shop"] } }), {});
     expect(found).toMatchObject([{ code: "writes-waiting", remedy: expect.stringMatching(/^to accept/) }]);
   });
 
-  it("a site without history is reported even if it follows another hub", () => {
+  it("reports a site whose version does not support history, even if the site follows another hub", () => {
     const history = { enabled: true, bytesMax: 1, excludedKinds: [], records: 0, bytes: 0 };
     const sites = [site("old", { version: "0.4.0" }), site("new", { version: "0.10.0" })];
     expect(reported(status([], { history }), { sites })).toMatchObject([
@@ -83,7 +83,7 @@ describe("on a full node", () => {
     ]);
   });
 
-  it("up to three sites with problems have a condition each, and more share one", () => {
+  it("reports up to three sites with problems separately, and combines more than three into one condition", () => {
     const sites = [
       reporting("quiet", "clock-drift", "note"),
       ...["a", "b", "c"].map((one) => reporting(one, "disk-full")),

@@ -4,7 +4,10 @@ import type { NodeFacts, SiteFacts } from "./health-facts.js";
 import { timeText } from "./lifetime.js";
 import { doing, oneWay, run } from "./remedy.js";
 
-/** More sites than this are reported as one condition, which keeps the status and the metrics small. */
+/**
+ * If more than this many sites have problems, they are reported together as one condition, which keeps the status and
+ * the metrics small.
+ */
 const SEPARATE_MAX = 3;
 
 interface TroubledSite {
@@ -14,8 +17,8 @@ interface TroubledSite {
 }
 
 /**
- * Returns the conditions for the sites that report a problem. They quote only the codes. A site's own sentences and
- * commands are untrusted, so they must not appear as the advice of this node.
+ * Returns the conditions for the sites that report a problem. The conditions include only the reported codes. A site's
+ * own messages and commands are untrusted, so they must not be presented as this node's advice.
  *
  * @param known the conditions that this node has found itself
  */
@@ -31,7 +34,8 @@ const troubleOf = (
 ): TroubledSite | undefined => {
   const isSaid = (code: string): boolean =>
     said.has(`${name} ${code}`) ||
-    // These two are how a site sees a pause on this node, and its own writes while they wait for a decision here.
+    // A site reports `unwilling` when this node has paused the link, and `partner-behind` while the site's writes are
+    // waiting for a decision.
     (code === "unwilling" && said.has(`${name} paused`)) ||
     (code === "partner-behind" && writesWaitingAt.length > 0);
   const codes = (health?.conditions ?? []).flatMap(({ code, severity }) =>
@@ -59,7 +63,7 @@ const manyTroubled = (troubled: readonly TroubledSite[]): Condition => {
 };
 
 /**
- * Explains a condition of which an older site has reported only the code.
+ * Returns the description of a condition code, for older sites that report only the code.
  *
  * @internal
  */

@@ -27,7 +27,7 @@ export const recordedChangeShape = shape({
   kind: optional(v.string()),
   action: v.pipe(
     v.picklist(["created", "changed", "deleted"]),
-    v.description("A deleted entry that returns counts as `created`."),
+    v.description("A deleted entry that is restored counts as `created`."),
   ),
   before: v.pipe(
     attributesShape,
@@ -62,7 +62,7 @@ export const recordedTransactionShape = shape({
         undone: listOf(transactionNameShape),
         redone: v.pipe(
           listOf(transactionNameShape),
-          v.description("The transactions that are in force again, because their revert was reverted."),
+          v.description("The transactions that were reapplied, because their revert was reverted."),
         ),
         undoneCount: optional(count),
         redoneCount: optional(count),
@@ -133,7 +133,7 @@ export const revertOutcomeShape = shape({
       ),
     ),
   ),
-  returned: v.pipe(count, v.description("The number of deleted entries that return.")),
+  returned: v.pipe(count, v.description("The number of deleted entries that are restored.")),
   changed: v.pipe(count, v.description("The number of entries that get earlier values.")),
   deleted: v.pipe(count, v.description("The number of entries that are deleted.")),
   skipped: v.pipe(count, v.description("The number of entries that are left alone, completely or in part.")),

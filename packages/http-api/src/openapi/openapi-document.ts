@@ -46,7 +46,7 @@ const TOKEN_WAIT = [
   }),
 ];
 
-/** Adds the headers that wait for a token to all operations. */
+/** Adds the request headers for waiting on a consistency token to every operation. */
 const withTokenWait = (paths: Readonly<Record<string, Readonly<Record<string, OpenapiObject>>>>): OpenapiObject =>
   Object.fromEntries(
     Object.entries(paths).map(([path, operations]) => [

@@ -85,7 +85,10 @@ interface Operation {
   /** The schema of the request body, followed by its media types. */
   readonly body?: readonly [schema: string, ...mediaTypes: string[]];
   readonly answers: OpenapiObject;
-  /** The problems in addition to those that any request or body can cause. Omit this if the operation cannot fail. */
+  /**
+   * The problems that this operation can return, in addition to those common to all requests and bodies. Omit this if
+   * the operation cannot fail.
+   */
   readonly problems?: readonly ProblemCode[];
 }
 

@@ -10,7 +10,7 @@ export const HTTP_LIMITS = {
   waitDefaultS: 10,
   waitMaxS: 60,
   operationsMax: 10_000,
-  /** This many UUIDs fit into a URL. */
+  /** The maximum number of UUIDs per request, chosen so that they fit in a URL. */
   uuidsMax: 200,
   pageEntriesMax: 10_000,
   pageEntriesDefault: 100,
@@ -20,13 +20,13 @@ export const HTTP_LIMITS = {
   /** The maximum number of attributes by which totals are grouped. */
   groupingsMax: 8,
   pageTransactionsMax: 1_000,
-  /** The number of changes that all transactions on a page of the history may list together. */
+  /** The maximum total number of changes on one page of the history, across all of its transactions. */
   pageChangesMax: 20_000,
   /** The number of entries whose changes are listed for each transaction in the history. */
   transactionEntriesDefault: 20,
   /** A page ends early after this many UTF-16 code units of JSON, so that pages of large entries fit into memory. */
   pageCharactersMax: 8 * 1024 * 1024,
-  /** A page of the history or of conflicts ends early once its values have about this size. */
+  /** A page of the history or of conflicts ends early once its values reach roughly this size. */
   pageValueBytesMax: 4 * 1024 * 1024,
   /** Proxies close an idle connection after 30 s at the earliest. */
   heartbeatIntervalMs: 15_000,

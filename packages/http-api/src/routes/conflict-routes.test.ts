@@ -73,7 +73,7 @@ describe("references to a deleted entry", () => {
     expect(await listed(b)).toEqual([]);
   });
 
-  it("restoring an entry on two nodes yields one entry without double-counting, even a second time", async () => {
+  it("repeatedly restoring an entry on two nodes yields a single entry and does not double its counter", async () => {
     const { a, b, tea, bringBack } = await openShop();
     for (const stock of [9, 11]) {
       await deleted(a, tea);

@@ -210,7 +210,7 @@ it.each([
   ["sort=rank&missing=last", ".", [1, 3]],
   ["kind=task&sort=-rank&missing=last", ".AAAQAAAAAABAAIAAAAAAAAAA", [3]],
   ["sort=-rank&missing=last", ".ASAAAAAAAEAAgAAAAAAAAAA", [3]],
-])("the listing ?%s continues from the cursor %s of version 0.5.0", async (query, cursor, expected) => {
+])("the listing ?%s continues from the cursor %s that version 0.5.0 issued", async (query, cursor, expected) => {
   const api = await openApi({ kinds: { task: { rank: { type: "integer", ordered: true } } } });
   for (const [at, rank] of [2, undefined, 1, undefined].entries())
     await api.send("PUT", `/v1/entries/${at}0000000-0000-4000-8000-000000000000`, {
@@ -238,7 +238,7 @@ it("finds a value of the wrong type through an index, without searching the othe
   expect(await ranksAfter(2.5, 10)).toEqual([1.5, 2, 2.5]);
 });
 
-it("exports the entries that match a condition through a reference, and rejects an invalid one at once", async () => {
+it("exports entries filtered by a referenced entry, and rejects an invalid filter before streaming", async () => {
   const api = await openApi({ kinds: { customer: { town: {} }, order: { buyer: { reference: "customer" } } } });
   for (const town of ["Bern", "Basel"])
     await api.create({ kind: "order", buyer: (await api.create({ kind: "customer", town })).uuid, note: town });
@@ -247,7 +247,7 @@ it("exports the entries that match a condition through a reference, and rejects 
   expect(await problemOf(await exported("note[town pr]"))).toMatchObject({ code: "invalid_parameter" });
 });
 
-it("sorts a wide range by UUID without losing entries, and ends a page early if nearly nothing matches", async () => {
+it("sorts a wide range by UUID without losing entries, and ends a page early if very few entries match", async () => {
   const api = await openApi({ attributes: { number: { ordered: true } } });
   await fill(api, 21_000);
   const found = async (parameters: Readonly<Record<string, string>>) => {

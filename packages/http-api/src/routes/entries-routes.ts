@@ -62,7 +62,10 @@ const listParameters = (query: ListQuery, replica: Replica): ListPageOptions => 
   };
 };
 
-/** `sort` takes one name literally, so that it cannot express a list or metadata. `orderBy` has a syntax for both. */
+/**
+ * `sort` takes a single literal attribute name, so it cannot express several keys or a metadata field. `orderBy` has a
+ * syntax for both.
+ */
 const sortKeysOf = ({ sort, orderBy }: ListQuery): SortKey[] | undefined => {
   if (sort === undefined) return orderBy === undefined ? undefined : orderParameter(orderBy);
   if (orderBy !== undefined) throw invalidParameter("sort and orderBy cannot be combined. List all keys in orderBy.");

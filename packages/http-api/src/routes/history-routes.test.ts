@@ -15,7 +15,7 @@ const historyOf = ({ send }: ApiUnderTest, query = ""): Promise<HistoryPageJson>
 const JOB = { "Concordat-By": "job" };
 
 describe("actors", () => {
-  it("every write names its transaction, and is recorded with the words of Concordat-By", async () => {
+  it("every write returns its transaction ID, and is recorded with the name in the Concordat-By header", async () => {
     const api = await openWithHistory();
     const path = `/v1/entries/${crypto.randomUUID()}`;
     const writes: readonly (readonly [string, string, object?])[] = [
@@ -34,14 +34,14 @@ describe("actors", () => {
     }
   });
 
-  it("a write names no transaction while history is off", async () => {
+  it("a write returns no transaction ID while history is off", async () => {
     const { send } = await openApi();
     const response = await send("POST", "/v1/transactions", { operations: [{ op: "create", attributes: {} }] }, JOB);
     expect(response.headers.has("Concordat-Transaction")).toBe(false);
     expect(await response.json()).not.toHaveProperty("transactionId");
   });
 
-  it("a client with a token can add to its actor, but cannot pass for another token", async () => {
+  it("a client with a token can append to its actor name, but cannot impersonate another token", async () => {
     const api = await openWithHistory();
     const record = { name: "shop", scope: "write", sha256: "", createdAt: "" } as const;
     const guard = { tokens: { check: async () => ({ kind: "valid", record }) as const }, isKnownHost: () => true };
@@ -59,14 +59,14 @@ describe("actors", () => {
     expect((await historyOf(api, "by=token+price-job")).transactions).toEqual([]);
   });
 
-  it.each(["x".repeat(201), "a\tb"])("rejects an invalid Concordat-By, and writes nothing", async (by) => {
+  it.each(["x".repeat(201), "a\tb"])("rejects an invalid Concordat-By header, and writes nothing", async (by) => {
     const { send, replica } = await openWithHistory();
     const response = await send("POST", "/v1/entries", { attributes: {} }, { "Concordat-By": by });
     expect(await problemOf(response)).toMatchObject({ code: "invalid_parameter" });
     expect(await replica.count()).toBe(0);
   });
 
-  it("a late deletion and a resolved conflict are recorded under the actors of their requests", async () => {
+  it("records a late deletion and a conflict resolution under the actor that requested each", async () => {
     const [a, b] = [await openWithHistory(), await openWithHistory()];
     const shared = await a.create({ price: 1 });
     const connection = connect(a.replica, b.replica);
@@ -87,7 +87,7 @@ describe("actors", () => {
 });
 
 describe("reading the history", () => {
-  it("lists the old and new values of a deleted entry page by page, and reads it as of each transaction", async () => {
+  it("paginates a deleted entry's old and new values, and reads the entry as of each transaction", async () => {
     const api = await openWithHistory();
     const { uuid } = await api.create({ price: 480, logo: { $bytes: "AQI=" } });
     const path = `/v1/entries/${uuid}`;
@@ -118,7 +118,7 @@ describe("reading the history", () => {
     expect((await historyOf(api, `since=${at}&until=${at}`)).transactions).toMatchObject([{ at }]);
   });
 
-  it("streams earlier and new transactions", async () => {
+  it("the history feed streams both past and new transactions", async () => {
     const api = await openWithHistory();
     const earlier = await api.create({});
     const { body } = await api.send("GET", `/v1/history/feed?since=${isoMicros(0)}`);
@@ -152,7 +152,7 @@ describe("reading the history", () => {
 });
 
 describe("POST /v1/reverts", () => {
-  it("previews a revert, runs it once, and reverts it", async () => {
+  it("previews a revert, applies it only once, and can revert the revert", async () => {
     const { create, send, replica } = await openWithHistory();
     const [tea, cup] = [await create({ price: 480, stock: 5 }), await create({ price: 9 })];
     await send("POST", `/v1/entries/${tea.uuid}/modify`, { attributes: { price: 0, stock: { increment: -5 } } }, JOB);
@@ -184,14 +184,14 @@ describe("POST /v1/reverts", () => {
     [{ by: "app", since: "yesterday" }, "invalid_body"],
     [{ by: "app", dryrun: true }, "invalid_body"],
     [{ transactions: ["00000000"] }, "transaction_not_found"],
-  ])("rejects %j, and writes nothing", async (body, code) => {
+  ])("rejects the revert request %j, and writes nothing", async (body, code) => {
     const { create, send, replica } = await openWithHistory();
     await create({});
     expect(await problemOf(await send("POST", "/v1/reverts", body))).toMatchObject({ code });
     expect(await replica.count()).toBe(1);
   });
 
-  it("says that history is off", async () => {
+  it("rejects a revert with history_off if history is turned off", async () => {
     const { send } = await openApi();
     expect(await problemOf(await send("POST", "/v1/reverts", { by: "app" }))).toMatchObject({ code: "history_off" });
   });

@@ -13,7 +13,10 @@ const PATH = "/v1/history";
 const ENTRIES_FROM_MAX = 1_000_000_000;
 const FILTER = ["transactions", "by", "since", "until"] as const;
 
-/** Registers the routes that read the history: its transactions, a feed of them, and past and deleted entries. */
+/**
+ * Registers the routes that read the history: the transaction list, the transaction feed, past versions of entries, and
+ * deleted entries.
+ */
 export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
   app.get(PATH, async (context) => {
     const query = queryOf(context, ...FILTER, "entry", "order", "entries", "entriesFrom", "limit", "cursor");

@@ -1,5 +1,5 @@
 // Sends random queries and totals through the library and through HTTP, over random schemas and indexes, and compares
-// both with a plain model. The entries come from a node without a schema, so some of them violate the schema.
+// both with a reference model. The entries come from a node without a schema, so some of them violate the schema.
 
 import { isoMicros } from "@concordat/json";
 import {
@@ -127,7 +127,7 @@ const OF_SINGLE_VALUES = [
   comparisons("at", ["gte", "lt", "startsWith"], ["2026-01", "2026-02"]),
   comparisons("day", RANGES, DAYS),
   comparisons("@uuid", RANGES, [5, 6, 7, 8].map(uuidOf)),
-  // The operand is an index into the orders, whose time replaces it.
+  // The operand is the index of an order, and is later replaced with that order's timestamp.
   comparisons("@createdAt", RANGES, [0, 1, 2], 1),
 ];
 const someOf = (all: readonly fc.Arbitrary<Comparison[]>[], minLength: number) =>
@@ -252,7 +252,7 @@ const rowOf = ({ uuid, createdAt, modifiedAt, attributes }: Entry, ofCents: Kind
   };
 };
 
-it("the library and HTTP agree with a plain model, and HTTP uses an index wherever the library does", async () => {
+it("the library and HTTP agree with a reference model, and HTTP uses an index wherever the library does", async () => {
   const entries = fc.record({
     towns: fc.array(text, { minLength: CUSTOMERS, maxLength: CUSTOMERS }),
     orders: fc.array(order, { minLength: 6, maxLength: 20 }),
@@ -304,14 +304,14 @@ it("the library and HTTP agree with a plain model, and HTTP uses an index wherev
         const { totals } = await get<{ totals: TotalsRow[] }>(api, "/v1/totals", { filter, ...grouping });
         expect(figuresOf(totals, by)).toEqual(totalsOf(matches("http"), by, "http"));
 
-        // Without `orderBy`, the library sorts by a range that an index serves.
+        // Without `orderBy`, the library sorts by an attribute that has an indexed range condition.
         const own = await library.explain(keys.length === 0 ? { where } : options);
         const { plan } = await get<{ plan: QueryPlan }>(api, "/v1/entries", { ...parameters, explain: "true" });
         const isNarrowed = ({ answered, references = [] }: QueryPlan): boolean[] => [
           answered.length > 0,
           ...references.map((one) => one.plan.answered.length > 0).sort(),
         ];
-        // The library also walks an ordered index for `contains`, which narrows down nothing.
+        // The library also scans an ordered index for `contains`, but that does not reduce the number of entries read.
         if (!filter.includes(" co "))
           for (const [at, is] of isNarrowed(own).entries()) if (is) expect(isNarrowed(plan)[at]).toBe(true);
         if (keys.length > 0 && own.index !== undefined && !own.sorts) expect(plan.index).toBeDefined();

@@ -63,7 +63,7 @@ export const registerRevertsRoute = (app: Hono, { replica, bodyBytesMax }: ApiCo
     const outcome = await writerOf(replica, context.req.raw)
       .revert(filter, { dryRun, entriesMax: entries, bytesMax: HTTP_LIMITS.pageValueBytesMax, signal })
       .catch((cause: unknown) => {
-        // A client that disconnects is no server error, and must not be logged as one.
+        // A client disconnecting is not a server error, and must not be logged as one.
         if (signal.aborted) throw new Problem("request_timeout", "The client has cancelled the revert.", { cause });
         return rejectAs("invalid_body")(cause);
       });

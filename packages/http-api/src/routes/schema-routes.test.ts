@@ -106,7 +106,7 @@ describe("GET /v1/kinds", () => {
   it.each<[string, Schema]>([
     ["all entries", {}],
     ["an index", { kind: { ordered: true } }],
-  ])("counts the entries of each kind %s", async (_, attributes) => {
+  ])("counts the entries of each kind by reading %s", async (_, attributes) => {
     const api = await openApi({ attributes });
     await createKinds(api, some);
     expect(await kindsOf(api)).toEqual(counted);
@@ -163,7 +163,7 @@ describe("kinds that an application declares", () => {
     });
   });
 
-  it("filters as the library does, and never by the placeholder for a missing value", async () => {
+  it("filters a kind as the library does, and never matches the placeholder for a missing value", async () => {
     const rules = { note: { type: "string" }, uses: { type: "integer", required: true } } as const;
     const api = await openApi({ kinds: defineKinds({ voucher: rules }) });
     const old = await openReplica({ storage: memoryStorage() });
@@ -215,7 +215,7 @@ describe("GET /v1/export", () => {
 });
 
 describe("one entry", () => {
-  it("a single entry says when and where each value was written, and can be written back", async () => {
+  it("a single entry reports when and where each value was written, and can be written back", async () => {
     const api = await openApi();
     const { uuid, createdAt } = await api.create({ title: "x", floor: 1 });
     const { modifiedAt } = (await (

@@ -64,7 +64,7 @@ describe.each(SCHEMAS)("GET /v1/totals with %s", (_, options) => {
     ['placedAt ge "2026-01-31T23:00-02:00" and placedAt lt "2026-02-02T09:00:00.000Z"', options.kinds ? 300 : 320],
     ['kind eq "order" and placedAt sw "2026-02"', 4_300],
     ["shop eq 5", undefined],
-  ])("adds up the entries that the filter %s lists", async (text, sum) => {
+  ])("totals the same entries that a listing returns for the filter %s", async (text, sum) => {
     const api = await withOrders(options);
     const filter = `filter=${encodeURIComponent(text)}`;
     expect(await sums(api, filter)).toEqual(sum === undefined ? [] : [sum]);
@@ -130,7 +130,7 @@ it.each([
   ["by=placedAt&per=day&timeZone=BST", "abbreviation"],
   ["by=placedAt&per=day&timeZone=ist", "abbreviation"],
   ["of=cents&of=shop", "only once"],
-])("rejects the totals %s", async (query, detail) => {
+])("rejects the totals query %s", async (query, detail) => {
   const api = await withOrders({});
   expect(await problemOf(await api.send("GET", `/v1/totals?${query}`))).toMatchObject({
     code: "invalid_parameter",
@@ -146,7 +146,7 @@ it("rejects totals with too many groups", async () => {
   });
 });
 
-it("counts days and timestamps without an offset in their own period, whatever the time zone is", async () => {
+it("ignores the time zone when grouping days and timestamps that have no UTC offset", async () => {
   const api = await openApi();
   const issued = ["2026-01-31", "2026-02-01", "2026-02-01 00:00:00.000", "2026-02-01T00:30", "2026-02-01 00:30:00+01"];
   for (const [at, one] of issued.entries()) await api.create({ kind: "order", issued: one, cents: 10 ** at });
@@ -161,7 +161,7 @@ it("counts days and timestamps without an offset in their own period, whatever t
   expect((await api.send("GET", "/v1/totals?by=issued&per=month")).status).toBe(400);
 });
 
-it("rejects a sum of integers that would be rounded, but not one that only passes the limit on the way", async () => {
+it("rejects an integer sum that would lose precision, but allows intermediate sums to exceed the limit", async () => {
   const api = await openApi();
   const large = Number.MAX_SAFE_INTEGER;
   for (const cents of [large, large, 2]) await api.create({ kind: "order", cents });
@@ -174,7 +174,7 @@ it("rejects a sum of integers that would be rounded, but not one that only passe
 it.each([
   ["no schema", {}],
   ["a declared kind", { kinds: { order: { address: { type: "json" }, cents: { type: "integer" } } } }],
-] as const)("a nested name means the same in filter, by, of and sort, with %s", async (_, options) => {
+] as const)("a nested attribute name means the same in the `filter`, `by`, `of` and `sort` parameters, with %s", async (_, options) => {
   const api = await openApi(options);
   for (const [town, cents] of Object.entries({ York: 1, Bath: 20, Leeds: 300 }))
     await api.create({ kind: "order", address: { town, floor: cents }, cents });

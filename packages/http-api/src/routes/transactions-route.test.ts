@@ -42,7 +42,7 @@ describe("a transaction over HTTP", () => {
     expect((await send("GET", `/v1/entries/${gone.uuid}`)).status).toBe(410);
   });
 
-  it("with ifValues, writes only while the named attributes have those values", async () => {
+  it("an operation with ifValues is applied only if the attributes have the expected values", async () => {
     const attributes = {
       at: { type: "date" },
       sizes: { merge: "map" },
@@ -71,7 +71,7 @@ describe("a transaction over HTTP", () => {
     expect(await statusOf({ op: "delete" }, shown)).toBe(410);
   });
 
-  it("with seen, writes only the client's own changes, even if the request is late or repeated", async () => {
+  it("an operation with `seen` writes only the client's own changes, even if the request is late or repeated", async () => {
     const { send, create } = await openApi({ attributes: { tags: { merge: "set" }, stock: { merge: "counter" } } });
     const { uuid } = await create({ title: "a", owner: "Ann", tags: ["x"], stock: 3 });
     const seen = { title: "a", owner: "Ann", tags: ["x"], stock: 3 };
@@ -86,7 +86,7 @@ describe("a transaction over HTTP", () => {
     expect([refused.status, (await problemOf(refused)).detail]).toEqual([412, expect.stringContaining('"owner"')]);
   });
 
-  it("a put with seen creates a missing entry, and does not double-count a repeated request", async () => {
+  it("a put with `seen` creates a missing entry, and does not double-count a repeated request", async () => {
     const nodes = await Promise.all([0, 1].map(() => openApi({ attributes: { stock: { merge: "counter" } } })));
     const uuid = randomUUID();
     const seen = { title: "a", note: "x" };

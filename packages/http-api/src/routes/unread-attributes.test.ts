@@ -38,7 +38,7 @@ const exchange = async (left: Replica, right: Replica): Promise<void> => {
   connection.disconnect();
 };
 
-/** Creates a node with an entry that two applications which know the merge type have both written to. */
+/** Creates a node that holds an entry written by two applications, both of which know the merge type. */
 const meeting = async (): Promise<Meeting> => {
   const api = await openApi();
   const open = async (): Promise<Replica> => {

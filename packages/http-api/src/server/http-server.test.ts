@@ -65,7 +65,7 @@ it("serves an HTTP/1.0 request without a Host header, as load balancers send it"
   expect((await answerTo("GET /readyz HTTP/1.0\r\n\r\n")).status).toBe(200);
 });
 
-it("keeps idle connections for longer than the proxies that docs/guides/deployment.md names", async () => {
+it("keeps idle connections open for longer than the proxies listed in docs/guides/deployment.md do", async () => {
   const { head } = await answerTo("GET / HTTP/1.1\r\nHost: localhost\r\n\r\nGET / HTTP/1.0\r\n\r\n");
   expect(Number(/^keep-alive: timeout=(\d+)/im.exec(head)?.[1])).toBeGreaterThan(600);
 });

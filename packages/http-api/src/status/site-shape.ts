@@ -42,7 +42,7 @@ const siteHealthShape = shape({
 const contactEntries = {
   isOnline: v.pipe(v.boolean(), v.description("Whether the site is connected to a full node.")),
   lastSeenAt: optional(
-    v.pipe(timeShape, v.description("When a full node last heard from the site. Absent if none is known to have.")),
+    v.pipe(timeShape, v.description("When a full node last heard from the site. Absent if no contact is known.")),
   ),
   writesArrivedUntil: optional(
     v.pipe(
@@ -76,12 +76,12 @@ const siteShape = shape({ name: v.string(), areas: shape(areas), ...contactEntri
 export const sitesShape = shape({
   sites: v.pipe(
     listOf(siteShape),
-    v.description("Every site of the cluster, in the order of joining. The list is empty unless this is a full node."),
+    v.description("All sites, in the order in which they joined. The list is empty unless this is a full node."),
   ),
 });
 
 /**
- * A site with its areas, and what the full nodes know about their contact with it.
+ * A site with its areas and its connection status, as known to the full nodes.
  *
  * @internal
  */
@@ -95,7 +95,7 @@ export type SiteJson = v.InferOutput<typeof siteShape>;
 export type SitesJson = v.InferOutput<typeof sitesShape>;
 
 /**
- * What the full nodes of a cluster know about their contact with one site.
+ * One site's connection status, as known to the cluster's full nodes.
  *
  * @internal
  */

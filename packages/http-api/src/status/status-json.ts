@@ -64,14 +64,15 @@ export type RefusedConnectionJson = v.InferOutput<typeof refusedConnectionShape>
 export type RenewalJson = v.InferOutput<typeof renewalShape>;
 
 /**
- * How much of a status is needed. A `brief` status omits the version vectors that the partners have acknowledged.
+ * The level of detail of a status. A `brief` status omits the version vectors that the partners have acknowledged.
  *
  * @internal
  */
 export type StatusDetail = "full" | "brief";
 
 /**
- * Every site has a row for every other site, so the sites' version vectors are listed only up to this many partners.
+ * The status includes the sites' version vectors only if the node has at most this many partners, because each site's
+ * vector has a row for every other site.
  */
 const ACKNOWLEDGED_PARTNERS_MAX = 255;
 

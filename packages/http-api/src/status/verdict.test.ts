@@ -63,7 +63,7 @@ describe("the verdict of a full node with sites", () => {
       [],
       "In sync with 2 partners",
     ],
-  ])("when %s", (_, others, sites, verdict) => {
+  ])("summarises the state of the sites when %s", (_, others, sites, verdict) => {
     expect(statusJson(status([...ONLINE, ...others]), "1", nodeWith(sites))).toMatchObject({
       verdict: `${verdict}, holding 1,234 entries.`,
       health: "ok",
@@ -83,18 +83,18 @@ describe("the verdict of a full node with sites", () => {
   });
 });
 
-it("the verdict names the only site when it is offline", () => {
+it("the status summary names a node's only site when that site is offline", () => {
   const { verdict } = statusJson(status([shop("zug", "away")]), "1", nodeWith([site("zug")]));
   expect(verdict).toBe("No partner is connected at the moment (zug is offline), holding 1,234 entries.");
 });
 
-it("the verdict of a site does not count the full nodes that it does not follow", () => {
+it("a site's status summary counts only the full node that the site follows", () => {
   const partners = [partner("in-sync", { origin: HQ }), partner("away")];
   const { verdict } = statusJson({ ...status(partners), site: { ...AREAS, follows: HQ } }, "1");
   expect(verdict).toBe(`In sync with ${HQ}, holding 1,234 entries in the area all.`);
 });
 
-it("the status omits the version vectors of sites once there are too many of them", () => {
+it("the status omits the sites' version vectors if the node has too many partners", () => {
   const listed = (count: number): number => {
     const sites = Array.from({ length: count }, (_, at) =>
       shop(`shop-${at}`, "in-sync", { acknowledgedRuv: new Map() }),

@@ -22,7 +22,7 @@ export const verdictOf = (
   if (worst) return `Attention: ${headlineOf(worst)}${andMore(otherTasks(worst, others))}; ${holding}.`;
   if (partners.length === 0) return `Running without partners, ${holding}.`;
 
-  // A site's links to the nodes that it does not follow are on standby, which is as it should be.
+  // Ignore a site's links to the nodes that it does not follow, because those links are expected to be on standby.
   const relevant = site
     ? partners.filter(({ origin, state }) => state !== "away" || origin === site.follows)
     : partners;
@@ -71,7 +71,7 @@ const isOutboundOnly = (origin: string): boolean => !origin.includes("://");
 const PARTNERS_NAMED_MAX = 3;
 
 const missingText = (missing: readonly PartnerStatus[], node: NodeFacts | undefined): string => {
-  // Only for a site does a daemon know that it is not connected to another node either.
+  // Say "offline" only for sites. Any other partner may be connected to another node without the daemon knowing.
   const state = node?.sites && missing.every(({ site }) => site) ? "offline" : "not connected";
   const names = missing.map(({ origin }) => origin);
   const subject = names.length > PARTNERS_NAMED_MAX ? names.length.toLocaleString("en") : names.join(", ");

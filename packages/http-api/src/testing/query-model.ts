@@ -1,9 +1,12 @@
-// A plain model of queries, for the property test that compares the library and the HTTP API with it. It shares no code
-// with the query engine.
+// A reference model of queries, for the property test that compares the library and the HTTP API with it. It shares no
+// code with the query engine.
 
 export type Scalar = string | number;
 
-/** An entry. `stored` has all values, and `typed` those that its kind reads. Both include the defaults. */
+/**
+ * An entry. `stored` has all values, and `typed` has only the values that are visible through the entry's kind. Both
+ * include the defaults.
+ */
 export interface Row {
   readonly uuid: string;
   readonly createdMicros: number;
@@ -77,7 +80,7 @@ export const selects = (row: Row, selection: Selection, customers: readonly Row[
   );
 };
 
-/** Strings sort by this many bytes. The long strings of the test are ASCII. */
+/** Sorting compares at most this many leading bytes of a string. The long strings in the test are ASCII. */
 const SORTED_BYTES_MAX = 256;
 
 /** Sorts rows. An entry with a set sorts by the first of the elements that satisfy the comparisons. */

@@ -19,7 +19,7 @@ export interface TokenRecord {
 }
 
 /**
- * Returns the key under which the use of a token is recorded. A cluster token can have the name of another token.
+ * Returns the key under which the use of a token is recorded. A cluster token can have the same name as another token.
  *
  * @internal
  */
