@@ -6,7 +6,7 @@ import { getPublicKey, hashes, sign, verify } from "@noble/ed25519";
  * time. Startup uses `ed25519.ts` instead, because OpenSSL verifies ten times faster and needs no warm-up.
  */
 
-// The library has no synchronous SHA-512.
+// The noble library has no synchronous SHA-512 of its own.
 hashes.sha512 ??= (message) => Uint8Array.from(createHash("sha512").update(message).digest());
 
 export const createPublicKey = (seed: Uint8Array): Uint8Array => getPublicKey(seed);
