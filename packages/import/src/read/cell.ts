@@ -31,7 +31,7 @@ export interface CellRules {
 }
 
 /**
- * The cells with which databases write a missing value. In a column of strings, `NULL` is a string.
+ * The cell values that database exports use for a missing value. In a column of strings, `NULL` is a string.
  *
  * @internal
  */
@@ -42,7 +42,7 @@ export const literalCell = (cell: string): string => `="${cell}"`;
 
 const literalIn = (cell: string): string | undefined => /^="(.*)"$/s.exec(cell)?.[1];
 
-/** Returns whether a cell is an IPv4 address, whose dots would otherwise pass for thousands separators. */
+/** Returns whether a cell is an IPv4 address, whose dots would otherwise be mistaken for thousands separators. */
 export const isAddress = (cell: string): boolean => IPV4_ADDRESS.test(cell);
 
 const IPV4_ADDRESS = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
@@ -111,8 +111,8 @@ export const truthOf = (cell: string): boolean | undefined => {
 };
 
 /**
- * Returns whether a column contains both boolean words of one language. A single word is not enough, because words such
- * as "sand" and "faux" have other meanings.
+ * Returns whether a column contains the words for both true and false in one language. A single word is not enough,
+ * because words such as "sand" and "faux" have other meanings.
  */
 export const hasTruths = (cells: readonly string[]): boolean =>
   TRUTHS.some((words) => words.every((word) => cells.includes(word)));

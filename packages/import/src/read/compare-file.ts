@@ -4,7 +4,7 @@ import type { OpenedImport } from "./open-import.js";
 import { type SendOptions, sendRows } from "./send.js";
 import type { SentRows } from "./sent-rows.js";
 
-/** The result of a comparison, and how the file has to be read and sent from then on. */
+/** The result of a comparison, with the settings for reading and sending the file afterwards. */
 interface ComparedFile {
   readonly opened: OpenedImport;
   readonly sending: SendOptions;

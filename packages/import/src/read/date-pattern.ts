@@ -22,14 +22,14 @@ export const parseDatePattern = (option: string): DatePattern => {
 };
 
 /**
- * Returns a function that converts a cell of the column `name` to an ISO day, or to null if the cell is empty. The
+ * Returns a function that converts a cell of the column `name` to an ISO date, or to null if the cell is empty. The
  * function throws `UnclearFile` for any other cell.
  */
 export const dateReader = (name: string, pattern: string, nulls = DEFAULT_NULLS): ((cell: string) => string | null) => {
   const [convert, convertIso] = [dateConverter(pattern), dateConverter("YYYY-MM-DD")];
   return (cell) => {
     const { json } = readCell(cell, { isText: true, decimal: undefined, hasTruths: false, nulls });
-    // An export writes ISO days, so an edited export may have both forms.
+    // An export writes ISO dates, so an edited export may mix ISO dates with dates in the given pattern.
     const day = json === null ? null : (convert(String(json)) ?? convertIso(String(json)));
     if (day !== undefined) return day;
     throw new UnclearFile(
@@ -40,8 +40,8 @@ export const dateReader = (name: string, pattern: string, nulls = DEFAULT_NULLS)
 };
 
 /**
- * Returns a function that converts a date to an ISO day, and keeps a time that follows it. The function returns
- * `undefined` if the text does not fit the pattern, or if the day does not exist.
+ * Returns a function that converts a date to ISO format (YYYY-MM-DD), and keeps any time of day that follows the date.
+ * The function returns `undefined` if the text does not fit the pattern, or if the day does not exist.
  */
 const dateConverter = (pattern: string): ((text: string) => string | undefined) => {
   const digits = /[-./]/.test(pattern) ? "\\d{1,2}" : "\\d{2}";

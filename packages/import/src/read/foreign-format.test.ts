@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 
-/** Returns the remedy for a file that is given to `restore` on the platform. */
+/** Returns the remedy that `restore` suggests for a file on the given platform. */
 const remedyOn = async (platform: NodeJS.Platform, beginning: string): Promise<unknown> => {
   const real = process.platform;
   Object.defineProperty(process, "platform", { value: platform });
   onTestFinished(() => void Object.defineProperty(process, "platform", { value: real }));
-  // The module words its remedies when it is loaded, so neither reuse nor keep it.
+  // The module builds its remedies at load time, so clear the module cache before and after importing it.
   vi.resetModules();
   const { expectBackup } = await import("./foreign-format.js");
   vi.resetModules();
@@ -22,6 +22,6 @@ it.each(WRAPPED_BACKUPS)("suggests a pipe for a backup that starts with %j on Li
   expect(await remedyOn("linux", beginning)).toMatch(/ FILE \| concordat restore -$/);
 });
 
-it.each(WRAPPED_BACKUPS)("suggests no pipe for a backup that starts with %j on Windows", async (beginning) => {
+it.each(WRAPPED_BACKUPS)("does not suggest a pipe for a backup that starts with %j on Windows", async (beginning) => {
   expect(await remedyOn("win32", beginning)).toMatch(/^Run: [^|>]*concordat restore$/);
 });

@@ -35,7 +35,10 @@ const ZIP = "PK\x03\x04";
 const WRITE_JSON = 'Convert it to UTF-8 JSON with one entry per line, such as {"attributes": {"title": "hello"}}.';
 const WRITE_TABLE = "Export it as CSV from the application that created it.";
 
-/** Words a remedy that converts a file. Without a usable pipe, the user needs an intermediate file. */
+/**
+ * Builds the remedy that tells the user how to convert a file. Without a usable pipe, the user needs an intermediate
+ * file.
+ */
 const converted = (command: string, piped: string, toFile: string): string =>
   forShell({
     posix: `Run: ${piped} | concordat ${command} -`,

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { undoImport } from "../write/undo-import.js";
 import { type FileImportOptions, importFile } from "./import-file.js";
 
-it("an application previews, imports, updates and undoes a file without the command", async () => {
+it("an application previews, imports, updates and undoes a file without using the CLI", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   const replica = await openReplica({ storage: memoryStorage(), attributes: { name: { required: true } } });
   onTestFinished(async () => {
@@ -49,7 +49,7 @@ const openImporter = async (attributes = {}, kinds?: Kinds) => {
   return { replica, importing };
 };
 
-it("an LDIF file adopts the spellings of existing entries and of the schema, even for its key", async () => {
+it("an LDIF import adopts the case of attribute names in existing entries and the schema, even for the key", async () => {
   const { replica, importing } = await openImporter({ objectClass: { merge: "set" } });
   await importing("first.ldif", "dn: uid=u1\nmailBox: one\ngivenName: One\n");
   const second = "dn: uid=u1\nmailbox: one\ngivenname: Uno\n\ndn: uid=u2\nMAILBOX: two\nobjectclass: person\n";
@@ -63,7 +63,7 @@ it("an LDIF file adopts the spellings of existing entries and of the schema, eve
   expect(await importing("second.ldif", second, { key: "mailbox" })).toMatchObject({ unchanged: 2 });
 });
 
-it("a JSON file keeps a name that differs only in case, with a warning", async () => {
+it("a JSON import keeps a name that differs from an existing attribute only in case, and warns about it", async () => {
   const { replica, importing } = await openImporter();
   await replica.create({ givenName: "One" });
   const { warnings } = await importing("people.ndjson", '{"attributes":{"givenname":"Two"}}\n');
@@ -97,7 +97,7 @@ it.each([
   expect(await replica.count()).toBe(0);
 });
 
-it("a declared day accepts the timestamps of an SQL export, but does not guess the order of day and month", async () => {
+it("a day attribute accepts timestamps from an SQL export, but does not guess the order of day and month", async () => {
   const { replica, importing } = await openImporter({}, { order: { name: {}, on: { type: "string", format: "day" } } });
   await importing("orders.csv", "name,on\nfirst,1996-07-04 00:00:00.000\n", { kind: "order" });
   await expect(importing("more.csv", "name,on\nnext,03/04/2026\n", { kind: "order" })).rejects.toThrow("must be a day");

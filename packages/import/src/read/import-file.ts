@@ -27,7 +27,7 @@ export interface FileImportResult {
   readonly unchanged: number;
   /** The numbers of rows that were skipped because their entries were changed or deleted in the database. */
   readonly skipped: { readonly changed: number; readonly deleted: number };
-  /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
+  /** The number of entries that earlier imports of the same data set created, and that are no longer in the file. */
   readonly missing: number;
   /** Set if a JSON file has names that differ only in case from existing attributes. */
   readonly warnings?: readonly string[];
@@ -36,8 +36,8 @@ export interface FileImportResult {
 /**
  * Imports a CSV, JSON or LDIF file into a replica, as `concordat import --yes` does.
  *
- * @throws CommandError if the file and the options leave something open, in which case nothing is written, or if a row
- * is rejected, in which case earlier batches remain. Its `remedy` names the option that decides.
+ * @throws CommandError if the import is ambiguous or a row is rejected. An ambiguous import writes nothing, whereas a
+ * rejected row leaves earlier batches in place. The error's `remedy` names the option that resolves the ambiguity.
  *
  * @example
  * ```ts

@@ -13,7 +13,7 @@ export interface ImportOptions {
   readonly columns?: readonly string[] | undefined;
   /** The columns to import as strings. */
   readonly text?: readonly string[] | undefined;
-  /** The columns to convert to ISO days, each with the pattern of its dates, as in `issued=DD/MM/YYYY`. */
+  /** The columns to convert to ISO dates, each with the pattern of its dates, as in `issued=DD/MM/YYYY`. */
   readonly date?: readonly string[] | undefined;
   readonly decimal?: DecimalSign | undefined;
   /** The unquoted CSV cells that mean "no value". The default is `NULL` and `\N`. */

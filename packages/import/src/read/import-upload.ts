@@ -21,7 +21,7 @@ export interface UploadReport {
   /** How the file is read. It is absent if the format is unclear. */
   readonly format?: UploadFormat;
   readonly outcome?: UploadOutcome;
-  /** Why the import stopped or would stop. The remedy names the options that decide. */
+  /** Why the import stopped or would stop. The remedy names the options that resolve the problem. */
   readonly rejection?: { readonly message: string; readonly remedy: string | undefined };
 }
 
@@ -43,7 +43,7 @@ export interface UploadOutcome {
   readonly unchanged: number;
   /** The numbers of rows that are skipped because their entries were changed or deleted in the database. */
   readonly skipped: { readonly changed: number; readonly deleted: number };
-  /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
+  /** The number of entries that earlier imports of the same data set created, and that are no longer in the file. */
   readonly missing: number;
   /** The column by which rows are matched to entries. */
   readonly key: string | undefined;
@@ -58,7 +58,7 @@ export interface UploadOutcome {
    * hashes if someone has changed such a value between them.
    */
   readonly replacedHash: number;
-  /** The first few values that are kept although the file has other ones. */
+  /** The first few database values that are kept even though the file has different values. */
   readonly kept: readonly UploadedValue[];
 }
 
@@ -97,7 +97,7 @@ export const importUpload = async (
   }
 };
 
-/** The codes of the errors that are about the file. */
+/** The error codes that indicate a problem with the file. */
 const REJECTIONS = ["unreadable", "import_stopped", "other_import"];
 
 const formatOf = ({ plan, encoding }: OpenedImport): UploadFormat => {

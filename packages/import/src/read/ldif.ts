@@ -12,7 +12,7 @@ export interface LdifPlan {
    * The attributes that are always imported as arrays, because they are sets or some entry has several values for them.
    */
   readonly lists: readonly string[];
-  /** The names that the database spells differently, in the spelling of the database. */
+  /** The database's spelling of each attribute name that the file writes in a different case. */
   readonly spellings?: readonly string[];
 }
 
@@ -32,7 +32,7 @@ export const planWholeLdif = async (text: AsyncIterable<string>, plan: LdifPlan)
     for await (const lines of textLines(text, ENTRY_BYTES_MAX)) addLists(lists, lines.flatMap(read));
     addLists(lists, read(""));
   } catch (error) {
-    // Reading the rows reports this error, after the rows that precede it.
+    // Ignore a malformed record here. The error is reported later, when the rows are read up to that record.
     if (!(error instanceof TextError)) throw error;
   }
   return { kind: "ldif", lists: [...lists] };
@@ -70,7 +70,8 @@ const recordReader = (known: readonly string[] = []): ((text: string) => readonl
   let number = 0;
   let line = 0;
   let fields: string[] = [];
-  // LDAP attribute names are case-insensitive, so the known or else the first spelling is used throughout.
+  // LDAP attribute names are case-insensitive, so each name is normalised to its known spelling, or to the first
+  // spelling in the file.
   const spellings = new Map(known.map((name) => [name.toLowerCase(), name]));
   const spelling = (name: string): string => {
     if (!spellings.has(name.toLowerCase())) spellings.set(name.toLowerCase(), name);

@@ -48,7 +48,7 @@ export interface OpenedImport extends PlannedBytes {
 export interface OpenOptions extends ImportOptions {
   readonly encoding?: string | undefined;
   readonly key?: string | false | undefined;
-  /** Returns those of the given columns that already hold strings in the database. These columns keep that type. */
+  /** Returns the columns in `names` that already hold strings in the database. These columns keep that type. */
   readonly textsAmong?: (names: readonly string[]) => Promise<readonly string[]>;
 }
 

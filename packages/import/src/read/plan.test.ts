@@ -5,7 +5,7 @@ import { type ImportOptions, type Schema, UnclearFile } from "./import-options.j
 import { type ImportPlan, planImport, rowsOf } from "./plan.js";
 import { readRows } from "./testing/read-rows.js";
 
-/** Returns a value as a remedy writes it, which is in double quotes for a POSIX shell. */
+/** Quotes a value as it appears in a remedy. For a POSIX shell, that means double quotes. */
 const inShell = (value: string): string => optionValue(value, `"${value}"`);
 
 const SCHEMA = { groups: { merge: "set" }, address: { merge: "map" } } as unknown as Schema;
@@ -204,7 +204,7 @@ it.each([
   expect(planOf(text)).toMatchObject({ notes: [expect.stringContaining(expected)] });
 });
 
-it("rejects an object of records that is longer than the part that is planned", () => {
+it("rejects a JSON object with one property per record, even if the object extends past the sample", () => {
   const head = '{"u1":{"name":"Anna"},"u2":{"name":"Bo"},"u3":{"na';
   expect(() => planImport(head, false, { bare: true }, {})).toThrow("one property per entry");
 });
@@ -336,7 +336,7 @@ it("reports the line number of a row that does not match the column types", asyn
   ]);
 });
 
-it("warns before importing into a counter that each import adds to it", () => {
+it("warns that every import adds to a counter attribute", () => {
   const plan = planImport("name,stock\ntea,10\n", true, {}, { stock: { merge: "counter" } });
   expect(plan).toMatchObject({ notes: [expect.stringContaining("stock is a counter")] });
 });

@@ -13,16 +13,17 @@ import type { Doubt, SentRows } from "./sent-rows.js";
  * @internal
  */
 export interface MatchOptions extends OpenOptions {
-  /** The kind of every row. `false` confirms that new entries are meant to have none. */
+  /** The kind of every row. `false` confirms that new entries should be created without a kind. */
   readonly kind?: string | false | undefined;
-  /** The area of every row. `false` confirms that new entries are meant to have none. */
+  /** The area of every row. `false` confirms that new entries should be created without an area. */
   readonly area?: string | false | undefined;
   /** Whether the file's values win even if an entry was changed or deleted since the last import. */
   readonly replace?: boolean | undefined;
 }
 
 /**
- * Throws a `CommandError` that names the deciding option if the comparison with the database leaves something open.
+ * Throws a `CommandError` if comparing the file with the database reveals an ambiguity. The error names the option that
+ * resolves it.
  *
  * @param sent the result of that comparison
  * @internal
@@ -56,7 +57,8 @@ const expectFittingColumns = (
   sent: SentRows,
   options: MatchOptions,
 ): void => {
-  // Names that the user has typed are meant as they are.
+  // Column names that the user passed with `--columns` are used as given, even if their case differs from an
+  // attribute's.
   const misfits = [...sent.misfits.values()].filter((one) => "type" in one || options.columns === undefined);
   if (misfits.length === 0) return;
   const names = columns.map(({ name }) => name);

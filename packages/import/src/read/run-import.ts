@@ -33,7 +33,7 @@ export interface ImportRun {
   readonly id: Uuid | undefined;
   readonly decision: Decision;
   readonly sent: SentRows;
-  /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
+  /** The number of entries that earlier imports of the same data set created, and that are no longer in the file. */
   readonly missing: number;
   readonly warnings: readonly string[];
 }
@@ -41,7 +41,7 @@ export interface ImportRun {
 /**
  * Compares an opened file with the database, and then imports it without asking questions.
  *
- * @throws CommandError if the file and the options leave something open, or if a row is rejected
+ * @throws CommandError if the import is ambiguous with the given options, or if a row is rejected
  */
 export const runImport = async (target: ImportTarget, first: OpenedImport, options: RunOptions): Promise<ImportRun> => {
   const { name, file, dryRun, restart, putsBack } = options;

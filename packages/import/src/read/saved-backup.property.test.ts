@@ -48,7 +48,7 @@ const WAYS: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
   "with a new line behind": (bytes) => Buffer.concat([bytes, Buffer.from("\n")]),
 };
 
-it("reads an intact backup however it was copied, and leaves no temporary file", async () => {
+it("reads an intact backup regardless of how it was copied, and leaves no temporary file", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fc.constantFrom(...Object.keys(WAYS)), { maxLength: 4 }), async (names) => {
       // Trailing data after a gzip stream is ignored only if it consists of zeros.

@@ -67,7 +67,7 @@ export class SentRows {
   readonly misfits = new Map<string, ColumnMisfit>();
   /** Whether the node is too old to apply a kind or an area to the rows. */
   isNodeOld = false;
-  /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
+  /** The number of entries that earlier imports of the same data set created, and that are no longer in the file. */
   missing = 0;
   /** In a dry run, a hash of the values that the file replaces. */
   replacedHash?: number;
@@ -131,9 +131,10 @@ export class SentRows {
   }
 
   /**
-   * Returns a row that may be an update, using the column in which the most new rows match a similar entry. Rows that
-   * already exist as entries count in favour of the first column, and so does an earlier import of the same file. If no
-   * row exists yet, a row that starts with a different date is treated as a new event.
+   * Returns a new row that may instead be an update to an existing entry. The likely key is the column in which the
+   * largest number of new rows match a similar entry. Rows that already exist as entries count in favour of the first
+   * column, and so does an earlier import of the same file. If none of the rows exists as an entry yet, a row that
+   * starts with a different date is treated as a new event.
    */
   doubt(isSameFile: boolean): Doubt | undefined {
     const known = this.imported - this.counts.created;

@@ -38,7 +38,9 @@ export const layoutsOf = (head: string, options: ImportOptions): readonly TableL
   return found.filter(({ rank }) => rank === best).map(({ layout }) => layout);
 };
 
-/** Returns whether a file is a column name above values, and has no separator outside quotes. */
+/**
+ * Returns whether a file has a single column, which means that it has one column name and no separator outside quotes.
+ */
 export const isSingleColumn = (head: string, { columns }: ImportOptions): boolean => {
   const [name = ""] = head.trimStart().split(/[\r\n]/, 1);
   const isNamed = columns ? columns.length === 1 : COLUMN_NAME.test(name.replace(/^"(.*)"$/, "$1"));
@@ -67,7 +69,10 @@ const layoutOf = (head: string, separator: string, { columns, null: nulls }: Imp
 /** The maximum number of title lines expected above the header row. */
 const TITLES_MAX = 30;
 
-/** Finds the header row: the first line that can be one, unless a wider table starts separately below it. */
+/**
+ * Finds the header row. This is the first line that looks like a header, unless a separate, wider table starts further
+ * down.
+ */
 const indexOfNames = (rows: readonly CsvRow[]): number => {
   const isBelowTitles = ({ record }: CsvRow, at: number): boolean =>
     isNames(record) &&

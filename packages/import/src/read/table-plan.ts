@@ -99,8 +99,8 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
       name,
       use,
       path,
-      // An export writes sets as arrays, so a plain string in an export belongs to a kind in which the attribute is not
-      // a set.
+      // An export writes sets as arrays, so a plain string in an export must come from a kind that does not declare the
+      // attribute as a set.
       isSet: !hasMarks && path.length === 1 && schema[path[0] ?? ""]?.merge === "set",
       isText: isText.has(name),
       // An export quotes strings that look like localised booleans, so the unquoted words are real booleans.

@@ -3,8 +3,8 @@ import { type Base, type Cell, nameOfCell } from "./cells.js";
 import { otherReading } from "./typed-row.js";
 
 /**
- * The outcome for a cell that differs. It is `taken` if only the file changed it, `kept` if only the database did, and
- * `contested` if both did.
+ * The outcome for a cell whose value differs between the file and the database. It is `taken` if only the file changed
+ * it, `kept` if only the database did, and `contested` if both did.
  */
 export type Verdict = "taken" | "kept" | "contested";
 
@@ -25,8 +25,8 @@ export const verdictOf = (cell: Cell, base: Base | undefined, keepsEmpty: boolea
 };
 
 /**
- * Returns other forms in which the base may hold the same value. A cell adopts the type of the stored value, and LDIF
- * turns a single value into an array once another entry has several.
+ * Returns the other representations that the same value may have in the merge base. A cell adopts the type of the
+ * stored value, and LDIF turns a single value into an array once another entry has several.
  */
 const otherForms = (json: Json): readonly Json[] =>
   Array.isArray(json) ? json.slice(0, json.length === 1 ? 1 : 0) : [otherReading(json) ?? json, [json]];

@@ -17,13 +17,13 @@ import { isEqual, shortHashOf, textOf } from "./print.js";
 export interface Cell {
   readonly name: string;
   readonly place: string;
-  /** The path within the place's value. That value is merged as a whole. */
+  /** The cell's path within the value of an attribute or map key. That value is merged as a whole. */
   readonly path: readonly string[];
   readonly file: Json | undefined;
   readonly here: Json | undefined;
 }
 
-/** Splits a row into cells, each paired with the entry's current value at the same place. */
+/** Splits a row into cells, each paired with the entry's corresponding current value. */
 export const cellsOf = (schema: Schema, { attributes, isPart }: ImportRow, current: JsonObject): readonly Cell[] => {
   const cells: Cell[] = [];
   const addLeaves = ({ name, place, path, file, here }: Cell): void => {
@@ -81,12 +81,12 @@ export const cellHashOf = (uuid: string, cell: string, json?: Json): string =>
   shortHashOf(uuid, "\n", cell, "\n", textOf(json));
 
 /**
- * Returns whether a cell had this value when its row was produced. Without `json`, it returns whether the cell had any
- * value.
+ * The base of a three-way merge. Returns whether a cell had the value `json` when its row was produced. Without `json`,
+ * it returns whether the cell had any value.
  */
 export type Base = (cell: string, json?: Json) => boolean;
 
-/** Returns the base that is recorded in the hashes of an exported CSV row's `exported` column. */
+/** Returns the merge base that is recorded in the hashes of an exported CSV row's `exported` column. */
 export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
   const prints = base === undefined ? undefined : new Set(base.split(/(?:=-?\d+)?(?: |$)/));
   return prints && ((cell, json) => prints.has(cellHashOf(uuid, cell, json)));
@@ -94,7 +94,7 @@ export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
 
 /**
  * Summarises a row without a UUID for the next comparison. It records each attribute name, a hash of each cell, and the
- * number of each counter.
+ * value of each counter.
  */
 export const rowHashesOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
   const prints: Record<string, string> = {};
@@ -112,9 +112,9 @@ export const rowHashesOf = (schema: Schema, uuid: string, row: ImportRow): Recor
 };
 
 /**
- * Returns the hashes that `export --csv` writes for one column, recording that it has a value and which value. Arrays
- * and objects are also hashed by element, because they may be sets or maps. An integer may be a counter, so it is
- * written in full.
+ * Returns the hashes that `export --csv` writes for one column, recording both that the column has a value and what
+ * that value is. Arrays and objects are also hashed by element, because they may be sets or maps. An integer may be a
+ * counter, so it is written in full.
  */
 export const printsOfColumn = (uuid: string, path: readonly string[], json: Json): readonly string[] => {
   const name = path.join(WITHIN);

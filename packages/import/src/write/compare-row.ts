@@ -31,7 +31,10 @@ export interface ComparedRow {
   readonly kept: Cell[];
   /** The cells that both sides changed. */
   readonly contested: Cell[];
-  /** The value to write at each place for the `taken` cells. For a counter, this is the increment. */
+  /**
+   * The values to write for the `taken` cells, keyed by attribute, set element or map key. For a counter, this is the
+   * increment.
+   */
   readonly writes: Map<string, Json | undefined>;
   /** For a row without a UUID, the hashes to compare with in the next import. */
   readonly prints: Record<string, string> | undefined;
@@ -74,7 +77,7 @@ class RowComparison {
   /** For a row without a UUID, the hashes of this row and of the previously imported row. */
   readonly #own: Record<string, string> | undefined;
   readonly #last: Prints | undefined;
-  /** Whether the row is its own base, because the entry's UUID was derived from this exact row. */
+  /** Whether the row itself is the merge base, because the entry's UUID was derived from this exact row. */
   readonly #isOwnBase: boolean;
 
   constructor(
@@ -114,7 +117,7 @@ class RowComparison {
       const listed = this.#listed(cell);
       prints[name] = listed ? (listed[name] ?? "") : cellHashOf(uuid, name, here);
     }
-    // An empty cell leaves a counter's recorded number unchanged.
+    // An empty cell leaves a counter's recorded value unchanged.
     for (const name of Object.keys(prints ?? {}))
       if (prints && isCounter(schema, name)) prints[name] ||= notes.lastPrints(note, name)?.[name] ?? "";
     const { since, isDerived = false } = row;

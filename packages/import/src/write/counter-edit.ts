@@ -26,7 +26,7 @@ export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportR
   });
 
 /**
- * Returns the base for a counter edit, so that the edit is added only once. The base is the last imported number,
+ * Returns the base for a counter edit, so that the edit is added only once. The base is the last imported value,
  * unless the cell or the counter still has its exported value.
  */
 export const countedFrom = ({ from, to }: CounterEdit, here: number, last = from): number =>

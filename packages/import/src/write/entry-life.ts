@@ -3,7 +3,7 @@ import type { ChangeId, Entry, Place, Schema, Uuid } from "@concordat/replica";
 import { allPlaces, isCounter, type Places, placeOf } from "./places.js";
 import { isEqual, shortHashOf } from "./print.js";
 
-/** The state of a place before a change. */
+/** The state of an attribute, set element or map key before a change. */
 interface Before {
   /** The import that made the change. Absent if the change was an undo. */
   readonly run?: string;
@@ -12,17 +12,20 @@ interface Before {
   readonly change: string;
 }
 
-/** An exported line that an import has written. */
+/** A line from an export file that an import has applied. */
 export interface ImportedLine {
   readonly since: number;
   /** Whether only the line's edits were written, rather than all of its values. */
   readonly isEdit: boolean;
 }
 
-/** A part of a note that is valid only while the database still has the change that it was recorded with. */
+/**
+ * A part of an import record that is tied to one change. It is valid only while the database still contains that
+ * change.
+ */
 export interface OfChange {
   readonly run: string;
-  /** The change. Absent if nothing was written or the entry was newly created. */
+  /** The ID of the change that the import made. Absent if nothing was written or the entry was newly created. */
   readonly change?: string | undefined;
 }
 
@@ -36,11 +39,11 @@ interface Count extends OfChange {
 
 /** The local record that a node keeps for each entry that imports have written. */
 export interface EntryNote {
-  /** The import that created the entry, keyed by the creating change. */
+  /** The import that created the entry, keyed by the ID of the change that created it. */
   makers: Record<string, string>;
-  /** Hashes of the names of the attributes with which an import last created the entry, separated by spaces. */
+  /** Space-separated hashes of the attribute names that the entry had when an import last created it. */
   made?: string | undefined;
-  /** The replaced values, keyed by place and then by change. */
+  /** The replaced values, keyed by location (attribute, set element or map key) and then by change ID. */
   places: Record<string, Record<string, Before>>;
   /** The increments that imports have added to counters. */
   counted: Count[];
@@ -48,7 +51,7 @@ export interface EntryNote {
   listed: (OfChange & { readonly prints: Readonly<Record<string, string>> })[];
   /** The counter values imported from edited exports, so that importing the same file again adds nothing. */
   edits?: (OfChange & { readonly cell: string; readonly to: number })[] | undefined;
-  /** The exported lines that were written, keyed by import. */
+  /** The lines from export files that were applied to the entry, keyed by import. */
   lines?: Record<string, ImportedLine> | undefined;
   /** Hashes of the paths of the keyless files that contained this entry. */
   files?: string[];
@@ -56,7 +59,7 @@ export interface EntryNote {
   isTakenBack?: true | undefined;
   /** Set if a user had deleted the entry before an import restored it. */
   wasDeleted?: true | undefined;
-  /** In the note for a row or a key value, the entry that it most recently referred to. */
+  /** The entry that a row or key value most recently matched. It is set only in the note for that row or key value. */
   means?: Uuid;
 }
 
@@ -120,7 +123,10 @@ export const noteDifference = (
   return isChanged;
 };
 
-/** Returns the value that a place would have without the imports for which `isUndone` is true. */
+/**
+ * Returns the value that an attribute, set element or map key would have without the imports for which `isUndone` is
+ * true.
+ */
 export const standingAt = (
   life: EntryLife,
   { makers, places }: EntryNote,

@@ -1,7 +1,10 @@
 import { UUID_BYTES, type Uuid, uuidFromBytes, writeUuid } from "@concordat/crdt";
 import { hashOf } from "./print.js";
 
-/** Each record is one number, with 28 bits of a string's hash above the index of its entry. */
+/**
+ * Each record is a single number that combines 28 bits of a string's hash (the high bits) with the entry's index (the
+ * low bits).
+ */
 const ENTRIES_MAX = 2 ** 25;
 
 const firstRecordOf = (text: string): number => (hashOf(text) >>> 2) * ENTRIES_MAX;

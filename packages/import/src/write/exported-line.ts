@@ -4,20 +4,20 @@ import type { Cell } from "./cells.js";
 import type { ImportedLine } from "./entry-life.js";
 import { isEqual } from "./print.js";
 
-/** The write that produced the current value at a place. */
+/** The write that produced the current value of an attribute, set element or map key. */
 export interface LastWrite {
   readonly micros: number;
   readonly isCreation: boolean;
   /** Whether an earlier import of the same file made the write. */
   readonly isOfFile: boolean;
-  /** The exported line from which an import took the value. `replaced` is the value that it overwrote. */
+  /** The exported line from which an import took the value. `replaced` is the value that the import overwrote. */
   readonly line: ImportedLine | undefined;
   readonly replaced: Json | undefined;
 }
 
 /**
- * Uses timestamps to decide which side changed a cell in which an exported line differs from its entry. A value dates
- * from when it was written, but an imported value dates from the time of its export.
+ * Uses timestamps to decide whether the file or the database changed a cell, when an exported line differs from its
+ * entry. A value dates from when it was written, but an imported value dates from the time of its export.
  */
 export const verdictByTime = (since: number, { file }: Cell, write: LastWrite): Verdict => {
   const { micros, isCreation, line, replaced, isOfFile } = write;
@@ -31,9 +31,9 @@ export const verdictByTime = (since: number, { file }: Cell, write: LastWrite): 
 };
 
 /**
- * Returns whether a cell shows that the export was edited. That is the case if it differs from an older value or from
- * another edit. It is also the case if it equals a value that the entry received after the export, other than by a
- * revert.
+ * Returns whether a cell shows that the export was edited. That is the case if the cell differs from a value that
+ * predates the export, or from another edit. It is also the case if the cell equals a value that the entry received
+ * after the export, other than by a revert.
  */
 export const showsEdit = (since: number, { file, here }: Cell, write: LastWrite): boolean => {
   const { micros, isCreation, line, replaced } = write;

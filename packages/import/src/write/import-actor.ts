@@ -4,7 +4,7 @@ const FILE_CHARACTERS_MAX = 100;
 
 /**
  * Returns the actor under which the history records an import, as in `import ID products.csv`. Without `file`, returns
- * the words that select the import and its undo.
+ * the actor prefix that matches both the import and its undo.
  */
 export const importActor = (id: Uuid, file?: string): string => {
   if (file === undefined) return `import ${id}`;
@@ -13,7 +13,7 @@ export const importActor = (id: Uuid, file?: string): string => {
 };
 
 /**
- * Returns the actor of an import's undo. It begins like that of the import, so that a revert by actor covers both, and
- * does not subtract an increment that the undo has already subtracted.
+ * Returns the actor under which an import's undo is recorded. It has the same prefix as the import's actor, so that a
+ * revert by actor covers both, and does not subtract an increment that the undo has already subtracted.
  */
 export const undoActor = (id: Uuid): string => `${importActor(id)} (undo)`;

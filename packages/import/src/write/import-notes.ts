@@ -111,7 +111,7 @@ export class ImportNotes {
     notes.write(RUN + id, undefined);
   }
 
-  /** Remembers the key for files with these columns, or that such files no longer have a key. */
+  /** Records the key column for files with these columns, or records that such files no longer have a key. */
   async noteList(columns: readonly string[], run: string, key: string | undefined): Promise<void> {
     const notes = notesIn(this.transaction);
     const name = nameOfList(columns, KEYED);
@@ -190,7 +190,10 @@ export class ImportNotes {
     return kind !== "absent" || (this.#entries.get(uuid)?.text !== "" && (await this.listedAs(uuid)) !== undefined);
   }
 
-  /** Returns the entry that imported rows last referred to by `name`. In 0.3.0, that name was the entry's UUID. */
+  /**
+   * Returns the entry that the row or key value identified by `name` last matched. In 0.3.0, `name` was the entry's own
+   * UUID.
+   */
   async meantBy(name: Uuid): Promise<Uuid | undefined> {
     const isNoted = this.#entries.get(name)?.note !== undefined || this.#entries.get(name)?.text !== "";
     return isNoted ? ((await this.of(name)).means ?? name) : undefined;
@@ -226,7 +229,7 @@ export class ImportNotes {
     const [micros, server] = change.split(" ") as [string, ServerUuid];
     if (server === this.transaction.changeId.server) return false;
     this.#ruv ??= this.replica.status().ruv;
-    // A backup has no row for a writer UUID that the node took afterwards.
+    // A backup has no row for a writer UUID that the node started using after the backup was made.
     return Number(micros) > (this.#ruv.get(server)?.seen ?? 0);
   }
 
@@ -246,8 +249,8 @@ export class ImportNotes {
   }
 
   /**
-   * Records an imported row. An earlier row is dropped once an import that can no longer be undone has superseded all
-   * of its cells.
+   * Records an imported row. An earlier row is dropped once all of its cells have been superseded by an import that can
+   * no longer be undone.
    */
   notePrints(note: EntryNote, by: OfChange, prints: Record<string, string>): void {
     if (isEqual(this.lastPrints(note), prints)) return;
@@ -257,7 +260,7 @@ export class ImportNotes {
     note.listed = [...kept, { ...by, prints }];
   }
 
-  /** Returns the number that an import last read from this cell of an export. */
+  /** Returns the counter value that an import last read from this cell of an export. */
   lastEdit({ edits }: EntryNote, { cell }: CounterEdit): number | undefined {
     return edits?.findLast((one) => one.cell === cell && !this.isUndone(one.run))?.to;
   }

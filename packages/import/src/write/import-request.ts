@@ -8,9 +8,15 @@ export interface ImportRow {
   readonly hiddenValues?: JsonObject;
   /** Whether this is an exported entry, which may be larger than a single write normally allows. */
   readonly exported?: boolean;
-  /** Whether the row changes only the attributes and nested properties that it names. Null removes one. */
+  /**
+   * Whether the row changes only the attributes and nested properties that it names. A null value removes the attribute
+   * or property.
+   */
   readonly isPart?: boolean;
-  /** Whether the row is a later creation of the same UUID. Its values are written, but it removes none. */
+  /**
+   * Whether the row is a later creation of the same UUID. The row's values are written, but no existing values are
+   * removed.
+   */
   readonly isAddition?: boolean;
   /**
    * For an exported CSV row, the hashes of its cells at export time. Only cells that were edited since then are
@@ -23,7 +29,10 @@ export interface ImportRow {
   readonly isDerived?: boolean;
   /** The number of identical rows that precede this one in its file. */
   readonly times?: number;
-  /** Whether the file holds whole entries, so that an attribute that it used to have and now lacks is removed. */
+  /**
+   * Whether the file holds complete entries. If so, an attribute is removed when a previously imported row had it and
+   * the new row does not.
+   */
   readonly isComplete?: boolean;
   /** The UUIDs that earlier versions derived for this row. */
   readonly former?: readonly Uuid[];
@@ -63,7 +72,7 @@ export interface ImportRequest {
   readonly isPlan?: boolean | undefined;
   /** Whether a dry run also checks the constraints, by writing the rows in a transaction that it rolls back. */
   readonly isTrial?: boolean | undefined;
-  /** Whether this request ends a dry run, and asks for `missing`. */
+  /** Whether this request ends a dry run, and asks for the `missing` count. */
   readonly isEnd?: boolean | undefined;
 }
 
@@ -78,7 +87,7 @@ export interface ImportedRows {
   readonly outcomes: RowOutcome[];
   /** The UUID of each row's entry. */
   readonly uuids: Uuid[];
-  /** The first few values that were kept although the file changed them too. */
+  /** The first few values that both sides changed, and for which the database's value was kept. */
   readonly contested: DifferentValue[];
   /** The first few values that the file changes. */
   readonly edits: DifferentValue[];
@@ -101,18 +110,18 @@ export interface ImportedRows {
   readonly scopes?: Readonly<Record<ScopeName, ScopeUse>>;
   /** In a dry run, the columns that do not fit the existing attributes. */
   readonly misfits?: ColumnMisfit[];
-  /** The number of entries that earlier imports of the same list created, and that the file no longer has. */
+  /** The number of entries that earlier imports of the same data set created, and that are no longer in the file. */
   missing?: number;
 }
 
-/** The two properties within which a key is looked up. */
+/** The two properties that can limit the scope of a key lookup. */
 export type ScopeName = "kind" | "area";
 
 /** How the rows of a batch use kinds, or areas. */
 export interface ScopeUse {
-  /** Up to two different values that the matched entries have. Null stands for an entry without one. */
+  /** Up to two distinct kinds or areas among the matched entries. Null stands for an entry without a kind or area. */
   readonly matched: (string | null)[];
-  /** The index of the first new row that has none. */
+  /** The index of the first new row that lacks the kind or area. */
   lacking?: number | undefined;
 }
 
