@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 const OWN_MOUNTS = ["--user", "--map-root-user", "--mount"];
 const canMount = spawnSync("unshare", [...OWN_MOUNTS, "mount", "-t", "tmpfs", "tmpfs", tmpdir()]).status === 0;
 
-it.runIf(canMount)("rejects new databases on a full disk without a crash, and still opens and reads one", async () => {
+it.runIf(canMount)("on a full disk, rejects new databases without crashing, and still reads an existing one", async () => {
   const directory = await mkdtemp(join(tmpdir(), "storage-lmdb-small-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const command = [...OWN_MOUNTS, process.execPath, "test/small-disk.mjs", directory];

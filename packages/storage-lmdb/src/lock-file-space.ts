@@ -23,7 +23,7 @@ export const READERS_MIN = (LOCK_BYTES_MIN - HEADER_BYTES) / READER_BYTES;
  *
  * @param readersMax Must be `READERS_MIN` if another process may have the file open, because a larger table may have to
  * be overwritten.
- * @throws the error of the file system if not even one page can be allocated.
+ * @throws the file system's error if not even one page can be allocated.
  */
 export const allocateLockFile = async (file: string, readersMax: number): Promise<number> => {
   if (!systemAbilities().hasSparseFiles) return readersMax;
@@ -46,7 +46,7 @@ export const allocateLockFile = async (file: string, readersMax: number): Promis
     return readersMax;
   } catch (error) {
     if (!isDiskFull(error) || allocatedBytes < LOCK_BYTES_MIN) throw error;
-    // LMDB uses the whole file, so the unallocated part has to go.
+    // LMDB uses the whole file, so truncate the unallocated part.
     await handle.truncate(allocatedBytes);
     return Math.floor((allocatedBytes - HEADER_BYTES) / READER_BYTES);
   } finally {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { toStorageError } from "./medium-error.js";
 
-it("blames the disk for system errors, but not for programming errors", () => {
+it("reports system errors as disk problems, and programming errors as bugs", () => {
   const ofDisk = Object.assign(new Error("input/output error"), { code: "EIO" });
   expect(toStorageError(ofDisk, "cannot commit").message).toContain("Check the disk");
   const mistake = new TypeError("crc32 is not a function");

@@ -103,7 +103,7 @@ export class Memtable {
         return false;
       }
       rows += 1;
-      // Start with a put, because LMDB assigns no ID to a transaction that changes nothing, as deletions might.
+      // Start with a put, because deletions alone might change nothing, and LMDB assigns no ID to such a transaction.
       if (batch.isEmpty) batch.put(key, DELETED);
       if (value === DELETED) batch.delete(key);
       else batch.put(key, value);

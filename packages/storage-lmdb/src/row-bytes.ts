@@ -33,7 +33,7 @@ export const ROW_VALUES = {
 let isBorrowing = false;
 
 /**
- * Runs `read`, during which keys and values are views of the buffers of lmdb-js instead of copies. Each view is valid
+ * Runs `read`, during which keys and values are views of lmdb-js's buffers instead of copies. Each view is valid
  * only until the next read.
  */
 export const borrowing = <T>(read: () => T): T => {

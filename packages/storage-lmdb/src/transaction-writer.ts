@@ -12,7 +12,7 @@ import type { ByteSpan } from "./row-bytes.js";
 /** An allowance for the pages that LMDB copies on write. */
 const GROWTH_BYTES_MIN = 256 << 10;
 
-/** Writes one transaction at a time, so that a failure affects no other. */
+/** Writes one transaction at a time, so that a failure does not affect other transactions. */
 export class TransactionWriter {
   /** @param isCopy Returns `true` while a refresh, restore or compaction is filling the database in key order. */
   constructor(

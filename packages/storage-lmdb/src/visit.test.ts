@@ -55,7 +55,7 @@ it.each<[string, Operation[]]>([
     }
 });
 
-it("stops at a limit or when told to, and returns a key that stays valid", async () => {
+it("visit stops at a limit or when the callback returns false, and returns a key that stays valid", async () => {
   const snapshot = await snapshotWith([]);
   const range = { from: keyOf(2) };
   const stops = [
@@ -67,7 +67,7 @@ it("stops at a limit or when told to, and returns a key that stays valid", async
   expect(stops).toEqual([6, 8, 20, 10].map(keyOf));
 });
 
-it("passes on the callback's error unchanged, and later reads return copies again", async () => {
+it("visit rethrows the callback's error unchanged, and later reads return copies again", async () => {
   const snapshot = await snapshotWith([]);
   const error = new Error("too many groups");
   const visiting = snapshot.visit?.({ from: keyOf(2) }, NO_LIMITS, () => {

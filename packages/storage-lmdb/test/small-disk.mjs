@@ -29,7 +29,7 @@ await (await storage.openStore("main")).commit({ operations: [{ key, value: key 
 await storage.makeCurrent("main");
 const files = readdirSync(data).join();
 
-// The disk runs out at each step of creating a database: in the lock file, right after it, and in the header.
+// Run out of disk space at each step of creating a database: in the lock file, right after it, and in the header.
 const newDatabase = [];
 for (const pages of [0, 1, 64, 65, 66, 67]) {
   fillDisk(pages * 4_096);

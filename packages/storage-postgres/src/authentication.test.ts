@@ -3,7 +3,8 @@ import { type AddressInfo, createServer } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
 import { postgresStorage } from "./postgres-storage.js";
 
-// These tests play the server, because they check which bytes reach it. hosted-server.test.ts has the real handshakes.
+// These tests use a mock server, because they check which bytes the client sends. hosted-server.test.ts covers real
+// handshakes.
 
 const SSL_REQUEST = 80_877_103;
 
@@ -24,7 +25,8 @@ const REQUESTS = {
 };
 
 /**
- * Opens a storage on a server without TLS. Returns the error, and all that the client sent after the server's request.
+ * Opens a storage on a server without TLS. Returns the error, and everything that the client sent after the server's
+ * request.
  */
 const attempt = async (query: string, method: keyof typeof REQUESTS): Promise<{ error: string; sent: string }> => {
   let sent = "";

@@ -3,7 +3,7 @@ import type pg from "pg";
 import { unusableAddress } from "./server-address.js";
 import { variable } from "./this-machine.js";
 
-/** What `require_auth` and `channel_binding` demand of a server. */
+/** The requirements that `require_auth` and `channel_binding` place on a server. */
 export interface AuthenticationPolicy {
   /** The methods that the server may use. With "none", it may accept the client without authentication. */
   readonly methods: readonly string[];
@@ -33,7 +33,7 @@ const allowedMethods = (list: string | undefined): readonly string[] => {
 };
 
 /**
- * Connects a client, and rejects with a `StorageError` if the server does not authenticate as the policy demands. The
+ * Connects a client, and rejects with a `StorageError` if the server does not authenticate as the policy requires. The
  * driver has no such check: it answers whichever request the server makes, even one for the plain password.
  */
 export const connectWithPolicy = async (client: pg.Client, policy: AuthenticationPolicy): Promise<void> => {
@@ -45,7 +45,8 @@ export const connectWithPolicy = async (client: pg.Client, policy: Authenticatio
     isRequested = true;
     isScramUnfinished ||= method === SCRAM;
     violation ??= violationOf(policy, method, offersBinding);
-    // These listeners run before the driver's, which then has no socket to send the password on.
+    // These listeners run before the driver's own listeners, so the socket is closed before the driver can send the
+    // password.
     if (violation !== undefined) connection.stream.destroy();
   };
   connection.prependListener("authenticationCleartextPassword", () => onRequest("password"));

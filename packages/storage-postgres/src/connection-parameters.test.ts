@@ -42,13 +42,13 @@ it("checks the parameters of a keyword/value string too", () => {
   expect(() => postgresStorage("host=127.0.0.1 sslMode=require")).toThrow("Write sslmode");
 });
 
-it("warns about each other parameter that has no effect, without showing its value", () => {
+it("warns about each ignored parameter, without showing its value", () => {
   const warnings = warningsOf("application_name=shop&pasword=hunter2&constructor=1&sslmode=require");
   expect(warnings).toEqual(["application_name", "pasword", "constructor"].map((name) => expect.stringContaining(name)));
   expect(warnings.join()).not.toContain("hunter2");
 });
 
-it("emits a process warning by default", async () => {
+it("emits a process warning for an ignored parameter by default", async () => {
   const warned = once(process, "warning");
   postgresStorage("postgres://127.0.0.1/shop?pool_size=5");
   expect(String(await warned)).toContain("pool_size");

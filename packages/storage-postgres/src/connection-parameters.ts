@@ -6,7 +6,7 @@ export type ParameterCheck =
 const ANY_VALUE = undefined;
 const TLS_VERSIONS = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
 
-/** The parameters that the storage honours. A list contains the only values that it can honour. */
+/** The parameters that the storage supports. If a parameter has a list of values, only those values are supported. */
 const HONOURED = new Map<string, readonly string[] | typeof ANY_VALUE>([
   ["host", ANY_VALUE],
   ["hostaddr", ANY_VALUE],
@@ -38,7 +38,7 @@ const HONOURED = new Map<string, readonly string[] | typeof ANY_VALUE>([
   ["ssl_max_protocol_version", TLS_VERSIONS],
 ]);
 
-/** The parameters that affect security or the choice of server and that the storage cannot honour, with remedies. */
+/** The unsupported parameters that affect security or the choice of server, each with a remedy. */
 const UNSUPPORTED = new Map([
   ["service", "Specify host, user and dbname instead"],
   ["passfile", "Set the PGPASSFILE environment variable instead"],
@@ -46,7 +46,10 @@ const UNSUPPORTED = new Map([
   ["targetServerType", "Remove it, because a node always connects to the primary"],
 ]);
 
-/** Matches other names that ask for some protection, such as `sslcrl`, another driver's `sslaccept` or `sslmod`. */
+/**
+ * Matches other parameter names that look security-related, such as `sslcrl`, another driver's `sslaccept`, or the typo
+ * `sslmod`.
+ */
 const ABOUT_SECURITY = /ssl|tls|^(gssenc|oauth|scram|require|channelbind)/;
 
 /**

@@ -73,8 +73,8 @@ export class Connection {
   }
 
   /**
-   * Opens a session. Rejects with the driver's or server's error, or for a writer if a pooler shares the session with
-   * others.
+   * Opens a session. Rejects with the driver's or server's error. For a writer, it also rejects if a pooler shares the
+   * session with other clients.
    */
   static async open(options: ConnectionOptions, purpose: string): Promise<Connection> {
     const connected = await options.connector.connect(purpose);

@@ -86,7 +86,7 @@ export class Connector {
   }
 
   /**
-   * Runs a short query that belongs to connecting, and returns the rows of its last statement. It rejects after the
+   * Runs a short query during connection setup, and returns the rows of its last statement. It rejects after the
    * connection timeout, because a host can die right after it has accepted a client.
    */
   async ask(client: pg.Client, text: string, values: readonly unknown[] = []): Promise<readonly unknown[][]> {

@@ -44,7 +44,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("a hosted server that is set
     expect(await probePostgres(urlOf(server.address))).toEqual({ kind: "ready" });
   });
 
-  it("authenticates with channel binding and SCRAM if the URL demands it", async () => {
+  it("authenticates with channel binding and SCRAM if the URL requires them", async () => {
     const url = urlOf(server.address);
     for (const query of ["channel_binding=require", "channel_binding=prefer", "require_auth=scram-sha-256"])
       expect(await probePostgres(`${url}?${query}`), query).toEqual({ kind: "ready" });

@@ -29,7 +29,7 @@ it.each(["require", "verify-ca", "verify-full"])("sslmode=%s verifies the server
   expect(options).not.toHaveProperty("rejectUnauthorized");
 });
 
-it.each(["sslrootcert=system", "ssl=true"])("%s trusts the system's authorities although root.crt exists", (query) => {
+it.each(["sslrootcert=system", "ssl=true"])("%s uses the system trust store even if root.crt exists", (query) => {
   withDefaultFiles("root.crt");
   expect(tlsOptionsFor(query)).toEqual([{}]);
 });
@@ -40,7 +40,7 @@ it("sends the default client certificate, unless sslcertmode forbids that", () =
   expect(tlsOptionsFor("sslmode=verify-full&sslcertmode=disable")).toEqual([{}]);
 });
 
-it("takes a parameter from its variable, unless the URL has the parameter", () => {
+it("reads a parameter from its environment variable, unless the URL sets the parameter", () => {
   withDefaultFiles();
   vi.stubEnv("PGSSLMINPROTOCOLVERSION", "TLSv1.3");
   expect(tlsOptionsFor("sslmode=verify-full")).toEqual([{ minVersion: "TLSv1.3" }]);

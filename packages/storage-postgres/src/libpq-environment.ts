@@ -2,8 +2,8 @@ import { checkParameters } from "./connection-parameters.js";
 import { defaultFile, variable } from "./this-machine.js";
 
 /**
- * The libpq variables that set a parameter which the URL omits, other than those that are read where they are used,
- * such as `PGHOST` and `PGSSLMODE`.
+ * The libpq environment variables that supply a parameter if the URL omits it. Variables such as `PGHOST` and
+ * `PGSSLMODE` are not listed, because they are read where they are used.
  */
 const PARAMETERS = {
   PGSERVICE: "service",
@@ -23,7 +23,7 @@ const PARAMETERS = {
 
 /**
  * Adds the parameters that libpq would take from environment variables. A variable or a default file that cannot be
- * honoured causes a warning and not an error, because it may be meant for other programs.
+ * honoured causes a warning instead of an error, because it may be meant for other programs.
  */
 export const withEnvironment = (given: ReadonlyMap<string, string>) => {
   const parameters = new Map(given);

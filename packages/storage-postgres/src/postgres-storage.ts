@@ -51,8 +51,8 @@ export interface PostgresStorageOptions {
  * parameter that affects security or the choice of server, such as `service`.
  *
  * The storage uses only the given schema, which defaults to `concordat`, so several nodes can share a server. An
- * advisory lock ensures that it is open only once at a time, and every commit also checks that no other node has opened
- * it since.
+ * advisory lock ensures that only one storage has the schema open at a time, and every commit also checks that no other
+ * node has opened it since.
  *
  * A resolved commit is on the server's disk, unless the server has `fsync` turned off. If the server restarts, the
  * storage reconnects, and no commit is lost or applied twice.
@@ -136,7 +136,7 @@ class PostgresStorage implements Storage {
     return rows.map(({ name }) => name);
   }
 
-  /** A promoted standby has another start time, and a schema that was restored from a dump has new table IDs. */
+  /** A promoted standby has a different start time, and a schema that was restored from a dump has new table IDs. */
   async incarnation(): Promise<string> {
     const { reads } = this.#opened();
     const query = "SELECT concat(extract(epoch FROM pg_postmaster_start_time()), ' ', $1::regclass::oid) AS text";

@@ -4,8 +4,9 @@ import type { Connected, Connector } from "./connector.js";
 import { sqlState } from "./medium-error.js";
 
 /**
- * A busy pool in transaction mode passes a round by chance if a third client borrows the session for just that moment.
- * That happens in about one round of three, so such a pool passes all rounds less than once in a billion attempts.
+ * A busy pool in transaction mode can go undetected in one round of the check, if a third client borrows the session at
+ * just that moment. That happens in about one round in three, so the chance that such a pool passes all rounds is less
+ * than one in a billion.
  */
 const ROUNDS_BEHIND_POOLER = 24;
 

@@ -9,7 +9,8 @@ const batch = { operations: [{ key, value: Buffer.from("value") }] };
 
 /**
  * Opens a store whose transactions the server rolls back on request. PostgreSQL has no serialization failures at the
- * node's isolation level, so a trigger raises them. It counts with a sequence, because a rollback does not reset one.
+ * node's isolation level, so a trigger raises them. The trigger counts with a sequence, because a rollback does not
+ * reset sequences.
  */
 const openFailingStore = async (state: string) => {
   const schema = `retry_${randomUUID().slice(0, 8)}`;
@@ -36,7 +37,7 @@ const openFailingStore = async (state: string) => {
 };
 
 describe.runIf(postgresUrl !== "")("transactions that the server rolls back", () => {
-  it.each(["40001", "40P01"])("repeats a commit, a transaction and an open after SQLSTATE %s", async (state) => {
+  it.each(["40001", "40P01"])("retries a commit, a transaction and an open() call after SQLSTATE %s", async (state) => {
     const { storage, store, failNext } = await openFailingStore(state);
     await failNext(3);
     await store.commit(batch);
@@ -48,7 +49,7 @@ describe.runIf(postgresUrl !== "")("transactions that the server rolls back", ()
     expect(await (await storage.openStore("main")).getMany([key])).toEqual([expect.anything()]);
   });
 
-  it("repeats a read", async () => {
+  it("retries a read after a serialization failure", async () => {
     const { store, administrator, failNext } = await openFailingStore("40001");
     await store.commit(batch);
     await administrator.query(

@@ -1,7 +1,9 @@
 import { sqlState } from "./medium-error.js";
 import { pause } from "./system-time.js";
 
-/** The SQLSTATEs of a serialization failure and a deadlock. After both, the server has rolled the transaction back. */
+/**
+ * The SQLSTATEs of a serialization failure and a deadlock. In both cases, the server has rolled the transaction back.
+ */
 const ROLLED_BACK = ["40001", "40P01"];
 
 /** The pause doubles after each failure, so the ten attempts take about two and a half seconds. */

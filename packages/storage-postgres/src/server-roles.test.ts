@@ -85,7 +85,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("dead, read-only and standby
     expect(await read(store)).toBe("after");
   });
 
-  it("leaves a read-only host with target_session_attrs=read-write, and stops reading from it", async () => {
+  it("with target_session_attrs=read-write, switches away from a read-only host and stops reading from it", async () => {
     for (const server of [first, second]) await server.query("CREATE DATABASE moved");
     // The same calls give the second server the same contents, as a dump and a restore would.
     const copy = postgresStorage(urlOf([hostOf(second)], "moved"));

@@ -75,7 +75,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("sslmode compatibility with 
     expect(await isEncrypted(server, "requiressl=1")).toBe(true);
     expect(await isEncrypted(server, "sslmode=require&ssl_min_protocol_version=TLSv1.3")).toBe(true);
     await expect(isEncrypted(server, "sslmode=require&ssl_max_protocol_version=TLSv1.1")).rejects.toThrow();
-    // This server trusts every client, so it proves nothing about itself.
+    // This server trusts every client, so it never authenticates itself with SCRAM.
     await expect(isEncrypted(server, "channel_binding=require")).rejects.toThrow(/did not ask for authentication/);
 
     // Make the server require encryption.
@@ -91,7 +91,7 @@ it("uses the system trust store for sslrootcert=system, and requires verify-full
   expect(() => encryptionsToTry(new Map([...parameters, ["sslmode", "require"]]))).toThrow(/verify-full/);
 });
 
-it("prefers TLS without sslmode, but on localhost uses it only if the server requires it", () => {
+it("prefers TLS if sslmode is not set, but on localhost uses TLS only if the server requires it", () => {
   const unverified = { rejectUnauthorized: false };
   expect(encryptionsToTry(new Map())).toEqual([unverified, false]);
   expect(encryptionsToTry(new Map(), true)).toEqual([false, unverified]);

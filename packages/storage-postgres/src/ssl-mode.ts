@@ -32,7 +32,7 @@ export const encryptionsToTry = (
     throw unusableAddress(`sslrootcert=system requires sslmode=verify-full, but got ${mode}`);
   if (mode === "disable") return [false];
 
-  // `ssl=true` comes from other drivers, which trust the system's authorities and not libpq's default file.
+  // `ssl=true` comes from other drivers, which use the system trust store instead of libpq's default CA file.
   const isOfDriver = given("sslmode") === undefined && parameters.has("ssl");
   const ca = isSystem ? undefined : file("sslrootcert", isOfDriver ? undefined : "root.crt");
   const sendsCertificate = parameters.get("sslcertmode") !== "disable";

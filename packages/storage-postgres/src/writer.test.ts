@@ -72,7 +72,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
-  it("has the same incarnation after it is reopened, and another one after the server has restarted", async () => {
+  it("incarnation() is unchanged after the storage is reopened, and changes after a server restart", async () => {
     const first = await storage.incarnation?.();
     await storage.close();
     await storage.open();
@@ -161,7 +161,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     });
   });
 
-  it("reports lost commits instead of another node if the server has an older epoch", async () => {
+  it("reports lost commits, not a takeover by another node, if the server has an older epoch", async () => {
     await failOver("epoch = epoch - 1");
     await expect(put("later")).rejects.toMatchObject({ isFinal: true, message: expect.stringContaining("has lost") });
     await storage.close();

@@ -20,7 +20,7 @@ interface Session {
   commits: number;
 }
 
-/** Limits the retries, because a change that ends the session every time is probably the cause itself. */
+/** Limits the retries, because if the session ends on every attempt, the change itself is probably the cause. */
 const TRIES_MAX = 3;
 
 /**

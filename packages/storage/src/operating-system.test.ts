@@ -21,7 +21,7 @@ describe("shellWord", () => {
     ["win32", "north,south", "'north,south'"],
     ["win32", "@till", "'@till'"],
     ["win32", "-a.b", "'-a.b'"],
-  ])("on %s, writes %s as %s", (platform, word, quoted) => {
+  ])("on %s, quotes %s as %s", (platform, word, quoted) => {
     pretend(platform);
     expect(shellWord(word)).toBe(quoted);
   });
@@ -51,7 +51,7 @@ describe("effectiveMode", () => {
     ["linux", 0o666],
     ["darwin", 0o666],
     ["win32", 0o600],
-  ])("counts the bits for other users only where they have an effect (%s)", (platform, mode) => {
+  ])("keeps the permission bits for other users only on systems that enforce them (%s)", (platform, mode) => {
     pretend(platform);
     expect(effectiveMode(0o666)).toBe(mode);
   });

@@ -1,4 +1,4 @@
-// The differences between operating systems. No other source file of the libraries reads `process.platform`.
+// The differences between operating systems. No other library source file reads `process.platform`.
 import { execFile } from "node:child_process";
 import { statfsSync } from "node:fs";
 import { constants, tmpdir, uptime } from "node:os";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { commandFor, quoteFor, type Shell } from "./shell-quoting.js";
 
 /**
- * The abilities in which Linux, macOS and Windows differ.
+ * The capabilities that differ between Linux, macOS and Windows.
  *
  * @internal
  */
@@ -57,7 +57,7 @@ const isWindows = (): boolean => process.platform === "win32";
 const isMacos = (): boolean => process.platform === "darwin";
 
 /**
- * Returns the abilities of this operating system. Other Unix systems are treated like Linux.
+ * Returns the capabilities of this operating system. Other Unix systems are treated like Linux.
  *
  * @internal
  */
@@ -169,9 +169,9 @@ const SHARED_MEMORY = "/dev/shm";
 const TMPFS_MAGIC = 0x01021994;
 
 /**
- * Returns the place for boot markers on this system, or `undefined` if there is no safe one.
+ * Returns the location for boot markers on this system, or `undefined` if there is no safe one.
  *
- * macOS and Windows have no file system in memory, so they use the user's temporary directory. A snapshot of the system
+ * macOS and Windows have no in-memory file system, so they use the user's temporary directory. A snapshot of the system
  * disk contains that directory, but restoring the snapshot requires a reboot, which invalidates the markers. Linux does
  * not fall back to the temporary directory, because a container's files can be restored without a reboot.
  *

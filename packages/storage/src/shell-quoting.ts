@@ -1,7 +1,7 @@
 // This file imports nothing from Node.js, because the web UI also uses it.
 
 /**
- * The shell that users of an operating system type commands into.
+ * The type of command-line shell that an operating system uses.
  *
  * @internal
  */
@@ -14,7 +14,7 @@ export type Shell = "posix" | "powershell";
  */
 export const quoteFor = (shell: Shell, word: string): string => {
   if (shell === "posix") return /^[\w./@:+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-  // npm installs a command as a PowerShell script, from whose arguments a bare `--` is removed.
+  // npm installs a command as a PowerShell script, and PowerShell removes a bare `--` from a script's arguments.
   if (word === "--") return "'--'";
   // PowerShell splits an option at a dot or a colon, and treats typographic quotes like plain ones.
   return /^(-[\w-]*|[\w./\\][\w./\\:+=-]*)$/.test(word) ? word : `'${word.replace(/['\u2018-\u201b]/g, "$&$&")}'`;

@@ -87,8 +87,8 @@ export interface Snapshot {
 
   /**
    * Passes the rows of `range` to `use` in order without copying them, for stores that keep their data in memory. It
-   * stops after the row for which `use` returns false, or with which the rows reach one of the limits. An error from
-   * `use` rejects the call unchanged.
+   * stops when `use` returns false, or after the row that reaches one of the limits. An error from `use` rejects the
+   * call unchanged.
    *
    * @returns a copy of the key at which it stopped, or `undefined` if it reached the end of the range.
    */

@@ -9,20 +9,20 @@ const ADMINISTRATOR: DaemonFacts = {
 };
 const site = (...writes: string[]) => ({ ...FULL, site: { attribute: "area", reads: ["a"], writes, follows: "hq" } });
 
-it("allows an administrator everything, and nothing in read-only mode", () => {
+it("grants an administrator every capability, but none in read-only mode", () => {
   expect(Object.values(capabilitiesOf(FULL, false, ADMINISTRATOR))).not.toContain(false);
   const { isDaemon: _, ...readOnly } = capabilitiesOf(FULL, true, ADMINISTRATOR);
   expect(Object.values(readOnly)).not.toContain(true);
 });
 
-it("lets a node invite before it has joined a cluster, but not after it has joined as an ordinary member", () => {
+it("lets a node invite others before it joins a cluster, but not after it joins as an ordinary member", () => {
   const invites = (facts: Partial<DaemonFacts>) => capabilitiesOf(FULL, false, { ...ADMINISTRATOR, ...facts }).invite;
   expect(invites({ role: "unjoined" })).toBe(true);
   expect(invites({ role: "unjoined", isOutboundOnly: true })).toBe(false);
   expect(invites({ role: "writer" })).toBe(false);
 });
 
-it("lets a site write only if it has an area to write, and never change the schema", () => {
+it("lets a site write only if it has a writable area, and never lets it change the schema", () => {
   const facts = { ...ADMINISTRATOR, role: "writer", isOutboundOnly: true } as const;
   expect(capabilitiesOf(site("a"), false, facts)).toMatchObject({ writeEntries: true, editSchema: false });
   expect(capabilitiesOf(site(), false, facts).writeEntries).toBe(false);

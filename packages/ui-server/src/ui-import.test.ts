@@ -49,7 +49,7 @@ it("plans, imports and undoes an uploaded file", async () => {
   expect(await prices()).toEqual([1, 2]);
 });
 
-it("gives a plan another hash if any value that it replaces has changed, even one that it does not list", async () => {
+it("an import plan's hash changes if any value to be replaced has changed, even an unlisted value", async () => {
   const { replica, upload } = await open();
   const skus = Array.from({ length: 12 }, (_, at) => `T${at}`);
   const uuids = [];

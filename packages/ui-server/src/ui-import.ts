@@ -33,7 +33,7 @@ const rejectLargeFile = (): never => {
 const SWITCHES = ["dry-run", "no-key", "no-kind", "no-area", "restart", "replace", "bare"];
 const VALUES = ["name", "key", "kind", "area", "rows", "separator", "columns", "decimal", "text", "encoding"];
 
-/** Parses the query parameters, which have the names of the flags of `concordat import`. */
+/** Parses the query parameters, which are named after the `concordat import` flags. */
 const uploadOptions = (parameters: URLSearchParams): UploadOptions => {
   for (const [name, value] of parameters) {
     if (!SWITCHES.includes(name) && !VALUES.includes(name)) throw invalid(`Unknown import option ${name}.`);

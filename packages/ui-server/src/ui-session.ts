@@ -53,7 +53,7 @@ export class UiSession {
   }
 }
 
-/** The sessions of a web UI. Each link opens one session, and all tabs of a browser share the newest. */
+/** The sessions of a web UI. Each link opens one session, and all tabs of a browser share the newest session. */
 export class UiSessions {
   readonly #randomSecret: () => string;
   #all: readonly UiSession[] = [];

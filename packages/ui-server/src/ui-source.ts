@@ -3,7 +3,7 @@ import type { ImportTarget } from "@concordat/import";
 import type { UiCapabilities } from "./ui-capabilities.js";
 
 /**
- * The answer to the web UI's `GET api/overview`. A source for a daemon adds its members, invitations and schema.
+ * The response to the web UI's `GET api/overview`. A source for a daemon adds its members, invitations and schema.
  *
  * @internal
  */

@@ -90,7 +90,7 @@ export const describePlace = (subject: Subject): void => {
       await expect(store.getMany([bytes("a")])).rejects.toMatchObject(rejection("store_closed"));
     });
 
-    it("allows the storage to be open only once at a time", async ({ skip }) => {
+    it("rejects opening a storage that is already open", async ({ skip }) => {
       const { storage, reopen } = subject();
       await expect(storage.open()).rejects.toMatchObject(rejection("storage_locked"));
       if (reopen === undefined) return skip("this adapter cannot open the same storage twice");

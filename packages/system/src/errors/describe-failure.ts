@@ -2,7 +2,7 @@ import { CommandError } from "./command-error.js";
 import { EXIT_CODE, type ExitCode } from "./exit-code.js";
 import { systemFailure } from "./system-reason.js";
 
-/** An error in the form in which the CLI prints it. */
+/** An error as the CLI prints it. */
 export interface Failure {
   readonly exitCode: ExitCode;
   readonly code: string;

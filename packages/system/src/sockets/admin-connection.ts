@@ -29,7 +29,7 @@ export const isDaemonListening = (path: string): Promise<boolean> =>
       resolve(true);
     });
   }).catch((error: unknown) => {
-    // A failed handshake means that another program has taken the name of a pipe that a killed daemon used.
+    // A failed handshake means that another program has reused the pipe name of a killed daemon.
     if (/^(ECONNREFUSED|ENOENT|ECONNRESET|EPROTO|ERR_SSL_.*)$/.test(String(codeOf(error)))) return false;
     throw error;
   });

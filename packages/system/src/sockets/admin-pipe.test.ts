@@ -41,7 +41,7 @@ it("fails the handshake if the keys differ", async () => {
   await expect(once(connectToPipe({ name, key: newAdminPipe().key }), "secureConnect")).rejects.toThrow();
 });
 
-it("stores a pipe in a file, and does not mistake another file for one", async () => {
+it("stores a pipe's name and key in a file, and does not mistake other files for pipe files", async () => {
   const [file, pipe] = [join(directory, "concordat.sock"), newAdminPipe()];
   await writePipeFile(file, pipe);
   expect(readPipeFile(file)).toEqual(pipe);

@@ -55,7 +55,7 @@ export const connectToPipe = ({ name, key }: AdminPipe): TLSSocket =>
   });
 
 /**
- * Writes the pipe's name and key to `file`, which other users cannot open at any time.
+ * Writes the pipe's name and key to `file`, which is never accessible to other users.
  *
  * @internal
  */
