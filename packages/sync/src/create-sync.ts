@@ -139,7 +139,7 @@ const layoutOf = (replica: Replica): Layout => {
   return { kinds: kindsInForce(replica), areaAttribute: areaAttributeOf(replica) ?? AREA };
 };
 
-/** A page of another origin cannot send JSON without the server's consent, so this also prevents forged requests. */
+/** A cross-origin page cannot send JSON without the server's consent, so this also prevents forged requests. */
 const expectJsonPost = ({ headers, method }: Request): void => {
   if (method !== "POST") throw new SyncProblem("invalid_request", "A sync request must use the method POST.", 405);
   if (/^application\/json\s*(;|$)/i.test(headers.get("content-type") ?? "")) return;

@@ -13,7 +13,10 @@ export interface ExchangeContext extends PushContext {
   readonly waitForReplication: boolean;
 }
 
-/** Answers one request: it applies the client's transactions, and then returns what has changed in the user's parts. */
+/**
+ * Handles one request. It applies the client's transactions, and then returns the changes to the user's parts (each
+ * part is one kind in one area).
+ */
 export const exchange = async (
   context: ExchangeContext,
   request: SyncRequest,
@@ -40,7 +43,10 @@ const expectReplicated = async ({ replica, replicationTimeoutMs, signal }: Excha
   throw new SyncProblem("not_replicated", "No other node has stored the writes yet. They will be sent again.");
 };
 
-/** Builds the response. If it has no news, it first waits up to `waitMs` for some, and then reads the rights again. */
+/**
+ * Builds the response. If there are no changes to send, it first waits up to `waitMs` for a change, and then rereads
+ * the user's rights.
+ */
 const respond = async (
   context: ExchangeContext,
   request: SyncRequest,

@@ -9,7 +9,8 @@ export interface EncodedResponse extends Omit<SyncResponse, "parts"> {
 }
 
 /**
- * Builds the HTTP response. A large one is streamed, so that many clients can download one part without copies of it.
+ * Builds the HTTP response. A large response is streamed, so that many clients can download the same part without the
+ * server copying it for each client.
  */
 export const encodeResponse = (response: EncodedResponse, request: Request): Response => {
   const headers = new Headers({ "content-type": "application/json", "cache-control": "no-store" });

@@ -8,7 +8,7 @@ import { Part } from "./part.js";
 /** A part that no request has used for this long is unloaded. */
 const IDLE_MS_MAX = 300_000;
 
-/** A part that did not fit into memory is not tried again for this long, so that retries are cheap. */
+/** A part that did not fit into memory is not loaded again for this long, so that retries are cheap. */
 const TOO_LARGE_MS = 10_000;
 
 /** A large part is loaded in pages, so that other requests are answered in between. */
@@ -42,7 +42,7 @@ type KindQueries = Readonly<Record<string, Pick<Replica, "query">>>;
 
 /** Keeps the parts that clients are using in memory, and updates them all from one change feed. */
 export class PartCache {
-  /** The slots, starting with the one that was used least recently. */
+  /** The cache slots, least recently used first. */
   readonly #slots = new Map<string, Slot>();
   readonly #slotByEntry = new Map<Uuid, Slot>();
   readonly #tooLargeUntilMs = new Map<string, number>();
@@ -102,7 +102,7 @@ export class PartCache {
     if (known) return known;
     const part = new Part(name[0], kinds.byName.get(name[1]) as EntryKind);
     const slot = { key, part, loaded: undefined, users: 0, usedAtMs: 0 };
-    // Nothing has followed the feed while there were no parts.
+    // The change feed is not followed while the cache is empty, so restart from its current position.
     if (this.#slots.size === 0 && !this.#isFollowing) this.#feed = feedCursorOf(this.context.replica);
     this.#slots.set(key, slot);
     this.#bytes += part.bytes;
@@ -119,11 +119,11 @@ export class PartCache {
     if (this.#has(slot) && this.#slots.delete(slot.key)) this.#slots.set(slot.key, slot);
   }
 
-  /** Reads the entries of a part. The feed adds those that enter the part meanwhile. */
+  /** Reads the entries of a part. Entries that enter the part in the meantime are added from the change feed. */
   async #load(slot: Slot, { areaAttribute }: Layout): Promise<void> {
     const { replica } = this.context;
     const { area, kind } = slot.part;
-    // A child need not declare the area that it inherits. The whole kind has to be read then.
+    // A child need not declare the area that it inherits. In that case, all entries of the kind have to be read.
     const declared = kind.byStored.get(areaAttribute)?.name;
     const options = { where: declared === undefined ? {} : { [declared]: { eq: area } }, limit: PAGE_ENTRIES };
     const readPage = async (after: string | undefined): Promise<string | undefined> => {
@@ -160,7 +160,9 @@ export class PartCache {
     });
   }
 
-  /** Applies the feed in the background for as long as there are parts, which wakes the requests that wait. */
+  /**
+   * Applies the change feed in the background while any part is cached. Applying a change wakes the waiting requests.
+   */
   async #follow(): Promise<void> {
     this.#isFollowing = true;
     try {
@@ -190,7 +192,10 @@ export class PartCache {
     else this.#slotByEntry.delete(uuid);
   }
 
-  /** Unloads unused parts until the cache fits. If that is not enough, the part that is loading or the largest goes. */
+  /**
+   * Unloads unused parts until the cache fits. If that is not enough, it evicts the part that is being loaded, or else
+   * the largest part.
+   */
   #keepWithinLimit(loading?: Slot): void {
     const isFull = (): boolean => this.#bytes > this.context.bytesMax;
     for (const slot of this.#slots.values()) {

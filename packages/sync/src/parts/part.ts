@@ -4,10 +4,10 @@ import { valueToJson } from "@concordat/json/portable";
 import type { Entry, Uuid } from "@concordat/replica";
 import { acceptedOf, CommitSignal, type EntryKind } from "@concordat/replica/portable";
 
-/** A client that is more changes behind than this receives the whole part. */
+/** A client that is more than this many changes behind receives the whole part. */
 const LOG_LENGTH_MAX = 1_000;
 
-/** The estimated memory of an entry without its JSON, of an item in the log, and of an empty part. */
+/** The estimated memory usage of an entry (excluding its JSON), a log item, and an empty part. */
 const OVERHEAD_BYTES = { entry: 300, logItem: 150, part: 1_000 };
 
 /** A change to a part, whose entries are already JSON. Responses share these strings. */
@@ -15,13 +15,18 @@ export interface EncodedPartChange extends Omit<PartChange, "entries"> {
   readonly entries: readonly string[];
 }
 
-/** The entries of one kind in one area. Its tag depends only on their content, so it is the same on every node. */
+/**
+ * The entries of one kind in one area. The part's tag (like an ETag) depends only on the entries' content, so it is the
+ * same on every node.
+ */
 export class Part {
   readonly changed = new CommitSignal();
-  /** The estimated memory that the part takes. */
+  /** The part's estimated memory usage. */
   bytes: number = OVERHEAD_BYTES.part;
   readonly #entries = new Map<Uuid, { readonly json: string; readonly hash: bigint }>();
-  /** The latest changes, each with the tag before it. It is `undefined` until the part is complete. */
+  /**
+   * The latest changes, each with the part's tag before that change. The log is `undefined` until the part is complete.
+   */
   #log: (readonly [tag: string, uuid: Uuid])[] | undefined;
   #sum = 0n;
   #tag: string | undefined;
@@ -40,7 +45,7 @@ export class Part {
     return this.#entries.keys();
   }
 
-  /** Says that all entries have been added. Later changes are logged. */
+  /** Marks the part as fully loaded. Later changes are logged. */
   complete(): void {
     this.#log = [];
   }
@@ -61,7 +66,7 @@ export class Part {
     this.changed.notify();
   }
 
-  /** Returns what a client that has the part with the tag `known` is missing. */
+  /** Returns the changes that a client needs if its copy of the part has the tag `known`. */
   changeSince(known: string | undefined): EncodedPartChange {
     const log = this.#log ?? [];
     const start = log.findLastIndex(([tag]) => tag === known);

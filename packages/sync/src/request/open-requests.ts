@@ -21,7 +21,10 @@ export class OpenRequests {
     }
   }
 
-  /** Reads the body of a request by `user`, and counts both until `work` has finished. */
+  /**
+   * Reads the body of a request from `user`, and counts the request and its body against the limits until `work` has
+   * finished.
+   */
   async withBody<T>(request: Request, user: string, work: (body: Uint8Array) => Promise<T>): Promise<T> {
     const { bodyBytesMax, requestsPerUserMax } = this.limits;
     if (Number(request.headers.get("content-length")) > PROTOCOL_LIMITS.requestBytesMax) throw tooLarge();

@@ -4,10 +4,13 @@ import { parseUuid } from "@concordat/replica";
 import * as v from "valibot";
 import { SyncProblem } from "./sync-problem.js";
 
-/** Deeper than any value that can be stored, even with every level escaped, and shallow enough for recursion. */
+/**
+ * The maximum nesting depth. It exceeds the depth of any storable value, even with every level escaped, but is low
+ * enough for safe recursion.
+ */
 const DEPTH_MAX = 300;
 
-/** The steps of counters are computed from the numbers of transactions, and must be safe integers. */
+/** Counter steps are computed from transaction numbers, and must be safe integers. */
 const NUMBER_MAX = 2 ** 40;
 
 const integerUpTo = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
@@ -61,7 +64,7 @@ const syncRequest = v.object({
 
 /**
  * Parses the body of a request. Unknown members are ignored, so that a newer client can add optional ones. The values
- * of attributes are checked later, because a wrong value rejects only its own transaction.
+ * of attributes are checked later, because an invalid value must reject only its own transaction.
  *
  * @throws SyncProblem `invalid_request` or `unsupported_version`.
  */

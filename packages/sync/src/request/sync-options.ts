@@ -11,11 +11,17 @@ export type SyncChange<All> = {
 
 /** What one user may read and write. */
 export interface Rights<All> {
-  /** The user's permanent ID. The client must have been opened with the same one. The history records it. */
+  /**
+   * The user's permanent ID. The client must have been opened with the same ID. The history records this ID with each
+   * write.
+   */
   readonly user: string;
   /** The areas whose entries the user receives, with all attributes that their kinds declare. */
   readonly reads: readonly string[];
-  /** The areas in which the user may create entries. To change or delete an entry, the user must also read it. */
+  /**
+   * The areas in which the user may create entries. To change or delete an entry, the user must also have read access
+   * to it.
+   */
   readonly writes: readonly string[];
   /** The kinds that the user may read and write in those areas. */
   readonly kinds: readonly (keyof All & string)[];
@@ -26,17 +32,19 @@ export interface Rights<All> {
   readonly allows?: ((change: SyncChange<All>) => boolean | Promise<boolean>) | undefined;
 }
 
-/** The limits of one route in one process. Beyond them, the route responds at once with status 429 or 503. */
+/**
+ * The limits of one route in one process. If a limit is exceeded, the route responds immediately with status 429 or 503.
+ */
 export interface SyncLimits {
   /** How many of a user's clients may write within a day. The default is 100. */
   readonly clientsPerUserMax: number;
-  /** How many requests of one user may be open at once. The default is 50. */
+  /** How many requests one user may have open at once. The default is 50. */
   readonly requestsPerUserMax: number;
   /** How many requests may be open at once. Each online client has one. The default is 10,000. */
   readonly requestsMax: number;
   /** The total size of the bodies of all open requests. The default is 64 MiB. */
   readonly bodyBytesMax: number;
-  /** The estimated memory for the entries that clients are using. The default is 256 MiB. */
+  /** The limit on the estimated memory used to cache the entries that clients are using. The default is 256 MiB. */
   readonly cacheBytesMax: number;
 }
 
@@ -58,13 +66,13 @@ export interface SyncOptions<All> {
   /** The kinds that any user can be given. By default, these are all kinds. */
   readonly kinds?: readonly (keyof All & string)[] | undefined;
   /**
-   * Confirms a transaction only once another full node has stored it. While no other full node can be reached, the
-   * writes of clients stay unsent. The default is false.
+   * Confirms a transaction only once another full node has stored it. While no other full node can be reached, clients
+   * keep their writes queued as unsent. The default is false.
    */
   readonly waitForReplication?: boolean | undefined;
   /**
-   * How long a request waits for replication, in milliseconds. It waits if the client has seen writes that this node
-   * lacks, and with `waitForReplication`. The default, which is also the maximum, is 30,000.
+   * How long a request waits for replication, in milliseconds. A request waits if the client has seen writes that this
+   * node lacks, or if `waitForReplication` is set. The default, which is also the maximum, is 30,000.
    */
   readonly replicationTimeoutMs?: number | undefined;
   readonly limits?: Partial<SyncLimits> | undefined;
@@ -80,5 +88,5 @@ export interface SyncOptions<All> {
   readonly clock?: Clock | undefined;
 }
 
-/** The client gives up a request after two minutes, and a request can wait for replication three times. */
+/** The client abandons a request after two minutes, and a request can wait for replication three times. */
 export const REPLICATION_TIMEOUT_MS_MAX = 30_000;

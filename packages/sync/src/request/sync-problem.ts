@@ -12,7 +12,9 @@ const STATUSES: Readonly<Record<SyncProblemCode, number>> = {
   not_replicated: 503,
 };
 
-/** The reason for which a request is not handled. Its message goes to the client, so it must not reveal any data. */
+/**
+ * An error that explains why a request was not handled. Its message goes to the client, so it must not reveal any data.
+ */
 export class SyncProblem extends Error {
   override readonly name = "SyncProblem";
 

@@ -3,7 +3,7 @@ import type { Attributes, Entry } from "@concordat/replica";
 import { type EntryKind, type EntryKinds, KIND, kindNamed, kindView } from "@concordat/replica/portable";
 import type { Rights } from "./sync-options.js";
 
-/** What decides the part that an entry is in. */
+/** The settings that determine which part (one kind in one area) an entry belongs to. */
 export interface Layout {
   readonly kinds: EntryKinds;
   readonly areaAttribute: string;
@@ -12,7 +12,10 @@ export interface Layout {
 /** The name of a part: one kind in one area. */
 export type PartName = readonly [area: string, kind: string];
 
-/** Returns the part that an entry with these stored attributes is in. Like a site, it ignores a default area. */
+/**
+ * Returns the part that an entry with these stored attributes is in. The area attribute's default value is ignored, as
+ * it is for sites.
+ */
 export const partOf = (attributes: Attributes, { areaAttribute, kinds }: Layout): PartName | undefined => {
   const [area, kind] = [attributes[areaAttribute], kindNamed(kinds, attributes[KIND])];
   return typeof area === "string" && kind ? [area, kind.name] : undefined;
@@ -32,8 +35,8 @@ export class UserRights {
 
   /**
    * @param served the kinds that the route serves, if it is restricted to some.
-   * @throws TypeError if the application has returned malformed rights. A string instead of a list would otherwise be
-   * taken for a list of its characters.
+   * @throws TypeError if the application has returned malformed rights. Otherwise, a string passed instead of an array
+   * would be treated as a list of characters.
    */
   constructor(
     rights: Rights<Record<string, never>>,
@@ -78,7 +81,9 @@ export class UserRights {
     return this.#isIn(this.#writes, attributes);
   }
 
-  /** Asks the application's `allows` about a write to an entry that is within the user's areas and kinds. */
+  /**
+   * Calls the application's `allows` callback to check a write to an entry that is within the user's areas and kinds.
+   */
   async allows(before: Entry | undefined, after: Entry | undefined): Promise<boolean> {
     const kind = kindNamed(this.layout.kinds, (before ?? after)?.attributes[KIND]);
     if (this.#allows === undefined || kind === undefined) return true;

@@ -1,4 +1,4 @@
-// The client's own calls, against a real route.
+// Tests the client's API against a real sync route.
 import { type Client, type ClientStorage, defineKinds, type Uuid } from "@concordat/client";
 import * as v from "valibot";
 import { describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
@@ -25,7 +25,7 @@ const withTask = async () => {
 const attributesOf = async (db: Pick<Client<Board>, "kinds">, id: Uuid) => (await db.kinds.task.get(id))?.attributes;
 
 describe("reads", () => {
-  test("a kind has every call of the library, apart from those that need a server", async () => {
+  test("a kind on the client has all of the library's methods, except those that need a server", async () => {
     const { server, task } = await withTask();
     const callsOf = (object: object | null): string[] =>
       object === Object.prototype || object === null
@@ -40,7 +40,7 @@ describe("reads", () => {
     expectTypeOf(task.query).toEqualTypeOf(server.task.query);
   });
 
-  test("queries, pages, totals and includes equal those of the server, before and after the writes are sent", async () => {
+  test("queries, pages, totals and includes match the server's results, before and after the writes are sent", async () => {
     const { node, id, db } = await withTask();
     await db.transact(async ({ kinds }) => {
       for (let at = 0; at < 12; at += 1) {
@@ -79,7 +79,7 @@ describe("reads", () => {
     expect(await db.kinds.task.get(id)).toMatchObject({ createdAt, modifiedAt });
   });
 
-  test("live queries follow local writes, other tabs and the server, and end with the client", async () => {
+  test("live queries reflect writes from this tab, other tabs and the server, and end when the client closes", async () => {
     const { device, server, id, db, task } = await withTask();
     const results = task.live({ where: { status: "open" }, include: { "comment.task": true } })[Symbol.asyncIterator]();
     const totals = task.liveTotals({ of: "votes" })[Symbol.asyncIterator]();
@@ -99,7 +99,7 @@ describe("reads", () => {
 });
 
 describe("writes", () => {
-  test("complete values merge with the changes of others", async () => {
+  test("writing whole values merges with concurrent changes by other users", async () => {
     const { node, server, id, db, task } = await withTask();
     const form = { ...(await attributesOf(db, id)), votes: 12, tags: ["c"], notes: { a: 2, b: 1 }, due: new Date(5) };
     await task.modify(id, form);
@@ -122,7 +122,7 @@ describe("writes", () => {
     expect([(await attributesOf(node.db, id))?.title, db.status().rejected]).toEqual(["abc", []]);
   });
 
-  test("an invalid write fails at once, and queues nothing", async () => {
+  test("an invalid write fails immediately, and is not queued", async () => {
     const { id, db, task } = await withTask();
     const mistakes = [
       [{ title: 7 }, "entry_invalid"],
@@ -143,7 +143,7 @@ describe("writes", () => {
     expect([db.status().unsent, await task.count()]).toEqual([0, 1]);
   });
 
-  test("a validator transforms a value once, and values that JSON lacks arrive intact", async () => {
+  test("a validator transforms a value once, and values that JSON cannot represent arrive intact", async () => {
     const cents = v.pipe(
       v.number(),
       v.transform((euros) => euros * 100),
@@ -167,7 +167,7 @@ describe("writes", () => {
     for (const one of [db, node.db]) expect((await one.kinds.task.get(id))?.attributes).toEqual(predicted);
   });
 
-  test("a page keeps working with a server whose schema is newer", async () => {
+  test("a client keeps working with a server whose schema is newer", async () => {
     const { node, id, db, task } = await withTask();
     await task.modify(id, { title: "renamed since" });
     await task.modify(id, { code: "dropped since" });
@@ -182,7 +182,7 @@ describe("writes", () => {
 });
 
 describe("rejections", () => {
-  test("they are kept, the queue continues, and they can be retried or discarded", async () => {
+  test("rejected transactions are kept for retrying or discarding, and do not block the queue", async () => {
     const { node, device, server, id, db, task } = await withTask();
     await task.modify(id, { title: "mine" });
     await task.modify(id, { notes: { set: { a: 7 } } });
@@ -213,7 +213,7 @@ describe("rejections", () => {
     expect(await attributesOf(node.db, id)).toMatchObject({ title: "mine", notes: { a: 7, b: 1 } });
   });
 
-  test("a transaction that a proxy finds too large does not block the later ones", async () => {
+  test("a transaction that a proxy rejects as too large does not block later transactions", async () => {
     const { node, device, id } = await withTask();
     const fetch: Device["fetch"] = async (url, init) =>
       init.body.length > 5_000 ? new Response("Too large", { status: 413 }) : device.fetch(url, init);
@@ -224,12 +224,12 @@ describe("rejections", () => {
     expect(await node.db.kinds.comment.count()).toBe(2);
   });
 
-  test("while the server fails at a write, the client backs off and keeps showing the problem", async () => {
+  test("while a write keeps failing on the server, the client backs off and keeps reporting the problem", async () => {
     const { world, device, id } = await withTask();
     world.grant("ann", ["north"], { allows: () => Promise.reject(new Error("The service is down.")) });
     const pauses: number[] = [];
     const sleep = async (ms: number, signal?: AbortSignal): Promise<void> => {
-      // The pauses after failures are skipped. The timeouts of requests and transactions are not.
+      // Skip the backoff delays, but not the request and transaction timeouts.
       if (world.logged.length === 0 || ms > 15_000 || pauses.length === 6) return world.clock.sleep(ms, signal);
       pauses.push(ms);
     };
@@ -240,7 +240,7 @@ describe("rejections", () => {
     expect(db.status()).toMatchObject({ unsent: 1, rejected: [], problem: { code: "server_error" } });
   });
 
-  test("the login page of a public network confirms nothing", async () => {
+  test("a captive portal's login page is not mistaken for a write confirmation", async () => {
     const { device, id } = await withTask();
     const db = await device.openTab({ fetch: async () => new Response("<h1>Welcome</h1>") });
     await db.kinds.task.delete(id);
@@ -255,7 +255,7 @@ describe("storage", () => {
     return { store, rows: await store.read() };
   };
 
-  test("a full quota fails the write, and earlier writes still reach the server", async () => {
+  test("a write fails if the storage quota is exceeded, and earlier writes still reach the server", async () => {
     const { node, device, id } = await withTask();
     let isFull = false;
     const storage: ClientStorage = {
@@ -299,7 +299,7 @@ describe("storage", () => {
     expect(await kept()).toEqual([]);
   });
 
-  test("erasing needs consent to lose writes, removes the data and closes the other tabs", async () => {
+  test("erasing removes the data and closes other tabs, but requires discardUnsent if writes are unsent", async () => {
     const { device, id, db, task } = await withTask();
     const other = await device.openTab();
     await task.modify(id, { title: "unsent" });

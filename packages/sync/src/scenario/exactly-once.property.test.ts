@@ -1,7 +1,7 @@
 // Three devices with two tabs each write to two nodes, while requests and responses are lost, nodes fall behind and
 // restart with another schema, rights change, and devices are restored from backups. Besides its random writes, each
-// transaction creates a marker entry, and adds one to its device's tally, so that the end can tell how often it
-// counted.
+// transaction creates a marker entry, and adds one to its device's tally, so that the final check can tell how many
+// times the transaction was applied.
 import type { Client, ClientStorage, ClientTransaction, RejectedTransaction, Uuid } from "@concordat/client";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -55,7 +55,10 @@ interface Member {
   backup?: { readonly storage: ClientStorage; readonly unsent: number };
   /** The documented exception: a restored device can repeat the transactions that were unsent in its backup. */
   repeatable: number;
-  /** The documented exception: a restored device can reuse numbers on a node that lacks its later receipts. */
+  /**
+   * The documented exception: a restored device can reuse transaction numbers on a node that lacks the device's later
+   * receipts.
+   */
   mayHaveReusedNumbers: boolean;
 }
 
@@ -147,7 +150,7 @@ class History {
     }
   }
 
-  /** Lets everything arrive, and then checks the tallies and the caches. */
+  /** Delivers all pending requests and changes, and then checks the tallies and the caches. */
   async finish(): Promise<void> {
     const { world } = this;
     const [a, b] = world.nodes as [TestNode, TestNode];
@@ -190,7 +193,7 @@ class History {
     if (backup === undefined) return;
     await this.#reload(member, 0, false);
     this.#noteRejections(member);
-    // Nobody is left to hear what becomes of the transactions that the lost device had not had confirmed.
+    // The device is gone, so no client will learn the outcome of its unconfirmed transactions.
     const newestFirst = made.filter((marker) => !member.rejected.has(marker)).reverse();
     for (const marker of newestFirst.slice(0, member.tabs[0]?.status().unsent)) member.abandoned.add(marker);
     if (haveNodesMet) {
@@ -214,7 +217,8 @@ class History {
     const lost = made.filter((marker) => !applied.includes(marker) && !rejected.has(marker) && !abandoned.has(marker));
     expect(lost).toEqual([]);
 
-    // The documented exception: a node has rejected what another node had applied. The user must have been warned.
+    // The documented exception: one node rejected a transaction that another node had applied. The user must have been
+    // warned.
     const arrivedAnyway = applied.filter((marker) => rejected.has(marker));
     if (repeatable === 0)
       expect(arrivedAnyway.filter((marker) => !rejected.get(marker)?.mayHaveBeenApplied)).toEqual([]);
@@ -249,7 +253,7 @@ class History {
   }
 }
 
-test("every accepted transaction counts exactly once, and each client ends with exactly its part", async () => {
+test("every accepted transaction is applied exactly once, and each client ends with exactly the data it may read", async () => {
   const property = fc.asyncProperty(steps, async (all) => {
     const history = new History();
     try {

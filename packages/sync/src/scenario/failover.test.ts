@@ -1,4 +1,5 @@
-// What becomes of a client's transactions when responses are lost, nodes die and return, and devices are restored.
+// Tests what happens to a client's transactions when responses are lost, nodes fail and recover, and devices are
+// restored.
 import type { Client, Uuid } from "@concordat/client";
 import { expect, onTestFinished, test } from "vitest";
 import { type Board, DAY_MS, Device, SyncWorld, type WorldOptions } from "../testing/sync-world.js";
@@ -34,7 +35,7 @@ const vote = async (db: Client<Board>, id: Uuid, times = 1): Promise<void> => {
 
 const OFFLINE = { code: "offline" };
 
-test("a retry on another node does not undo somebody's undo", async () => {
+test("a retry on another node does not reapply a write that somebody has since undone", async () => {
   const { world, a, b, id, device, db, read } = await setUp();
   await sell(db, id);
   device.failNextWrite("lose-response");
@@ -47,7 +48,7 @@ test("a retry on another node does not undo somebody's undo", async () => {
   expect(db.status()).toEqual({ unsent: 0, rejected: [], problem: undefined, hasData: true });
 });
 
-test("a retry after the purge has removed the receipts does not bring back a deleted entry", async () => {
+test("a retry after the purge has removed the receipts does not resurrect a deleted entry", async () => {
   const { world, a, id, device, db, read } = await setUp();
   const order = await sell(db, id);
   await vote(db, id);
@@ -63,7 +64,7 @@ test("a retry after the purge has removed the receipts does not bring back a del
   expect([await read(a.db, order), (await read(db))?.votes, db.status().rejected]).toEqual([undefined, 10, []]);
 });
 
-test("a write whose response was lost is never shown twice", async () => {
+test("a write whose response was lost never appears to be applied twice", async () => {
   const { id, device, db, read } = await setUp();
   await vote(db, id);
   device.failNextWrite("lose-response");
@@ -76,7 +77,7 @@ test("a write whose response was lost is never shown twice", async () => {
 });
 
 test.for(["confirmed", "unconfirmed"])(
-  "a write that is %s survives its node, and counts once when that returns",
+  "a write that is %s survives the failure of its node, and is counted once when the node returns",
   async (state) => {
     const { world, a, b, id, device, db, read } = await setUp();
     const order = await sell(db, id);
@@ -99,13 +100,14 @@ test.for(["confirmed", "unconfirmed"])(
 );
 
 test.for(["confirmed", "unconfirmed"])(
-  "the receipt of a write that is %s does not count before its entries",
+  "a write that is %s does not count as applied if its receipt replicates before its entries",
   async (state) => {
     const { world, a, b, id, device, db, read } = await setUp();
     const order = await sell(db, id);
     if (state === "unconfirmed") device.failNextWrite("lose-response");
     await db.sync().catch(() => undefined);
-    // A pull sends entries in the order of their last change, so these writes put the receipt far ahead of the others.
+    // A pull sends entries in the order of their last change, so these writes put the receipt far ahead of the
+    // transaction's entries.
     for (let at = 0; at < 60; at += 1) await a.db.kinds.salary.create({});
     for (const uuid of [id, order]) await a.db.kinds.task.modify(uuid, { tags: { add: ["seen"] } });
     await world.pull(b, a, 40);
@@ -131,7 +133,7 @@ test("a node waits for the writes that its client has seen, instead of repeating
   expect(device.heard.map((text) => JSON.parse(text).last)).toEqual([0, 1, 1]);
 });
 
-test("a rejection is marked if another node may have applied the transaction", async () => {
+test("a rejection sets mayHaveBeenApplied if another node may have applied the transaction", async () => {
   const { b, id, device, db } = await setUp();
   await sell(db, id);
   device.failNextWrite("lose-response");
@@ -148,7 +150,7 @@ test("a rejection is marked if another node may have applied the transaction", a
   ]);
 });
 
-test.for([0, 60])("a device that is restored from a backup %i days old loses no votes", async (days) => {
+test.for([0, 60])("a device that is restored from a %i-day-old backup loses no counter increments", async (days) => {
   const { world, a, b, id, device, db, read } = await setUp();
   await vote(db, id);
   await db.sync();
@@ -167,7 +169,7 @@ test.for([0, 60])("a device that is restored from a backup %i days old loses no 
   for (const one of [a.db, restored]) expect((await read(one))?.votes).toBe(17);
 });
 
-test("a restored device does not take its own write for one that the lost device has made", async () => {
+test("a restored device does not mistake its new write for one that was made before the restore", async () => {
   const { world, a, id, device, db, read } = await setUp();
   const backup = await device.backUp();
   await db.kinds.task.modify(id, { status: "done" });
@@ -178,7 +180,7 @@ test("a restored device does not take its own write for one that the lost device
   expect(await read(a.db)).toMatchObject({ status: "done", title: "restored" });
 });
 
-test("a client repeats the writes that a restore of the server has undone", async () => {
+test("a client resends the writes that were lost when the server was restored from a backup", async () => {
   const { a, id, db, read } = await setUp();
   const backup: Uint8Array[] = [];
   for await (const bytes of a.db.backup()) backup.push(bytes.slice());
@@ -200,7 +202,7 @@ test("with waitForReplication, a write stays unsent until another node has it", 
   expect([db.status().unsent, (await read(a.db))?.votes, (await read(b.db))?.votes]).toEqual([0, 11, 11]);
 });
 
-test("a failover or a restart downloads nothing that has not changed", async () => {
+test("a client does not download unchanged data again after a failover or a restart", async () => {
   const { world, a, b, id, device, db } = await setUp();
   await a.db.kinds.task.modify(id, { notes: { set: { z: 1 } } });
   await b.db.kinds.task.modify(id, { notes: { set: { a: 1 } } });
@@ -214,7 +216,7 @@ test("a failover or a restart downloads nothing that has not changed", async () 
   }
 });
 
-test("receipts appear in no list, total, feed or history, and a revert leaves them alone", async () => {
+test("receipts are hidden from lists, totals, the change feed and the history, and are not reverted", async () => {
   const { world, a, b, id, device, db, read } = await setUp();
   const [feed, before] = [b.db.changes()[Symbol.asyncIterator](), a.db.status().totals.liveEntries];
   await vote(db, id);

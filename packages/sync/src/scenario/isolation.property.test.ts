@@ -1,5 +1,5 @@
-// Two databases get the same writes within Ann's rights, and different ones outside them. Ann, whose page may have been
-// modified, sends the same requests to both, and must get the same responses.
+// Two databases get the same writes within Ann's rights, and different ones outside them. Ann, whose client may have
+// been tampered with, sends the same requests to both, and must get the same responses.
 
 import type { SyncResponse } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
@@ -39,7 +39,7 @@ const operation = fc.oneof(
   }),
 );
 
-/** A write that is outside Ann's rights, by its area or by its kind. It goes to only one of the databases. */
+/** A write that is outside Ann's rights, because of its area or its kind. It goes to only one of the databases. */
 const secretWrite = fc.record({
   side: fc.nat(1),
   at: index,
@@ -79,7 +79,7 @@ const openSide = async () => {
   return { world, node };
 };
 
-test("two databases that differ only outside a user's rights give that user the same answers", async () => {
+test("two databases that differ only outside a user's rights give that user the same responses", async () => {
   const property = fc.asyncProperty(steps, async (all) => {
     const sides = [await openSide(), await openSide()] as const;
     const tags = new Map<string, readonly string[]>();

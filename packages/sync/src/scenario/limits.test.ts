@@ -8,7 +8,7 @@ const setUp = async (limits: Partial<SyncLimits> = {}) => {
   onTestFinished(() => world.close());
   const node = await world.addNode();
   for (const user of ["ann", "bob", "cy"]) world.grant(user, [user], { kinds: ["task"] });
-  /** Starts a request that waits for news. */
+  /** Starts a request that waits for changes. */
   const startWaiting = async (user: string, more: object = {}) => {
     const { parts } = (await (await node.post(user, {})).json()) as SyncResponse;
     const tags = parts.map(({ area, kind, tag }) => [area, kind, tag]);
@@ -56,7 +56,7 @@ test("a malformed or oversized request is rejected", async () => {
   expect(world.logged).toEqual([]);
 });
 
-test("open requests are limited for each user and in total, and a request that leaves frees its place", async () => {
+test("open requests are limited per user and in total, and an aborted request frees its slot", async () => {
   const { node, startWaiting } = await setUp({ requestsPerUserMax: 1, requestsMax: 2 });
   const ann = await startWaiting("ann");
   expect(await outcomeOf(node.post("ann", {}))).toEqual([429, "too_many_clients"]);
@@ -68,7 +68,7 @@ test("open requests are limited for each user and in total, and a request that l
   expect(await outcomeOf(bob.response)).toEqual([503, "server_busy"]);
 });
 
-test("the bodies of open requests are limited", async () => {
+test("the total body size of open requests is limited", async () => {
   const { node, startWaiting } = await setUp({ bodyBytesMax: 3_000 });
   const large = { padding: "x".repeat(2_000) } as object;
   const ann = await startWaiting("ann", large);
@@ -77,7 +77,7 @@ test("the bodies of open requests are limited", async () => {
   expect((await node.post("bob", large)).status).toBe(200);
 });
 
-test("only so many of a user's clients may write within a day", async () => {
+test("the number of clients that a user may write from in one day is limited", async () => {
   const { world, node } = await setUp({ clientsPerUserMax: 2 });
   const write = async (user: string, client: string) => (await node.post(user, { client, writes: numbered(1) })).status;
   expect([await write("ann", "1"), await write("ann", "2"), await write("ann", "3")]).toEqual([200, 200, 429]);
@@ -86,7 +86,7 @@ test("only so many of a user's clients may write within a day", async () => {
   expect(await write("ann", "3")).toBe(200);
 });
 
-test("unused parts make room for others, and a part that does not fit is refused without harm to the rest", async () => {
+test("the cache evicts unused parts, and rejects a part that does not fit without affecting the others", async () => {
   const { world, node } = await setUp({ cacheBytesMax: 30_000 });
   for (const [area, length] of [
     ["ann", 10_000],
@@ -99,7 +99,7 @@ test("unused parts make room for others, and a part that does not fit is refused
   expect([(await node.post("bob", {})).status, world.logged]).toEqual([200, [expect.any(RangeError)]]);
 });
 
-test("a large part arrives whole, compressed if the request allows it", async () => {
+test("a large part is delivered in full, and is compressed if the request allows it", async () => {
   const { world, node } = await setUp();
   await node.db.transact(async ({ kinds }) => {
     for (let at = 0; at < 1_100; at += 1) await kinds.task.create({ area: "ann", title: `é${at}` });

@@ -1,4 +1,4 @@
-// The route is a boundary between users, also for a page that has been modified.
+// The sync route isolates users from each other, even if a client has been tampered with.
 import { randomUUID } from "node:crypto";
 import type { SyncResponse } from "@concordat/client/protocol";
 import { defineKinds, openReplica } from "@concordat/replica";
@@ -31,7 +31,7 @@ const setUp = async () => {
 
 const to = (value: unknown, seen?: unknown) => ({ merge: "register", value, seen });
 
-test("every write outside the rights is rejected, and writes nothing", async () => {
+test("every write outside the user's rights is rejected, and changes nothing", async () => {
   const { node, own, readable, secret, deleted, pay, plan } = await setUp();
   const create = { op: "create", kind: "task", uuid: entryUuidOf("ann", "s"), salt: "s" };
   const [modify, remove] = ["modify", "delete"].map((op) => ({ op, kind: "task", uuid: own, changes: {} }));
@@ -73,7 +73,7 @@ test("every write outside the rights is rejected, and writes nothing", async () 
   expect(await node.db.digest()).toEqual(digest);
 });
 
-test("children follow their parent, on the client at once and on the server", async () => {
+test("children are moved and deleted with their parent, both on the server and immediately on the client", async () => {
   const { world, node, own, db } = await setUp();
   const comment = await db.kinds.comment.create({ task: own });
   await db.kinds.task.modify(own, { area: "south" });
@@ -90,7 +90,7 @@ test("children follow their parent, on the client at once and on the server", as
   expect([await node.db.get(comment), db.status().rejected]).toEqual([undefined, []]);
 });
 
-test("allows is asked about the children that a transaction deletes or moves", async () => {
+test("the allows callback is called for the children that a transaction deletes or moves", async () => {
   const { world, node, own, db } = await setUp();
   const comment = await node.db.kinds.comment.create({ task: own, text: "by Bob" });
   world.grant("ann", ["north", "south"], {
@@ -107,7 +107,7 @@ test("allows is asked about the children that a transaction deletes or moves", a
   ]);
 });
 
-test("a client loses what leaves its rights, and never hears of what was outside them", async () => {
+test("a client drops entries that it may no longer read, and never receives entries outside its rights", async () => {
   const { world, node, own, readable, secret, deleted, pay, device, db } = await setUp();
   const { task } = node.db.kinds;
   const [moved, lost] = [
@@ -130,7 +130,7 @@ test("a client loses what leaves its rights, and never hears of what was outside
   expect([secret, deleted, pay].filter((uuid) => device.heard.join().includes(uuid))).toEqual([]);
 });
 
-test("a waiting request reads the rights again before it answers", async () => {
+test("a waiting request rereads the user's rights before it responds", async () => {
   const { world, node, own } = await setUp();
   const { parts } = (await (await node.post("ann", {})).json()) as SyncResponse;
   const tags = parts.map(({ area, kind, tag }) => [area, kind, tag]);
@@ -141,7 +141,7 @@ test("a waiting request reads the rights again before it answers", async () => {
   expect((await waiting).status).toBe(401);
 });
 
-test("one user's queue is not sent as another user", async () => {
+test("one user's queued writes are never sent under another user's session", async () => {
   const { world, node, own, device, db } = await setUp();
   world.grant("bob", ["north"]);
   await db.kinds.task.modify(own, { title: "by Ann" });

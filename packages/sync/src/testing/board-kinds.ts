@@ -2,7 +2,7 @@ import { defineKinds } from "@concordat/replica";
 
 const area = { type: "string", index: true } as const;
 
-/** The schema of a task board. `salary` and `review` are kinds that ordinary users do not get. */
+/** The schema of a task board. `salary` and `review` are kinds that ordinary users cannot access. */
 export const KINDS = defineKinds({
   task: {
     area,

@@ -23,7 +23,10 @@ import { KINDS } from "./board-kinds.js";
 
 export type Board = typeof KINDS;
 
-/** What the network does to one request. A delayed request fails, and reaches its node at `deliverDelayed`. */
+/**
+ * A network fault for one request. A delayed request fails on the client, and reaches its node when `deliverDelayed` is
+ * called.
+ */
 export type Fault = "lose-request" | "lose-response" | "delay";
 
 export const DAY_MS = 86_400_000;
@@ -43,7 +46,10 @@ export interface WorldOptions {
   readonly sync?: Partial<SyncOptions<Board>>;
 }
 
-/** Nodes and devices in one process. Nodes replicate only when the test says so, and the wall clock moves likewise. */
+/**
+ * A test environment that runs nodes and devices in one process. Nodes replicate, and the wall clock advances, only
+ * when the test requests it.
+ */
 export class SyncWorld {
   readonly nodes: TestNode[] = [];
   readonly rights = new Map<string, Rights<Board>>();
@@ -59,7 +65,7 @@ export class SyncWorld {
       this.waitingRequests -= count;
     },
   };
-  /** The number of requests that are waiting for news. */
+  /** The number of requests that are waiting for changes. */
   waitingRequests = 0;
   readonly clients: Pick<Client<Board>, "close">[] = [];
   nowMs = 1_800_000_000_000;
@@ -72,7 +78,7 @@ export class SyncWorld {
     return seededRandom(`${this.#seeds}`);
   }
 
-  /** Adds a node, which joins the cluster of the first one. */
+  /** Adds a node, which joins the first node's cluster. */
   async addNode(): Promise<TestNode> {
     const [first, node] = [this.nodes[0], new TestNode(this)];
     await node.start(this.options.replica?.kinds ?? KINDS);
@@ -151,7 +157,7 @@ export class TestNode {
     await this.start(kinds);
   }
 
-  /** Sends a request by hand, as a modified page could. */
+  /** Sends a handcrafted request, as a tampered client could. */
   post(user: string, body: Partial<Record<keyof SyncRequest, unknown>>, init: RequestInit = {}): Promise<Response> {
     const whole = { version: 1, user, client: "by hand", last: 0, floor: 1, tags: [], writes: [], waitMs: 0, ...body };
     const headers = { "content-type": "application/json", "x-session": user };
@@ -205,7 +211,7 @@ export class Device {
     };
   }
 
-  /** Returns a copy of the storage, as a backup of the device has it. */
+  /** Returns a copy of the storage, to simulate a backup of the device. */
   async backUp(): Promise<ClientStorage> {
     const [name, copy] = [`concordat ${JSON.stringify([URL, this.user])}`, memoryClientStorage()];
     const rows = await (await this.storage.open(name)).read();

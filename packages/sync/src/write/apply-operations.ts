@@ -15,7 +15,7 @@ import { checkedChange } from "./attribute-change.js";
 import { entryUuidOf } from "./hashed-uuid.js";
 import { Rejection, rejectionOf, SuspectedFork } from "./rejection.js";
 
-/** The writes of one kind in a transaction, without the types that an application's schema gives them. */
+/** The write methods for one kind in a transaction, without the types inferred from an application's schema. */
 interface KindWrites {
   create(attributes: AttributeChanges, options: { readonly uuid: Uuid }): Promise<Uuid>;
   modify(uuid: Uuid, changes: AttributeChanges): Promise<void>;
@@ -42,7 +42,8 @@ export const applyOperations = async (context: WriteContext, write: Write): Prom
       throw rejectionOf(error, operation.uuid) ?? error;
     });
   }
-  // The rules for parents and children may have changed further entries, and may have moved the written ones.
+  // The rules for parents and children may have changed other entries, and may have moved the written entries to
+  // another area.
   const { rights, transaction } = context;
   for (const { before, after } of await effectsOf(transaction)) {
     const isInRights = [before, after].every((entry) => entry === undefined || rights.mayWrite(entry.attributes));
@@ -62,7 +63,8 @@ const applyOperation = async (context: OperationContext, operation: Operation): 
   const kind = rights.kindNamed(operation.kind);
   if (kind === undefined) throw new Rejection("not_allowed");
   const [before, deleted] = [await transaction.get(uuid), await deletedValuesOf(transaction, uuid)];
-  // Creating an entry again and deleting it again do nothing, because a node may be repeating what it partly has.
+  // A repeated create or delete is a no-op, because the node may be replaying a transaction that it has partly
+  // received.
   if (op === "create") {
     if (salt === undefined || uuid !== entryUuidOf(rights.user, salt)) throw new Rejection("not_allowed");
     if (before || deleted) return;
@@ -86,7 +88,7 @@ const applyOperation = async (context: OperationContext, operation: Operation): 
 const kindOf = ({ attributes }: Entry, { layout }: UserRights) => kindNamed(layout.kinds, attributes[KIND]);
 
 /**
- * Rejects a deletion or a move that would carry along children of a kind that the user may not use. The schema alone
+ * Rejects a deletion or a move that would cascade to children of a kind that the user may not use. The schema alone
  * decides, because the answer would otherwise reveal whether such children exist.
  */
 const expectChildKinds = (rights: UserRights, parent: EntryKind, isDeleted: boolean): void => {
@@ -102,7 +104,9 @@ const expectChildKinds = (rights: UserRights, parent: EntryKind, isDeleted: bool
   }
 };
 
-/** Converts the changes of an operation to those of the library, under the names that the server's kind declares. */
+/**
+ * Converts an operation's changes to the library's format, using the attribute names that the server's kind declares.
+ */
 const changesOf = async (
   context: OperationContext,
   { changes, uuid }: Operation,

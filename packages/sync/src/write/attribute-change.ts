@@ -4,7 +4,7 @@ import type { AttributeChange, Value } from "@concordat/replica";
 import { type EntryAttribute, isRecord, isSameGiven, storedChange, storedValue } from "@concordat/replica/portable";
 import { Rejection } from "./rejection.js";
 
-/** A change to a register, set or map, as the library takes it. */
+/** A change to a register, set or map, in the format that the library accepts. */
 export interface CheckedChange {
   readonly change: AttributeChange;
   /** The values that the attribute does not have yet. */
@@ -26,7 +26,7 @@ export const checkedChange = (
   attribute: EntryAttribute,
   isNew: boolean,
 ): CheckedChange => {
-  // The wanted value is compared as it would be stored, which is after the transform of a validator.
+  // The wanted value is compared as it would be stored, that is, after the validator's transform.
   const expectUnchanged = (current: Value | undefined, seen: Value | undefined, wanted: Value | undefined): void => {
     const stored =
       wanted === undefined ? wanted : (storedChange(wanted, { ...attribute.rules, merge: "register" }) as Value);

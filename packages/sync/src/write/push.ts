@@ -10,7 +10,10 @@ import { rejectionOf, SuspectedFork } from "./rejection.js";
 /** How many receipts are read while the write lock is held. */
 const RECEIPTS_AT_ONCE = 200;
 
-/** How far a node looks back for the last transaction that it has. A client repeats everything if it finds none. */
+/**
+ * How many of a client's transactions a node searches to find the last one that it has. If the node finds none, the
+ * client resends all the transactions that it has kept.
+ */
 const LOOK_BACK_MAX = 10_000;
 
 export type PushOutcome = Pick<SyncResponse, "last" | "rejected" | "fork">;
@@ -71,7 +74,8 @@ export class Push {
   }
 
   /**
-   * Applies a transaction unless this node already has it, or `mayWait` is set and it is arriving from another node.
+   * Applies a transaction unless this node already has it. If `mayWait` is set, a transaction that is still replicating
+   * from another node is not applied either.
    */
   async #apply(write: Write, mayWait: boolean): Promise<Finding> {
     if (write.token !== undefined && (await this.#covers(write.token))) return { kind: "applied" };
@@ -90,7 +94,10 @@ export class Push {
     return result;
   }
 
-  /** Returns the number of the client's last confirmed transaction that this node has, among those it can repeat. */
+  /**
+   * Returns the number of the client's last confirmed transaction that this node has, among the transactions that the
+   * client can resend.
+   */
   async #lastCovered(): Promise<number> {
     const { floor, last } = this.request;
     const oldest = Math.max(floor, last - LOOK_BACK_MAX);
@@ -108,7 +115,7 @@ export class Push {
   async #waitFor(token: string): Promise<boolean> {
     const { authorize, replicationTimeoutMs, signal } = this.context;
     const isCovered = await this.#covers(token, replicationTimeoutMs);
-    // A wait that the client has cut short does not show that the other node has died.
+    // If the client aborted the wait, that is no evidence that the other node is down.
     signal.throwIfAborted();
     this.rights = await authorize();
     return isCovered;

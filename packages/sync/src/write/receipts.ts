@@ -24,11 +24,15 @@ export type Finding =
 /**
  * Records which transactions of one client have been applied, in the same commits as their writes.
  *
- * Each transaction leaves a receipt, which replicates and lasts until the purge. The node that applies it also notes it
- * as the client's last one. That note is local, and serves a client that returns after the receipts have been purged.
+ * Each transaction leaves a receipt, which replicates and lasts until the purge. The node that applies a transaction
+ * also stores a note that it is the client's latest transaction. That note does not replicate, and is used if the
+ * client returns after the receipts have been purged.
  */
 export class Receipts {
-  /** Names the client in counters and notes. It includes the user, so that nobody can act as another's client. */
+  /**
+   * Identifies the client in counters and local notes. The ID is derived from the user too, so that nobody can
+   * impersonate another user's client.
+   */
   readonly by: string;
 
   constructor(
@@ -47,11 +51,11 @@ export class Receipts {
     return { kind: all.length > 0 ? "forked" : "unknown" };
   }
 
-  /** Returns the number of the last of `writes` that this node has noted as applied, if there is one. */
+  /** Returns the number of the last of `writes` that this node has recorded as applied, if there is one. */
   async lastNoted(transaction: Transaction, writes: readonly Write[]): Promise<number | undefined> {
     const last = (await this.#lastWrites(transaction)).find(({ by }) => by === this.by);
     const isAmong = writes.some(({ number, nonce }) => number === last?.number && nonce === last.nonce);
-    // A restore keeps the notes, but may have undone the transaction.
+    // A restore keeps the local note of the last transaction, but may have undone the transaction.
     return last && isAmong && coversChange(transaction, last.changeId) ? last.number : undefined;
   }
 

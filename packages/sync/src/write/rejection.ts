@@ -14,12 +14,12 @@ export class Rejection extends Error {
   }
 }
 
-/** Rolls back a transaction whose number a copy of the client seems to have used already. */
+/** Rolls back a transaction whose number seems to have been used already by a copy of the client. */
 export class SuspectedFork extends Error {
   override readonly name = "SuspectedFork";
 }
 
-/** Returns the rejection that an error stands for, or `undefined` if the transaction may succeed at a later attempt. */
+/** Converts an error to a rejection. Returns `undefined` if the transaction may succeed on a later attempt. */
 export const rejectionOf = (error: unknown, entry?: Uuid): Rejection | undefined => {
   if (error instanceof Rejection) return new Rejection(error.code, error.entry ?? entry);
   if (error instanceof InvalidValue) return new Rejection("invalid_change", entry);
