@@ -5,7 +5,7 @@ interface Manifest {
   readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
 }
 
-/** What the package in this folder exports from `dist`. */
+/** The entry points that the package in this folder exports from `dist`. */
 const { exports } = JSON.parse(readFileSync("package.json", "utf8")) as Manifest;
 const entry = Object.values(exports).flatMap((target) =>
   typeof target === "string" ? [] : target.default.replace(/^\.\/dist\/(.*)\.js$/, "src/$1.ts"),

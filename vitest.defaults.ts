@@ -1,13 +1,13 @@
 /**
- * Most code of a test runs a few times only. V8 compiles it later than usual, which saves a seventh of the processor
- * time of `packages/replica`. Later versions of Node.js do not know this option.
+ * Most code in a test runs only a few times. This option makes V8 compile code later than usual, which saves a seventh
+ * of the CPU time of the `packages/replica` tests. Later versions of Node.js do not support the option.
  */
 const LATE_COMPILATION = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
 
 /** Timeouts only detect a test that hangs. A busy machine can take ten times as long as an idle one. */
 export const HANG_TIMEOUT_MS = 900_000;
 
-/** What the tests of all packages share. Paths start at the folder of a package. */
+/** The test settings that all packages share. Paths are relative to the package's folder. */
 export const TEST_DEFAULTS = {
   setupFiles: ["../../scripts/testing/property-seed.mjs", "../../scripts/testing/wait-timeout.mjs"],
   execArgv: LATE_COMPILATION,

@@ -1,4 +1,4 @@
-// Builds the documentation site, and serves it for a browser.
+// Builds the documentation site, and serves it locally.
 //
 //     npm run docs                                  builds the site and serves it
 //     npm run docs -- [--base PATH] [--source URL]  only builds the site, to be deployed

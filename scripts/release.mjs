@@ -77,7 +77,10 @@ const publishConcordat = () => {
   git("tag", "--force", "--annotate", "--message", release, release);
 };
 
-/** Stops the workflow before it has changed anything, because it could publish only some of the packages. */
+/**
+ * Stops the workflow before it changes anything if there are new packages, because it could then publish only part of
+ * the release.
+ */
 const expectNoNewPackages = () => {
   const names = newPackages();
   if (names.length === 0) return;

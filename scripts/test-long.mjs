@@ -41,7 +41,7 @@ const stressMembership = (rounds) => {
   delete process.env.CONCORDAT_STRESS_ROUNDS;
 };
 
-/** Gives a site each condition that it can have, and follows the remedy that headquarters shows. */
+/** Triggers every possible health condition on a site, and follows the remedy that the hub reports. */
 const testSiteConditions = () => {
   process.env.CONCORDAT_SITE_CONDITIONS = "all";
   pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/remedies/site-remedies.test.ts");
@@ -55,7 +55,7 @@ const testFailover = () => {
   delete process.env.CONCORDAT_PATRONI_TIMEOUTS;
 };
 
-/** Lets the given number of sites write to two hubs, and kills one hub. */
+/** Runs the given number of sites that write to two hubs, and kills one hub. */
 const testFleet = (sites) => {
   process.env.CONCORDAT_FLEET_SITES = sites;
   pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "test/sites/hub-failover.test.ts");

@@ -50,7 +50,7 @@ process.on("exit", () => {
     chmodSync(compiled, 0o644);
   }
 });
-// V8 rejects a cache that was made with other flags. The server leaves this flag alone if it appears to be given.
+// V8 rejects a cache that was made with other flags. The server does not set this flag if it is already in `execArgv`.
 process.execArgv.push("--heap-growing-percent");
 let hasEnded = false;
 void run("server").finally(() => {

@@ -70,7 +70,7 @@ export const declare = (nodeFiles, browserFiles, types) => {
     );
   };
   for (const file of files) keep(declarationOf(file));
-  // TypeScript 6 and later load the types of Node.js only if something asks for them.
+  // TypeScript 6 and later load the types of Node.js only if they are explicitly referenced.
   for (const entry of nodeFiles.map(declarationOf))
     writeFileSync(entry, `/// <reference types="node" />\n${readFileSync(entry, "utf8")}`);
   for (const file of readdirSync(types, { recursive: true, withFileTypes: true })) {

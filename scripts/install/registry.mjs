@@ -28,7 +28,10 @@ await b.close();
 await a.close();
 `;
 
-/** The variables with which GitHub runs the workflow. The loopback registry needs no OpenID Connect token. */
+/**
+ * The environment variables that GitHub Actions sets for the workflow. The loopback registry needs no OpenID Connect
+ * token.
+ */
 const WORKFLOW_VARIABLES = [
   "CI=true",
   "GITHUB_ACTIONS=true",
@@ -81,7 +84,7 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
 
   try {
     await follow(directory, "git", "clone", "--quiet", repository, clone);
-    // A release needs a complete history, so a shallow checkout starts a new one.
+    // A release needs a complete git history, so start a new repository if the checkout is shallow.
     const isShallow = (await git("rev-parse", "--is-shallow-repository")).trim() === "true";
     if (isShallow) rmSync(join(clone, ".git"), { recursive: true });
     await git("init", "--quiet", "--initial-branch=main");
@@ -104,7 +107,7 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     equal(await follow(program, "npx", "--no", "--", "concordat", "--version"), `${version}+${commit}\n`);
     for (const name of STANDALONE) await runExample(name);
 
-    // The workflow makes the later releases. A fix of two layers releases only those layers and the two bundles.
+    // The workflow makes the later releases. A fix in two layers releases only those layers and the two bundles.
     writeFileSync(join(clone, ".changeset/storage-fix.md"), STORAGE_FIX);
     await git("add", "--all");
     await git("commit", "--quiet", "--message", "Fix the storage");

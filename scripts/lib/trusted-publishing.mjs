@@ -16,14 +16,14 @@ const PAUSE_MS = 2_000;
 /** Lists the new packages that still lack a trusted publisher, so that an interrupted release can continue. */
 const PENDING = new URL("../../node_modules/.cache/untrusted-packages.json", import.meta.url);
 
-/** Returns whether the registry has a package, or a version of it if `spec` names one. */
+/** Returns whether a package is in the registry. If `spec` includes a version, checks for that version. */
 export const isPublished = (spec) => {
   const { status, stdout, stderr } = npm(["view", spec, "version", "--prefer-online"]);
   if (status !== 0 && !stderr.includes("E404")) throw new Error(`Cannot look up ${spec} in the registry.\n${stderr}`);
   return stdout.trim() !== "";
 };
 
-/** Returns the names of the public packages that the registry does not have in any version. */
+/** Returns the names of the public packages that have never been published to the registry. */
 export const newPackages = () => {
   const layers = [...workspacePackages("packages", "apps")].filter(([, { manifest }]) => !manifest.private);
   return ["concordat", ...layers.map(([name]) => name)].filter((name) => !isPublished(name));
@@ -33,7 +33,8 @@ export const newPackages = () => {
 export const planTrust = (names) => writePending([...new Set([...readPending(), ...names])]);
 
 /**
- * Allows the workflow of a GitHub repository to publish the remembered packages. npm asks for a second factor.
+ * Allows the workflow of a GitHub repository to publish the packages that `planTrust` recorded. npm asks for a second
+ * factor.
  *
  * @returns the name of the package for which that failed, if any.
  */

@@ -1,4 +1,4 @@
-// Which tests `npm run test:unit` runs.
+// Selects the tests that `npm run test:unit` runs.
 
 /** These packages need a server or an installation, or only have slow tests. */
 export const EXCLUDED_PACKAGES = ["concordat", "conformance", "simulator", "storage-postgres", "sync"];

@@ -1,5 +1,5 @@
 // The steps of a release that Changesets cannot do, because `concordat` is published from the repository's root.
-// The private package in packages/concordat stands in for it in changesets.
+// The private package in packages/concordat represents `concordat` in changesets.
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -20,8 +20,8 @@ export const pendingChangesets = () =>
     .map((name) => `.changeset/${name}`);
 
 /**
- * Adds the bundle to every changeset that names a package in it, with the largest bump of those packages. This gives
- * `concordat` the right version, and a changelog that describes the changes.
+ * Adds the bundle to every changeset that names a bundled package, using the largest version bump among those packages.
+ * This gives `concordat` the right version, and a changelog that describes the changes.
  */
 export const addBundleToChangesets = () => {
   const bundled = withDependencies(workspacePackages("packages", "apps"), [BUNDLE, "@concordat/node"]);
@@ -36,7 +36,7 @@ export const addBundleToChangesets = () => {
 
 /**
  * Copies the bundle's new version and changelog entry to the root, and updates the tarball's name in the manual. If the
- * root's changelog has a section "Unreleased", that section becomes the entry instead.
+ * root's changelog has an "Unreleased" section, that section becomes the entry instead.
  */
 export const copyBundleVersion = () => {
   const changelog = "packages/concordat/CHANGELOG.md";

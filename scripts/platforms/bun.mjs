@@ -5,13 +5,15 @@ import { install, Runtime } from "./runtime.mjs";
 
 const BUN = "@oven/bun-linux-x64@1.5.0";
 
-/** The tests of wrong, expired and unpinned certificates. Bun's test runner implements the Vitest API that they use. */
+/**
+ * The tests for wrong, expired and unpinned certificates. Bun's test runner implements the Vitest API that they use.
+ */
 const CERTIFICATE_TESTS = ["check-peer", "connect-tls", "listen-tls", "meeting", "pin"].map((name) =>
   fileURLToPath(new URL(`../../packages/protocol/src/tls/${name}.test.ts`, import.meta.url)),
 );
 /**
- * Two tests cannot run. BoringSSL does not even issue the ticket with which the first tries to resume a session. The
- * second expects waiting connections to be accepted a few at a time, but Bun accepts them all at once.
+ * Two tests cannot run. BoringSSL does not even issue the ticket that the first test needs to resume a session. The
+ * second test expects waiting connections to be accepted a few at a time, but Bun accepts them all at once.
  */
 const TEST_NAMES = "^(?!.*(resume a TLS session|only a few handshakes))";
 

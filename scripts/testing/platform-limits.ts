@@ -1,4 +1,5 @@
-// What a unit test cannot rely on under Windows. A test uses these to skip itself, or a single assertion, there.
+// The features that unit tests cannot rely on under Windows. Use these flags to skip a test or a single assertion on
+// Windows.
 
 export const isWindows: boolean = process.platform === "win32";
 
