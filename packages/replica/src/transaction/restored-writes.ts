@@ -6,9 +6,9 @@ import { isCopy, lineNoteOf, markedDeleted } from "../restored/line-note.js";
 import type { EntryTransaction } from "./entry-transaction.js";
 
 /**
- * Builds a copy of `lines` (an entry's original and its restored copies) for a transaction, without writing anything.
- * `copied` lists only the line members that are already deleted, because writing the copy deletes the live members. On
- * a site, `copied` lists only the members that the site may write.
+ * Builds a copy of `lines` (each line is a creation and its restored copies) for a transaction, without writing
+ * anything. `copied` lists only the line members that are already deleted, because writing the copy deletes the live
+ * members. On a site, `copied` lists only the members that the site may write.
  */
 export const copyIn = (transaction: EntryTransaction, lines: readonly Line[], role: CopyWrite["role"]): LineCopy => {
   const { changeId, constraints, database } = transaction;
