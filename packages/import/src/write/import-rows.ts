@@ -28,8 +28,8 @@ import { typedRow } from "./typed-row.js";
 const EXAMPLES_MAX = 10;
 
 /**
- * Matches the file in which a rejoin keeps the entries that were deleted on other nodes. Version 0.2.0 wrote its lines
- * with a `state`, so only the name distinguishes it from a file of discarded changes.
+ * Matches the name of the file to which a rejoin saves the entries that other nodes have deleted. Version 0.2.0
+ * included a `state` in each line, so only the file name distinguishes such a file from a file of discarded changes.
  */
 const REMOVED_FILE = /(?:^|[\\/])removed-[^\\/]*$/;
 
@@ -45,7 +45,7 @@ export const importRows = async (
   search: RowSearch,
 ): Promise<ImportedRows> => {
   const writer = actingAs(replica, importActor(request.id, request.file));
-  // A trial takes the path of a real import, and rolls its transaction back.
+  // A trial run follows the same code path as a real import, but rolls back its transaction.
   const step = new ImportStep(writer, request.isTrial ? { ...request, isPlan: false } : request, search);
   const { answer, recovered } = step;
   try {
@@ -75,7 +75,7 @@ class ImportStep {
     scopes: { kind: { matched: [] }, area: { matched: [] } },
     misfits: [],
   };
-  /** The state of each entry before its recovery, whose result is visible only after the commit. */
+  /** The state of each entry before it was recovered. The recovered state is visible only after the commit. */
   readonly recovered = new Map<Uuid, EntryLife | undefined>();
   /** The index of the row that is being compared. */
   at: number | undefined;
@@ -138,7 +138,7 @@ class ImportStep {
     answer.similar.push(...(await search.similarTo(created)));
   }
 
-  /** Writes the rows and checks the constraints, but keeps nothing. */
+  /** Writes the rows and checks the constraints, and then rolls back the writes. */
   async #try(rows: ReadonlyMap<number, RowUuid>): Promise<void> {
     const { answer, search } = this;
     await withNotes(this.replica, async (notes) => {
@@ -154,7 +154,7 @@ class ImportStep {
     });
   }
 
-  /** Records the kind and area of a row's entry, or that a new row has none. */
+  /** Records the kind and area of the entry that a row matches. Also records if a new row lacks a kind or an area. */
   #noteScope(key: RowKey, at: number, row: ImportRow, entry: Entry | undefined): void {
     const { scopes, outcomes } = this.answer;
     const isNew = row.isDerived && outcomes[at] === "created";
@@ -171,8 +171,8 @@ class ImportStep {
   }
 
   /**
-   * Returns whether a row already matches its entry, so that it needs neither notes nor the write lock. This is the
-   * common case.
+   * Returns whether a row already matches its entry, in which case the row needs neither the import notes nor the write
+   * lock. This is the common case.
    */
   #isUpToDate(rules: EntryRules, row: ImportRow, hasKey: boolean, entry: Entry): boolean {
     const { isPlan, restarts } = this.request;
@@ -275,7 +275,8 @@ class ImportStep {
         this.recovered.set(uuid, before);
         return isRecovered ? (before ? "changed" : "created") : "same";
       }
-      // A deletion has seen everything in the state, so only the row's attributes can bring the entry back.
+      // A deletion supersedes everything in the row's `state`, so the entry can be restored only by writing the row's
+      // attributes.
       if (!(await this.#overridesDeletion(notes, uuid))) return "deleted";
     }
     const attributes = row.isPart || row.isDerived ? filledColumns(row.attributes, row.isPart) : row.attributes;

@@ -40,7 +40,7 @@ export const forEachNote = async (
 
 /**
  * Forgets the values replaced by imports older than `ms`. The hashes of imported rows are kept for as long as their
- * entries.
+ * entries exist.
  */
 export const forgetImports = async (replica: Replica, ms: number): Promise<void> => {
   for (const summary of await listImports(replica)) {

@@ -11,16 +11,19 @@ type AttributeTypes = Map<string, Set<string>>;
 
 /** Compares the names in a file with the attributes that the schema declares and that existing entries have. */
 export class KnownColumns {
-  /** The attributes of the sampled entries of each kind. The key `undefined` holds those of all entries. */
+  /**
+   * The attributes of the sampled entries of each kind. The key `undefined` maps to the attributes of all sampled
+   * entries.
+   */
   #sampled: Promise<ReadonlyMap<Json | undefined, AttributeTypes>> | undefined;
 
   constructor(private readonly replica: Replica) {}
 
   /**
    * Returns the columns that do not fit the attributes of their row's kind. Types are compared only for CSV, because
-   * the other formats state them.
+   * the other formats have explicit types.
    *
-   * @param texts the attributes that the user wants as strings
+   * @param texts the attributes that the user wants to import as strings
    */
   async misfitsOf(rows: readonly ImportRow[], texts: readonly string[] = []): Promise<readonly ColumnMisfit[]> {
     const misfits = new Map<string, ColumnMisfit>();
@@ -35,7 +38,8 @@ export class KnownColumns {
         const spelling = types ? undefined : otherSpelling(column, known);
         if (spelling !== undefined) misfits.set(column, { column, spelling });
         if (!isPart) continue;
-        // An exported row has the types of its own entry, which the comparison with that entry checks.
+        // Skip the type check for an exported row, because its types are checked when the row is compared with its
+        // entry.
         const [type = ""] = types?.size === 1 && base === undefined && !texts.includes(column) ? types : [];
         if (changesType(type, value)) misfits.set(column, { column, type, value });
       }

@@ -6,7 +6,9 @@ import { listImports, STEP_ENTRIES } from "./import-runs.js";
 import type { RowKey } from "./row-key.js";
 import { SeenUuids } from "./seen-uuids.js";
 
-/** Remembers which entries a file with a key lists, to count the entries that only earlier versions of it listed. */
+/**
+ * Tracks the entries in a keyed file, in order to count the entries that appeared only in earlier versions of the file.
+ */
 export class ListedEntries {
   readonly #uuids = new SeenUuids();
   /** One row for each combination of kind and area in the file. */
@@ -18,8 +20,8 @@ export class ListedEntries {
   }
 
   /**
-   * Counts the live entries that the file does not list, although a recorded import with the same columns created them
-   * in one of the file's kinds and areas.
+   * Counts the live entries that are missing from the file. An entry is counted only if a recorded import with the same
+   * columns created it, and it belongs to one of the file's kinds and areas.
    */
   async countMissing(replica: Replica, key: RowKey): Promise<number> {
     const rows = [...this.#scopes.values()];
@@ -29,7 +31,7 @@ export class ListedEntries {
       if (undoneAt !== undefined) continue;
       const written = await withNotes(replica, (notes) => notes.writtenBy(id), true);
       const others = [...written].filter((uuid) => !this.#uuids.has(uuid));
-      // An import whose first entries come from another list is skipped, so that its entries are not all read.
+      // Skip an import if its first entries come from an unrelated file, to avoid reading all of its entries.
       for (let at = 0, isSameList = true; at < others.length && isSameList; at += STEP_ENTRIES) {
         const some = others.slice(at, at + STEP_ENTRIES);
         isSameList = await withNotes(

@@ -3,12 +3,13 @@ import { WITHIN } from "./places.js";
 import { isEqual } from "./print.js";
 
 /**
- * Returns whether a row without a kind seems unrelated to the entry that has the same key. That is the case if only the
- * key is equal and the row replaces several words, or replaces one word and has different columns. Numbers and dates
- * are ignored, because they can all change at once.
+ * Returns whether a row without a kind seems unrelated to the entry that has the same key. A row seems unrelated if
+ * only its key matches and it replaces several text values. One replaced text value is enough if the row also has
+ * different columns. Numbers and dates are ignored, because they can all change at once.
  *
  * @param had the columns of the previous import, or else the entry's attributes
- * @param isGuess whether the key was guessed rather than given for this file, in which case one replaced word is enough
+ * @param isGuess whether the key was guessed rather than given for this file, in which case one replaced text value is
+ * enough
  */
 export const isAboutOthers = (cells: readonly Cell[], had: readonly string[], isGuess = false): boolean => {
   const said = cells.filter(({ file }) => file !== undefined);

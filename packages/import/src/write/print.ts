@@ -29,7 +29,7 @@ const sorted = (json: Json): Json =>
   isJsonObject(json) ? Object.fromEntries(Object.entries(json).sort(([one], [other]) => (one < other ? -1 : 1))) : json;
 
 /**
- * Returns a string that is equal for values that CSV cannot distinguish, such as 7 and "7", or sets in a different
+ * Returns the same string for values that CSV cannot distinguish, such as 7 and "7", or sets in a different
  * order. Returns `undefined` for a missing value.
  */
 export const looseText = (json: Json | undefined): string | undefined => {

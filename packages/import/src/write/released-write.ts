@@ -11,8 +11,8 @@ export interface ReleasedWrite {
 }
 
 /**
- * Records the parts of a 0.2.0 write that are still current or were replaced only by imports. Call this for the newest
- * write first.
+ * Records the parts of a write by version 0.2.0 that are still current or were replaced only by imports. Call this for
+ * the newest write first.
  */
 export const noteReleasedWrite = (note: EntryNote, life: EntryLife, { run, atMicros, before }: ReleasedWrite): void => {
   const former = allPlaces(life.schema, before?.attributes ?? {});

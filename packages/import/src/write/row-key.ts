@@ -17,7 +17,7 @@ export class RowKey {
   readonly #area: string | undefined;
 
   /**
-   * @param scope the kind and area that the import gives to all rows
+   * @param scope the kind and area that the import applies to all rows
    * @param column the key column, or `undefined` if each row is identified by all of its values
    * @param isRemembered whether the key comes from an earlier import rather than from this request or the schema
    */
@@ -36,17 +36,20 @@ export class RowKey {
     return this.#area ?? AREA;
   }
 
-  /** Whether the node gives a new entry an area if its row has none. */
+  /** Whether the node assigns a default area to a new entry if the row specifies no area. */
   get hasOwnArea(): boolean {
     return this.#status.site !== undefined;
   }
 
-  /** Returns a string that is equal for rows with the same kind and area. */
+  /** Returns the same string for all rows that have the same kind and area. */
   scopeOf(row: ImportRow): string {
     return textOf([row.attributes.kind ?? null, (this.#area && this.#areaOf(row)) ?? null]);
   }
 
-  /** Gives a row the import's kind and area. Throws the problem `invalid_body` if the row names others. */
+  /**
+   * Applies the import's kind and area to a row. Throws the problem `invalid_body` if the row specifies a different
+   * kind or area.
+   */
   scoped(row: ImportRow): ImportRow {
     const { kind, area } = this.scope;
     if ((kind ?? area) === undefined) return row;
@@ -78,7 +81,8 @@ export class RowKey {
   finds(row: ImportRow, entry: Entry | undefined): boolean {
     if (entry === undefined || this.textIn(entry) !== looseText(this.valueIn(row))) return false;
     if (!this.isUnique) return this.isNear(row, entry);
-    // A unique value identifies its entry anywhere, but must not take the entry away from another kind or area.
+    // A unique value identifies its entry across all kinds and areas, but a match must not move the entry to a
+    // different kind or area.
     return ["kind", this.#area].every((name) => {
       const [own, other] = name === undefined ? [] : [looseText(row.attributes[name]), textAt(entry, name)];
       return own === undefined || other === undefined || own === other;
@@ -86,8 +90,8 @@ export class RowKey {
   }
 
   /**
-   * Returns whether a row and an entry have the same kind and area. Each kind and each area may number its entries from
-   * 1.
+   * Returns whether a row and an entry have the same kind and area. This matters because the same key value, such as 1,
+   * may be used in each kind and each area.
    */
   isNear(row: ImportRow, entry: Entry): boolean {
     const kind = looseText(row.attributes.kind);
@@ -107,11 +111,13 @@ export class RowKey {
     return kind === undefined || this.isUnique || name === row.uuid ? name : uuidOfText(`${name}\n${kind}`);
   }
 
-  /** Returns the name that a row would have without its kind. Versions up to 0.4.0 recorded all rows under it. */
+  /**
+   * Returns the name that a row would have without its kind. Versions up to 0.4.0 recorded all rows under this name.
+   */
   kindlessNameOf(row: ImportRow): Uuid {
     const value = this.valueIn(row);
     if (value === undefined) return row.uuid;
-    // The same key in another area means another entry, even if that entry has been deleted.
+    // The same key in a different area identifies a different entry, even if that entry has been deleted.
     const area = this.#area === undefined || this.isUnique ? undefined : this.#areaOf(row);
     return uuidOfText(`${this.column}\n${textOf(value)}\n0${area === undefined ? "" : `\n${textOf(area)}`}`);
   }

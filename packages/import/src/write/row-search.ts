@@ -32,7 +32,7 @@ export class RowSearch {
   #byKey: Promise<EntryTable> | undefined;
   #similar: Promise<SimilarEntries> | undefined;
 
-  /** @param isBlank whether the node has never had an entry, as far as it knows */
+  /** @param isBlank true if the node is not known to have ever held an entry */
   private constructor(
     private readonly replica: Replica,
     private readonly request: SearchRequest,
@@ -51,14 +51,14 @@ export class RowSearch {
     return new RowSearch(replica, { key, restarts, kind, area }, first?.result.done === true);
   }
 
-  /** Gives a row the import's kind and area. */
+  /** Applies the import's kind and area to a row. */
   scoped(row: ImportRow): ImportRow {
     return this.#key.scoped(row);
   }
 
   /**
-   * Returns the key. If the request has none, it uses the key remembered for these columns, a unique attribute, or the
-   * LDIF `dn`.
+   * Returns the key. If the request specifies no key, falls back to the key remembered for these columns, a unique
+   * attribute, or the LDIF `dn`.
    */
   async keyFor(rows: readonly ImportRow[]): Promise<RowKey> {
     const listed = this.#mayChooseKey ? rows.filter(({ isDerived }) => isDerived) : [];
@@ -104,8 +104,8 @@ export class RowSearch {
   }
 
   /**
-   * Chooses a unique column as the key. Among several, it picks the one that matches the most entries, because the
-   * others may have changed.
+   * Chooses a unique column as the key. If there are several, picks the column that matches the most entries, because
+   * the values in the other columns may have changed.
    */
   async #uniqueColumnOf(rows: readonly ImportRow[]): Promise<string | undefined> {
     const rules = new EntryRules(this.replica);

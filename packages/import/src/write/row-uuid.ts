@@ -10,7 +10,7 @@ import type { RowKey } from "./row-key.js";
 
 /** Resolves a row to its entry, even a deleted one, or to the UUID for a new entry. */
 export class RowUuid {
-  /** The name under which the node records the entry that this row last referred to. */
+  /** The lookup key under which the node records which entry this row last matched. */
   readonly name: Uuid;
   /** The UUID for a new entry, unless it is already taken. */
   readonly first: Uuid;
@@ -85,8 +85,8 @@ export class RowUuid {
 
   /**
    * Returns whether an entry is the one that the row describes, given that key values can be reused. A deleted entry
-   * that is unlike the row is a different entity. So is an entry that now has another key, unless it was imported from
-   * this exact row.
+   * that does not resemble the row counts as a different entity. An entry that now has a different key also counts as
+   * different, unless it was imported from this exact row.
    */
   async #isSame(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
     const { row, key } = this;
@@ -100,7 +100,8 @@ export class RowUuid {
     const known = names.filter((name) => name !== key.column && notes.lastPrints(note, name) !== undefined);
     if (known.length === 0 && found.kind === "live") return false;
     if (known.length === 0) return listedAs === undefined || names.length === 1 || isOfList(listedAs, names);
-    // LDIF turns a single value into an array once another entry has several.
+    // In an LDIF import, a single value becomes an array as soon as another entry has several values for that
+    // attribute.
     const single = mapMembers(row.attributes, (json) => (Array.isArray(json) && json.length === 1 ? json[0] : json));
     const own = [row.attributes, single].map((attributes) => rowHashesOf(schema, uuid, { ...row, attributes }));
     const differs = (name: string): boolean =>

@@ -11,11 +11,11 @@ import type { RowKey } from "./row-key.js";
 const NAMES_MAX = 100;
 /** The number of entries to sample when testing whether a column repeats its values. */
 const SAMPLE_MAX = 1_000;
-/** The share of duplicate values that a key column may have by mistake. */
+/** The maximum fraction of accidental duplicates that a key column may contain. */
 const REPEATED_MAX = 0.25;
 
 /**
- * For the rows of a keyless file, finds the entries that are identical and the entries that the rows may be updates to.
+ * For the rows of a keyless file, finds identical entries, and similar entries that the rows may be intended to update.
  */
 export class SimilarEntries {
   /**
@@ -64,7 +64,7 @@ export class SimilarEntries {
     });
   }
 
-  /** Finds the entries that new rows may be updates to. `rows` is keyed by row index. */
+  /** Finds existing entries that the new rows may be intended to update. `rows` is keyed by row index. */
   async similarTo(rows: ReadonlyMap<number, ImportRow>): Promise<SimilarRow[]> {
     const similar: SimilarRow[] = [];
     for (const key of this.keys) {
@@ -92,7 +92,7 @@ export class SimilarEntries {
   }
 }
 
-/** Returns the share of duplicate strings, or NaN for an empty list. */
+/** Returns the fraction of duplicate strings, or NaN for an empty list. */
 const repeatedShare = (texts: readonly string[]): number => 1 - new Set(texts).size / texts.length;
 
 const valuesOf = ({ attributes, isPart }: ImportRow): JsonObject => filledColumns(attributes, isPart);

@@ -5,13 +5,13 @@ import type { ImportRow } from "./import-request.js";
 import { textOf } from "./print.js";
 
 /**
- * The unique values that a dry run has written and rolled back. The database cannot see that two batches of the file
- * use the same value, because it keeps neither batch.
+ * The unique values that a dry run has written and rolled back. The database cannot detect a duplicate across two
+ * batches, because each batch is rolled back.
  */
 export class TriedValues {
   readonly #owners = new Map<string, Uuid>();
 
-  /** Records a row's unique values. Throws the problem `invalid_body` if an earlier row has one of them. */
+  /** Records a row's unique values. Throws the problem `invalid_body` if an earlier row has one of these values. */
   add(rules: EntryRules, uuid: Uuid, { attributes }: ImportRow): void {
     const schema = rules.of(attributes);
     for (const [name, json] of Object.entries(attributes)) {

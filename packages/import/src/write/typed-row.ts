@@ -64,7 +64,10 @@ const storedTexts = (json: Json, type: "date" | "uuid"): Json => {
   return Array.isArray(json) ? json.map((element) => storedTexts(element, type)) : json;
 };
 
-/** Matches a day whose year comes first, which is never ambiguous, and the midnight that SQL databases append to it. */
+/**
+ * Matches a date that starts with the year, which is never ambiguous. Also matches the time 00:00:00 that SQL databases
+ * append to a date.
+ */
 const UNAMBIGUOUS_DAY = /^(\d{4})[-./](\d\d)[-./](\d\d)(?:[ T]00:00(?::00(?:\.0+)?)?)?$/;
 
 const storedDays = (json: Json): Json => {
@@ -77,7 +80,8 @@ const ENTRIES_MAX = 10_000;
 const VALUES_MAX = 100;
 
 /**
- * Returns the columns that hold strings, according to the schema or else to the majority of the first stored values.
+ * Returns the columns that hold strings. If the schema declares no type for a column, the majority of the first stored
+ * values decides.
  *
  * @param kind the only kind to consider
  */

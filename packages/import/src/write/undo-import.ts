@@ -42,8 +42,8 @@ export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer
 };
 
 /**
- * If any transaction of the import has been reverted, reverts the others too. The notes do not know of a revert, so an
- * undo from them would subtract the import's increments a second time.
+ * If any transaction of the import has been reverted, reverts the others too. The import notes do not record reverts,
+ * so an undo based on the notes would subtract the import's increments a second time.
  */
 const finishRevert = async (replica: Replica, id: Uuid): Promise<UndoAnswer | undefined> => {
   if (!(await hasRevertedTransaction(replica, id))) return undefined;
