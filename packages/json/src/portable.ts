@@ -1,4 +1,5 @@
-// The conversion of values, without the parts of this package that need Node.js. This entry point is internal.
+// Exports the value conversion functions, without the parts of this package that need Node.js. This entry point is
+// internal.
 
 /** @internal */
 export { isJsonObject, type Json, type JsonObject } from "./value/json.js";

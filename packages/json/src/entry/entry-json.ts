@@ -14,7 +14,7 @@ import { pointerTo } from "../value/json-pointer.js";
 import { mapMembers, valueFromJson, valueToJson } from "../value/value-json.js";
 import type { entryShape, unreadShape } from "./entry-shape.js";
 
-/** An entry as the data API and exports represent it. */
+/** The JSON representation of an entry in the data API and in exports. */
 export type EntryJson = v.InferOutput<typeof entryShape>;
 
 const MEMBERS: Readonly<Record<keyof EntryJson, true>> = {

@@ -28,5 +28,5 @@ const textOf = (micros: number): string => {
   return `${lastDate}T${time}.${digits(ofDay % SECOND, SECOND)}Z`;
 };
 
-/** Pads a number with zeros to as many digits as `end` has zeros. */
+/** Pads a number with leading zeros. `end` is a power of ten that sets the width, such as 1000 for three digits. */
 const digits = (number: number, end: number): string => String(end + number).slice(1);

@@ -79,7 +79,7 @@ describe.each([
     let read = 0;
     fc.assert(
       fc.property(ambiguousJson, (text) => {
-        // The last escape forces the slow reader, which checks each character.
+        // The trailing escape sequence forces the use of the slow parser, which checks each character.
         const expected = outcome(`[${text}, "\\u0061"]`);
         expect(outcome(`[${text}, "a"]`)).toStrictEqual(expected);
         if (typeof expected === "object") read += 1;

@@ -25,7 +25,7 @@ describe("parseJson", () => {
     expect(refusal('"\\x"')).toMatchObject({ code: "malformed_json", offset: 0 });
   });
 
-  it("parses escaped property names correctly, whatever was parsed before", () => {
+  it("parses escaped property names correctly, regardless of previously parsed input", () => {
     const names = ["\\", '"', "\n", "a\\", 'a"', "a\nb"];
     for (const before of names) {
       for (const name of names) {

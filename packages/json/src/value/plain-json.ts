@@ -17,7 +17,8 @@ export const plainJson = (text: string): Json | undefined => {
   } catch {
     return undefined;
   }
-  // `JSON.parse` keeps only the last of two properties with the same name, so a duplicate shows up as missing strings.
+  // `JSON.parse` keeps only the last of two properties with the same name, so a duplicate leaves fewer strings in the
+  // result than in the source text.
   return 2 * stringsIn(json, 0) === quotesIn(text) ? json : undefined;
 };
 

@@ -53,7 +53,7 @@ describe("a value as JSON", () => {
     expect(valueFromJson(json, "")).toEqual(value);
   });
 
-  it("rejects a plain null with its JSON pointer", () => {
+  it("rejects a plain null and reports its JSON pointer", () => {
     expect(() => valueFromJson({ "a/b": [1, { "~": null }] }, "/attributes/x")).toThrow(
       expect.objectContaining({ pointer: "/attributes/x/a~1b/1/~0" }),
     );
