@@ -13,8 +13,8 @@ export interface Listener {
 }
 
 /**
- * Splits the statements into those that older versions can store and those about sites. The removal of a site is in
- * both groups, so that losing the second group cannot bring the site back.
+ * Splits the statements into two groups: statements that older versions can store, and statements about sites. The
+ * removal of a site is in both groups, so that losing the second group cannot bring the site back.
  */
 export const statementsBySites = (
   membership: Membership,
@@ -59,7 +59,7 @@ export class Audience {
   }
 }
 
-/** Returns the statements that a site may learn. The time does not depend on the number of other sites. */
+/** Returns the statements that a site may receive. The running time does not depend on the number of other sites. */
 export const statementsForSite = (membership: Membership, site: MemberKey): readonly Statement[] => {
   const bySite = statementsBySite(membership);
   return [...(bySite.get(undefined) ?? []), ...(bySite.get(site) ?? [])];
@@ -68,7 +68,10 @@ export const statementsForSite = (membership: Membership, site: MemberKey): read
 const subjectOf = (content: StatementContent): MemberKey =>
   content.kind === "profile" ? content.author : content.subject;
 
-/** Groups the statements by the site that they are about. Those about full nodes are under `undefined`. */
+/**
+ * Groups the statements by the site that they are about. Statements about full nodes are stored under the key
+ * `undefined`.
+ */
 const statementsBySite = memoized((membership: Membership) => {
   const { sites } = membersOf(membership);
   return groupBy(membership.statements.values(), ({ content }) =>

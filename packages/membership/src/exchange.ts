@@ -18,8 +18,8 @@ export const announcedIds = (statements: Iterable<Statement>): Uint8Array => {
 };
 
 /**
- * Returns the encoded statements that are missing from a partner's `announced` IDs, and that `mayLearn` allows it to
- * receive.
+ * Returns the encoded statements that are missing from a partner's `announced` IDs, and that `mayLearn` allows the
+ * partner to receive.
  */
 export const lackingStatements = (
   { statements }: Membership,

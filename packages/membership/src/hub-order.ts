@@ -4,10 +4,9 @@ import type { Member } from "./members.js";
 import { suppliersAfter } from "./pull-partners.js";
 
 /**
- * Returns the full nodes that a site can follow, with its first choice first.
- *
- * This is rendezvous hashing. Each full node is the first choice of an equal share of the sites. When a full node is
- * lost, only its own sites move, and they spread evenly over the others.
+ * Returns the full nodes that a site can follow, in the site's order of preference. The order is determined by
+ * rendezvous hashing. Each full node is the first choice of an equal fraction of the sites. When a full node is lost,
+ * only its own sites move, and they spread evenly over the others.
  */
 export const hubsOf = (members: readonly Member[], site: MemberKey): readonly Member[] =>
   suppliersAfter(members, site)

@@ -25,7 +25,8 @@ export interface Introduction {
 
 export type IntroductionAnswer =
   /**
-   * The sender is a member. `statements` are those that it is missing, and `membership` includes its new statements.
+   * The sender is a member. `statements` lists the statements that the sender is missing, and `membership` includes the
+   * sender's new statements.
    */
   | { readonly kind: "member"; readonly membership: Membership; readonly statements: readonly Uint8Array[] }
   /**

@@ -69,7 +69,7 @@ export class Invitations {
   }
 
   /**
-   * Passes each changed invitation to `keep`, or `undefined` for one that is gone. If `keep` rejects, the remaining
+   * Passes each changed invitation to `keep`, or `undefined` for a deleted invitation. If `keep` rejects, the remaining
    * changes stay pending. Calls must not overlap.
    */
   async storeChanges(keep: (id: string, invitation: StoredInvitation | undefined) => Promise<void>): Promise<void> {
@@ -121,9 +121,10 @@ export class Invitations {
   /**
    * Returns the invitation for which `proof` is valid.
    *
-   * The result is `undefined` for an invalid proof and for an unknown, expired, revoked or used invitation alike, so
-   * that guessing reveals nothing. It is also `undefined` for every proof while the limit of invalid proofs is reached.
-   * Only `take` uses up a token. The node that used it can redeem it again until it expires.
+   * The result is `undefined` if the proof is invalid or the invitation is unknown, expired, revoked or used. These
+   * cases are indistinguishable, so that guessing reveals nothing. It is also `undefined` for every proof while the
+   * rate limit on invalid proofs is in effect. Only `take` uses up a token. The node that used a token can redeem it
+   * again until the token expires.
    */
   redeem(tokenId: Uint8Array, proof: Uint8Array, context: JoinContext, nowMs: number): Redeemed | undefined {
     this.#forgetExpired(nowMs);

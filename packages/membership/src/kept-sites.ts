@@ -4,8 +4,9 @@ import { type Membership, withStatements } from "./membership.js";
 import { signStatement } from "./statement-bytes.js";
 
 /**
- * Keeps the sites that a removed administrator had admitted, by signing their rights again if `secret` belongs to an
- * administrator. A site that joined after another node removed its inviter must wait for approval.
+ * Keeps the sites that a removed administrator had admitted, by re-signing their rights if `secret` belongs to an
+ * administrator. A site must wait for approval if another node had already removed the site's inviter when the site
+ * joined.
  *
  * @param before The members before the removal was known.
  */

@@ -1,20 +1,27 @@
 /** The maximum number of members, including sites. */
 export const MEMBERS_MAX = 2_000;
 
-/** The maximum number of full nodes. They all meet each other, and each learns every report about the others. */
+/**
+ * The maximum number of full nodes. Every full node exchanges state with all other full nodes, and receives all of
+ * their reports.
+ */
 export const FULL_NODES_MAX = 256;
 
 /**
  * The maximum number of statements, whose IDs must fit in one request. A member normally needs two statements, even
- * after it has been removed. A site needs another one for each administrator that signs its rights again.
+ * after it has been removed. A site needs an additional statement for each administrator that re-signs the site's
+ * rights.
  */
 export const STATEMENTS_MAX = 16_000;
 
-/** The numbers of members and statements that a full node up to version 0.4.0 supports. */
+/** The maximum numbers of members and statements that a full node supports in version 0.4.0 and earlier. */
 export const RELEASED_MEMBERS_MAX = 256;
 export const RELEASED_STATEMENTS_MAX = 4_000;
 
-/** The maximum number of reports in one meeting, and of links in one report. Released versions accept no more. */
+/**
+ * The maximum number of reports in one membership exchange, and of links in one report. Released versions reject
+ * anything above these limits.
+ */
 export const REPORTS_MAX = 256;
 export const REPORTED_LINKS_MAX = 512;
 

@@ -9,8 +9,8 @@ export interface Addition {
 }
 
 /**
- * Checks that the cluster stays within its limits if all `additions` join. The last one is the node in question, and
- * the others are open invitations.
+ * Checks that the cluster stays within its limits if all `additions` join. The last addition is the node that is being
+ * checked, and the others represent open invitations.
  *
  * @throws MembershipError `too_many_members`.
  */
@@ -31,7 +31,7 @@ export const assertRoomFor = (members: readonly Member[], additions: readonly Ad
 };
 
 /**
- * Returns whether the cluster is too large for a full node up to version 0.4.0, once `added` more nodes have joined.
+ * Returns whether adding `added` nodes would make the cluster too large for full nodes on version 0.4.0 or earlier.
  */
 export const outgrowsReleased = (membership: Membership, added: number): boolean =>
   membersOf(membership).members.length + added > RELEASED_MEMBERS_MAX ||

@@ -20,7 +20,7 @@
  * - `too_many_members`: The cluster has reached its member limit.
  * - `too_many_invitations`: The node has reached its limit of open invitations.
  * - `too_many_tokens`: The cluster has reached its limit of API tokens.
- * - `expectation_invalid`: The interval at which a site is expected is out of range, or the member is not a site.
+ * - `expectation_invalid`: The expected connection interval is out of range, or the member is not a site.
  */
 export type MembershipErrorCode =
   | "not_a_token"

@@ -33,7 +33,7 @@ const rolesIn = (membership: Membership) =>
   Object.fromEntries(membersOf(membership).members.map(({ key, role }) => [key, role]));
 
 describe("members", () => {
-  it("the members do not depend on the order in which statements arrive", () => {
+  it("the member list does not depend on the order in which statements arrive", () => {
     const statements = [...three.statements.values()];
     const backwards = withStatements(founded, [...statements].reverse());
     expect(backwards.digest).toBe(three.digest);

@@ -9,8 +9,8 @@ import { type Profile, ROLES, type Statement, type StatementContent } from "./st
 export interface Membership {
   readonly founder: MemberKey;
   /**
-   * The members that this node's operator has recognised as administrators because none was left, in ascending order.
-   * No statement records this, so it applies only on this node.
+   * The members that this node's operator has recognised as administrators because no administrator was left, in
+   * ascending order. No statement records this, so it applies only on this node.
    */
   readonly recognized: readonly MemberKey[];
   /** The statements, with at most one per author, subject and kind. */
@@ -44,8 +44,8 @@ export const recognizeAdministrator = (membership: Membership, key: MemberKey): 
 };
 
 /**
- * Returns whether an operator may recognise `key` as an administrator. The key must have been admitted as a full node,
- * and must not have been removed except by recognised administrators.
+ * Returns whether an operator may recognise `key` as an administrator. The key must have been admitted as a full node.
+ * If the key was removed, only recognised administrators may have signed the removals.
  */
 export const mayRecognize = (membership: Membership, key: MemberKey): boolean => {
   const { founder, statements } = membership;
@@ -108,7 +108,7 @@ const rank = (content: StatementContent): number => {
     case "rights":
       return content.serial;
     case "removal":
-      // The removal that keeps fewer members wins. A member that it does not list must be admitted again.
+      // The removal that keeps fewer members wins. A member that the winning removal does not list must be readmitted.
       return -content.stays.size;
   }
 };

@@ -25,11 +25,11 @@ export interface Partner {
 }
 
 /**
- * Returns a node's partners: first those in `server.toml`, then the remaining members.
+ * Returns a node's partners: first the partners in `server.toml`, then the remaining members.
  *
  * A section in `server.toml` sets the address and the type, and a member's profile adds its certificates. The
  * certificates of a removed member are rejected even if a section pins them. A section never applies to a site, so a
- * certificate that belongs to both is accepted for neither.
+ * certificate that belongs to both a section and a site is rejected for both.
  */
 export const partnersOf = (
   { members, removed }: Members,

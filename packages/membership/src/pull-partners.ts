@@ -5,11 +5,15 @@ import type { Member } from "./members.js";
 /** The largest cluster in which every member pulls from every other member. */
 const MESH_MAX = 5;
 
-/** The number of nodes that an outbound-only node stays connected to, so that losing one causes no gap. */
+/**
+ * The number of nodes that an outbound-only node stays connected to, so that losing one connection does not interrupt
+ * replication.
+ */
 const CALLED = 2;
 
 /**
- * Returns whether the reachable members form a full mesh, in which each always pulls from all others except readers.
+ * Returns whether the reachable members form a full mesh, in which each member always pulls from all other members
+ * except readers.
  */
 export const isMesh = (members: readonly Member[]): boolean => members.filter(isReachable).length <= MESH_MAX;
 

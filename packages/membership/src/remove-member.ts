@@ -38,7 +38,7 @@ export const removeMember = (
     removedAtMs: nowMs,
     origin: claimedOrigin(membership, known, subject) ?? "",
     fingerprints: (profile?.certificates ?? []).slice(0, CERTIFICATES_MAX).map(certificateFingerprint),
-    // A site never admits members, so its removal does not need to list any.
+    // A site never admits members, so its removal does not need to list any members in `stays`.
     stays: new Map(sites?.has(subject) ? [] : staying),
   });
 };

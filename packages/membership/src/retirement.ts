@@ -3,7 +3,7 @@ import { withoutHandover } from "./sites.js";
 
 /**
  * The only area that a retiring site reads. No entry belongs there, so the site's next copy is empty. Retirement is
- * expressed as ordinary rights because nodes of version 0.4 understand those.
+ * expressed as ordinary rights so that nodes running version 0.4 can understand it.
  */
 const EMPTY_AREA = "x.concordat/retired";
 
@@ -20,5 +20,5 @@ export const RETIRED_RIGHTS: AskedAreas = { reads: [EMPTY_AREA], writes: [] };
  * @internal
  */
 export const isRetiring = ({ reads }: Pick<Areas, "reads">): boolean =>
-  // A full node of version 0.4 does not hide the handover area from its sites.
+  // A full node running version 0.4 does not hide the handover area from its sites.
   reads[0] === EMPTY_AREA && withoutHandover(reads).length === 1;

@@ -10,8 +10,8 @@ export interface Standing {
   /** The valid removals, keyed by the removed member. */
   readonly removals: ReadonlyMap<MemberKey, readonly Removal[]>;
   /**
-   * The role of every key that a chain of administrators leads to. Removed members keep their role here, because the
-   * members that they admitted depend on it. Sites are not included.
+   * The role of every key that was admitted through a chain of administrators. Removed members keep their role here,
+   * because the members that they admitted depend on it. Sites are not included.
    */
   readonly roles: ReadonlyMap<MemberKey, Role>;
 }
@@ -76,7 +76,9 @@ const vouchersByAuthor = (contents: readonly StatementContent[]): Vouchers => {
   return byAuthor;
 };
 
-/** Returns all administrators that a chain of administrators leads to, including removed ones. */
+/**
+ * Returns all administrators that were admitted through a chain of administrators, including removed administrators.
+ */
 const reachable = (
   roots: readonly MemberKey[],
   vouchers: ReadonlyMap<MemberKey, readonly Voucher[]>,
@@ -124,8 +126,8 @@ const rolesFrom = (
 };
 
 /**
- * Returns the role that a voucher still grants. A removed administrator vouches only for the members that all of its
- * removals list as staying.
+ * Returns the role that a voucher still grants. A removed administrator vouches only for members that are listed in
+ * `stays` in every statement that removes the administrator.
  */
 const countingRole = ({ subject, role }: Voucher, removals: readonly Removal[]): Role | undefined => {
   let left: Role | undefined = role;

@@ -56,8 +56,8 @@ export interface Removal {
 }
 
 /**
- * A statement in which an administrator admits a key as a site that holds only some areas. A site has no other
- * admission.
+ * A statement in which an administrator admits a key as a site that holds only some areas. A site needs no separate
+ * admission statement.
  */
 export interface Rights {
   readonly kind: "rights";

@@ -11,8 +11,8 @@ import type { Statement } from "./statement.js";
  * Returns the statements with which `author` removes `subject`.
  *
  * If fewer than two administrators would remain and `author` is an administrator, the reachable writer that joined
- * first is promoted. The removal lists it as an administrator, so that it remains one even if `subject` removes
- * `author` concurrently.
+ * first is promoted. The removal lists that writer as an administrator, so that the promotion holds even if `subject`
+ * removes `author` concurrently.
  *
  * @param canReach Whether a member has responded recently. An unresponsive member is not promoted.
  * @throws MembershipError `not_administrator`, `not_a_member`.

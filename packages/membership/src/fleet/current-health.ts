@@ -1,6 +1,6 @@
 import { isOfConnection, isTransient, type ReportedCondition, type SiteHealth } from "./site-health.js";
 
-/** A site's latest report about itself, without the conditions that the full nodes know to have ended. */
+/** A site's latest health report, excluding any conditions that the full nodes know have ended. */
 export interface CurrentHealth extends SiteHealth {
   /** When a full node received the report, in milliseconds since the Unix epoch on that node's clock. */
   readonly atMs: number;
@@ -17,10 +17,13 @@ interface ReceivedReport {
   readonly clockAheadMs?: number | undefined;
 }
 
-/** A site whose link does not work reports every ten seconds. After this long without a report, it has gone offline. */
+/**
+ * A site with a broken link sends a report every ten seconds. After this long without a report, the site is considered
+ * offline.
+ */
 const REPORT_FRESH_MS = 60_000;
 
-/** What the full node that judges a report knows itself. */
+/** The local state that a full node uses to evaluate a site's report. */
 interface Judgement {
   readonly isOnline: boolean;
   readonly hasAdministrator: boolean;
@@ -28,9 +31,9 @@ interface Judgement {
 }
 
 /**
- * Judges a site's report against what the full nodes see of the site. Every view of a site uses this result.
+ * Checks a site's report against the site's state as observed by the full nodes. Every view of a site uses this result.
  *
- * A problem of the site's own, such as a full disk, stays until the site reports that it has ended.
+ * A local problem, such as a full disk, remains listed until the site reports that the problem has ended.
  */
 export const currentHealth = (
   report: ReceivedReport,
@@ -39,12 +42,13 @@ export const currentHealth = (
   const { atMs, clockAheadMs, health, worst } = report;
   const stillHolds = ({ code }: ReportedCondition): boolean => {
     if (!isTransient(code)) return true;
-    // An older site reports such a condition when it reconnects, and does not report its end.
+    // A site on an older version reports a transient condition when it reconnects, but never reports that the condition
+    // has ended.
     if (health === undefined) return false;
     return isOnline ? !isOfConnection(code) : nowMs - atMs < REPORT_FRESH_MS;
   };
-  // Every member has these conditions at the same time, so they are no problem of one site. But once the full nodes
-  // have a new administrator, each site still has to approve it.
+  // These conditions affect the whole cluster, so they are not attributed to a single site. However, once the full
+  // nodes have a new administrator, each site still has to approve that administrator.
   const isOfCluster = ({ code }: ReportedCondition): boolean =>
     code === "backup-missing" || (code === "administrator-missing" && !hasAdministrator);
   const reported = health ?? withOnlyCode(worst);

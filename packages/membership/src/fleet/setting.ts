@@ -22,7 +22,10 @@ export interface ClusterToken {
   readonly createdAtMs: number;
 }
 
-/** A statement in which an administrator issues an API token. It counts while its author is an administrator. */
+/**
+ * A statement in which an administrator issues an API token. The statement is valid only while its author is an
+ * administrator.
+ */
 export interface TokenGrant extends ClusterToken {
   readonly kind: "token";
   readonly author: MemberKey;
@@ -42,13 +45,13 @@ export interface Expectation {
   readonly subject: MemberKey;
   /** When the expectation was set, in milliseconds since the Unix epoch. The highest serial wins. */
   readonly serial: number;
-  /** The longest expected time offline, or 0 if nothing is expected. */
+  /** The longest expected time offline, or 0 if there is no limit. */
   readonly everyMs: number;
 }
 
 export type SettingContent = TokenGrant | TokenEnd | Expectation;
 
-/** A signed statement that only full nodes hold, and that has no effect on who is a member. */
+/** A signed statement that is stored only on full nodes and does not affect membership. */
 export type Setting = Signed<SettingContent>;
 
 const TOKEN_NAME_LENGTH_MAX = 63;

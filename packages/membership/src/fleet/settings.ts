@@ -6,12 +6,12 @@ import { standingIn } from "../standing.js";
 import { type Expectation, type Setting, type SettingContent, settingCodec, type TokenGrant } from "./setting.js";
 
 /**
- * The maximum number of settings, whose IDs must fit in one frame. A site needs at most one, and a token needs one for
- * each administrator that has signed it. A revoked token keeps one permanently.
+ * The maximum number of settings, whose IDs must fit in one frame. A site needs at most one setting, and a token needs
+ * one setting for each administrator that has signed it. A revoked token occupies one setting permanently.
  */
 export const SETTINGS_MAX = 24_000;
 
-/** An immutable set of the settings that count in a cluster. */
+/** An immutable set of the settings that are in effect in a cluster. */
 export class Settings {
   static readonly NONE = new Settings(new Map());
 
@@ -23,7 +23,7 @@ export class Settings {
     this.#byPlace = byPlace;
   }
 
-  /** Returns a set of stored settings. Call `under` to learn which of them still count. */
+  /** Returns a set of stored settings. Call `under` to find out which settings are still valid. */
   static of(stored: readonly Setting[]): Settings {
     return new Settings(new Map(stored.map((setting) => [placeOf(setting.content), setting])));
   }
@@ -62,9 +62,9 @@ export class Settings {
   }
 
   /**
-   * Returns the set with the arrived settings that count, or the same object if nothing is new. The order of arrival
-   * does not matter. A setting whose author or site is not known yet is dropped, and is accepted when it is offered
-   * again.
+   * Returns a new set that includes the valid settings in `arrived`, or the same object if nothing is new. The order of
+   * arrival does not matter. A setting whose author or site is not known yet is dropped, and is accepted when it is
+   * offered again.
    */
   with(arrived: readonly Setting[], membership: Membership): Settings {
     if (arrived.length === 0) return this;
@@ -73,7 +73,7 @@ export class Settings {
     for (const setting of arrived.filter(({ content }) => counts(content))) {
       const place = placeOf(setting.content);
       const known = merged.get(place);
-      // The limit never drops a revocation.
+      // A revocation is always accepted, even if the limit has been reached.
       const hasRoom = merged.size < SETTINGS_MAX || setting.content.kind === "token-end";
       if (known === undefined ? hasRoom : replaces(setting, known)) merged.set(place, setting);
     }
@@ -83,8 +83,8 @@ export class Settings {
   }
 
   /**
-   * Returns the settings that count after a change of the membership, or the same object if all of them still do. If
-   * `secret` belongs to an administrator, it signs the tokens of removed administrators again.
+   * Returns the settings that remain valid after a membership change, or the same object if all settings remain valid.
+   * If `secret` belongs to an administrator, it is used to re-sign the tokens that removed administrators had issued.
    */
   under(membership: Membership, secret: MemberSecret): Settings {
     if (this.size === 0) return this;
@@ -121,8 +121,8 @@ const replaces = (arrived: Setting, known: Setting): boolean =>
   serialOf(arrived) === serialOf(known) ? arrived.id > known.id : serialOf(arrived) > serialOf(known);
 
 /**
- * Returns a test for the settings that count. A token grants access, so its author must still be an administrator. The
- * other settings grant nothing, and stay valid after their author has been removed.
+ * Returns a predicate that checks whether a setting is valid. A token grants access, so its author must still be an
+ * administrator. The other settings grant nothing, and stay valid after their author has been removed.
  */
 const countsIn = (membership: Membership): ((content: SettingContent) => boolean) => {
   const { everAdministrators, removals, roles } = standingIn(membership, membership.statements.values());
@@ -136,8 +136,8 @@ const countsIn = (membership: Membership): ((content: SettingContent) => boolean
 };
 
 /**
- * Returns whether the node `self` should sign a token again because its author was removed. A token that was created
- * after another node had removed its author is not kept.
+ * Returns whether the node `self` should re-sign a token whose author was removed. A token is not kept if it was
+ * created after another node had removed the token's author.
  */
 const outlivesAuthor = ({ author, createdAtMs }: TokenGrant, { removed }: Members, self: MemberKey): boolean =>
   removed.get(author)?.some((removal) => removal.author === self || createdAtMs <= removal.removedAtMs) ?? false;

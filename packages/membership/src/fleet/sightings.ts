@@ -2,23 +2,24 @@ import { MEMBERS_MAX } from "../limits.js";
 import type { MemberKey } from "../member-key.js";
 
 /**
- * What one full node (the hub) knows about its contact with one site. A sighting does not change while the site stays
- * online and in sync, or stays offline. Times are in milliseconds since the Unix epoch on the hub's clock.
+ * A record of one site's connection status, as observed by one full node (the hub). A sighting does not change while
+ * the site stays online and in sync, or stays offline. Times are in milliseconds since the Unix epoch on the hub's
+ * clock.
  *
  * @internal
  */
 export interface Sighting {
   readonly hub: MemberKey;
   readonly site: MemberKey;
-  /** When the sighting last changed. The later of two sightings by one hub wins. */
+  /** When the sighting last changed. If two sightings come from the same hub, the later one wins. */
   readonly atMs: number;
   /** Whether the site was connected at the hub's latest heartbeat. */
   readonly isOnline: boolean;
   /** When the hub last heard from a site that is offline. It is 0 if the site is online, or was never heard from. */
   readonly seenAtMs: number;
-  /** Whether the hub had all writes of the site at its latest heartbeat. */
+  /** Whether the hub had all of the site's writes at its latest heartbeat. */
   readonly isInSync: boolean;
-  /** When the hub last had all writes of the site. It is 0 if `isInSync` is set, or if the time is unknown. */
+  /** When the hub last had all of the site's writes. It is 0 if `isInSync` is set, or if the time is unknown. */
   readonly inSyncAtMs: number;
   /** The site's version, or an empty string if it is unknown. */
   readonly version: string;
@@ -26,7 +27,7 @@ export interface Sighting {
 }
 
 /**
- * The time at which all sightings of a hub were last known to be correct.
+ * The time at which all of a hub's sightings were last known to be correct.
  *
  * @internal
  */
@@ -34,7 +35,7 @@ export interface Heartbeat {
   readonly hub: MemberKey;
   /** The time on the hub's clock. */
   readonly atMs: number;
-  /** The same moment on this node's clock, which decides whether the heartbeat is recent. */
+  /** The same moment on this node's clock, which is used to determine whether the heartbeat is recent. */
   readonly localAtMs: number;
 }
 
@@ -51,7 +52,7 @@ export interface SightingList {
 /** The maximum number of sightings, which allows every site to have visited sixteen hubs. */
 export const SIGHTINGS_MAX = 16 * MEMBERS_MAX;
 
-/** The maximum length of a version. A site chooses this string itself. */
+/** The maximum length of a version string. The limit is needed because the site supplies the string. */
 export const VERSION_LENGTH_MAX = 64;
 
 interface Row {
@@ -73,7 +74,7 @@ export class Sightings {
     for (const heartbeat of stored?.heartbeats ?? []) this.setHeartbeat(heartbeat);
   }
 
-  /** The number of the latest change. */
+  /** The sequence number of the latest change. */
   get sequence(): number {
     return this.#sequence;
   }
@@ -98,7 +99,7 @@ export class Sightings {
     return [...(this.#bySite.get(site)?.values() ?? [])].map(({ sighting }) => sighting);
   }
 
-  /** Returns the sightings that changed after the change with the number `sequence`. */
+  /** Returns the sightings that have changed since the given sequence number. */
   since(sequence: number): readonly Sighting[] {
     const changed: Sighting[] = [];
     if (sequence === this.#sequence) return changed;
@@ -107,7 +108,7 @@ export class Sightings {
     return changed;
   }
 
-  /** Keeps a sighting if it is later than the known one. */
+  /** Stores a sighting if it is newer than the stored sighting for the same site and hub. */
   take(sighting: Sighting): void {
     const { hub, site, atMs } = sighting;
     const known = this.get(site, hub);

@@ -4,11 +4,11 @@ import type { CurrentHealth } from "./current-health.js";
 import type { Expectation } from "./setting.js";
 import type { Heartbeat, Sighting, Sightings } from "./sightings.js";
 
-/** What the full nodes know about their contact with a site. Times are in milliseconds since the Unix epoch. */
+/** A site's connection status, as observed by the full nodes. Times are in milliseconds since the Unix epoch. */
 export interface SiteContact {
   /** Whether the site is connected to a full node. */
   readonly isOnline: boolean;
-  /** When a full node last heard from the site, or `undefined` if none is known to have. */
+  /** When a full node last heard from the site, or `undefined` if no contact has been recorded. */
   readonly lastSeenAtMs: number | undefined;
   /**
    * Every write that the site made before this time has arrived at a full node. It is `undefined` for a site that only
@@ -24,11 +24,14 @@ export interface SiteContact {
   readonly expectEveryMs: number | undefined;
   /** Whether the site has been offline for longer than `expectEveryMs`. */
   readonly isOverdue: boolean;
-  /** What the site last reported about itself. It is absent until a report has reached this node since it started. */
+  /** The site's latest health report. It is absent if this node has received no report since startup. */
   readonly health?: CurrentHealth | undefined;
 }
 
-/** Full nodes meet every ten seconds. A hub without a heartbeat for this long no longer vouches for its sites. */
+/**
+ * Full nodes exchange heartbeats every ten seconds. If a hub has sent no heartbeat for this long, its sites are no
+ * longer assumed to be online.
+ */
 export const HEARTBEAT_FRESH_MS = 60_000;
 
 export const isFresh = (heartbeat: Heartbeat | undefined, nowMs: number): boolean =>
@@ -41,7 +44,10 @@ export interface ContactSources {
   readonly nowMs: number;
 }
 
-/** Combines all sightings of a site. The hub that is connected to the site, or else saw it last, decides. */
+/**
+ * Combines all sightings of a site. The connected hub takes precedence, or the hub that saw the site last if no hub is
+ * connected.
+ */
 export const siteContact = (
   site: Member,
   expectation: Expectation | undefined,
@@ -72,7 +78,7 @@ export const siteContact = (
   };
 };
 
-/** Returns a sighting as it applies now, with the times that its hub's heartbeat implies. */
+/** Returns the current view of a sighting, with timestamps derived from the hub's latest heartbeat. */
 const viewOf = (sighting: Sighting, heartbeat: Heartbeat | undefined, nowMs: number): Sighting => {
   const confirmedAtMs = heartbeat?.atMs ?? sighting.atMs;
   return {

@@ -1,5 +1,5 @@
 /**
- * What a site says about its own state, so that an operator can diagnose it without a visit. A site can be tampered
+ * A site's report on its own state, which lets an operator diagnose the site remotely. A site can be tampered
  * with, so every string is untrusted text.
  */
 export interface SiteHealth {
@@ -15,10 +15,10 @@ export interface SiteHealth {
   readonly unsentEntries?: number | undefined;
 }
 
-/** A condition of a site, as `concordat status` shows it there. */
+/** A site's condition, as shown by `concordat status` on that site. */
 export interface ReportedCondition {
   readonly code: string;
-  /** `note` if the condition needs no operator. */
+  /** The severity, which is `note` if no operator action is needed. */
   readonly severity: "unready" | "degraded" | "note";
   readonly message: string;
   /** The ways to solve the problem. There are several if the operator has to choose. */
@@ -34,7 +34,7 @@ export interface ReportedRemedy {
 /** One step of a remedy, which is either a command or an instruction. */
 export interface ReportedStep {
   readonly act: string;
-  /** The node to act on. It is absent for the site itself. */
+  /** The node on which to perform the step. If absent, the step is performed on the site itself. */
   readonly on?: string | undefined;
   /** The arguments of a `concordat` command. A site cannot name any other program. */
   readonly args?: readonly string[] | undefined;
@@ -44,7 +44,10 @@ export interface ReportedStep {
 /** A warning or an error in a site's log. Repetitions of one event are counted. */
 export interface ReportedWarning {
   readonly event: string;
-  /** The time since the event last occurred. It is an age, because the site's clock may be wrong. */
+  /**
+   * The time since the event last occurred. A duration is used instead of a timestamp, because the site's clock may be
+   * wrong.
+   */
   readonly ageMs: number;
   readonly count: number;
   /** The log message. If the message could quote an entry, this is only the error code, or empty. */

@@ -57,7 +57,7 @@ it("recovery makes a member an administrator, but each other node must approve i
   for (const lost of [a, b]) network.nodes.delete(lost.origin);
   await c.service.recover();
   expect(c.service.role).toBe("administrator");
-  // The other members ignore its admissions and removals.
+  // The other members ignore admissions and removals that the recovered administrator signs.
   const f = network.node("f");
   await f.service.join((await c.service.invite()).token);
   await c.service.remove(e.origin);

@@ -88,8 +88,8 @@ export class AdministratorRecovery {
   async #recognize(key: MemberKey): Promise<void> {
     const { kept, meetings, promote } = this.#services;
     await kept.recognize(key);
-    // If this node is an administrator, its signed promotion saves approving the member on every node that trusts this
-    // one.
+    // If this node is an administrator, it signs a promotion, so that the nodes that trust this node do not each have
+    // to approve the member.
     const canPromote = key !== kept.key && kept.role === "administrator" && !kept.members.removed.has(key);
     if (canPromote) await promote(key);
     else await meetings.meetAll(kept.others);

@@ -92,7 +92,8 @@ export const answerJoin = async (meeting: Meeting, request: JoinRequest, inviter
   }
   if (!redeemed.take()) return refuse(meeting, ...USED);
   try {
-    // Record the use first, so that no crash can leave an admitted node and a token that another node could still use.
+    // Mark the token as used before admitting the node, so that a crash cannot leave the token available to a second
+    // node.
     await inviter.storeInvitations();
     await inviter.admit(({ membership, secret }) => {
       // The new node replaces any member that has the same origin.
@@ -203,8 +204,8 @@ const problemWith = (
 };
 
 /**
- * Rejects a name that another member has. The inviter cannot connect back to an outbound-only node to confirm that it
- * has replaced that member.
+ * Rejects a name that another member has. The inviter cannot connect back to an outbound-only node to confirm that the
+ * new node has replaced that member.
  */
 const takenName = (name: string, { peerCertificate }: Meeting, members: readonly Member[]): Problem | undefined => {
   const holder = isCaller(name) ? members.find(({ origin }) => origin === name) : undefined;

@@ -40,7 +40,7 @@ test("outbound-only nodes get unique names, and replicate in both directions wit
     await meet(caller);
     expect(caller.service.role).toBe("writer");
     expect(Object.values(typesAt(caller))).toEqual(["mutual-pull", "mutual-pull"]);
-    // A node that goes down is replaced, and is used again when it comes back.
+    // The outbound-only node replaces a partner that goes down, and returns to that partner when it comes back.
     const [gone = ""] = Object.keys(typesAt(caller));
     const before = typesAt(caller);
     const node = network.nodes.get(gone) as ServiceNode;

@@ -22,7 +22,7 @@ const exchangeAll = async (nodes: readonly ServiceNode[]): Promise<void> => {
 const NOBODY = { unreached: [], outdated: [] };
 
 describe("cluster tokens", () => {
-  it("every full node has a token when the command returns, and still has it after a restart", async () => {
+  it("a new token is on every full node when the command returns, and survives a restart", async () => {
     const { nodes } = await fiveMembers();
     const token = tokenOf("prometheus", nodes[0]);
     expect(await nodes[0].service.tokens.issue(token)).toEqual(NOBODY);
@@ -33,7 +33,7 @@ describe("cluster tokens", () => {
     expect(await nodes[1].service.tokens.revoke("prometheus")).toBeUndefined();
   });
 
-  it("names the nodes that are offline or cannot store the change, which catch up later", async () => {
+  it("reports the nodes that missed a token change (offline or disk full), and updates them later", async () => {
     const { network, nodes } = await fiveMembers();
     const [a, , c, d] = nodes;
     await a.service.tokens.issue(tokenOf("old", a));
@@ -77,7 +77,7 @@ describe("cluster tokens", () => {
     expect(known.with(unauthorized, membership)).toBe(known);
   });
 
-  it.each(["another administrator", "itself"])("tokens outlive an administrator that %s removes", async (by) => {
+  it.each(["another administrator", "itself"])("tokens stay valid after their issuer is removed by %s", async (by) => {
     const { nodes } = await fiveMembers();
     const [a, ...staying] = nodes;
     await a.service.tokens.issue(tokenOf("prometheus", a));
@@ -88,7 +88,7 @@ describe("cluster tokens", () => {
     expect(namesAt(a)).toEqual([]);
   });
 
-  it("a token that an administrator issues after its removal does not count", async () => {
+  it("a token that an administrator issues after being removed is not valid", async () => {
     const { network, nodes } = await fiveMembers();
     const [a, b, c] = nodes;
     const reachable = (...some: readonly ServiceNode[]): void => {
@@ -105,7 +105,7 @@ describe("cluster tokens", () => {
     for (const node of nodes.slice(1)) expect(namesAt(node)).toEqual([]);
   });
 
-  it("a node that leaves and founds a cluster of its own keeps no token", async () => {
+  it("a node that leaves and founds its own cluster discards all cluster tokens", async () => {
     const { nodes } = await fiveMembers();
     const [a, b] = nodes;
     await b.service.tokens.issue(tokenOf("prometheus", b));

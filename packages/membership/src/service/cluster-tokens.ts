@@ -10,7 +10,7 @@ export const CLUSTER_TOKENS_MAX = 1_000;
 interface ClusterTokensParts {
   readonly settings: KeptSettings;
   readonly exchange: FleetExchange;
-  /** Whether this node is a full member, and so would learn of a revocation. */
+  /** Whether this node is a full node in the cluster, and would therefore learn of a revocation. */
   readonly isInformed: () => boolean;
   /** Signs settings as an administrator, and sends them to the other full nodes. */
   readonly publish: (decide: Decision) => Promise<void>;
@@ -28,7 +28,9 @@ export class ClusterTokens {
     this.#parts = parts;
   }
 
-  /** The tokens that have not been revoked, including expired ones. A site or a removed node has none. */
+  /**
+   * The tokens that have not been revoked, including expired ones. The list is empty on a site and on a removed node.
+   */
   get all(): readonly ClusterToken[] {
     return this.#parts.isInformed() ? [...this.#parts.settings.current.tokens.values()] : [];
   }
@@ -40,8 +42,8 @@ export class ClusterTokens {
   }
 
   /**
-   * Issues a token, and returns the full nodes that do not know it yet. Returns `undefined` and changes nothing if the
-   * name is taken.
+   * Issues a token, and returns the full nodes that have not received it yet. Returns `undefined` and changes nothing
+   * if the name is taken.
    *
    * @throws MembershipError `not_administrator`, `not_a_member`, `too_many_tokens`.
    */
@@ -50,7 +52,7 @@ export class ClusterTokens {
     await this.#parts.publish(({ secret }, { tokens, size }) => {
       isTaken = [...tokens.values()].some(({ name }) => name === token.name);
       if (isTaken) return [];
-      // Half of the settings stay free for the expectations of sites, and for signing tokens again.
+      // Half of the settings limit is reserved for the sites' expected connection intervals and for re-signed tokens.
       if (tokens.size >= CLUSTER_TOKENS_MAX || size >= SETTINGS_MAX / 2) throw tooMany(tokens.size);
       // Decode the statement once, so that an invalid token is rejected here and not when the node next starts.
       return [settingCodec.read(settingCodec.sign(secret, { ...token, kind: "token", author: secret.key }).bytes)];
@@ -59,8 +61,9 @@ export class ClusterTokens {
   }
 
   /**
-   * Permanently revokes the tokens with this name, and returns the full nodes that do not know of it yet. Returns
-   * `undefined` if there is no such token. Two tokens share a name if two administrators issued them concurrently.
+   * Permanently revokes the tokens with this name, and returns the full nodes that have not received the revocation
+   * yet. Returns `undefined` if there is no such token. Two tokens share a name if two administrators issued them
+   * concurrently.
    *
    * @throws MembershipError `not_administrator`, `not_a_member`.
    */

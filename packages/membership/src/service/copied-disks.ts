@@ -9,7 +9,7 @@ const FORGOTTEN_MS = 60_000;
 
 /**
  * Detects outbound-only nodes whose disk has been copied to several machines. After a restart, the old process never
- * reappears, whereas the processes of copies alternate.
+ * reappears, whereas processes that run on copied disks keep alternating.
  */
 export class CopiedDisks {
   /** When each process of an outbound-only node was last seen, with the most recent process last. */
@@ -31,7 +31,7 @@ export class CopiedDisks {
     return this.has(key, nowMs);
   }
 
-  /** Returns the process ID that an outbound-only node has reported last, in hexadecimal. */
+  /** Returns the process ID that an outbound-only node reported most recently, in hexadecimal. */
   lastProcess(key: MemberKey): string | undefined {
     return [...(this.#processes.get(key)?.keys() ?? [])].at(-1);
   }

@@ -27,9 +27,9 @@ export interface Notes {
   readonly take: (statements: readonly Uint8Array[]) => Promise<void>;
   /** Returns the reports to send to a peer, which may be unknown. */
   readonly reportsFor: (peer: MemberKey | undefined, audience: Audience) => readonly NodeReport[];
-  /** Stores reports. `isFromSite` means that a site has just made them about itself. */
+  /** Stores reports. `isFromSite` means that the reports come directly from the site that they describe. */
   readonly takeReports: (reports: readonly NodeReport[], isFromSite?: boolean) => Promise<void>;
-  /** Continues the meeting after the reports, if both nodes are full nodes. */
+  /** Runs the rest of the exchange after the reports have been sent, if both nodes are full nodes. */
   readonly continueWith: (meeting: Meeting, peer: MemberKey, side: MeetingSide) => Promise<void>;
 }
 
@@ -42,9 +42,9 @@ export interface AskedNotes extends Notes {
   readonly isCopied: (key: MemberKey, process: Uint8Array) => boolean;
 }
 
-/** What a full node tells a site about itself as a hub. Versions up to 0.4.0 tell it nothing. */
+/** The hub parameters that a full node announces to a site. Versions up to 0.4.0 do not announce them. */
 export interface HubTerms {
-  /** Whether the full node sends a site only what concerns it. */
+  /** Whether the full node sends each site only the data that is relevant to that site. */
   readonly letsSitesRest: boolean;
   /**
    * Set if the cluster has so many sites that they should spread over the full nodes. They should then also spread
@@ -53,12 +53,12 @@ export interface HubTerms {
   readonly spreadMs: number | undefined;
 }
 
-/** Up to this many sites stay with the full node that they have joined through. */
+/** In a cluster with at most this many sites, each site stays with the full node through which it joined. */
 export const UNSPREAD_SITES_MAX = 50;
 
-/** A hub needs about this long for the three connections with which a site returns. */
+/** The approximate time that a hub needs to handle the three connections that a site opens when it reconnects. */
 const SPREAD_MS_PER_SITE = 30;
-/** The time is rounded up to a multiple of this, so that it does not tell a site how many others there are. */
+/** `spreadMs` is rounded up to a multiple of this value, so that it does not reveal the number of sites. */
 const SPREAD_STEP_MS = 5_000;
 
 const spreadMsFor = (known: Members): number | undefined => {
@@ -69,8 +69,8 @@ const spreadMsFor = (known: Members): number | undefined => {
 
 export type MeetingOutcome =
   /**
-   * Each node now has all statements of the other that it may learn. `change` is the requested empty change.
-   * `takesCalls` is false for older versions, which do not support outbound-only nodes.
+   * Each node now has all of the other node's statements that it is allowed to receive. `change` is the requested empty
+   * change. `takesCalls` is false for older versions, which do not support outbound-only nodes.
    */
   | ({ readonly kind: "equal"; readonly change: ChangeId | undefined; readonly takesCalls: boolean } & HubTerms)
   /** Another machine is connecting to the peer under this node's name. */
@@ -85,7 +85,10 @@ interface MeetingOptions extends Pick<Extract<Request, { readonly kind: "meet" }
   readonly expected?: MemberKey | undefined;
 }
 
-/** Exchanges statements and reports with the responding node, so that each node has everything that it may learn. */
+/**
+ * Exchanges statements and reports with the responding node, so that each node has everything that it is allowed to
+ * receive.
+ */
 export const meetMember = async (
   meeting: Meeting,
   state: MembershipState,
@@ -98,7 +101,7 @@ export const meetMember = async (
   switch (reply?.kind) {
     case "member": {
       const taking = notes.take(await receiveStatements(meeting));
-      // A node whose disk is full cannot store the statements, but must still deliver the report that says so.
+      // A node whose disk is full cannot store the statements, but must still deliver its report about the full disk.
       await taking.catch((error: unknown) => {
         if (error instanceof MembershipError) throw error;
       });
@@ -139,8 +142,8 @@ export const meetMember = async (
 };
 
 /**
- * Returns the time at which `key` was removed. The removal may not count on this node, which may not know its author as
- * an administrator.
+ * Returns the time at which `key` was removed. The removal might not be valid on this node, because this node might not
+ * recognise its author as an administrator.
  */
 const removalIn = (statements: readonly Uint8Array[], key: MemberKey): number | undefined => {
   for (const { content } of statements.map(readStatement))

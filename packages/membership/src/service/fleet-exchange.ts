@@ -12,7 +12,8 @@ import type { KeptSettings } from "./kept-settings.js";
 import type { MembershipHost } from "./membership-host.js";
 
 /**
- * This node's part in the continuation of a meeting. It is `none` if the responder does not support the continuation.
+ * This node's role in the second phase of a membership exchange, which covers settings and sightings. It is `none` if
+ * the responder does not support that phase.
  */
 export type MeetingSide = "initiator" | "responder" | "none";
 
@@ -22,7 +23,10 @@ export type MeetingSide = "initiator" | "responder" | "none";
  * @internal
  */
 export interface Uninformed {
-  /** The nodes that have not been reached since the change. They learn of it when they next meet a member. */
+  /**
+   * The nodes that have not been reached since the change. They receive the change in their next exchange with a
+   * member.
+   */
   readonly unreached: readonly string[];
   /** The nodes whose version does not support settings. */
   readonly outdated: readonly string[];
@@ -33,15 +37,15 @@ interface FleetExchangeParts {
   readonly kept: KeptMembership;
   readonly settings: KeptSettings;
   readonly view: FleetView;
-  /** Whether a member responded to this node's last attempt to meet it. */
+  /** Whether a member responded to this node's last attempt to contact it. */
   readonly hasAnswered: (key: MemberKey) => boolean | undefined;
 }
 
 const NO_CURSOR: SightingCursor = { process: new Uint8Array(), sequence: 0 };
 
 /**
- * Continues a meeting of two full nodes by exchanging settings and sightings. If nothing has changed, it costs two
- * short messages in each direction, however many sites there are. Sites never take part.
+ * Exchanges settings and sightings between two full nodes, as the second phase of a membership exchange. If nothing has
+ * changed, this phase costs two short messages in each direction, however many sites there are. Sites never take part.
  */
 export class FleetExchange {
   readonly #parts: FleetExchangeParts;
@@ -55,7 +59,7 @@ export class FleetExchange {
     this.#parts = parts;
   }
 
-  /** Returns the other full nodes that are not known to have settings for which `has` is true. */
+  /** Returns the other full nodes, except for nodes whose last known settings satisfy `has`. */
   uninformed(has: (settings: Settings) => boolean): Uninformed {
     const { kept } = this.#parts;
     const isOld = (key: MemberKey): boolean => this.isOutdated(key) === true;
@@ -71,11 +75,14 @@ export class FleetExchange {
   /** Returns whether a full node runs a version up to 0.4.0, or `undefined` if that is unknown. */
   isOutdated(key: MemberKey): boolean | undefined {
     const isOutdated = this.#isOutdated.get(key);
-    // A node that does not respond may have been upgraded since it last did.
+    // A node that does not respond may have been upgraded since its last response.
     return isOutdated && this.#parts.hasAnswered(key) === false ? undefined : isOutdated;
   }
 
-  /** Runs the continuation with `peer`. Never rejects, because a failure here says nothing about the membership. */
+  /**
+   * Exchanges settings and sightings with `peer`. Never rejects, because a failure here says nothing about the
+   * membership.
+   */
   async run(meeting: Meeting, peer: MemberKey, side: MeetingSide): Promise<void> {
     const { host, kept } = this.#parts;
     const fullNode = (key: MemberKey | undefined) => kept.members.members.find((one) => one.key === key && !one.site);
@@ -90,7 +97,7 @@ export class FleetExchange {
     }
   }
 
-  /** Returns false if the initiator has ended the meeting instead of continuing it, as older versions do. */
+  /** Returns false if the initiator ended the exchange before this phase, as older versions do. */
   async #exchange(meeting: Meeting, peer: MemberKey, isInitiator: boolean): Promise<boolean> {
     // The sides take turns, so that neither blocks on a full buffer while the other is still sending.
     const inTurn = async <T>(send: () => Promise<void>, receive: () => Promise<T>): Promise<T> => {
@@ -125,7 +132,8 @@ export class FleetExchange {
     view.observe();
     this.#process ??= host.randomBytes(CURSOR_PROCESS_BYTES);
     const process = this.#process;
-    // Read these together, because a heartbeat vouches for the sightings as they are at this moment.
+    // Read the heartbeats and the sequence number together, because a heartbeat confirms the sightings only as of this
+    // moment.
     const { heartbeats: known, sequence } = view.shared;
     const changed = view.shared.since(sameBytes(cursor.process, process) ? cursor.sequence : 0);
     for (const batch of batchesOf(settings, BATCH_MAX))

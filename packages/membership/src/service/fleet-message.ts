@@ -4,9 +4,12 @@ import { type Sighting, VERSION_LENGTH_MAX } from "../fleet/sightings.js";
 import { MEMBERS_MAX, STATEMENT_BYTES_MAX } from "../limits.js";
 import type { MemberKey } from "../member-key.js";
 
-/** A position in the changes to one node's sightings. */
+/** A position in the sequence of changes to one node's sightings. */
 export interface SightingCursor {
-  /** A random ID of the process that numbered the changes, or no bytes if nothing has been received from it. */
+  /**
+   * A random ID of the process that numbered the changes, or an empty array if nothing has been received from that
+   * process.
+   */
   readonly process: Uint8Array;
   readonly sequence: number;
 }

@@ -28,17 +28,23 @@ export interface StoredFleet {
   readonly sightings?: StoredSightings | undefined;
 }
 
-/** The shortest and the longest time for which a site can be expected to stay offline. */
+/** The minimum and maximum values for a site's expected connection interval. */
 const EXPECTED_MS_MIN = 1_000;
 const EXPECTED_MS_MAX = 366 * 86_400_000;
 
-/** A signature takes about 2 ms. The node serves other requests between two batches, while it stores the first. */
+/**
+ * The number of settings that are signed in one batch. A signature takes about 2 ms, and the node can serve other
+ * requests while each batch is being stored.
+ */
 const SIGNED_AT_ONCE = 100;
 
 const WITHOUT_CLUSTER_TOKENS =
-  "Omit --everywhere to use a token of this node. For partners that are configured manually, copy its file in db_path/tokens to each of them.";
+  "Omit --everywhere to use a token that is local to this node. To use it on manually configured partners, copy its file from db_path/tokens to each partner.";
 
-/** Assembles what only full nodes share: the cluster's API tokens, the expectations of sites, and their sightings. */
+/**
+ * Manages the state that only full nodes share: the cluster's API tokens, and each site's expected connection interval
+ * and sightings.
+ */
 export class FleetService {
   readonly view: FleetView;
   readonly exchange: FleetExchange;
@@ -74,7 +80,7 @@ export class FleetService {
       names === "all" ? kept.members.members.filter(({ site }) => site) : names.map((one) => known.find(one));
     const fullNode = sites.find(({ site }) => site === undefined);
     if (fullNode !== undefined) {
-      const message = `${known.nameOf(fullNode.key)} is a full node, and only a site can be expected at an interval. Nothing was changed.`;
+      const message = `${known.nameOf(fullNode.key)} is a full node, and only a site can have an expected connection interval. Nothing was changed.`;
       throw new MembershipError("expectation_invalid", message);
     }
     const batches = batchesOf(sites, SIGNED_AT_ONCE).map(
@@ -85,7 +91,10 @@ export class FleetService {
     await this.#publish("Run this on an administrator of the cluster that has the sites.", batches);
   }
 
-  /** Sets the expectation of a site that has just been admitted. The next meetings pass it on. */
+  /**
+   * Sets the expected connection interval for a newly admitted site. Later exchanges propagate the setting to the other
+   * full nodes.
+   */
   expectAdmitted(site: MemberKey, everyMs: number): Promise<void> {
     return this.#settings.sign(({ secret }, settings) => this.#expectation(secret, settings, site, everyMs));
   }
@@ -98,7 +107,10 @@ export class FleetService {
     return [settingCodec.sign(secret, { kind: "expectation", author: secret.key, subject, serial, everyMs })];
   }
 
-  /** Signs settings and sends them to the other full nodes. `otherwise` is the advice for a node that is no member. */
+  /**
+   * Signs settings and sends them to the other full nodes. `otherwise` is the advice to include in the error if this
+   * node is not a member.
+   */
   async #publish(otherwise: string, decisions: readonly Decision[]): Promise<void> {
     const { kept, meetings, own } = this.#parts;
     if (kept.role === undefined)
@@ -106,7 +118,7 @@ export class FleetService {
     own.assertAdministrator();
     for (const decide of decisions)
       await this.#settings.sign((state, settings) => {
-        // This node may have been removed while the decision waited for its turn.
+        // This node may have been removed while the decision was queued.
         own.assertAdministrator();
         return decide(state, settings);
       });
@@ -114,7 +126,9 @@ export class FleetService {
   }
 }
 
-/** Throws a `MembershipError` with the code `expectation_invalid` unless a site can be expected at this interval. */
+/**
+ * Throws a `MembershipError` with the code `expectation_invalid` if the expected connection interval is out of range.
+ */
 export const assertExpectedInterval = (everyMs: number): void => {
   if (Number.isInteger(everyMs) && everyMs >= EXPECTED_MS_MIN && everyMs <= EXPECTED_MS_MAX) return;
   throw new MembershipError(

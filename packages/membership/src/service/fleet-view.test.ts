@@ -40,8 +40,8 @@ beforeEach(async () => {
   await after(10_000, a, b);
 });
 
-describe("the view of the fleet", () => {
-  it("a full node that a site does not follow sees it come and go", async () => {
+describe("the connection status of sites", () => {
+  it("a full node sees a site go online and offline, even if the site follows another hub", async () => {
     a.siteLinks.set("shop", IN_SYNC);
     await after(10_000, b);
     const onlineAtMs = network.nowMs;
@@ -74,7 +74,7 @@ describe("the view of the fleet", () => {
     expect(contactAt(b)).toMatchObject({ isOnline: true, follows: b.origin, writesArrivedUntilMs: about(diedAtMs) });
   });
 
-  it("a hub whose clock is off by minutes still vouches for its sites, also through a third node", async () => {
+  it("sites count as online if their hub's clock is off by minutes, even when a third node relays the status", async () => {
     const c = network.node("c");
     await c.service.join((await a.service.invite()).token);
     a.clockOffMs = -200_000;
@@ -103,7 +103,7 @@ describe("the view of the fleet", () => {
     },
   );
 
-  it("meetings carry only the sightings that have changed, and sites receive none", async () => {
+  it("full nodes exchange only the sightings that have changed, and send no sightings to sites", async () => {
     for (let number = 0; number < 20; number += 1) {
       await openShop(`shop-${number}`, { expectEveryMs: HOUR_MS });
       a.siteLinks.set(`shop-${number}`, IN_SYNC);
@@ -138,7 +138,7 @@ describe("the view of the fleet", () => {
 });
 
 describe("an expected interval", () => {
-  it("makes a site overdue on every full node once it has been offline for longer", async () => {
+  it("every full node reports a site as overdue once it has been offline for longer than expected", async () => {
     await openShop("till", { expectEveryMs: 12 * HOUR_MS });
     a.siteLinks.set("till", offline(network.nowMs));
     await after(11 * HOUR_MS, b);
@@ -150,7 +150,7 @@ describe("an expected interval", () => {
     expect(a.start().member("till").contact).toMatchObject({ expectEveryMs: undefined, isOverdue: false });
   });
 
-  it("counts from when it was set, if the site has never been seen", async () => {
+  it("for a site that has never been seen, the interval starts when it is set", async () => {
     await after(100 * HOUR_MS, a);
     await a.service.expectEvery("all", HOUR_MS);
     expect(contactAt(b)).toMatchObject({ lastSeenAtMs: undefined, isOverdue: false });
@@ -158,7 +158,7 @@ describe("an expected interval", () => {
     expect(contactAt(b)?.isOverdue).toBe(true);
   });
 
-  it("is rejected for a full node and if it is out of range, and then changes nothing", async () => {
+  it("an interval is rejected without any change if it is out of range or is set for a full node", async () => {
     for (const attempt of [
       a.service.expectEvery(["shop", b.origin], HOUR_MS),
       a.service.expectEvery(["shop"], 999),

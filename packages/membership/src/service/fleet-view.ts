@@ -15,9 +15,9 @@ import type { LinkReport, NodeReport } from "./node-report.js";
  * @internal
  */
 export interface StoredSightings {
-  /** The sightings that full nodes have made themselves. */
+  /** The sightings that full nodes have recorded directly. */
   readonly shared: SightingList;
-  /** The sightings that this node has inferred from the reports of full nodes whose version makes none. */
+  /** The sightings that this node has inferred from the reports of full nodes that are too old to record sightings. */
   readonly inferred: SightingList;
 }
 
@@ -28,7 +28,7 @@ interface FleetViewParts {
   readonly reportOf: (key: MemberKey) => NodeReport | undefined;
 }
 
-/** Looking at the links takes time in proportion to the number of sites, so one result is used for this long. */
+/** Inspecting the links takes time proportional to the number of sites, so the result is cached for this long. */
 const OBSERVATION_MS = 1_000;
 
 /**
@@ -47,7 +47,7 @@ export class FleetView {
     this.#inferred = new Sightings(stored?.inferred);
   }
 
-  /** A number that grows whenever a sighting changes. */
+  /** A counter that increases whenever a sighting changes. */
   get revision(): number {
     return this.shared.sequence + this.#inferred.sequence;
   }
@@ -58,7 +58,8 @@ export class FleetView {
   }
 
   /**
-   * Returns a function that describes the contact with a site. It returns `undefined` unless this node is a full node.
+   * Returns a function that describes a site's connection status. It returns `undefined` unless this node is a full
+   * node.
    */
   contacts(): (member: Member) => SiteContact | undefined {
     const { host, kept, reportOf, settings } = this.#parts;
@@ -98,12 +99,16 @@ export class FleetView {
     for (const hub of hubs.values()) if (hub.key !== self && sites.length > 0) this.#infer(hub, sites, nowMs);
   }
 
-  /** Adds what another full node knows. `heartbeats` must not be newer than the sightings that have been added. */
+  /**
+   * Merges the sightings and heartbeats from another full node. `heartbeats` must not be newer than the sightings that
+   * have been added.
+   */
   take(sightings: readonly Sighting[], heartbeats: readonly Heartbeat[]): void {
     const { key: self, members } = this.#parts.kept;
     for (const one of sightings) {
       if (members.removed.has(one.site)) continue;
-      // A sighting of its own that this node lacks is from before a crash, so that connection has ended since.
+      // If this node receives one of its own sightings that it no longer has, the sighting predates a crash, so the
+      // connection has ended.
       const hasEnded = one.hub === self && one.isOnline && one.atMs > (this.shared.get(one.site, self)?.atMs ?? 0);
       this.shared.take(hasEnded ? ended(one) : one);
     }
@@ -111,7 +116,8 @@ export class FleetView {
     for (const heartbeat of heartbeats) {
       const { hub, atMs, localAtMs } = heartbeat;
       const known = this.shared.heartbeatOf(hub);
-      // The hub's clock may have been set back, so the local time decides. An echo of the known heartbeat is not news.
+      // The hub's clock may have been set back, so compare the local times. Ignore a relayed copy of the heartbeat that
+      // is already stored.
       const isNews = known === undefined || (atMs !== known.atMs && localAtMs > known.localAtMs);
       const isOfUse = hub !== self && (hubs.has(hub) || members.removed.has(hub));
       if (isOfUse && (isNews || known.localAtMs > this.#parts.host.nowMs())) this.shared.setHeartbeat(heartbeat);
@@ -119,7 +125,8 @@ export class FleetView {
   }
 
   /**
-   * Derives the sightings of a hub that makes none from its report, which lists its links, and from those of its sites.
+   * Infers sightings for a hub that does not record any. The sources are the hub's report, which lists its links, and
+   * the sites' reports.
    */
   #infer(hub: Member, sites: readonly Member[], nowMs: number): void {
     const { reportOf } = this.#parts;

@@ -9,7 +9,9 @@ import type {
 } from "../fleet/site-health.js";
 import { memoized } from "../memoized.js";
 
-/** The maximum size of a site's encoded health. An idle site sends it 144 times a day, which is 0.6 MB at most. */
+/**
+ * The maximum size of a site's encoded health report. An idle site sends it 144 times a day, which is 0.6 MB at most.
+ */
 export const HEALTH_BYTES_MAX = 4_096;
 
 const SENTENCE_LENGTH_MAX = 500;
@@ -22,7 +24,7 @@ const shown = (lengthMax: number, forbidden: RegExp, replacement: string): Field
   read: (value) => text(lengthMax).read(value).replace(forbidden, replacement),
 });
 
-/** Text without the characters that control a terminal, break a line or change the direction of writing. */
+/** Text that contains no terminal control characters, line breaks or bidirectional formatting characters. */
 const sentence = shown(SENTENCE_LENGTH_MAX, /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, " ");
 
 /** A condition code or a log event, which also appears in metrics and in the messages of full nodes. */
@@ -54,7 +56,9 @@ const health = record<SiteHealth>({
   unsentEntries: optional(integer),
 });
 
-/** Encodes a site's health. To fit the limit, it drops the oldest warnings, and then the least severe conditions. */
+/**
+ * Encodes a site's health report. To fit the limit, it drops the oldest warnings, and then the least severe conditions.
+ */
 export const encodeHealth = memoized((whole: SiteHealth): Uint8Array => {
   let [conditions, warnings] = [whole.conditions.slice(0, ITEMS_MAX), whole.warnings];
   for (;;) {
@@ -69,8 +73,8 @@ export const encodeHealth = memoized((whole: SiteHealth): Uint8Array => {
 class Unreadable extends Error {}
 
 /**
- * A site's health in its report. It is a nested encoding, so that its size is easy to check. If it is too large or
- * malformed, it is ignored and the meeting continues.
+ * The health field of a site's report. The field is encoded separately, so that its size is easy to check. If it is too
+ * large or malformed, it is ignored and the exchange continues.
  */
 export const healthField: Field<SiteHealth | undefined> = {
   write: (given) => (given ? encodeHealth(given) : new Uint8Array()),

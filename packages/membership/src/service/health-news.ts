@@ -1,17 +1,20 @@
 import type { SiteHealth } from "../fleet/site-health.js";
 
-/** The number of meetings in a row that changing conditions may cause. */
+/** The maximum number of consecutive exchanges that changes in a site's conditions can trigger. */
 const MEETINGS_MAX = 12;
 
-/** After those, a site whose conditions keep changing gets one more meeting in this many rounds (ten minutes). */
+/**
+ * After `MEETINGS_MAX` exchanges, a site whose conditions keep changing must wait this many rounds (ten minutes) for
+ * each further exchange.
+ */
 const ROUNDS_PER_MEETING = 60;
 
-/** Decides when a resting site meets its hub only to report that its conditions have changed. */
+/** Decides when an idle site contacts its hub just to report that its conditions have changed. */
 export class HealthNews {
   #told = "";
   #allowance = MEETINGS_MAX * ROUNDS_PER_MEETING;
 
-  /** Returns whether `health` is worth a meeting in this round. Call it once per round. */
+  /** Returns whether `health` justifies contacting the hub in this round. Call it once per round. */
   isDue(health: SiteHealth | undefined): boolean {
     this.#allowance = Math.min(this.#allowance + 1, MEETINGS_MAX * ROUNDS_PER_MEETING);
     if (summaryOf(health) === this.#told || this.#allowance < ROUNDS_PER_MEETING) return false;

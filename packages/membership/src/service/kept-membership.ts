@@ -113,7 +113,7 @@ export class KeptMembership {
 /** The number of former origins to remember, because operators keep using an old name for a while. */
 const FORMER_ORIGINS_MAX = 256;
 
-/** Adds the origins that members had before this change, and drops those that a member uses now. */
+/** Records the origins that members had before this change, and drops any former origin that is in use again. */
 const formerOriginsOf = (
   before: Members,
   { members }: Members,

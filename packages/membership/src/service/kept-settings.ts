@@ -26,7 +26,7 @@ export class KeptSettings {
   }
 
   /**
-   * The settings that count under the current membership. A change of the membership takes effect at once and is stored
+   * The settings that are valid under the current membership. A membership change takes effect at once and is stored
    * later, because a restart derives the same settings again.
    */
   get current(): Settings {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { codeOf, ServiceNetwork } from "../testing/service-network.js";
 
 describe("invitations after a restart of the inviter", () => {
-  it("an open invitation still works with its terms, and a used or revoked one does not", async () => {
+  it("an open invitation keeps its terms after a restart, and a used or revoked invitation stays invalid", async () => {
     const network = new ServiceNetwork();
     const hub = network.node("hub");
     const open = await hub.service.invite({ name: "shop", reads: ["all"], expectEveryMs: 5_000 });

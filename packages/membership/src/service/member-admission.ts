@@ -108,7 +108,7 @@ export class MemberAdmission {
       if (site === undefined)
         throw new MembershipError(
           "expectation_invalid",
-          "Only a site can be expected at an interval. List the areas that the site reads, or omit the interval.",
+          "Only a site can have an expected connection interval. List the areas that the site reads, or omit the interval.",
         );
     }
     return {

@@ -16,7 +16,7 @@ const cluster = async (members: number) => {
   return { network, a, b };
 };
 
-test("the last member joins and reaches the other full node, and open invitations count towards the limit", async () => {
+test("a cluster can grow up to its member limit, and open invitations count towards the limit", async () => {
   const { network, a, b } = await cluster(MEMBERS_MAX - 1);
   const { token } = await a.service.invite(SHOP);
   expect(await codeOf(a.service.invite(SHOP))).toMatch(/^too_many_members: .*1 more with open invitations/);
@@ -32,7 +32,7 @@ test("full nodes have a lower limit than sites", () => {
   expect(() => assertRoomFor(fullNodes, [{ isSite: false }])).toThrow(/limit of 256 full nodes/);
 });
 
-test("an invitation beyond 256 members names the full nodes that are old or cannot be asked", async () => {
+test("an invitation beyond 256 members fails and lists the full nodes that are outdated or unreachable", async () => {
   const { network, a, b } = await cluster(RELEASED_MEMBERS_MAX - 1);
   b.isReleased = true;
   await a.service.invite(SHOP);
@@ -44,7 +44,7 @@ test("an invitation beyond 256 members names the full nodes that are old or cann
   expect(await codeOf(a.service.invite(SHOP))).toBe("done");
 });
 
-test("beyond 256 members, an offline full node is no obstacle, and an old version joins only as a site", async () => {
+test("beyond 256 members, an offline full node does not block joins, and old versions join only as sites", async () => {
   const { network, a, b } = await cluster(RELEASED_MEMBERS_MAX + 1);
   network.nodes.delete(b.origin);
   const [fullNode, site] = [network.node("old"), network.caller("box")];

@@ -16,8 +16,8 @@ interface CapacityParts {
 }
 
 /**
- * Decides whether the cluster can take more members. Only full nodes limit that, because sites do not hear of each
- * other.
+ * Decides whether the cluster can accept more members. Only the full nodes' versions limit the cluster size, because
+ * sites do not know about each other.
  */
 export class MemberCapacity {
   readonly #parts: CapacityParts;
@@ -29,7 +29,7 @@ export class MemberCapacity {
   /**
    * Checks that every full node can take part once all `additions` have joined.
    *
-   * @throws MembershipError `too_many_members`, with the nodes to upgrade if those are the reason.
+   * @throws MembershipError `too_many_members`, which lists the nodes to upgrade if outdated nodes are the cause.
    */
   async assertRoomFor(additions: readonly Addition[]): Promise<void> {
     const { isOutdated, kept, meetings, names } = this.#parts;
@@ -37,10 +37,11 @@ export class MemberCapacity {
     if (membership === undefined) return;
     assertRoomFor(kept.members.members, additions);
     if (!outgrowsReleased(membership, additions.length)) return;
-    // All full nodes were checked when the cluster grew beyond that size, so one that is offline now is no obstacle.
+    // All full nodes were checked when the cluster grew beyond that size, so a full node that is offline now does not
+    // block the join.
     const isChecked = outgrowsReleased(membership, 0);
     const isInDoubt = ({ key }: Member): boolean => isOutdated(key) ?? !isChecked;
-    // A node may have been upgraded since the last meeting.
+    // A node may have been upgraded since the last exchange.
     await meetings.meetAll(kept.others.filter(isInDoubt));
     const doubted = kept.members.members.filter((one) => !one.site && one.key !== kept.key && isInDoubt(one));
     if (doubted.length === 0) return;

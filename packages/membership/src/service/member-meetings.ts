@@ -19,10 +19,16 @@ import { RelayedReports } from "./relayed-reports.js";
 
 const MEETINGS_AT_ONCE = 8;
 
-/** The time that the largest cluster needs. No full node can make a site wait longer. */
+/**
+ * The upper bound on `spreadMs`, which is enough for the largest cluster. A full node cannot make a site wait longer
+ * than this.
+ */
 const SPREAD_MS_MAX = 60_000;
 
-/** Building a report takes time in proportion to the number of sites, so sites are sent the same one for this long. */
+/**
+ * Building a report takes time proportional to the number of sites, so the report that is sent to sites is cached for
+ * this long.
+ */
 const REPORT_REUSE_MS = 5_000;
 
 /** Runs exchanges with other members, and records their outcomes and reports. */
@@ -62,7 +68,9 @@ export class MemberMeetings {
     return this.#answers.get(key);
   }
 
-  /** Returns what a full node has told this site about itself, or `undefined` before their first exchange. */
+  /**
+   * Returns the hub parameters that a full node has announced to this site, or `undefined` before their first exchange.
+   */
   hubTermsOf(key: MemberKey): HubTerms | undefined {
     return this.#hubTerms.get(key);
   }
@@ -72,7 +80,7 @@ export class MemberMeetings {
     return Math.min(SPREAD_MS_MAX, Math.max(0, ...Array.from(this.#hubTerms.values(), ({ spreadMs = 0 }) => spreadMs)));
   }
 
-  /** Returns the ID of the process that has last met this node as the given member, in hexadecimal. */
+  /** Returns the hexadecimal ID of the process that most recently connected to this node as the given member. */
   processOf(key: MemberKey): string | undefined {
     if (key !== this.#kept.key) return this.#copiedDisks.lastProcess(key);
     return this.#process && Buffer.from(this.#process).toString("hex");
@@ -94,8 +102,8 @@ export class MemberMeetings {
   }
 
   /**
-   * Records that a machine with this certificate has joined, so it is no longer a copy of the member that has the
-   * certificate.
+   * Records that a machine with this certificate has joined the cluster. The machine then no longer counts as a clone
+   * of the member that owns the certificate.
    */
   noteJoined(certificate: Uint8Array): void {
     const isShown = (der: Uint8Array): boolean => sameBytes(der, certificate);
@@ -143,7 +151,10 @@ export class MemberMeetings {
     return this.#meet(member, { asksForChange: true });
   }
 
-  /** Answers a member's meeting. If the member has a newer profile of this node, this node then replaces it. */
+  /**
+   * Responds to an exchange that another member has started. If that member has a newer profile of this node, this node
+   * then publishes a replacement.
+   */
   async answer(meeting: Meeting, request: Extract<Request, { readonly kind: "meet" }>): Promise<void> {
     const before = this.#ownProfile();
     try {
@@ -230,7 +241,8 @@ export class MemberMeetings {
     const { key, members, state } = this.#kept;
     if (key === undefined) return undefined;
     const report = this.#host.report();
-    // Only released versions need the links to sites. In a cluster that is too large for them, the list would be too.
+    // Only released versions need the links to sites. If the cluster is too large for those versions, the list of links
+    // would also be too large.
     const listsSites = members.members.length <= RELEASED_MEMBERS_MAX;
     const links = report.links.filter(({ origin }) => listsSites || !memberAt(members, origin)?.site);
     const health = this.#kept.self?.site && this.#host.health?.();

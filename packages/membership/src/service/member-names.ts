@@ -33,7 +33,7 @@ export class MemberNames {
    * Returns the member with the given name.
    *
    * @throws MembershipError `not_a_member`, with a list of the valid names. A site throws `not_administrator`
-   * instead, because the name may be that of another site, which it does not know.
+   * instead, because the name may belong to another site, and sites do not know about each other.
    */
   find(name: string): Member {
     const found =

@@ -17,7 +17,7 @@ export interface SeenMember extends Member {
   readonly report: NodeReport | undefined;
   /** Whether the member responded to this node's last attempt, or `undefined` before the first attempt. */
   readonly answers: boolean | undefined;
-  /** What the full nodes know about their contact with a site. It is set only for a site, and only on a full node. */
+  /** A site's connection status, as observed by the full nodes. It is set only for a site, and only on a full node. */
   readonly contact?: SiteContact | undefined;
 }
 
@@ -110,7 +110,7 @@ export class MemberViews {
   }
 }
 
-/** Removes from a site's report what the full nodes know to be outdated. An idle site reports only rarely. */
+/** Removes the parts of a site's report that the full nodes know are outdated. An idle site reports only rarely. */
 const asItHolds = (report: NodeReport, { health, isOnline }: SiteContact): NodeReport => ({
   ...report,
   worst: health?.conditions.find(({ severity }) => severity !== "note")?.code,

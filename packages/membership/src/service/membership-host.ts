@@ -21,7 +21,7 @@ export interface MembershipState {
 
 /** A rename in progress. The node also listens at the new origin, but has not adopted it yet. */
 export interface Renaming {
-  /** Adopts the new origin permanently. Rejects with a remedy if the change cannot be saved. */
+  /** Adopts the new origin permanently. If the change cannot be saved, rejects with an error that suggests a fix. */
   readonly keep: () => Promise<void>;
   /** Cancels the rename and restores the previous state. */
   readonly undo: () => Promise<void>;
@@ -49,37 +49,38 @@ export interface MembershipHost {
   readonly keepInvitation?: (id: string, invitation: StoredInvitation | undefined) => Promise<void>;
   /** Returns the state of this node's links to sites, by name, or `undefined` until the replica is open. */
   readonly siteLinks?: () => ReadonlyMap<string, SiteLink> | undefined;
-  /** Is called when the result of `partners` may have changed. */
+  /** Called when the result of `partners` may have changed. */
   readonly onChange: () => Promise<void>;
   /** Returns this node's status report, including the state of its links. */
   readonly report: () => Omit<NodeReport, "key" | "atMs">;
-  /** For a site, returns the description of its own state that it adds to its report. */
+  /** For a site, returns the health information to include in the site's report. */
   readonly health?: () => SiteHealth | undefined;
   /**
-   * For a site, returns the origin of the full node from which it has its copy. It is absent until the replica is open.
+   * For a site, returns the origin of the full node from which the site copied its data. It is absent until the replica
+   * is open.
    */
   readonly follows?: (() => string | undefined) | undefined;
   /** For a site, returns whether its link to the full node at `origin` is connected and working. */
   readonly isLinked?: (origin: string) => boolean;
   /**
-   * For a site, returns whether the full node at `origin` is of no use even if it answers meetings, for example because
-   * its disk is full.
+   * For a site, returns whether the full node at `origin` is unusable as a hub even though it responds, for example
+   * because its disk is full.
    */
   readonly avoidsHub?: (origin: string) => boolean;
   /**
-   * Makes a site take a copy from the partner at `origin`, and follow that node from then on. If that fails, the site
+   * Makes a site copy its data from the partner at `origin`, and follow that node from then on. If that fails, the site
    * stays with its current full node. Never rejects.
    */
   readonly switchTo?: (origin: string) => Promise<void>;
-  /** Is called when the site `name` has met this node, which may change the result of `digestFor`. */
+  /** Called after an exchange with the site `name`, which may change the result of `digestFor`. */
   readonly onSiteMet?: (name: string) => void;
-  /** Returns the same domain as `report`, at less cost. */
+  /** Returns the same domain as `report`, but is cheaper to call. */
   readonly domainUuid?: () => DomainUuid | undefined;
   /** Commits an empty change, so that a new member can check that changes reach it. */
   readonly announce?: () => Promise<ChangeId>;
   /**
-   * Makes this node listen at an additional origin, without adopting it yet. Rejects with a remedy if that is not
-   * possible. It is omitted if an application sets the node's origin.
+   * Makes this node listen at an additional origin, without adopting it yet. If that is not possible, rejects with an
+   * error that suggests a fix. It is omitted if an application sets the node's origin.
    */
   readonly rename?: (origin: string) => Promise<Renaming>;
   /**

@@ -19,7 +19,9 @@ interface RoundParts {
   readonly suppliers: SupplierChoice;
 }
 
-/** Runs the periodic rounds in which a node meets some of the members and chooses its suppliers again. */
+/**
+ * Runs the periodic rounds in which a node exchanges statements with some of the members and reselects its suppliers.
+ */
 export class MembershipRounds {
   readonly #host: MembershipHost;
   readonly #kept: KeptMembership;

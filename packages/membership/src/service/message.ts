@@ -36,7 +36,7 @@ import { FLEET_MESSAGE_FIELDS, type FleetMessage } from "./fleet-message.js";
 import { code, healthField } from "./health-field.js";
 import { BACKUPS_MAX, type BackupReport, type LinkReport, type NodeBackup, type NodeReport } from "./node-report.js";
 
-/** The first message from the connecting node. A node that sends none is only checking that the peer responds. */
+/** The first message from the connecting node. A node that sends no request is only checking that the peer responds. */
 export type Request =
   | {
       readonly kind: "join";
@@ -87,7 +87,7 @@ export type Reply =
       readonly kind: "admitted";
       readonly founder: MemberKey;
       readonly recognized?: readonly MemberKey[] | undefined;
-      /** Tells a site that another site has its certificate, which it could not find out otherwise. */
+      /** Tells a site that another site uses the same certificate. The site has no other way to detect this. */
       readonly isCertificateTaken?: boolean | undefined;
     }
   /**
@@ -102,7 +102,10 @@ export type Reply =
       readonly knowsSites?: boolean | undefined;
       /** Whether the responder will continue with settings and sightings after the reports. Never set for a site. */
       readonly continues?: boolean | undefined;
-      /** Tells a site that the responder sends it only what concerns it, which makes the responder a better hub. */
+      /**
+       * Tells a site that the responder sends only the data that is relevant to that site, which makes the responder a
+       * better hub.
+       */
       readonly letsSitesRest?: boolean | undefined;
       /** For a site in a large fleet, the `spreadMs` of `HubTerms`. */
       readonly spreadMs?: number | undefined;
@@ -188,7 +191,8 @@ const report = record<NodeReport>(
     domainUuid: uuid<DomainUuid>(),
     recognized,
     worst,
-    // Only the report of a site has further fields, and nobody reads the backups in it.
+    // An empty list is a safe placeholder, because only a site's report has further fields, and its backups are never
+    // read.
     backups: { write: (known = { last: [] }) => backups.write(known), read: backups.read },
     health: healthField,
     clockAheadMs: later(signedInteger),

@@ -38,7 +38,7 @@ export interface NodeReport {
 export const BACKUPS_MAX = 16;
 
 export interface BackupReport {
-  /** The node's own last backup, and those of nodes that no longer report theirs. */
+  /** The node's own last backup, plus the last backups of nodes that no longer report their own. */
   readonly last: readonly NodeBackup[];
 }
 
@@ -73,14 +73,17 @@ export interface LinkReport {
 /** How far in the future a report may be dated. A report from further ahead would hide all later reports. */
 const CLOCK_AHEAD_MAX_MS = 300_000;
 
-/** Returns the time of a stored report. It does not count if this node's clock has been set back since. */
+/**
+ * Returns the time of a stored report. Returns 0 if the time is too far in the future, which happens after this node's
+ * clock is set back.
+ */
 const timeOf = (report: NodeReport | undefined, nowMs: number): number =>
   report && report.atMs <= nowMs + CLOCK_AHEAD_MAX_MS ? report.atMs : 0;
 
 /** Stores the newest report of each node. */
 export class NodeReports {
   readonly #byKey = new Map<MemberKey, NodeReport>();
-  /** The members at the last call of `take`. Former members are looked for only when this changes. */
+  /** The members at the last call of `take`. The reports are scanned for former members only when this set changes. */
   #members: ReadonlySet<MemberKey> | undefined;
 
   get all(): readonly NodeReport[] {
@@ -92,8 +95,8 @@ export class NodeReports {
   }
 
   /**
-   * Dates a report that has just arrived from a site with this node's clock. A site whose clock is wrong could
-   * otherwise not report that, because its reports would seem too old or too new.
+   * Uses this node's clock to timestamp a report that has just arrived from a site. Otherwise, a site with a wrong
+   * clock could not report the problem, because its reports would seem too old or too new.
    */
   dated(report: NodeReport, nowMs: number): NodeReport {
     const atMs = Math.max(nowMs, timeOf(this.of(report.key), nowMs) + 1);

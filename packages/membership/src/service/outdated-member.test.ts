@@ -23,7 +23,7 @@ const exchange = async (...nodes: readonly ServiceNode[]): Promise<void> => {
 const certificatesOf = (member: ServiceNode, at: ServiceNode): readonly Uint8Array[] | undefined =>
   at.service.members.find(({ key }) => key === member.service.key)?.certificates;
 
-test("a site tells a full node that was restored with an earlier certificate, and then accepts it again", async () => {
+test("a site accepts a full node again after that node is restored with an earlier certificate", async () => {
   const { network, hub, other, site } = await cluster();
   network.nodes.delete(other.origin);
   const backup = { kept: hub.kept, certificate: hub.certificate };

@@ -10,7 +10,7 @@ import type { MembershipHost } from "./membership-host.js";
 /** The TLS exporter label for a value that identifies a connection at both of its ends. */
 const CONNECTION_LABEL = "EXPORTER-concordat-connection-v1";
 
-/** The number of rounds, about two minutes, for which a node relies on having found itself at its own origin. */
+/** The number of rounds (about two minutes) to wait before repeating the clone check after it has passed. */
 const ROUNDS_PER_LOOK = 12;
 
 /**
@@ -58,14 +58,17 @@ export class OwnOrigin {
     this.#roundsToLook = found.every(Boolean) ? ROUNDS_PER_LOOK : 0;
   }
 
-  /** Calls `look`, unless this node has recently found itself at its origin. Call it once in each round. */
+  /**
+   * Runs the clone check (`look`), unless a recent check confirmed that this node responds at its own origin. Call this
+   * once per round.
+   */
   async lookIfDue(): Promise<void> {
     if (this.#roundsToLook > 0) this.#roundsToLook -= 1;
     else await this.look();
   }
 
   /**
-   * Records that this node has just founded a cluster with a new key, of which no other machine can have a copy yet.
+   * Records that this node has just founded a cluster with a new key. No other machine can have a copy of that key yet.
    */
   noteFounded(): void {
     this.#roundsToLook = ROUNDS_PER_LOOK;

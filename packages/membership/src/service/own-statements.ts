@@ -28,7 +28,7 @@ export class OwnStatements {
     this.#ownOrigin = ownOrigin;
   }
 
-  /** Whether the stored profile of this node is the one that it published last. */
+  /** Whether the stored profile of this node is the profile that this node most recently published. */
   get isProfileOwn(): boolean {
     return this.#profileId !== undefined && this.#profileId === this.#storedProfileId;
   }
@@ -70,8 +70,8 @@ export class OwnStatements {
   }
 
   /**
-   * Replaces a newer profile of this node that other members have. This happens only once, because a clone would
-   * replace the profile again in turn.
+   * Publishes a replacement when other members have a newer profile under this node's key. This happens only once,
+   * because a clone would replace the profile again in turn.
    */
   async contradict(): Promise<void> {
     if (this.#hasContradicted) return;

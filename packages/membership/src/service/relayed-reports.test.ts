@@ -13,7 +13,7 @@ const reportOf = (key: string): NodeReport => ({
   links: [],
 });
 
-test("a full node gets new reports of sites first, and the others a few at a time", () => {
+test("a full node receives new site reports first, and unchanged reports a few at a time", () => {
   const peer = "peer" as MemberKey;
   const audience = new Audience({ members: [], waiting: [], removed: new Map() }, { key: peer, knowsSites: true });
   const all = [reportOf("hub"), ...Array.from({ length: 300 }, (_, at) => reportOf(`site-${at}`))];

@@ -4,27 +4,33 @@ import type { MemberKey } from "../member-key.js";
 import { encodeHealth } from "./health-field.js";
 import type { NodeReport } from "./node-report.js";
 
-/** The number of site reports that a meeting repeats, so that a full node that has restarted gets them all in time. */
+/**
+ * The number of unchanged site reports to resend in each exchange, so that a restarted full node eventually receives
+ * all reports.
+ */
 const REPEATED_MAX = 32;
 
-/** The size of the sites' health in one meeting, which keeps the reports within a frame. The rest is sent later. */
+/**
+ * The maximum size of the site health data in one exchange, which keeps the reports within one frame. The rest is sent
+ * later.
+ */
 const HEALTH_BYTES_PER_MEETING = 128 * 1024;
 
-/** What one full node has been sent. */
+/** Tracks the reports that have been sent to one full node. */
 interface Relay {
   readonly sent: WeakSet<NodeReport>;
-  /** The position at which the next repetition begins. */
+  /** The index of the next report to resend. */
   repeatFrom: number;
 }
 
 /**
- * Chooses the reports for a meeting. The reports of full nodes are always sent. Those of sites are many, so a peer gets
- * the new ones and only a few of the others.
+ * Chooses the reports to send in an exchange. Reports from full nodes are always sent. There are many site reports, so
+ * a peer gets the new reports and only a few unchanged ones.
  */
 export class RelayedReports {
   readonly #relays = new Map<MemberKey, Relay>();
 
-  /** @param all This node's own report, followed by those that it has received. */
+  /** @param all This node's own report, followed by the reports that it has received. */
   choose(
     all: readonly NodeReport[],
     peer: MemberKey | undefined,
@@ -35,7 +41,7 @@ export class RelayedReports {
     const ofSites = visible.filter(({ key }) => isSite(key));
     const ofFullNodes = visible.filter(({ key }) => !isSite(key));
     const room = Math.max(0, REPORTS_MAX - ofFullNodes.length);
-    // Only full nodes that are members learn the health of a site.
+    // Only full nodes that are members receive a site's health data.
     const due =
       peer === undefined || audience.site
         ? ofSites.slice(0, room).map(({ health: _, clockAheadMs: __, ...report }) => report)

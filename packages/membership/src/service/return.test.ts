@@ -24,7 +24,7 @@ it("an administrator that was replaced by a recovery can rejoin with a token", a
   await c.service.remove(a.origin);
   network.nodes.set(a.origin, a);
   await a.service.exchange();
-  // The node still considers itself a member, because no statement that it knows authorises its removal.
+  // The node still considers itself a member, because it has no statement that authorises its removal.
   expect(a.service.isMember).toBe(true);
   expect(a.service.removal).toMatchObject({ by: expect.stringMatching(/^repl:/) });
   expect(await joinBy(a, c)).toBe("done");

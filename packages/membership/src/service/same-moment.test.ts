@@ -29,7 +29,7 @@ it("an unreachable node does not use up a token that a reachable node also prese
   expect(outcomes).toEqual([expect.stringContaining("cannot connect"), "done"]);
 });
 
-it("a token that is revoked during a join admits no node", async () => {
+it("a join fails if its token is revoked while the join is in progress", async () => {
   const { token, invitation } = await a.service.invite();
   const [b] = nodesNamed("b") as [ServiceNode];
   const { connect } = network;
@@ -69,7 +69,7 @@ it("concurrent joins, removals and promotions all take effect", async () => {
   expect(third.service.role).toBe("administrator");
 });
 
-it("a removed node that founds a new cluster is known by its origin", async () => {
+it("a removed node can found a new cluster, whose members know the node by its origin", async () => {
   const [b, c] = nodesNamed("b", "c") as [ServiceNode, ServiceNode];
   await b.service.join((await a.service.invite()).token);
   await a.service.remove(b.origin);

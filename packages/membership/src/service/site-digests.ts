@@ -8,11 +8,12 @@ import { memoized } from "../memoized.js";
 const DIGEST_BYTES = 16;
 
 /**
- * Returns the digest of everything that a meeting between a site and its full node would exchange. If both compute the
- * same digest, they need no meeting.
+ * Returns the digest of all membership data that a site and its hub would exchange. If both compute the same digest,
+ * they can skip the exchange.
  *
- * @param process The ID of the site's process, in hexadecimal. A full node uses the one that it has met last. A site
- * therefore meets it again after either has restarted, and after a copy of the site's disk has met it.
+ * @param process The ID of the site's process, in hexadecimal. A full node uses the ID from its most recent exchange
+ * with the site. A new exchange is therefore triggered when either node restarts, or when a clone of the site contacts
+ * the full node.
  */
 export const siteDigest = (membership: Membership, site: MemberKey, process = ""): Uint8Array => {
   const digests = digestsOf(membership);

@@ -22,7 +22,7 @@ const healthWith = (...conditions: readonly ReportedCondition[]): SiteHealth => 
   unsentEntries: 3,
 });
 
-/** Creates two hubs, and a resting site that follows the first. */
+/** Creates two hubs, and an idle site that follows the first hub. */
 const chain = async () => {
   const network = new ServiceNetwork();
   const [a, b, site] = [network.node("a"), network.node("b"), network.caller("shop")];
@@ -40,7 +40,7 @@ const chain = async () => {
 const healthAt = (hub: ServiceNode) => hub.service.member("shop").contact?.health;
 const codesAt = (hub: ServiceNode) => healthAt(hub)?.conditions.map(({ code }) => code);
 
-test("a resting site reports the beginning and the end of a condition at once, and every hub learns of both", async () => {
+test("an idle site immediately reports when a condition starts or ends, and the reports reach every hub", async () => {
   const { a, b, site } = await chain();
   for (const codes of [["disk-full"], []]) {
     site.health = healthWith(...codes.map((code) => condition(code)));
@@ -53,7 +53,7 @@ test("a resting site reports the beginning and the end of a condition at once, a
   expect(healthAt(b)).toMatchObject({ diskFreeBytes: 0, unsentEntries: 3, isDetailed: true });
 });
 
-test("a site whose conditions keep changing meets its hub only a few times", async () => {
+test("a site whose conditions keep changing contacts its hub only a few times", async () => {
   const { site } = await chain();
   for (let round = 0; round < 10 * ROUNDS_PER_VISIT; round += 1) {
     site.health = round % 2 === 0 ? healthWith(condition("disk-full")) : healthWith();
@@ -62,7 +62,7 @@ test("a site whose conditions keep changing meets its hub only a few times", asy
   expect(site.dialled.length).toBeLessThan(45);
 });
 
-test.each([30 * DAY_MS, -30 * DAY_MS])("the report of a site whose clock is off by %i ms arrives", async (offMs) => {
+test.each([30 * DAY_MS, -30 * DAY_MS])("a site's report is delivered even if the site's clock is off by %i ms", async (offMs) => {
   const { network, a, b, site } = await chain();
   for (const clockOffMs of [offMs, 0]) {
     site.clockOffMs = clockOffMs;
@@ -76,7 +76,7 @@ test.each([30 * DAY_MS, -30 * DAY_MS])("the report of a site whose clock is off 
   }
 });
 
-test("a connection problem counts only while the site is offline and keeps reporting it", async () => {
+test("a connection problem is listed only while the site is offline and keeps reporting it", async () => {
   const { network, a, site } = await chain();
   site.health = healthWith(condition("certificate-refused"), condition("disk-full"));
   site.links = [{ origin: a.origin, state: "certificate-refused", lagSeconds: undefined }];
@@ -92,7 +92,7 @@ test("a connection problem counts only while the site is offline and keeps repor
   expect(codesAt(a)).toEqual(["disk-full"]);
 });
 
-test("a site's health is never sent to a site", async () => {
+test("site health reports are never sent to sites", async () => {
   const { network, site } = await chain();
   const received: unknown[] = [];
   network.onMessage = (message, to) => {
@@ -103,7 +103,7 @@ test("a site's health is never sent to a site", async () => {
   expect(new Set(received)).toEqual(new Set([undefined]));
 });
 
-test("a site that names an unknown member is told that it lacks the right", async () => {
+test("a site gets not_administrator when it tries to change the areas of an unknown member", async () => {
   const { site } = await chain();
   await expect(site.service.setAreas("other-shop", { reads: ["all"] })).rejects.toMatchObject({
     code: "not_administrator",

@@ -11,7 +11,10 @@ import { UNSPREAD_SITES_MAX } from "./exchange-with-member.js";
 import type { MembershipState } from "./membership-host.js";
 import { ROUNDS_PER_VISIT } from "./site-rounds.js";
 
-/** Fewer rounds than the shortest interval between visits, and more than the longest. */
+/**
+ * `BEFORE_VISIT` is shorter than the minimum number of rounds between visits to other hubs, and `PAST_VISIT` is longer
+ * than the maximum.
+ */
 const BEFORE_VISIT = ROUNDS_PER_VISIT / 2 - 5;
 const PAST_VISIT = 1.5 * ROUNDS_PER_VISIT + 1;
 
@@ -49,7 +52,7 @@ const rounds = async (site: ServiceNode, count: number): Promise<readonly string
   return [...site.dialled];
 };
 
-test("a site whose digest matches meets nobody, even if other sites join and leave", async () => {
+test("a site whose digest matches starts no exchanges, even if other sites join and leave", async () => {
   const { a, site } = await chain();
   await joinSite(a, "other");
   await a.service.remove("other");
@@ -57,7 +60,7 @@ test("a site whose digest matches meets nobody, even if other sites join and lea
   expect(await rounds(site, BEFORE_VISIT)).toEqual([]);
 });
 
-test("a site meets its hub in every round if the hub sends no digest, or the link does not work", async () => {
+test("a site contacts its hub in every round if the hub sends no digest, or the link does not work", async () => {
   const { a, site } = await chain();
   const meetings = async (): Promise<number> => (await rounds(site, 3)).filter((one) => one === a.origin).length;
   expect(await meetings()).toBe(3);
@@ -73,7 +76,7 @@ test.each<[string, (hub: ServiceNode) => Promise<unknown>]>([
   ["its areas change", (hub) => hub.service.setAreas("shop", { reads: ["all"] })],
   ["a full node is removed", (hub) => hub.service.remove("repl://b:1")],
   ["the hub restarts", async (hub) => hub.start()],
-])("a resting site meets its hub once when %s", async (_, change) => {
+])("an idle site contacts its hub once when %s", async (_, change) => {
   const { a, site } = await chain();
   await change(a);
   tell(site, a);
@@ -84,7 +87,7 @@ test.each<[string, (hub: ServiceNode) => Promise<unknown>]>([
   expect(await rounds(site, 5)).toEqual([]);
 });
 
-test("a hub pulls from a site whose last report is from before its first copy", async () => {
+test("a hub pulls from a site whose last report predates the site's initial copy", async () => {
   const { a, site } = await chain();
   a.domainUuid = "11111111-1111-4111-8111-111111111111" as DomainUuid;
   site.domainUuid = "22222222-2222-4222-8222-222222222222" as DomainUuid;
@@ -94,13 +97,13 @@ test("a hub pulls from a site whose last report is from before its first copy", 
   );
 });
 
-test("a digest that never matches causes only one meeting", async () => {
+test("a digest that never matches triggers only one exchange", async () => {
   const { a, site } = await chain();
   site.service.hearDigest(a.origin, Uint8Array.of(1));
   expect((await rounds(site, 5)).filter((one) => one === a.origin)).toHaveLength(1);
 });
 
-test("a resting site learns from a visit that its hub was removed without the hub's knowledge", async () => {
+test("an idle site learns of its hub's removal from another full node, even if the hub is unaware of it", async () => {
   const { network, a, b, site } = await chain();
   tell(site, a);
   network.nodes.delete(a.origin);
@@ -110,7 +113,7 @@ test("a resting site learns from a visit that its hub was removed without the hu
   expect(site.origins).toEqual([b.origin, "shop"]);
 });
 
-test("two machines that run from one disk are detected although both rest", async () => {
+test("two sites that run from copies of one disk are detected even if both are idle", async () => {
   const { network, a, site } = await chain();
   network.nowMs += 3_600_000;
   const copy = network.caller("shop");
@@ -142,7 +145,7 @@ test("each hub is the first choice of about the same number of sites", async () 
     expect(firsts.filter((origin) => origin === hub).length).toBeGreaterThan(160);
 });
 
-/** Joins sites through `a` until one has `b` as its first choice. */
+/** Joins sites through `a` until a site has `b` as its preferred hub. */
 const siteThatPrefers = async (b: ServiceNode, a: ServiceNode): Promise<ServiceNode> => {
   for (let count = 0; ; count += 1) {
     const site = await joinSite(a, `joined-${count}`);
@@ -155,7 +158,7 @@ test.each([
   { sites: 0, state: "in-sync", moves: false },
   { sites: UNSPREAD_SITES_MAX, state: "unreachable", moves: false },
   { sites: UNSPREAD_SITES_MAX, state: "in-sync", moves: true },
-])("a site moves to its first choice only in a large fleet, and if that hub is current (%o)", async (given) => {
+])("a site moves to its preferred hub only if the fleet is large and that hub is up to date (%o)", async (given) => {
   const { a, b } = await chain(given.sites);
   b.links = [{ origin: a.origin, state: given.state, lagSeconds: 0 }];
   const site = await siteThatPrefers(b, a);
@@ -177,7 +180,7 @@ test("a hub answers a site without looking at the statements about other sites",
   expect(walks).not.toHaveBeenCalled();
 });
 
-test("a site leaves a hub of an older version for one of this version, and prefers the latter after a loss", async () => {
+test("a site moves away from a hub on an older version, and prefers a current version when it fails over", async () => {
   const { network, a, b, site } = await chain();
   const c = network.node("c");
   await c.service.join((await a.service.invite()).token);

@@ -17,21 +17,26 @@ interface SiteRoundParts {
 }
 
 /**
- * The average number of rounds between two visits, which is ten minutes. A visit is how a site learns that its own hub
- * was removed, if that hub does not know or does not tell.
+ * The average number of rounds (ten minutes) between a site's visits to other full nodes. A visit lets a site learn
+ * that its hub was removed, even if the hub is unaware of the removal or conceals it.
  */
 export const ROUNDS_PER_VISIT = 60;
 
 /**
- * Decides whom a site meets. While its link works, a site meets its hub only if the digest from that hub shows a
- * reason, or if its conditions have changed. Now and then it visits another full node, and moves there if that is the
- * better hub.
+ * Decides which full nodes a site contacts. While its link works, a site contacts its hub only if the hub's digest
+ * indicates a change, or if the site's conditions have changed. The site also visits another full node occasionally,
+ * and switches to that node if it is a better hub.
  */
 export class SiteRounds {
   readonly #parts: SiteRoundParts;
-  /** The last digest on the current connection. Each one that arrives is a new object, even if it is equal. */
+  /**
+   * The last digest on the current connection. Each received digest is stored in a new object, even if it equals the
+   * previous digest.
+   */
   #heard: { readonly origin: string; readonly digest: Uint8Array } | undefined;
-  /** The value of `#heard` at the last meeting. One digest causes one meeting at most, even if it never matches. */
+  /**
+   * The value of `#heard` at the last exchange. Each digest triggers at most one exchange, even if it never matches.
+   */
   #metAfter: object | undefined;
   readonly #news = new HealthNews();
   #roundsToVisit: number | undefined;
@@ -47,7 +52,7 @@ export class SiteRounds {
     else if (this.#heard?.origin === origin) this.#heard = undefined;
   }
 
-  /** Runs the meetings of one round. Never rejects. */
+  /** Runs one round of exchanges. Never rejects. */
   async run(site: MemberKey): Promise<void> {
     const { host, meetings, suppliers } = this.#parts;
     const hub = suppliers.followed();
@@ -57,7 +62,8 @@ export class SiteRounds {
     const health = host.health?.();
     const regular = isResting ? (this.#news.isDue(health) ? [hub] : []) : suppliers.met();
     await meetings.meetAll([...new Set([...regular, ...(visited ? [visited] : [])])]);
-    // A visited node may be cut off from the others, so only a regular meeting counts.
+    // A visited node may be cut off from the others, so the health report counts as delivered only after a regular
+    // exchange.
     if (regular.some(({ key }) => meetings.hasAnswered(key))) this.#news.noteTold(health);
     if (hub && visited && this.#isBetter(site, visited, hub)) this.#moveTo(visited);
   }
@@ -79,8 +85,8 @@ export class SiteRounds {
   }
 
   /**
-   * Returns the full node to visit in this round, if a visit is due. The site's own hub is visited if it is the only
-   * one.
+   * Returns the full node to visit in this round, if a visit is due. The site's own hub is visited if there is no other
+   * full node.
    */
   #nextVisit(site: MemberKey, hub: Member): Member | undefined {
     const { host, kept } = this.#parts;
@@ -94,7 +100,10 @@ export class SiteRounds {
     return others[(this.#visits - 1) % others.length] ?? hub;
   }
 
-  /** Returns whether to leave `hub` for the full node that has just been visited. A move costs a new copy. */
+  /**
+   * Returns whether to leave `hub` for the full node that has just been visited. Switching hubs requires a new copy of
+   * the data.
+   */
   #isBetter(site: MemberKey, visited: Member, hub: Member): boolean {
     const { host, kept, meetings } = this.#parts;
     const [terms, report] = [meetings.hubTermsOf(visited.key), meetings.reportOf(visited.key)];

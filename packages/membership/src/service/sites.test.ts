@@ -69,7 +69,7 @@ test("every full node knows a site's rights, while the site knows only itself an
   expect(partnersAt(two)).toMatchObject([{ origin: a.origin, type: "pull" }]);
 });
 
-test("a site links to other full nodes while its own responds but makes no progress", async () => {
+test("a site links to other full nodes while its hub responds but replication makes no progress", async () => {
   const { a, b, c, one } = await chain();
   one.avoidedHubs.add(a.origin);
   await meet(one);
@@ -132,7 +132,7 @@ test("the largest possible site rights fit in a statement", async () => {
 });
 
 describe("setAreas", () => {
-  test("reaches all full nodes and the site, and remembers what the site wrote before", async () => {
+  test("sends the new areas to all full nodes and the site, and records the previously writable areas", async () => {
     const { a, b, c, one } = await chain();
     await b.service.setAreas("shop-1", { reads: ["all", "east"], writes: ["east"] });
     await meet(a, b, c, one);
@@ -149,7 +149,7 @@ describe("setAreas", () => {
     expect(partnersAt(one)).toMatchObject([{ type: "mutual-pull" }]);
   });
 
-  test("keeps `gives` unless it is given, and does not take it for an area that was written", async () => {
+  test("keeps `gives` if the option is omitted, and does not record it as a previously writable area", async () => {
     const { a } = await chain();
     await a.service.setAreas("shop-1", { reads: ["shop-1"], writes: ["shop-1"], gives: ["shop-*"] });
     await a.service.setAreas("shop-1", { reads: ["east"], writes: ["east"], gives: undefined });
@@ -194,7 +194,7 @@ test("a removed site pulls from its new inviter, even if an exchange under its o
   expect(namesAt(one)).toContain(b.origin);
 });
 
-test("a name that is invited again keeps its past", async () => {
+test("a site name that is invited again keeps the history of its rights", async () => {
   const { network, a } = await chain();
   const sinceMs = partnerAt(a, "shop-1")?.site?.sinceMs;
   await a.service.remove("shop-1");
@@ -202,7 +202,7 @@ test("a name that is invited again keeps its past", async () => {
   expect(partnerAt(a, "shop-1")?.site).toMatchObject({ writes: ["kiosk"], was: ["kiosk", "shop-1"], sinceMs });
 });
 
-test("an invitation carries `gives`, and only for a site", async () => {
+test("an invitation can include `gives` only if it is for a site", async () => {
   const { network, a } = await chain();
   await expect(a.service.invite({ name: "shop-3", gives: ["shop-*"] })).rejects.toMatchObject({
     code: "areas_invalid",
@@ -278,7 +278,7 @@ describe("removing the administrator that admitted a site", () => {
   });
 });
 
-test("with any subset of the statements, a node either knows a site with its rights or does not know it at all", async () => {
+test("a node that knows a site also knows the site's rights, whichever subset of the statements it has", async () => {
   const { network, a, b, c, one, two } = await chain();
   const all = new Map<string, Statement>();
   const note = (): void => {

@@ -61,7 +61,7 @@ export class SupplierChoice {
     this.#targetKey = key;
   }
 
-  /** Returns a number that grows whenever the members or the result of `pulled` have changed. */
+  /** Returns a counter that increases whenever the members or the result of `pulled` change. */
   revision(): number {
     const [members, pulled, before] = [this.#kept.members, this.pulled(), this.#revised];
     const isSame = before?.members === members && before.pulled.length === pulled.length;
@@ -105,7 +105,7 @@ export class SupplierChoice {
     return [...new Set([...regular, ...(next ? [next] : [])])];
   }
 
-  /** Returns a site's hub and, while that is unknown or not responding, the best candidates to replace it. */
+  /** Returns a site's hub. If the hub is unknown or not responding, also returns the best candidates to replace it. */
   #metBySite(): readonly Member[] {
     const own = this.followed();
     const mayAnswer = (hub: Member): boolean => this.#meetings.hasAnswered(hub.key) !== false && !this.isAvoided(hub);
@@ -116,7 +116,7 @@ export class SupplierChoice {
   }
 
   /**
-   * Returns the suppliers of a site. A site stays with the full node from which it has its copy, because switching
+   * Returns the suppliers of a site. A site stays with the full node from which it copied its data, because switching
    * requires a new copy. While that node is not responding or makes no progress, a second supplier is added. Only
    * versions that support sites respond to a site.
    */
@@ -130,13 +130,13 @@ export class SupplierChoice {
     const isWell = own && answers(own) !== false && !this.isAvoided(own);
     const candidates = isWell ? [] : hubs.filter((one) => one !== own && answers(one));
     const best = inviter ?? candidates.find((one) => !this.isAvoided(one));
-    // Only a link reveals that an avoided node has recovered.
+    // The site can detect that an avoided node has recovered only by linking to that node.
     const others = best ? [best] : candidates;
     const target = hubs.find(({ key }) => key === this.#targetKey);
     return [...new Set([own, ...others, target])].filter((one) => one !== undefined);
   }
 
-  /** Returns whether this site's replica makes no progress with a full node, or expects none from it. */
+  /** Returns whether replication between this site and a full node is stalled or is expected to stall. */
   isAvoided({ origin = "" }: Member): boolean {
     return this.#host.avoidsHub?.(origin) === true;
   }
@@ -147,7 +147,7 @@ export class SupplierChoice {
     return hubsOf(this.#kept.members.members, this.#kept.key as MemberKey).toSorted((a, b) => rank(a) - rank(b));
   }
 
-  /** Returns the full node from which this site has its copy, if that node is still a member. */
+  /** Returns the full node from which this site copied its data, if that node is still a member. */
   followed(): Member | undefined {
     const follows = this.#host.follows?.();
     if (follows === undefined) return undefined;
@@ -167,8 +167,8 @@ export class SupplierChoice {
    * its own database is established, and it is this node that lost its database.
    */
   #isInFirstRefresh({ key, joinedAtMs, origin, site }: Member, isOwnDomain: (domain: DomainUuid) => boolean): boolean {
-    // The link to a site waits for the site's first copy itself. Otherwise each new site would change the partners
-    // twice more, and a resting site would not report its new domain for minutes.
+    // Sites are exempt, because the link to a site already waits for the site's initial copy. Otherwise, each new site
+    // would cause two more partner changes, and an idle site would not report its new domain for minutes.
     if (site) return false;
     const report = this.#meetings.reportOf(key);
     if (report?.domainUuid !== undefined) {

@@ -70,7 +70,8 @@ export class TopologyJoin {
     await this.#assertNoCopy();
     this.#assertFits(read);
     const known = this.#isMember ? this.#inviterBy(read) : undefined;
-    // An interrupted join may already have made this node a member. Only the inviter knows whether it still is.
+    // An interrupted join may already have made this node a member. Only the inviter knows whether this node is still a
+    // member.
     if (known !== undefined && (await this.#isMemberFor(known))) {
       this.#assertSame(read);
       return this.#pullFromInviter(known);

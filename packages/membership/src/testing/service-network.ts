@@ -25,10 +25,10 @@ export class ServiceNetwork {
   readonly nodes = new Map<string, ServiceNode>();
   readonly chance: SeededChance;
   nowMs = 1_800_000_000_000;
-  /** Is awaited before each message and each connection. */
+  /** A hook that is awaited before each message and each connection. */
   delay: () => Promise<void> = async () => undefined;
 
-  /** Is called with each message that a node sends. */
+  /** Called with each message that a node sends. */
   onMessage: (message: Message, to: ServiceNode, bytes: number) => void = () => undefined;
 
   constructor(seed = 1) {
@@ -72,7 +72,8 @@ export class ServiceNetwork {
 }
 
 /**
- * Removes the fields that version 0.4.0 lacks from a message. Returns `undefined` where that version ends the meeting.
+ * Removes the fields that version 0.4.0 lacks from a message. Returns `undefined` if that version would end the
+ * exchange instead of sending the message.
  */
 const asReleased = (payload: Uint8Array): readonly Uint8Array[] | undefined => {
   const message = decodeMessage(payload);
@@ -90,7 +91,7 @@ export class ServiceNode {
   readonly invitations = new Map<string, StoredInvitation>();
   /** For a full node, the state that its replica would report for each site. */
   readonly siteLinks = new Map<string, SiteLink>();
-  /** For a site, what it would report about itself. */
+  /** For a site, the health information that it would report. */
   health: SiteHealth | undefined;
   clockOffMs = 0;
   domainUuid: DomainUuid | undefined;
@@ -98,11 +99,11 @@ export class ServiceNode {
   /** False if an application sets the node's origin, as `serve` does. */
   hasOwnOrigin = true;
   isDiskFull = false;
-  /** False if not even the membership can be stored. */
+  /** If false, even storing the membership state fails. */
   keepsMembership = true;
   /** Whether the node sends only what version 0.4.0 sends. */
   isReleased = false;
-  /** For a site, the origin that its replica would report as following. */
+  /** For a site, the origin of the hub that its replica would report. */
   follows: string | undefined;
   /** For a site, whether its link to the followed node works while that node is reachable. */
   isLinked = true;

@@ -92,7 +92,8 @@ export const problemsAtTheEnd = (topology: SimulatedTopology): readonly string[]
     if (round < ROUNDS_TO_CALM / 2) settle(topology);
     const known = new Set(topology.up.filter(({ knowsMembership }) => knowsMembership).map(idsOf));
     const [all = ""] = known;
-    // Stop once all nodes have the same statements and neither operators nor a round of pulls have added any.
+    // Stop once all nodes have the same statements and no statement was added by an operator or by the last round of
+    // pulls.
     if (known.size === 1 && all === before) break;
     before = all;
   }

@@ -55,7 +55,7 @@ export class SimulatedNode {
 
   constructor(
     public disk: Disk,
-    /** False for a node of the first release, which only has the partners in its `server.toml`. */
+    /** False for a node that runs the first release, which only has the partners in its `server.toml`. */
     readonly knowsMembership = true,
   ) {}
 

@@ -16,14 +16,15 @@ export const settle = (topology: SimulatedTopology): void => {
       administrator.take(admission.map(({ bytes }) => bytes));
     }
   }
-  // A small side of a partition may have removed every administrator, and refuse the other side.
+  // The minority side of a partition may have removed every administrator, and may now reject the other side.
   for (const node of topology.members)
     if (!node.view.members.some(({ role }) => role === "administrator")) node.recognize(node.key);
   approveRecoveries(topology);
   if (!topology.members.some((node) => node.isAdministrator)) foundNewCluster(topology);
   const whole = largestPart(topology);
   for (const node of topology.up.filter(({ knowsMembership }) => knowsMembership)) {
-    // This includes a node that cannot learn that it was removed, or that the recovery which admitted it did not last.
+    // A node is also cut off if it cannot learn that it was removed, or that it was admitted under a recovery that is
+    // no longer valid.
     const isCutOff = node.isMember ? !whole.has(node) || isUnknown(node, topology) : !topology.removed.has(node.key);
     if (node.isInUseElsewhere || isCutOff) topology.join("administrator", node, [...whole]);
   }
@@ -56,8 +57,8 @@ const foundNewCluster = (topology: SimulatedTopology): void => {
 };
 
 /**
- * Returns the largest connected group of members. Two groups are disconnected if they have replaced all members that
- * both knew.
+ * Returns the largest connected group of members. Two groups are disconnected if all members that they had in common
+ * have been replaced.
  */
 const largestPart = (topology: SimulatedTopology): ReadonlySet<SimulatedNode> => {
   let largest: ReadonlySet<SimulatedNode> = new Set();

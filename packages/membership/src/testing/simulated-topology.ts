@@ -34,7 +34,9 @@ export class SimulatedTopology {
     return this.up.filter((node) => node.knowsMembership && node.isMember);
   }
 
-  /** The keys whose removal has survived. A removal is lost if only a lost disk or a removed node knew about it. */
+  /**
+   * The keys whose removal is still known. A removal is lost if it was stored only on a lost disk or on a removed node.
+   */
   get removed(): ReadonlySet<MemberKey> {
     const heard = this.nodes.filter(({ key, view }) => !view.removed.has(key));
     return new Set(heard.flatMap(({ view }) => [...view.removed.keys()]));
@@ -171,7 +173,9 @@ export class SimulatedTopology {
     node.addTable({ origin: other.disk.origin, certificates: [other.disk.certificate], type });
   }
 
-  /** Adds a node of the first release, which has no membership support, as a configured partner of two members. */
+  /**
+   * Adds a node that runs the first release, which has no membership support, as a configured partner of two members.
+   */
   addReleased(): void {
     const released = this.#addNode(false);
     this.connectByTables(released);
