@@ -80,7 +80,7 @@ describe("messages", () => {
       expect(codeOf(() => decodeMessage(bytesOf(hex), direction, DEFAULT_LIMITS))).toBe(error);
     },
   );
-  test("has a valid vector for every message type, and a rejected one that lacks the last field", () => {
+  test("every message type has a valid test vector, and an invalid vector that lacks the last field", () => {
     const types = Object.keys(MESSAGE_TYPES);
     expect(new Set(accepted.map(({ message }) => (message as Message).type))).toEqual(new Set(types));
     const fieldless = ["ping", "subscribe", "wake", "pong", "no-changes", "changed"];

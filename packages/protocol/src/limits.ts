@@ -20,9 +20,12 @@ export interface ProtocolLimits {
    * take about 600 MB of memory.
    */
   readonly pagedServersMax?: number | undefined;
-  /** Up to this many rows, a version vector and a server table are sent whole. Defaults to 64. */
+  /** A version vector or server table with at most this many rows is sent in full. Defaults to 64. */
   readonly wholeRowsMax?: number | undefined;
-  /** The most version vector rows in one message or one commit of a copy. Defaults to 16,384, which is the maximum. */
+  /**
+   * The maximum number of version vector rows in one message, or in one commit while a database is being copied.
+   * Defaults to 16,384, which is the maximum.
+   */
   readonly pageRowsMax?: number | undefined;
   readonly handshakeTimeoutMs: number;
   /** The time allowed for receiving a complete frame once it is expected. Partial data does not extend the deadline. */
@@ -37,10 +40,10 @@ export const VECTOR_PARTS_FEATURE = "vector-parts";
 /** The `Hello` feature for comparing version vectors by time and sending them in pages. */
 export const VECTOR_PAGES_FEATURE = "vector-pages";
 
-/** The `Hello` feature of a supplier that supports `Follow` requests. */
+/** The `Hello` feature with which a supplier announces that it supports `Follow` requests. */
 export const FOLLOW_FEATURE = "follow";
 
-/** The `Hello` feature of a node that can read compressed payloads. */
+/** The `Hello` feature with which a node announces that it can read compressed payloads. */
 export const DEFLATE_FEATURE = "deflate";
 
 /** The default for `partedServersMax`. This many rows and their server table fit into one reply frame. */

@@ -24,7 +24,7 @@ const calling = () => {
   return { calls, served, pauses, stop, ended };
 };
 
-test("keeps an idle connection open for the partner, and serves it from its first frame", async () => {
+test("keeps an idle connection open for the partner, and starts serving it when the first frame arrives", async () => {
   const { calls, served, stop, ended } = calling();
   for (let count = 1; count <= 5; count += 1) {
     const channel = await calls.next("laptop", never);
@@ -112,7 +112,7 @@ test("keeps only the newest idle connection per partner, and returns it for that
 test.each([
   { keepsSpare: true, keptCalls: 1 },
   { keepsSpare: false, keptCalls: 0 },
-])("closes the connection in use when the partner calls more often than it needs to (%o)", async (partner) => {
+])("closes the active connection when the partner opens more connections than it normally keeps (%o)", async (partner) => {
   const calls = new Calls(() => partner.keepsSpare);
   const call = (): Channel => {
     const [near, far] = channelPair({ partners: ["hub", "laptop"] });
@@ -132,7 +132,7 @@ test.each([
   expect(await fromAnotherNetwork.receive()).toEqual(Uint8Array.of(2));
 });
 
-test("without a spare connection, calls again only after the current connection has ended and a pause", async () => {
+test("without a spare connection, waits for the current connection to end and pauses before reconnecting", async () => {
   const stop = new AbortController();
   const steps: string[] = [];
   await keepCalling({

@@ -24,7 +24,7 @@ export class Calls {
   arrived(channel: Channel): void {
     const { partner } = channel;
     const replaced = this.#waiting.get(partner);
-    // A partner opens a connection beyond those that it keeps only after it has lost them.
+    // A partner opens more connections than it normally keeps only if it has lost the earlier connections.
     if (replaced !== undefined || !this.#keepsSpare(partner))
       for (const lost of this.#used.get(partner) ?? []) void lost.close(calledAgain(partner));
     void replaced?.close();
@@ -88,7 +88,10 @@ const removeFrom = <T>(sets: Map<string, Set<T>>, partner: string, item: T): voi
 /** The options of `keepCalling`. */
 export interface CallingOptions {
   readonly connect: (signal: AbortSignal) => Promise<Channel>;
-  /** Serves a connection on which the partner has started to pull. It may return a promise for the end of that. */
+  /**
+   * Serves a connection on which the partner has started to pull. It may return a promise that settles when the
+   * connection is no longer in use.
+   */
   readonly onChannel: (channel: Channel) => void;
   /**
    * Returns whether to open another connection while the partner uses the current one, which is the default. If not,

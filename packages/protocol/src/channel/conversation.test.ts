@@ -87,7 +87,7 @@ describe("a conversation", () => {
     expect(await supplier.receive()).toBeUndefined();
   });
 
-  test("throws an error from the partner with its code and message, replacing control characters", async () => {
+  test("rethrows a partner's error with its code and message, and replaces control characters", async () => {
     const { consumer, supplier } = conversations();
     await supplier.send({ type: "error", code: "shape", message: "bad\u001b[2J\nrow", retryable: true });
     const received = consumer.receive();
@@ -97,7 +97,7 @@ describe("a conversation", () => {
     await expect(consumer.receive()).rejects.toThrow(code("peer_error"));
   });
 
-  test("throws the partner's last error from send after the partner has closed the connection", async () => {
+  test("send throws the partner's last error after the partner has closed the connection", async () => {
     const { consumer, supplier } = conversations();
     await supplier.close(new ProtocolError("paused", "not now", { blame: "us" }));
     await expect(consumer.send({ type: "ping" })).rejects.toThrow("The partner reported paused: not now");

@@ -12,7 +12,8 @@ export class FrameQueue {
   constructor(private readonly framesMax: number) {}
 
   /**
-   * Adds a frame, and resolves when the queue can accept another. Throws if the queue is closed or a `put` is pending.
+   * Adds a frame, and resolves when the queue can accept another frame. Throws if the queue is closed or a `put` is
+   * pending.
    */
   put(frame: Uint8Array): Promise<void> {
     if (this.#closedToWriter) throw this.#closedToWriter;

@@ -95,7 +95,7 @@ describe("FrameReader", () => {
     expect(reader.pendingBytes).toBe(1);
   });
 
-  test("rejects an oversized frame from its header, before the payload arrives", () => {
+  test("rejects an oversized frame based on its header, before the payload arrives", () => {
     const reader = new FrameReader({ frameBytesMax: 100 });
     reader.push(Uint8Array.of(0, 0, 0));
     expect(codeOf(() => reader.push(Uint8Array.of(101)))).toBe("frame_too_large");

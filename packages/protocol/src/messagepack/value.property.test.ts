@@ -32,7 +32,7 @@ describe("a value", () => {
     );
   });
 
-  test("returns the same value from readValue, which skips validation", () => {
+  test("readValue, which skips validation, returns the same value as decodeValue", () => {
     fc.assert(
       fc.property(arbitraryValue, (value) => isDeepStrictEqual(readValue(encodeValue(value)), normalized(value))),
     );

@@ -2,7 +2,10 @@ import { decodeValue, encodeValue } from "../messagepack/value.js";
 import type { LimitingNode } from "./message.js";
 import { areTexts } from "./rules-bytes.js";
 
-/** The maximum encoded size of `Hello.limitedBy`. It has space for a report that has passed about a hundred nodes. */
+/**
+ * The maximum encoded size of `Hello.limitedBy`. It has space for a report that has been relayed through about a
+ * hundred nodes.
+ */
 export const LIMITING_NODE_BYTES_MAX = 4_096;
 
 /** Encodes `Hello.limitedBy` as an opaque value. */

@@ -92,7 +92,7 @@ const rows = checked(list<WireRuvRow>(serversMax, "rows", ruvRow), (all) =>
 );
 
 const lags = list<ServerLag>(
-  // The list may have two lags per server, one in each direction.
+  // The list may have two lag values per server, one for each direction.
   (limits) => 2 * limits.serversMax,
   "lags",
   array<ServerLag>({ server: serverUuid, seen: integer, purged: integer }),

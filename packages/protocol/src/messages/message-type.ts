@@ -28,7 +28,7 @@ export const MESSAGE_TYPES = {
   changed: 24,
   digests: 25,
   "vector-rows": 26,
-  // 27 marks a compressed payload.
+  // Type 27 is reserved for compressed payloads.
   "range-verdicts": 28,
   "row-page": 29,
   // The released test vectors use 30 as an unknown type.

@@ -139,7 +139,7 @@ describe("encodeMessage with invalid input", () => {
     ["a commit of 7 bytes", { type: "refresh", cursor: { ...cursor, commit: new Uint8Array(7) } }],
     ["a digest of 31 bytes", { type: "end", cursor, count: 0, digest: new Uint8Array(31) }],
     ["a string without UTF-8", { ...hello, features: ["\uD800"] }],
-  ])("refuses to encode a message with %s", (_, message) => {
+  ])("fails to encode a message with %s", (_, message) => {
     expect(errorOf(() => encodeMessage(message))).toMatchObject({ code: "shape", blame: "caller" });
   });
 

@@ -39,13 +39,16 @@ const digestsOfVectors = new WeakMap<PartedRuv, Uint8Array>();
 let lastHashed: WeakRef<PartedRuv> | undefined;
 
 /**
- * Returns the 8-byte digests of all parts of a version vector, for `VectorParts.digests`. A part without rows that
- * cover anything has a digest of zeros.
+ * Returns the 8-byte digests of all parts of a version vector, for `VectorParts.digests`. A part has an all-zero digest
+ * if none of its rows covers any change.
  */
 export const ruvPartDigests = (ruv: Ruv, sha256: Sha256): Uint8Array =>
   partDigestsNear(PartedRuv.of(ruv), [], sha256).slice();
 
-/** Like `ruvPartDigests`, but hashes no part that is equal in one of the `similar` vectors that were hashed before. */
+/**
+ * Like `ruvPartDigests`, but reuses the digest of any part that is identical in one of the previously hashed `similar`
+ * vectors.
+ */
 export const partDigestsNear = (
   ruv: PartedRuv,
   similar: readonly (PartedRuv | undefined)[],
@@ -74,10 +77,10 @@ export const partDigestsNear = (
   return digests;
 };
 
-/** Returns the part of a row, which is the first byte of its UUID. */
+/** Returns the index of the part that contains a row. The index is the first byte of the row's server UUID. */
 export const partOfRow = (row: PackedRow): number => (row[0] as number) >>> 24;
 
-/** Returns the wire rows of each selected part that has any. */
+/** Returns the wire rows of each selected part that is not empty. */
 export const rowsOfParts = (ruv: PartedRuv, isSelected: readonly boolean[]): Map<number, WireRuvRow[]> => {
   const parts = new Map<number, WireRuvRow[]>();
   for (const row of isSelected.includes(true) ? packedRowsOf(ruv) : []) {

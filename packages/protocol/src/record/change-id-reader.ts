@@ -58,7 +58,7 @@ export class ChangeIdReader {
     );
   }
 
-  /** Reads the timestamp of a change by the last server read. Throws `clock_skew` if it is too far in the future. */
+  /** Reads a change timestamp for the most recently read server. Throws `clock_skew` if it is too far in the future. */
   takeMicros(): void {
     const { changeMicrosMax, ownIndex, claimedMicros, claimedMicrosAt } = this.limits;
     const micros = this.reader.integer();

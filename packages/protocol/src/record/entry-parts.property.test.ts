@@ -50,7 +50,7 @@ test("lets an entry part exceed the size limit only if it has a single element",
   expect(split).toBeGreaterThan(10);
 });
 
-test("splits the versions of a map key if they do not fit into one part with the key", () => {
+test("splits the versions of a map key if the key and its versions do not fit into one part", () => {
   const [one, other] = SERVERS as [ServerUuid, ServerUuid];
   const value = new Uint8Array([0xc3]);
   const version = { changeId: { ts: 2, server: one }, value, context: new Map() };

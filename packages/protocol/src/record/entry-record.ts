@@ -59,7 +59,10 @@ export const ENTRY_UUID_OFFSET = 3;
 export const readEntryKind = (record: Uint8Array): EntryState["kind"] =>
   isMapOpening(record[identityEnd(record)] as number) ? "live" : "tombstone";
 
-/** Returns the UUID that a record's entry lost to an earlier entry, or `undefined` if it had no UUID conflict. */
+/**
+ * Returns the original UUID of an entry that lost a UUID conflict to an earlier entry, or `undefined` if there was no
+ * conflict.
+ */
 export const readLostUuid = (record: Uint8Array): Uuid | undefined => {
   const at = conflictOfStart(record);
   return record[at] === NIL ? undefined : uuidFromBytes<Uuid>(record, at + UUID_HEADER_BYTES);

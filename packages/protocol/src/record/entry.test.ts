@@ -204,7 +204,7 @@ describe("clock_skew", () => {
     "custom merge type": { named: new Map([["example.com/max", removedAt(101)]]) },
   };
   test.each(Object.entries(states))(
-    "rejects a %s change after the latest accepted timestamp, and accepts one exactly at it",
+    "rejects a %s change dated after the maximum timestamp, and accepts a change exactly at the maximum",
     (_, state) => {
       const record = encodeEntry(live({ a: state }), indexOfServer);
       const error = refusal(Buffer.from(record).toString("hex"), { ...DEFAULT_LIMITS, changeMicrosMax: 100 });

@@ -54,7 +54,7 @@ const merged = (local: EntryState, incoming: EntryState): EntryState | undefined
   }
 };
 
-test("overwrittenRecord returns the record that mergeEntry gives, with different server tables", () => {
+test("overwrittenRecord returns the same record as mergeEntry, even if the server tables differ", () => {
   const counts = { overwritten: 0, added: 0, withContext: 0, told: 0, untold: 0 };
   const expectAsMerged = (entry: EntryState, incoming: EntryState, isOther: boolean): void => {
     const record = encodeEntry(entry, indexOfServer);

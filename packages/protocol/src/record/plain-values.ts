@@ -69,7 +69,8 @@ export class PlainValues {
   }
 
   /**
-   * Returns the index of `name` in `names`, or -1. Most records have the same attribute at `position` as the last one.
+   * Returns the index of `name` in `names`, or -1. Most records have the same attribute at `position` as the previous
+   * record.
    */
   #placeOf(name: AttributeName, position: number): number {
     if (this.#lastNames[position] === name) return this.#lastPlaces[position] as number;

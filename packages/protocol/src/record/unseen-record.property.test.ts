@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { encodeEntry, readEntry, unseenRecord } from "../index.js";
 import { arbitraryEntry, indexOfServer, SERVERS } from "../testing/arbitrary-entry.js";
 
-/** Generates a seen timestamp for each server, often 0 or close to those of `arbitraryEntry`. */
+/** Generates a `seen` timestamp for each server, which is often 0 or close to the timestamps in `arbitraryEntry`. */
 const seenMicros = fc.array(fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 4 }), fc.maxSafeNat()), {
   minLength: SERVERS.length - 1,
   maxLength: SERVERS.length,
@@ -32,7 +32,7 @@ const expectAsUnseenPart = (state: EntryState, micros: readonly number[]): strin
   return found === "nothing" ? found : "a part";
 };
 
-test("unseenRecord returns the record of unseenPart, or reports that the entry is not plain", () => {
+test("unseenRecord returns the encoded result of unseenPart, or reports that the entry is not plain", () => {
   const counts = new Map<string, number>();
   fc.assert(
     fc.property(arbitraryEntry, fc.array(seenMicros, { minLength: 10, maxLength: 10 }), (entry, seen) => {

@@ -6,8 +6,8 @@ export type NoUnseenRecord = "nothing" | "not-plain";
 
 /**
  * Returns a record with only the attributes that have unseen changes, or `record` itself if everything is unseen. The
- * result equals that of `unseenPart`, but nothing is decoded. Without this fast path, a supplier uses 40% more CPU
- * time.
+ * result is equivalent to calling `unseenPart`, but nothing is decoded. Without this fast path, a supplier uses 40%
+ * more CPU time.
  *
  * @param record A validated record.
  * @param seenMicros For each server in the record's table, the timestamp up to which its changes have been seen. All

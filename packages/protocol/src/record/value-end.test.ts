@@ -12,7 +12,7 @@ it("finds the end of long arrays that differ only in their last element, in any 
   }
 });
 
-it("rejects a long array that is truncated, even if it has seen the complete array", () => {
+it("rejects a truncated long array, even if the complete array is cached", () => {
   const value = rows("last");
   expect(valueEnd(value, 0, value.length)).toBe(value.length);
   expect(() => valueEnd(value, 0, value.length - 1)).toThrow();

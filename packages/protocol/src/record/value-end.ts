@@ -3,25 +3,25 @@ import { itemEnd } from "../messagepack/item-end.js";
 const ARRAY_16 = 0xdc;
 const ARRAY_32 = 0xdd;
 
-/** An array of this many elements takes much longer to walk than to compare. */
+/** From this many elements, comparing an array with a cached copy is much faster than traversing the array. */
 const ELEMENTS_MIN = 512;
 const REMEMBERED_MAX = 8;
 const REMEMBERED_BYTES_MAX = 1024 * 1024;
 
 type Compare = (left: Uint8Array, right: Uint8Array) => number;
 
-/** Only a native comparison is faster than walking the array. Browsers have none. */
+/** Only a native byte comparison is faster than traversing the array. Browsers do not provide such a function. */
 const compare = (globalThis as { Buffer?: { readonly compare: Compare } }).Buffer?.compare;
 
-/** Copies of the long arrays that were walked last, newest first. */
+/** Cached copies of the most recently traversed long arrays, newest first. */
 const remembered: Uint8Array[] = [];
 
 /**
  * Returns the end offset of the value at `start`, like `itemEnd`.
  *
- * MessagePack does not store the size of an array, so finding its end means walking all elements. A counter keeps one
- * element for each increment that was reverted, and is read again and again. A long array is therefore compared with
- * the latest ones first. Equal bytes are the same item, because every item determines its own end.
+ * MessagePack does not store an array's size in bytes, so finding its end requires traversing all elements. A counter
+ * keeps one element for each reverted increment, and is read repeatedly. A long array is therefore first compared with
+ * recently traversed arrays. Equal bytes must be the same item, because MessagePack items are self-delimiting.
  */
 export const valueEnd = (bytes: Uint8Array, start: number, end: number): number => {
   const token = bytes[start];

@@ -29,7 +29,7 @@ export const refuseFalseBegin = (begin: Begin, { kind, domainUuid, known, server
 };
 
 /**
- * Rejects a stream that would add servers to the `known` ones beyond the limit.
+ * Rejects a stream whose new servers would raise the number of known servers above the limit.
  *
  * @throws ProtocolError `false_claim`.
  * @internal

@@ -19,14 +19,19 @@ export const FEATURES = [
   "site",
   /** The node records its transactions while the cluster has history turned on. */
   "history",
-  /** The node knows writer UUIDs, and sends its version vector if it differs for any writer of the consumer. */
+  /**
+   * The node supports writer UUIDs, and sends its version vector if the vectors differ for any of the consumer's
+   * writers.
+   */
   "writers",
   /**
    * A full node accepts a quiet `Follow` and `Wake`. A site reads the membership digest in `Pong`, and keeps no spare
    * connection.
    */
   "quiet",
-  /** The node accepts a server table in `ServerNames` messages, with only the servers that the records name. */
+  /**
+   * The node accepts a server table in `ServerNames` messages, which list only the servers that the records refer to.
+   */
   "server-names",
   VECTOR_PAGES_FEATURE,
   VECTOR_PARTS_FEATURE,
@@ -34,7 +39,7 @@ export const FEATURES = [
 ] as const;
 
 /**
- * A full node adds this to the features in its `Hello` to a site while it cannot store changes.
+ * A full node announces this feature to sites in its `Hello` while the full node is unable to store changes.
  *
  * @internal
  */

@@ -16,7 +16,7 @@ const ascend = (named: readonly NamedPlace[]): void => {
     if (index > 0) expect(comparePlaces(place, (named[index - 1] as NamedPlace).place)).toBeGreaterThan(0);
 };
 
-test("assigns unused feed numbers to the parts of an entry, and marks further parts as not resumable", () => {
+test("assigns unused sequence numbers to an entry's parts, and marks any remaining parts as not resumable", () => {
   const places = new PlacesOfStream(placeAfter(3));
   const next = placeAfter(6);
   const named = [
@@ -31,7 +31,7 @@ test("assigns unused feed numbers to the parts of an entry, and marks further pa
   ascend(named);
 });
 
-test("places the parts of a scanned entry between the previous UUID and its own", () => {
+test("positions the parts of a scanned entry between the previous UUID and the entry's UUID", () => {
   const places = new PlacesOfStream(beforeScan(9));
   const at = (last: string) => ({ sequence: 9, scanned: uuid(last) });
   const named = [
@@ -46,7 +46,7 @@ test("places the parts of a scanned entry between the previous UUID and its own"
   ascend(named);
 });
 
-test("keeps positions ascending between adjacent UUIDs, but resumable only once the scan passes them", () => {
+test("positions between adjacent UUIDs keep ascending, but are not resumable until the scan passes them", () => {
   const places = new PlacesOfStream({ sequence: 9, scanned: uuid("ff") });
   const at = (last: string) => ({ sequence: 9, scanned: uuid(last) });
   const named = [

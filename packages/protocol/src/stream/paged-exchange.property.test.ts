@@ -27,7 +27,7 @@ const serverOf = (number: number): ServerUuid =>
   `00000000-0000-4000-8000-${number.toString(16).padStart(12, "0")}` as ServerUuid;
 const rowAt = (seen: number, purged = 0): RuvRow => ({ seen, purged, lineage: NO_LINEAGE });
 
-/** Opens both ends of a connection, whose supplier answers comparisons from `supplierRuv`. */
+/** Opens both ends of a connection. The supplier uses `supplierRuv` to answer comparison requests. */
 const connection = (limits: Partial<ProtocolLimits> = {}) => {
   const all = { ...DEFAULT_LIMITS, ...limits };
   const [near, far] = channelPair();
@@ -60,7 +60,7 @@ const connection = (limits: Partial<ProtocolLimits> = {}) => {
 const sortedRows = (ruv: Ruv): unknown =>
   [...ruv].filter(([, { seen }]) => seen > 0).sort(([one], [other]) => (one < other ? -1 : 1));
 
-/** Builds a vector as a database has it, over a server table of its own. */
+/** Builds a version vector in the form that a database stores, with its own server table. */
 const storedRuv = (rows: readonly (readonly [ServerUuid, RuvRow])[]): PartedRuv =>
   emptyRuvOver(new ServerTable(rows.map(([server]) => server))).with(rows);
 
@@ -88,7 +88,7 @@ test("each side reconstructs the other's version vector, however both change bet
   );
 });
 
-test("a comparison costs about the changed rows, even if one of them is years old", async () => {
+test("a comparison transfers little more than the changed rows, even if a changed row is years old", async () => {
   const count = 40_000;
   const rows = Array.from(
     { length: count },
@@ -106,10 +106,10 @@ test("a comparison costs about the changed rows, even if one of them is years ol
   expect(asking.requestFor(ours).rows.length).toBeLessThan(20);
 });
 
-describe("a consumer rejects", () => {
+describe("a consumer that receives invalid data", () => {
   const theirs = storedRuv([1, 2, 3].map((number) => [serverOf(number), rowAt(number)]));
 
-  /** Sends the honest page of `theirs` after `change`, and returns the consumer's error. */
+  /** Builds a valid page from `theirs`, sends it after applying `change`, and returns the consumer's error. */
   const errorAfter = async (change: (page: RowPage) => Reply, limits?: Partial<ProtocolLimits>): Promise<unknown> => {
     const honest = connection();
     await sendVectorPages(honest.supplier, honest.answering, theirs);
@@ -127,16 +127,16 @@ describe("a consumer rejects", () => {
     ["a time beyond 2^53", withByte(16, 0xff), "shape"],
     ["a row that is purged beyond what it has seen", withByte(31, 9), "false_claim"],
     ["a second row for a server in a whole vector", withByte(15, 2), "shape"],
-  ])("%s", async (_, change, code) => {
+  ])("rejects %s", async (_, change, code) => {
     expect(await errorAfter(change)).toMatchObject({ code, blame: "peer" });
   });
 
-  test("more rows than its limit", async () => {
+  test("rejects a version vector that exceeds the row limit", async () => {
     const limits = { serversMax: 2, pagedServersMax: 2 };
     expect(await errorAfter((page) => page, limits)).toMatchObject({ message: expect.stringContaining("limit is 2") });
   });
 
-  test("a verdict that would make it split a final range", async () => {
+  test("rejects a verdict that requires splitting a range marked as final", async () => {
     const { asking, consumer, supplier } = connection();
     const compared = compareVectors(consumer, asking, theirs);
     const request = await supplier.receive();
@@ -149,7 +149,7 @@ describe("a consumer rejects", () => {
     ["an index that is named twice", { index: 4, server: serverOf(2) }],
     ["a server that is named twice", { index: 5, server: serverOf(1) }],
     ["an index beyond its limit", { index: 10, server: serverOf(2) }],
-  ])("%s", (_, name) => {
+  ])("rejects %s", (_, name) => {
     const servers = new ReceivedServers(10);
     servers.add({ type: "server-names", names: [{ index: 4, server: serverOf(1) }] });
     expect(() => servers.add({ type: "server-names", names: [name] })).toThrow(

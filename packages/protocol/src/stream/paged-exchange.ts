@@ -16,9 +16,9 @@ import type { RememberedRuv } from "./remembered-ruv.js";
 import { expectRowsDigest, invalidRows, receiveRowPages, rowPages, rowsTurning } from "./row-pages.js";
 
 /*
- * The steps in which a supplier's version vector reaches a consumer if both support `vector-pages`. The first vector on
- * a connection is found by a comparison, or is sent whole. After that, only changed rows are sent. See section 13.10 of
- * the protocol.
+ * These functions transfer a supplier's version vector to a consumer when both nodes support `vector-pages`. The first
+ * vector on a connection is either reconstructed by comparing ranges or sent in full. After that, only changed rows are
+ * sent. See section 13.10 of the protocol.
  */
 
 /**
@@ -54,7 +54,8 @@ export const compareVectors = async (
 };
 
 /**
- * Answers one request of a comparison. All requests are answered from the same vector, although `current` advances.
+ * Answers one request of a comparison. All requests are answered from the same vector, even if `current` advances in
+ * the meantime.
  *
  * @internal
  */
@@ -73,8 +74,8 @@ export const answerRanges = async (
 };
 
 /**
- * Sends the supplier's vector ahead of `Begin` or `Digests`. If no vector has been exchanged on the connection, it is
- * sent whole, and its rows are also the server table.
+ * Sends the supplier's vector ahead of `Begin` or `Digests`. If no vector has been exchanged on the connection, the
+ * vector is sent in full, and its rows also serve as the server table.
  *
  * @internal
  */
@@ -96,14 +97,14 @@ export const sendVectorPages = async (
  */
 export interface PagedVector {
   readonly ruv: PartedRuv;
-  /** The supplier's server table, if the vector was sent whole. */
+  /** The supplier's server table, if the vector was sent in full. */
   readonly table: ServerTable | undefined;
 }
 
 /**
- * Receives the pages that `sendVectorPages` sends, of which `first` has already arrived.
+ * Receives the pages that `sendVectorPages` sends. `first` is the first page, which has already arrived.
  *
- * @param ours the consumer's own vector, with which the result shares its equal pages.
+ * @param ours the consumer's own vector. The result reuses any identical pages from this vector.
  * @throws ProtocolError
  * @internal
  */

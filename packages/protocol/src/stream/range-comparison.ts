@@ -20,7 +20,7 @@ import { invalidRows } from "./row-pages.js";
  */
 
 const DAY_MICROS = 86_400_000_000;
-/** The number of recent days that the first request compares singly. All older rows share one range. */
+/** The number of recent days that the first request compares individually. All older rows share one range. */
 const DAYS_COMPARED_SINGLY = 16;
 const SPLIT_INTO = 16;
 /** Splitting a range costs about as many bytes as sending this many rows. */
@@ -30,7 +30,7 @@ const FINAL_ROWS_MAX = 8;
  * The consumer's side of a comparison. It starts from its own vector, and corrects it until it equals the supplier's.
  */
 export class RangeComparison {
-  /** The consumer's picture of the supplier's vector. It is exact in all ranges except the open ones. */
+  /** The consumer's reconstruction of the supplier's vector. It is exact except for the ranges in `#open`. */
   #ruv: PartedRuv;
   /** The ranges that may still differ, in ascending order. */
   #open: SeenRange[];
@@ -53,7 +53,8 @@ export class RangeComparison {
   /** Returns the next request, or `undefined` if the comparison is complete. */
   nextRequest(): VectorRanges | undefined {
     if (this.#open.length === 0) return undefined;
-    // The newest ranges come first, because each row that they deliver also corrects the range that it has left.
+    // Request the newest ranges first, because receiving an updated row also corrects the older range that used to
+    // contain the row.
     this.#asked = this.#open.splice(-VECTOR_RANGES_MAX);
     const summaries = rangeSummaries(this.#ruv, this.#asked);
     const ranges = this.#asked.map((range, at) => {
@@ -83,7 +84,8 @@ export class RangeComparison {
     const before = this.#ruv;
     this.#ruv = draft.finish();
     const differing = withVerdict("differs");
-    // Split by the rows that were compared, which have at least two times. Every range then shrinks in every round.
+    // Choose the split points from the compared rows, which have at least two distinct timestamps. This ensures that
+    // every range shrinks in every round.
     for (const [at, summary] of rangeSummaries(before, differing).entries())
       this.#open.push(...splitEvenly(differing[at] as SeenRange, summary));
   }
@@ -96,7 +98,7 @@ const splitEvenly = (range: SeenRange, { oldestSeen, newestSeen }: RowSummary): 
   return splitAt(range, [...inner.filter((bound) => bound <= newestSeen), newestSeen + 1]);
 };
 
-/** Splits a range at those of the ascending `bounds` that lie inside it. */
+/** Splits a range at each of the `bounds` that lies inside the range. `bounds` must be in ascending order. */
 const splitAt = ({ from, to }: SeenRange, bounds: readonly number[]): SeenRange[] => {
   const starts = [from, ...bounds.filter((bound) => bound > from && bound < to)];
   return starts.map((start, at) => ({ from: start, to: starts[at + 1] ?? to }));

@@ -13,7 +13,10 @@ export interface StreamSource {
   readonly supplier: Hello;
   readonly begin: Pick<Begin, "head">;
   readonly hashes: StreamHashes;
-  /** Receives each `ServerNames` message before the chunk that needs it. Without it, such a message is an error. */
+  /**
+   * Receives each `ServerNames` message before the chunk that needs it. If this callback is omitted, a `ServerNames`
+   * message is an error.
+   */
   readonly onServerNames?: ((message: ServerNames) => void) | undefined;
 }
 

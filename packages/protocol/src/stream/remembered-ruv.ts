@@ -51,7 +51,9 @@ export class RememberedRuv {
   #consumer: PartedRuv | undefined;
   /** The supplier's latest vector. It is `undefined` unless vectors are exchanged in parts or in pages. */
   #supplier: PartedRuv | undefined;
-  /** Whether the supplier's vector has been sent in parts, which then determine the digests. */
+  /**
+   * Whether the supplier's vector has been sent in parts. If so, the vector digests are computed from the part digests.
+   */
   #isInParts = false;
   /** On the consumer, the supplier's rows that have not been checked yet. */
   #unchecked: WireRuvRow[] = [];
@@ -61,9 +63,9 @@ export class RememberedRuv {
 
   /** The maximum number of rows in a vector, across all messages. */
   readonly serversMax: number;
-  /** Whether the partner compares vectors by time and takes them in pages, instead of in parts. */
+  /** Whether the partner compares vectors by time and receives them in pages, instead of in parts. */
   readonly isPaged: boolean;
-  /** The most rows that one message to the partner may have. */
+  /** The maximum number of rows in one message to the partner. */
   readonly pageRowsMax: number;
   readonly #wholeRowsMax: number;
 
@@ -84,20 +86,26 @@ export class RememberedRuv {
     return this.#supplier;
   }
 
-  /** The vector from which the supplier's next pages differ, or `undefined` if no vector has been exchanged. */
+  /**
+   * The base vector against which the supplier's next pages are encoded as a delta, or `undefined` if no vector has
+   * been exchanged.
+   */
   get baseRuv(): PartedRuv | undefined {
     return this.#supplier ?? this.#consumer;
   }
 
-  /** Remembers a vector that the supplier has sent in pages. The first one is also the base of the next request. */
+  /**
+   * Remembers a vector that the supplier has sent in pages. The first such vector is also the base for the next
+   * request.
+   */
   rememberSupplier(ruv: PartedRuv): void {
     if (this.#supplier === undefined) this.#consumer = ruv;
     this.#supplier = ruv;
   }
 
   /**
-   * Removes the rows that the supplier has sent in a comparison from the base of the next request. Most of them are new
-   * to the consumer, which would otherwise have to list each one as missing.
+   * Updates the base vector for the next request to exclude the rows that the supplier sent during a comparison. Most
+   * of these rows are new to the consumer, which would otherwise have to list each one as missing.
    */
   excludeFromRequestBase(rows: Iterable<PackedRow>): void {
     const draft = new RuvDraft(this.#consumer ?? PartedRuv.EMPTY);
@@ -164,7 +172,7 @@ export class RememberedRuv {
   }
 
   /**
-   * Reconstructs the consumer's vector on the supplier, sharing the pages that equal those of `ours`.
+   * Reconstructs the consumer's vector on the supplier, reusing any identical pages from `ours`.
    *
    * @throws ProtocolError `shape` for a wrong digest or too many rows.
    */

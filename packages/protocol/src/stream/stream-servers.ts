@@ -7,8 +7,8 @@ import { validateEntries } from "../record/validate-entries.js";
 
 /*
  * A supplier sends records as it stores them, with indexes into its own server table. Instead of that whole table, a
- * consumer that supports `server-names` gets only the servers that the records name, each once on a connection. See
- * section 13.11 of the protocol.
+ * consumer that supports `server-names` gets only the servers that the records refer to. Each server is sent once per
+ * connection. See section 13.11 of the protocol.
  */
 
 /**
@@ -47,13 +47,16 @@ export class ReceivedServers implements StreamServers {
     return this.#indexes[this.#arrived.find(server)] ?? -1;
   }
 
-  /** Adds the servers of a message. Throws a `shape` error if an index or a server has been named before. */
+  /**
+   * Adds the servers from a `ServerNames` message. Throws a `shape` error if an index or a server has already been
+   * received.
+   */
   add({ names }: ServerNames): void {
     for (const { index, server } of names) {
       if (index >= this.serversMax)
         throw invalidName(`the index ${index}, but the limit is ${this.serversMax} servers`);
       if (this.#arrivalOf.has(index) || this.#arrived.has(server))
-        throw invalidName(`the index ${index} for server ${server}, but has named one of the two before`);
+        throw invalidName(`the index ${index} for server ${server}, but has already sent that index or that server`);
       this.#arrivalOf.set(index, this.#arrived.indexOf(server));
       this.#indexes.push(index);
     }
@@ -64,7 +67,7 @@ const invalidName = (what: string): ProtocolError =>
   new ProtocolError("shape", `The partner sent ${what}.`, { blame: "peer" });
 
 /**
- * Returns the indexes of the servers that valid records name, without decoding the records.
+ * Returns the indexes of the servers that the given valid records refer to, without decoding the records.
  *
  * @internal
  */
@@ -84,16 +87,19 @@ export const serverIndexesIn = (
 
 /** The size of one server in a `ServerNames` message, in bytes. */
 const NAME_BYTES_MAX = 24;
-/** The rest of the table is sent if it is this many times smaller than a chunk, because searching records is slower. */
+/**
+ * If a chunk is at least this many times larger than the unsent part of the server table, that part is sent in full.
+ * This is faster than searching the records for servers.
+ */
 const CHUNK_PER_TABLE_MIN = 8;
 
 /**
- * Tracks which servers of the supplier's `table` a consumer has been sent on one connection.
+ * Tracks which servers in the supplier's `table` have been sent to a consumer on one connection.
  *
  * @internal
  */
 export class SentServers {
-  /** All servers before this index have been sent, and so have those in `#others`. */
+  /** All servers before this index have been sent, as have the servers in `#others`. */
   #sentBelow = 0;
   readonly #others = new Set<number>();
 
@@ -105,7 +111,7 @@ export class SentServers {
   ) {}
 
   /**
-   * Returns the messages that must precede a chunk, and counts their servers as sent.
+   * Returns the messages that must precede a chunk, and marks their servers as sent.
    *
    * @param named the result of `serverIndexesIn` for the records, if the caller has it.
    */

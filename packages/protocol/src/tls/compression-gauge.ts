@@ -9,9 +9,9 @@ const SLOW_LINE = 8_000;
 const FAST_LINE = 3 * SLOW_LINE;
 /** The send time over which the link speed is averaged. It is longer than a partner's pauses to store data. */
 const MEASURED_MS = 1_000;
-/** Compression must save at least a tenth. */
+/** Compression must reduce the size by at least 10%. */
 const WORTHWHILE = 0.9;
-/** After a frame did not shrink, compression is tried on only one in this many large frames. */
+/** After a frame fails to shrink, compression is tried on only one in this many large frames. */
 const FRAMES_SKIPPED = 16;
 
 /** Decides which frames to compress, based on the measured link speed and on how much frames shrink. */

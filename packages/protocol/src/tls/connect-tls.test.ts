@@ -142,7 +142,7 @@ describe("network failures", () => {
     expect(await failureOf(fixture.connect(port))).toMatchObject({ code: "connection_lost", retryable: true });
   });
 
-  it("cancels a connection attempt if its signal is aborted before or during it", async () => {
+  it("cancels a connection attempt if the signal aborts before or during the attempt", async () => {
     const reason = new Error("shutting down");
     const port = await serve(createTcpServer((socket) => socket.on("error", () => {})));
     const controller = new AbortController();

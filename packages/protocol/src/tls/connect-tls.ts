@@ -42,7 +42,7 @@ export interface ConnectTlsOptions {
   readonly nowMs?: () => number;
 }
 
-/** A node that cannot reach its partner tries again and again, and need not parse the same pins each time. */
+/** Caches the last parsed pins, so that repeated attempts to reach a partner do not parse the same pins again. */
 let lastPins: PinSet | undefined;
 
 /**

@@ -62,7 +62,7 @@ describe("unknown clients", () => {
     await expectServing(served);
   });
 
-  it("names the partner that a rejected client probably is", async () => {
+  it("suggests which partner a rejected client is likely to be", async () => {
     const served = await fixture.listen();
     const named = fixture.certificates.make({ subjectAltName: "DNS:consumer.example" });
     const sameKey = fixture.certificates.make({ keyOf: fixture.consumer });

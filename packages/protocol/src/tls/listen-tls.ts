@@ -98,11 +98,12 @@ const MEETINGS_MAX = 32;
 /** A member that admits several nodes at once tells this node about each of them on a separate connection. */
 const MEETINGS_PER_PARTNER_MAX = 32;
 
-/** The maximum number of concurrent handshakes, in addition to those for the partners. */
+/** The maximum number of concurrent handshakes, in addition to the handshakes reserved for partners. */
 const HANDSHAKES_MAX = 128;
 
 /**
- * After a restart of this node, each outbound-only partner opens a connection to pull, one to supply and one to meet.
+ * After this node restarts, each outbound-only partner opens three connections: one to pull, one to supply changes, and
+ * one to exchange membership data.
  */
 const HANDSHAKES_PER_PARTNER = 3;
 
@@ -113,7 +114,7 @@ const HANDSHAKES_PER_PARTNER = 3;
  */
 const BACKLOG = 4_096;
 
-/** The purpose of an open connection: an ALPN name. */
+/** The ALPN name that identifies the purpose of an open connection. */
 type Protocol = string | false | null;
 
 class Listener implements TlsListener {

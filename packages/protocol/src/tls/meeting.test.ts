@@ -49,7 +49,7 @@ it("rejects an unpinned node whose certificate has expired", async () => {
   expect(await refusals.next()).toMatchObject({ error: { code: "certificate_expired" } });
 });
 
-it("meets a partner even while unknown clients use all of their connections", async () => {
+it("accepts a partner's membership connection even if unknown clients have reached their connection limit", async () => {
   const met = new Inbox<Meeting>();
   const { listener, refusals } = await fixture.listen({ onMeeting: met.put });
   const stranger = fixture.certificates.make();

@@ -41,7 +41,7 @@ it("accepts PINS_MAX pins and no more", () => {
   expect(() => parsePins(new Map(partners), most)).toThrow(RangeError);
 }, 60_000);
 
-it("parses only the certificates that are new or belong to another partner now", () => {
+it("parses only the certificates that are new or have moved to another partner", () => {
   const before = parsePins(new Map([["repl://a:1", [a.der]]]));
   const [kept] = parsePins(new Map([["repl://a:1", [Uint8Array.from(a.der)]]]), before).values();
   expect(kept).toBe([...before.values()][0]);

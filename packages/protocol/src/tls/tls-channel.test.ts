@@ -95,7 +95,7 @@ describe("a TLS channel", () => {
     await expect(consumer.send([bytes(1)])).rejects.toMatchObject({ code: "connection_lost" });
   });
 
-  it("refuses to send an empty frame, and keeps the channel usable", async () => {
+  it("rejects an attempt to send an empty frame, and keeps the channel usable", async () => {
     const { consumer, supplier } = await fixture.pair();
     await expect(consumer.send([])).rejects.toMatchObject({ code: "frame", blame: "caller" });
     await expect(consumer.send([new Uint8Array(0)])).rejects.toMatchObject({ code: "frame" });
