@@ -33,7 +33,8 @@ export const unknownOptions = <T extends object>(options: T, known: KnownOptions
   Object.keys(options).filter((name) => !Object.hasOwn(known, name) && options[name as keyof T] !== undefined);
 
 /**
- * Checks the options of a maintenance or replication call: their names, and the values that it would misread.
+ * Validates the options of a maintenance or replication call. Rejects unknown option names, and values that the call
+ * would misinterpret.
  *
  * @throws ReplicaError `invalid_argument`.
  */

@@ -45,7 +45,7 @@ export interface Entry<A = Attributes> extends EntryContent<A> {
   readonly modifiedAt: ChangeId;
   /** @deprecated Always `undefined`. A UUID identifies one entry, even if several nodes created it. */
   readonly conflictOf: Uuid | undefined;
-  /** The names of the attributes with values that a constraint hides. The list of conflicts explains why. */
+  /** The names of the attributes whose values are hidden by a constraint. The list of conflicts explains why. */
   readonly hidden: readonly string[];
   /**
    * The hidden value of each register, or the hidden elements of each set. It is absent if nothing is hidden. A write
@@ -53,8 +53,8 @@ export interface Entry<A = Attributes> extends EntryContent<A> {
    */
   readonly hiddenValues?: Attributes;
   /**
-   * An opaque entity tag, for use with `ifVersion`. It is equal on two nodes exactly if they have the same merged state
-   * and return the same view of it.
+   * An opaque entity tag, for use with `ifVersion`. It is equal on two nodes if and only if they have the same merged
+   * state and return the same view of it.
    */
   readonly version: string;
   /**
@@ -111,5 +111,5 @@ export interface ClientCount {
 /** The changes of a `modify`, by attribute name. */
 export type AttributeChanges = Readonly<Record<string, AttributeChange>>;
 
-/** Changes under any schema. `null` is allowed for attributes with `type: "json"`. */
+/** Attribute changes that are not typed by a specific schema. `null` is allowed for attributes with `type: "json"`. */
 export type AnyChanges = Readonly<Record<string, AttributeChange | null>>;

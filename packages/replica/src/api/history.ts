@@ -6,7 +6,10 @@ import type { Attributes } from "./entry.js";
 export interface HistorySettings {
   /** Whether transactions are recorded. The default is false. */
   readonly enabled: boolean;
-  /** The total size of the records, beyond which the purge removes the oldest ones. The default is 1 GiB. */
+  /**
+   * The maximum total size of the history records. Above this size, the purge removes the oldest records. The default
+   * is 1 GiB.
+   */
   readonly bytesMax: number;
   /** The kinds whose entries are not recorded, such as sensor readings. By default, every kind is recorded. */
   readonly excludedKinds: readonly string[];
@@ -59,15 +62,15 @@ export interface HistoryOptions extends HistoryFilter {
   /** Skips this many entries of each transaction. Pass `RecordedTransaction.entriesNext` to continue a long list. */
   readonly entriesFrom?: number | undefined;
   /**
-   * Ends the page early once its values have about this size. If the first transaction alone is larger, its `entries`
-   * end early too, and it has `entriesNext`. By default, there is no limit.
+   * Ends the page early once its values reach about this many bytes. If the first transaction alone is larger, its
+   * `entries` list is truncated and `entriesNext` is set. By default, there is no limit.
    */
   readonly bytesMax?: number | undefined;
 }
 
 /** The options of `Replica.followHistory`. `bytesMax` applies to each transaction. */
 export interface FollowHistoryOptions extends Pick<HistoryOptions, "by" | "entry" | "entriesMax" | "bytesMax"> {
-  /** Also yields the transactions since this time that the node already has, oldest first. */
+  /** Also yields the transactions that the node has already recorded since this time, oldest first. */
   readonly since?: HistoryTime | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -106,26 +109,26 @@ export interface RecordedTransaction<A = Attributes> extends TransactionName {
   /** The changes to the first `entriesMax` entries. */
   readonly entries: readonly RecordedChange<A>[];
   /**
-   * Set if `bytesMax` has ended `entries` early. To get the rest, select the transaction and pass this as
+   * Set if `entries` was truncated because of `bytesMax`. To get the rest, select the transaction and pass this as
    * `entriesFrom`.
    */
   readonly entriesNext?: number;
 }
 
 /**
- * What a revert did. A large revert has several steps, which all have the ID of the first step here.
+ * Describes a recorded revert. A large revert has several steps, and this object always holds the ID of the first step.
  *
- * The two lists together name at most 100 transactions, and `isReverted` is judged by those. To get all of them, select
- * the revert with `transactions`.
+ * `undone` and `redone` together list at most 100 transactions, and `isReverted` is computed from the listed
+ * transactions. To get the complete lists, select the revert with `transactions`.
  */
 export interface RecordedRevert extends TransactionName {
-  /** The transactions that it undid. */
+  /** The transactions that this revert undid. */
   readonly undone: readonly TransactionName[];
-  /** The transactions that it put in force again, because it reverted an earlier revert. */
+  /** The transactions that this revert reapplied by undoing an earlier revert. */
   readonly redone: readonly TransactionName[];
-  /** The number of transactions that it undid. It is set only if the lists are incomplete. */
+  /** The number of transactions that this revert undid. It is set only if the lists are incomplete. */
   readonly undoneCount?: number;
-  /** The number of transactions that it put in force again. It is set only if the lists are incomplete. */
+  /** The number of transactions that this revert reapplied. It is set only if the lists are incomplete. */
   readonly redoneCount?: number;
 }
 
@@ -134,7 +137,7 @@ export interface TransactionSummary {
   readonly created: number;
   readonly changed: number;
   readonly deleted: number;
-  /** The stored names of the attributes that it wrote in the changed entries, sorted. */
+  /** The stored names of the attributes that the transaction wrote in the changed entries, sorted. */
   readonly attributes: readonly string[];
 }
 
@@ -143,7 +146,7 @@ export interface RecordedChange<A = Attributes> {
   readonly uuid: Uuid;
   /** The entry's kind, if it has one. */
   readonly kind: string | undefined;
-  /** A deleted entry that returns counts as `created`. */
+  /** Restoring a deleted entry counts as `created`. */
   readonly action: "created" | "changed" | "deleted";
   /**
    * The previous values of the changed attributes, as the writing node saw them. A set has only the removed elements,
@@ -152,21 +155,21 @@ export interface RecordedChange<A = Attributes> {
   readonly before: Partial<A>;
   /**
    * The new values of the changed attributes. A set has only the added elements, and a map has only the changed keys.
-   * For a creation, it has all values of the entry. It is empty if the entry has since had too many changes for a read
-   * as of an earlier time.
+   * For a creation, it has all values of the entry. It is empty if the entry has changed too many times since then for
+   * the earlier state to be read.
    */
   readonly after: Partial<A>;
   /** The merge type of each attribute in `before` or `after`. */
   readonly merges: Readonly<Record<string, "register" | "set" | "map" | "counter" | "custom">>;
 }
 
-/** The options of a read as of an earlier time. */
+/** The options for a point-in-time read. */
 export interface PastOptions {
   /** Includes the changes up to and including this time. */
   readonly at: HistoryTime;
 }
 
-/** An entry with all changes up to some time that this node has now. */
+/** An entry as of an earlier time, reconstructed from the changes that this node currently has. */
 export interface PastEntry<A = Attributes> {
   readonly uuid: Uuid;
   readonly attributes: A;
@@ -194,7 +197,7 @@ export interface DeletedEntriesOptions extends HistoryFilter, Pick<HistoryOption
   readonly limit?: number | undefined;
 }
 
-/** An entry that a recorded transaction deleted, and that has not returned since. */
+/** An entry that a recorded transaction deleted, and that has not been restored since. */
 export interface DeletedEntry<A = Attributes> {
   readonly uuid: Uuid;
   /** The entry's kind, if it has one. */
@@ -216,13 +219,13 @@ export interface DeletedEntriesPage<A = Attributes> {
 export interface RevertOptions {
   /** Returns the plan, and writes nothing. */
   readonly dryRun?: boolean | undefined;
-  /** Is appended to the actor of the revert, like the `by` of `transact`. */
+  /** A string that is appended to the revert's actor, like the `by` option of `transact`. */
   readonly by?: string | undefined;
   /** The maximum length of `RevertOutcome.entries` and of `RevertOutcome.skippedEntries`. The default is 100. */
   readonly entriesMax?: number | undefined;
-  /** Ends `RevertOutcome.entries` early once its values have about this size. By default, there is no limit. */
+  /** Truncates `RevertOutcome.entries` once its values reach about this many bytes. By default, there is no limit. */
   readonly bytesMax?: number | undefined;
-  /** Is called after each step, with the number of entries that are done and the number of all entries. */
+  /** Called after each step, with the number of entries processed so far and the total number of entries. */
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
   /** Stops the revert after the current step. Run the same revert again to finish it. */
   readonly signal?: AbortSignal | undefined;
@@ -235,13 +238,13 @@ export interface RevertOutcome<A = Attributes> {
   /** The transactions that the filter selected, oldest first. */
   readonly transactions: readonly TransactionName[];
   /**
-   * Set if the selection reaches further back than the records. The history is complete only from this time on, so
-   * earlier transactions may be missing from `transactions`, and are then not reverted.
+   * Set if the filter's time range starts before the retained history. The history is complete only from this time on,
+   * so earlier transactions may be missing from `transactions`, and are then not reverted.
    */
   readonly recordsSince?: { readonly ts: number };
-  /** The number of deleted entries that returned. */
+  /** The number of deleted entries that were restored. */
   readonly returned: number;
-  /** The number of entries that got earlier values. */
+  /** The number of entries that were reset to earlier values. */
   readonly changed: number;
   /** The number of entries that were deleted. */
   readonly deleted: number;
@@ -285,7 +288,7 @@ export interface SkippedEntry {
   readonly message: string;
 }
 
-/** The calls of a replica that read and use its history. `A` is the type of an entry's attributes. */
+/** The replica methods that read and use the transaction history. `A` is the type of an entry's attributes. */
 export interface HistoryCalls<A = Attributes> {
   /**
    * Turns history on or off for the whole cluster, or changes its settings. Other nodes adopt the settings with their
@@ -304,8 +307,8 @@ export interface HistoryCalls<A = Attributes> {
    */
   setHistory(settings: HistorySettingsChange): Promise<void>;
   /**
-   * Returns a page of the recorded transactions of all nodes, newest first. Records last as long as deletions do. A
-   * site has only the records that sites wrote in its areas.
+   * Returns a page of the recorded transactions of all nodes, newest first. Records are retained for as long as
+   * tombstones are. A site has only the records that sites wrote in its areas.
    *
    * @throws ReplicaError `invalid_argument`, or `transaction_not_found` for an unknown ID in `transactions`.
    *
@@ -357,9 +360,9 @@ export interface HistoryCalls<A = Attributes> {
    * Undoes the transactions that match `filter`, on every node. Later changes by others are left alone, and their
    * entries are listed in the outcome. The filter must have at least one condition.
    *
-   * A revert writes in steps of 500 entries. Running it again finishes it after an interruption, and otherwise writes
-   * nothing. It counts once even if several nodes run it. To undo a revert, pass its ID in `transactions`. The other
-   * conditions never select a revert.
+   * A revert writes in steps of 500 entries. Rerunning an interrupted revert completes it, and rerunning a completed
+   * revert writes nothing. A revert takes effect only once, even if several nodes run it. To undo a revert, pass its ID
+   * in `transactions`. The other conditions never select a revert.
    *
    * @throws ReplicaError `invalid_argument`, `transaction_not_found`, `history_off` or `read_only`.
    *

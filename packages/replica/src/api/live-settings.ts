@@ -12,11 +12,12 @@ export interface LiveSettings {
   /** Rejects local writes with the error `read_only`. Replication continues. The default is false. */
   readonly readOnly: boolean;
   /**
-   * The attribute that holds an entry's area. A node learns it from its first site. Set it so that children follow
-   * their parents, `save` includes the area and `put` preserves it even without a site, for example in tests.
+   * The attribute that holds an entry's area. A node normally learns this attribute from its first site. Set it
+   * explicitly to enable areas without a site, for example in tests. Child entries then follow their parent's area,
+   * `save` includes the area, and `put` preserves it.
    */
   readonly area?: string | undefined;
-  /** How long a site waits for its full node before it takes a copy from another partner. The default is 600,000. */
+  /** How long a site waits for its full node before copying the data from another partner. The default is 600,000. */
   readonly switchAfterMs?: number | undefined;
 }
 
