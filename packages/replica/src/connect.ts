@@ -77,7 +77,7 @@ const link = (from: Replica, to: Replica, fromName: string, toName: string): (()
       void to.accept(far);
       return near;
     },
-    // This is a getter because another connection may give either replica data before the link needs the answer.
+    // This is a getter because either replica may receive data over another connection before the link reads the value.
     get automaticRefresh() {
       return isEmpty(from) && yieldsTo(from, to);
     },
@@ -90,7 +90,7 @@ const yieldsTo = (one: Replica, other: Replica): boolean =>
 const isEmpty = (replica: Replica): boolean => replica.status().totals.liveEntries === 0;
 
 /**
- * Returns the order in which a domain was first connected. Any number of empty replicas all adopt the earliest domain.
+ * Returns a domain's rank, based on when it was first connected. All empty replicas adopt the earliest domain.
  */
 const ageOf = ({ domainUuid }: Replica): number => {
   const age = ages.get(domainUuid) ?? ages.size;

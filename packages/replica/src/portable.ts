@@ -1,5 +1,5 @@
 // The parts of the library that also run in a browser: schemas, values and queries. This entry point is internal. It is
-// for @concordat/client, and must not reach any module of Node.js.
+// for @concordat/client, and must not import any Node.js module, even indirectly.
 export {
   /** @internal */
   elementKey,

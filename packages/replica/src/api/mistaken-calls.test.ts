@@ -83,7 +83,7 @@ test("a very large limit returns all entries in one page", async () => {
   expect((await replica.list({ limit: Number.POSITIVE_INFINITY })).entries).toHaveLength(1);
 });
 
-test("rejects a misspelled rule by name, and keeps the current schema", async () => {
+test("rejects a misspelled rule with an error that names it, and keeps the current schema", async () => {
   const misspelt = { email: { uniqe: true } } as Schema;
   const refusal = { code: "invalid_schema", message: expect.stringMatching(/"email".*"uniqe".*unique/) };
   await expect(openReplica({ storage: memoryStorage(), attributes: misspelt })).rejects.toMatchObject(refusal);
@@ -191,7 +191,7 @@ test.each([
   [memoryStorage, "Call the function"],
   [undefined, "missing"],
   [{}, "lmdbStorage"],
-])("rejects an invalid storage option with advice: %s", async (storage, remedy) => {
+])("rejects an invalid storage option, and says how to fix it: %s", async (storage, remedy) => {
   const opened = openReplica({ storage: storage as Storage });
   await expect(opened).rejects.toMatchObject({ code: "invalid_argument", message: expect.stringContaining(remedy) });
 });
@@ -238,7 +238,7 @@ test("maintenance calls reject an option that they would ignore", async () => {
   for (const call of calls) await expect(call(), `${call}`).rejects.toThrow('Unknown option "dryRun"');
 });
 
-test("rejects an option value that would be misread", async () => {
+test("rejects an option value that would be misinterpreted", async () => {
   const { replica } = node;
   const open = (options: object) => () => openReplica({ storage: memoryStorage(), ...options });
   const partner = (options: object) => open({ partners: [{ origin: "repl://x", type: "allow-pull", ...options }] });

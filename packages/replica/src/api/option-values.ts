@@ -8,7 +8,7 @@ const oneOf =
   (value) =>
     choices.includes(value as string) ? undefined : `one of ${choices.map((one) => JSON.stringify(one)).join(", ")}`;
 
-/** Applications pass truthy values such as `1` on purpose, but a string such as `"false"` would mean its opposite. */
+/** Applications pass truthy values such as `1` on purpose, but the string `"false"` would count as true. */
 const flag: ValueCheck = (value) =>
   typeof value === "string" && /^(false|0|no|off)$/i.test(value) ? "true or false" : undefined;
 
@@ -41,7 +41,7 @@ const CHECKS: Readonly<Record<string, ValueCheck>> = {
 };
 
 /**
- * Rejects the values that a call would misread, such as `discardLocalChanges: "false"`.
+ * Rejects option values that a call would misinterpret, such as `discardLocalChanges: "false"`.
  *
  * @param known the options of the call. Other members of `options` are not checked.
  * @throws ReplicaError `invalid_argument`.

@@ -25,8 +25,8 @@ export interface PartnerOptions {
    */
   readonly calls?: boolean | undefined;
   /**
-   * Makes the partner a site (a partial replica). The partner learns this from this node, and needs no option of its
-   * own.
+   * Makes the partner a site (a partial replica). This node tells the partner that it is a site, so the partner needs
+   * no option of its own.
    */
   readonly site?: SiteOptions | undefined;
   /** The previous origins of a partner that has moved. If one of them was paused, the partner stays paused. */

@@ -22,8 +22,8 @@ export type PullOutcome =
  */
 export interface ForkEvidence {
   /**
-   * With `other-history`, the partner has changes by this server that this database lacks. With `same-server`, the
-   * partner has the same server UUID as this node.
+   * With `other-history`, the partner has changes that were made under this server's UUID but are missing from this
+   * database. With `same-server`, the partner has the same server UUID as this node.
    */
   readonly kind: "other-history" | "same-server";
   /** The server UUID or writer UUID whose history has forked. */

@@ -47,7 +47,7 @@ export type SortKey<N = string> =
   | { readonly attribute: N; readonly direction?: "asc" | "desc" | undefined }
   | { readonly meta: keyof MetaWhere; readonly direction?: "asc" | "desc" | undefined };
 
-/** A sort order by one key, or by several, of which each breaks the ties of the previous ones. */
+/** A sort order with one or more keys. Each key breaks the ties that the previous keys leave. */
 export type SortOrder<N = string> = N | SortKey<N> | readonly (N | SortKey<N>)[];
 
 /**
@@ -71,8 +71,8 @@ export interface Where {
 export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omit<ListOptions<A>, "after"> {
   readonly where?: W | undefined;
   /**
-   * The attribute to sort by, or a list of sort keys. Without an index that has the order of the first key, the query
-   * scans all matches. Defaults to the first `ordered` attribute in `where` with a range, or to the order of UUIDs.
+   * The attribute to sort by, or a list of sort keys. If no index is sorted by the first key, the query scans all
+   * matches. Defaults to the first `ordered` attribute that has a range condition in `where`, or else to UUID order.
    */
   readonly orderBy?: O | undefined;
   /** Inverts the direction of every sort key. */
@@ -117,14 +117,17 @@ export interface QueryPlan {
   readonly tried: readonly string[];
   /** The attribute that the result is sorted by, or `uuid`, `@createdAt` or `@modifiedAt`. */
   readonly orderBy: string;
-  /** The further sort keys, if there are any. */
+  /** The secondary sort keys, if there are any. */
   readonly thenBy?: readonly string[];
-  /** For each condition through a reference, the plan that finds the referenced entries. */
+  /** For each condition on a referenced entry, the plan that finds the referenced entries. */
   readonly references?: readonly { readonly attribute: string; readonly plan: QueryPlan }[];
-  /** Whether all matches are read and then sorted, because they are few or because no index has the order. */
+  /**
+   * Whether all matches are read and then sorted, because there are few of them or because no index provides the sort
+   * order.
+   */
   readonly sorts: boolean;
   /**
-   * For a query of a kind, the rule that would make it faster, by attribute.
+   * For a query on a kind, the index rule that would speed up the query, keyed by attribute.
    *
    * @example
    * { shop: { indexWith: ["placedAt"] } }

@@ -37,7 +37,7 @@ export interface EntryPage<A = Attributes> {
  * the changes. To resume later, pass the last position as `after`.
  */
 export interface ChangeFeed<A = Attributes> extends AsyncIterable<Change<A>> {
-  /** The position of the last change that was yielded, or the start of the feed if there has been none. */
+  /** The position of the last change that was yielded, or the start of the feed if no change has been yielded yet. */
   readonly position: string;
 }
 

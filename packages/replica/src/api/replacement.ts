@@ -46,8 +46,8 @@ export type RefreshOutcome =
       readonly entries: number;
       readonly sample: readonly Uuid[];
       /**
-       * The number of entries that were deleted here but exist on the partner. Set `localDeletions` to decide about
-       * them.
+       * The number of entries that were deleted here but exist on the partner. Set `localDeletions` to choose what
+       * happens to them.
        */
       readonly deletions?: number;
     }
@@ -60,7 +60,8 @@ export type RefusedRefresh = Extract<RefreshOutcome, { kind: "refused" }>;
 export interface RestoreOptions extends TaskOptions<BackupProgress> {
   readonly backup: AsyncIterable<Uint8Array>;
   /**
-   * Allows the restore to discard changes that the backup lacks. Changes that a partner has come back by replication.
+   * Allows the restore to discard changes that the backup lacks. If a partner has those changes, replication brings
+   * them back.
    */
   readonly discardLocalChanges?: boolean | undefined;
 }

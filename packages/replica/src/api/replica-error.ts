@@ -2,7 +2,9 @@ import type { Uuid } from "@concordat/crdt";
 
 /** The stable code of a `ReplicaError`. */
 export type ReplicaErrorCode =
-  /** No live entry has this UUID, or the entry is not of the kind through which it was written. */
+  /**
+   * No live entry has this UUID, or the entry belongs to a different kind than the one that the write was made through.
+   */
   | "entry_not_found"
   /** The entry was deleted. Write it with `again: true` to bring it back. */
   | "entry_deleted"

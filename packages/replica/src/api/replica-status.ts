@@ -23,17 +23,20 @@ export interface ReplicaStatus {
   readonly refresh: RefreshProgress | undefined;
   /** Set while this node has changes whose timestamps are too far in the future for its partners. */
   readonly stampedAhead?: StampedAhead;
-  /** Why the indexes are missing, for example because the disk is full. They are built as soon as the cause is gone. */
+  /**
+   * Why the indexes are missing, for example because the disk is full. The indexes are built as soon as the problem is
+   * fixed.
+   */
   readonly indexProblem?: string;
   /** Set if this replica is a site, which holds only part of the data. */
   readonly site?: SiteStatus;
-  /** Set while this node lists conflicts of the kind `waiting`. It follows a change after a short delay. */
+  /** Set while this node lists conflicts of the kind `waiting`. The value is updated after a short delay. */
   readonly waitingWrites?: WaitingWrites;
   /** Set if this node has noticed since it started that its disk was rolled back or copied. */
   readonly rollback?: Rollback;
   /** Set once the version vector has reached a quarter of its maximum size. */
   readonly serverLimit?: ServerLimit;
-  /** Set while this node or one of its partners takes too many new writer UUIDs. */
+  /** Set while this node or one of its partners is generating too many new writer UUIDs. */
   readonly writerWarnings?: readonly WriterWarning[];
   /** Set if history has ever been turned on in the cluster. */
   readonly history?: HistoryStatus;
@@ -44,20 +47,22 @@ export interface Rollback {
   readonly noticedAtMicros: number;
   /** The partner that revealed the rollback. */
   readonly origin: string;
-  /** The time of the newest write that this node had made and that its disk no longer had. */
+  /** The time of the newest local write that was lost in the rollback. */
   readonly lostUntilMicros: number;
   /** The number of entries for which partners have returned lost writes so far. */
   readonly recoveredEntries: number;
   readonly message: string;
 }
 
-/** How close the version vector is to its maximum size. It has one row for each writer UUID that was ever used. */
+/**
+ * How close the version vector is to its maximum size. The vector has one row for each writer UUID that was ever used.
+ */
 export interface ServerLimit {
   /** The number of rows. */
   readonly servers: number;
   /** The number of rows that the cluster allows, and that all known nodes support. */
   readonly serversMax: number;
-  /** Whether this node has stopped taking new writer UUIDs. Replication continues, without rollback protection. */
+  /** Whether this node has stopped generating new writer UUIDs. Replication continues, without rollback protection. */
   readonly isReached: boolean;
   readonly message: string;
   readonly remedy: string;
@@ -75,14 +80,17 @@ export interface WriterWarning {
   readonly remedy: string;
 }
 
-/** Describes changes with timestamps in the future. Partners reject such changes until their time has come. */
+/**
+ * Describes changes with timestamps in the future. Partners reject such changes until their clocks catch up with the
+ * timestamps.
+ */
 export interface StampedAhead {
   /** The latest of these timestamps, in microseconds since the Unix epoch. */
   readonly untilMicros: number;
   /** A human-readable description of the problem. */
   readonly message: string;
   readonly remedy: string;
-  /** What resolves the problem: the node itself, correcting a clock, or waiting. */
+  /** How the problem gets resolved: automatically, by correcting a clock, or by waiting. */
   readonly mendedBy: "itself" | "clocks" | "time";
 }
 
@@ -266,7 +274,10 @@ export interface RefreshProgress {
   readonly bytesEstimate: number;
 }
 
-/** The writes of sites that a full node may not apply, and keeps until somebody accepts or rejects them. */
+/**
+ * Writes from sites that a full node is not allowed to apply. The node keeps them until someone accepts or rejects
+ * them.
+ */
 export interface WaitingWrites {
   /** The number of entries that the writes would change. */
   readonly entries: number;

@@ -238,8 +238,8 @@ export interface Replica<
    */
   query(options?: Q): Promise<QueryPage<A>>;
   /**
-   * Counts the entries that match. It reads no entries if an index has the answer. It throws the same errors as
-   * `query`.
+   * Counts the entries that match. It reads no entries if an index alone can answer the query. It throws the same
+   * errors as `query`.
    */
   count(where?: Q["where"]): Promise<number>;
   /** Returns the plan that `query` would use now. It throws the same errors as `query`. */
@@ -348,14 +348,15 @@ export interface Replica<
   /** Checks every invariant of the stored database, and reports the problems that it finds. It reads every entry. */
   verify(options?: VerifyOptions): Promise<VerifyReport>;
   /**
-   * Returns the replica update vector (RUV), a version vector that says up to when this node has each server's changes.
+   * Returns the replica update vector (RUV), a version vector that records how far this node has received each server's
+   * changes.
    */
   ruv(): Ruv;
   /**
    * Returns an opaque token for everything that this replica has seen. Pass it to `waitFor` on another replica to read
    * your own writes there.
    *
-   * Directly after a write, the token has less than 4 kB and fits into an HTTP header. At other times, it has about 31
+   * Directly after a write, the token is smaller than 4 kB and fits in an HTTP header. At other times, it has about 31
    * characters for each node whose changes have arrived since this replica's last write or start.
    */
   token(): string;
@@ -434,7 +435,7 @@ export interface Replica<
    */
   reconnectPartner(origin: string, options?: ReconnectOptions): void;
   /**
-   * Changes settings at run time. Omitted settings keep their value, and timers that are running adopt the new values.
+   * Changes settings at run time. Omitted settings keep their value, and running timers switch to the new values.
    */
   adjust(changes: LiveChanges): void;
   /**
@@ -448,8 +449,8 @@ export interface Replica<
    */
   setSchema(schema: Schema): Promise<void>;
   /**
-   * Makes the replica exchange certificates through `network`, replacing any earlier network. Closing the replica
-   * closes it.
+   * Makes the replica exchange certificates through `network`, replacing any earlier network. Closing the replica also
+   * closes the network.
    */
   attach(network: ReplicaNetwork): void;
   /** Serves a partner's requests on `channel` until the connection ends. It never rejects. */
@@ -476,8 +477,8 @@ export interface Replica<
   refresh(options?: RefreshOptions): Promise<RefreshOutcome>;
 
   /**
-   * Streams a consistent backup in bounded memory, while writes continue. The backup shows the moment at which its
-   * first bytes are read, and is incomplete if the reader stops early. The format is described in
+   * Streams a consistent backup in bounded memory, while writes continue. The backup is a snapshot taken when its first
+   * bytes are read. It is incomplete if the reader stops early. The format is described in
    * `docs/internals/design/refresh-and-backup.md`.
    *
    * @throws ReplicaError `read_expired` if the reader pauses for ten minutes.
@@ -523,11 +524,11 @@ export interface Replica<
   renewServerUuid(): Promise<ServerUuid>;
 
   /**
-   * Lets the version vector of the whole cluster grow to 10 million rows instead of 100,000. Every reboot after which a
-   * node writes adds a row, and the protection against rollbacks ends near the limit.
+   * Lets the version vector of the whole cluster grow to 10 million rows instead of 100,000. A row is added whenever a
+   * node writes for the first time after a reboot, and rollback protection stops near the limit.
    *
    * This cannot be undone. Once the vector has more than 100,000 rows, version 0.5 and earlier cannot replicate with
-   * the cluster. Such a node keeps its writes, and delivers them after its upgrade.
+   * the cluster. A node that runs such a version keeps its writes, and delivers them once it has been upgraded.
    *
    * @throws ReplicaError `invalid_change` if a known node runs such a version, or a partner has not connected yet.
    * Throws `read_only` on a site or a read-only node.

@@ -19,8 +19,8 @@ export interface Transaction<
   /** Reads an entry like `get`, but distinguishes a deleted entry from one that is unknown. */
   lookup(uuid: Uuid): Promise<Lookup<A>>;
   /**
-   * Returns whether a write with `ifVersion` would succeed, which means that the entry has nothing that a reader of
-   * `version` has not seen.
+   * Returns whether a write with `ifVersion` would succeed, which means that `version` already includes every change to
+   * the entry.
    */
   isAt(uuid: Uuid, version: string): Promise<boolean>;
   /** Runs a query like `Replica.query`, including this transaction's own writes. */
@@ -37,8 +37,8 @@ export interface Transaction<
    * Replaces the attributes of an entry with `attributes`, or creates the entry. It is always safe to write back the
    * attributes that a read returned.
    *
-   * Unreadable attributes, and those that a typed schema does not declare, are kept. So is the entry's area, unless
-   * `attributes` names one. Hidden values are kept too, except in registers that are given a new value.
+   * Unreadable attributes, and those that a typed schema does not declare, are kept. The entry's area is also kept,
+   * unless `attributes` specifies one. Hidden values are kept too, except in registers that are given a new value.
    *
    * @throws ReplicaError `entry_deleted`, `version_mismatch`, `invalid_change`, `entry_too_large`.
    */
@@ -63,8 +63,8 @@ export interface CreateOptions extends HiddenOptions, ReturnOptions {
   /** The UUID of the new entry. By default, a random UUID is generated. */
   readonly uuid?: Uuid | undefined;
   /**
-   * Writes the values as defaults, so that anything that other nodes have written under `uuid` wins, however old it is.
-   * Unique attributes are written normally. Use it for settings that every node creates at its first start.
+   * Writes the values as defaults, so that any value that another node has written under `uuid` wins, however old it
+   * is. Unique attributes are written normally. Use it for settings that every node creates at its first start.
    */
   readonly defaults?: boolean | undefined;
 }
@@ -102,9 +102,9 @@ export interface WriteOptions {
 export interface ModifyOptions extends WriteOptions {
   /**
    * The values that the client last read, for a write that may arrive late or twice. Only the differences from them are
-   * written, so changes that others made in the meantime are kept. The write throws `version_mismatch` if both have
-   * changed the same register to different values. A counter is incremented each time that the write arrives, unless
-   * the change is a `ClientCount`.
+   * written, so changes that others made in the meantime are kept. The write throws `version_mismatch` if the client
+   * and another writer have changed the same register to different values. A counter is incremented each time that the
+   * write arrives, unless the change is a `ClientCount`.
    */
   readonly seen?: GivenAttributes | undefined;
   /**
@@ -118,7 +118,7 @@ export interface ModifyOptions extends WriteOptions {
 /** The options of `Replica.transact` and `Replica.resolveConflict`. */
 export interface TransactOptions {
   /**
-   * Says who makes the transaction, for the history. It is appended to the actor, so `by: "ann"` is recorded as
+   * Identifies the author of the transaction in the history. It is appended to the actor, so `by: "ann"` is recorded as
    * `app ann`. It may have up to 500 characters, and no control characters.
    */
   readonly by?: string | undefined;

@@ -21,7 +21,7 @@ interface ValueTypes {
   readonly json: Value;
 }
 
-/** Whether the compiler knows the attribute names. It does not for a `Schema` that is built at run time. */
+/** Whether the compiler knows the attribute names. The names are unknown for a `Schema` that is built at run time. */
 type IsLiteral<S> = string extends keyof S ? false : true;
 
 /** Whether any attribute has a `type`, in which case the schema must declare all attributes. */
@@ -100,7 +100,7 @@ export type GivenElementOf<R> = Writable<ElementOf<R, "given">> | (R extends { r
 export type GivenOf<R> = MergedOf<R, GivenElementOf<R>, undefined>;
 
 /**
- * The type of the value by which `find` matches an attribute. A map is matched as a whole, and a set by each element.
+ * The type of the value that `find` accepts for an attribute. A map is matched as a whole, and a set by each element.
  */
 type FoundBy<R> = R extends { readonly merge: "map" } ? GivenOf<R> : GivenElementOf<R>;
 
@@ -136,7 +136,7 @@ export type KindAttributes<K> = { readonly [N in keyof K as K[N] extends Shown ?
 /** Whether a new entry must be given a value for an attribute with the rules `R`. */
 type Needed<R> = R extends Supplied ? false : R extends { readonly required: true } ? true : false;
 
-/** The rules of an attribute that has a value even if a new entry gives none. */
+/** The rules of an attribute that has a value even if a new entry omits it. */
 type Supplied = { readonly default: unknown } | { readonly initial: string };
 
 /** The attributes that `create`, `put` and `save` accept for a kind. */

@@ -59,7 +59,8 @@ test("type-checking 40 kinds of 20 attributes with queries needs few type instan
     await writeFile(join(folder, "tsconfig.json"), JSON.stringify(config));
     const compiler = join(dirname(createRequire(import.meta.url).resolve("typescript/package.json")), "bin", "tsc");
     const { stdout } = await promisify(execFile)(process.execPath, [compiler, "-p", folder, "--extendedDiagnostics"]);
-    // The library itself accounts for about a third of these. An editor checks the rest within half a second.
+    // The library itself accounts for about a third of the instantiations. An editor checks the rest within half a
+    // second.
     expect(Number(/Instantiations:\s*(\d+)/.exec(stdout)?.[1])).toBeLessThan(300_000);
   } finally {
     await rm(folder, { recursive: true });

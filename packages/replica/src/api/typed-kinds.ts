@@ -24,7 +24,7 @@ import type { ConditionOf, KindAttributes, KindChanges, NewKindAttributes, Shown
 
 /**
  * Conditions by attribute, all of which must hold. `or` takes alternatives, unless the kind has an attribute `or`.
- * `$meta` takes conditions on the UUID and the times. If `All` is given, a reference also takes `{ where: … }`.
+ * `$meta` takes conditions on the UUID and the timestamps. If `All` is given, a reference also takes `{ where: … }`.
  */
 export type KindWhere<K, All = unknown> = {
   readonly [N in keyof K | "or" | "$meta"]?: N extends keyof K
@@ -72,8 +72,8 @@ export interface KindQuery<K, I = KindInclude<K>, All = unknown>
   extends Pick<QueryOptions, "search" | "reverse" | "missing" | "total" | "limit" | "after"> {
   readonly where?: KindWhere<K, All> | undefined;
   /**
-   * The attribute to sort by, or a list of sort keys. Defaults to the first `ordered` attribute in `where` with a
-   * range, or to the order of UUIDs.
+   * The attribute to sort by, or a list of sort keys. Defaults to the first `ordered` attribute that has a range
+   * condition in `where`, or else to UUID order.
    */
   readonly orderBy?: keyof K | (unknown extends All ? never : SortOrder<keyof K>) | undefined;
   /**
@@ -136,13 +136,13 @@ type GroupingOf<K> = keyof K | PeriodGrouping<NamesOf<K, Dated | readonly Dated[
 
 type Dated = GivenDate | string;
 
-/** The attributes that may hold any value, and therefore also days. */
+/** The attributes that may hold any value, including calendar days. */
 type UntypedNames<K> = { [N in keyof K]: string extends PartOf<ShownOf<K[N]>> ? N : never }[keyof K];
 
 /** The options of `totals`. */
 export interface TotalsOptions<K, N, B, All = unknown> extends Pick<QueryOptions, "search"> {
   readonly where?: KindWhere<K, All> | undefined;
-  /** The attribute of which `sum`, `min` and `max` are computed. Without it, entries are only counted. */
+  /** The attribute to compute `sum`, `min` and `max` over. Without it, entries are only counted. */
   readonly of?: N | undefined;
   /** The attributes and calendar periods to group by. */
   readonly by?: B | readonly B[] | undefined;
@@ -215,7 +215,8 @@ export interface KindWriter<All, K, Name = never> {
   /**
    * Updates the entry that has the same unique key, or creates it (an upsert). The key is an attribute that is
    * `unique`, or one with `uniqueWith` together with the attributes that it lists. If `attributes` contains several
-   * keys, `by` must name one. Two nodes that create the same key in the same area concurrently create one entry.
+   * keys, `by` must name one. If two nodes concurrently create the same key in the same area, the result is a single
+   * entry.
    *
    * @example
    * ```ts

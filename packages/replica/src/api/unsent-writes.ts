@@ -5,7 +5,7 @@ export interface UnsentWrites {
   /** The number of entries that have such a write. An entry that was written several times counts once. */
   readonly entries: number;
   /**
-   * When the least recently written of these entries was last written, in microseconds since the Unix epoch.
+   * The oldest last-write time among these entries, in microseconds since the Unix epoch.
    * `undefined` if `entries` is 0.
    */
   readonly sinceMicros: number | undefined;

@@ -22,8 +22,8 @@ export const inAreaOf = (child: EntryState, parent: EntryState, attribute: strin
 };
 
 /**
- * Returns the time of the parent's area that `child` has followed, in microseconds. It is 0 if the child's current area
- * was written by an earlier version, or for another parent.
+ * Returns the timestamp of the parent's area value that `child` last copied, in microseconds. It is 0 if the child's
+ * current area was written by an earlier version, or for another parent.
  */
 export const followedMicros = (child: EntryState, parent: Uuid, attribute: string): number => {
   const { named, register } = child.attributes.get(attribute) ?? {};
@@ -34,15 +34,15 @@ export const followedMicros = (child: EntryState, parent: Uuid, attribute: strin
   return Array.isArray(note) && note[0] === parent ? Number(note[1]) : 0;
 };
 
-/** Marks `creation`, so that it is not joined with creations of the same uuid in other areas. */
+/** Marks `creation`, so that it is not merged with creations of the same UUID in other areas. */
 export const markedApart = (creation: EntryState, attribute: string, at: ChangeId): EntryState => {
   const area = creation.attributes.get(attribute)?.register?.value;
   return withNotedArea(creation, attribute, area, { kind: APART, value: true }, at);
 };
 
 /**
- * Writes the area and a note in one change. Released nodes would take a note that is newer than the area for a value of
- * an unknown merge type, and could then no longer write the area.
+ * Writes the area and a note in one change. If the note were newer than the area, released versions would mistake it
+ * for a value of an unknown merge type, and could no longer write the area.
  */
 const withNotedArea = (
   entry: EntryState,

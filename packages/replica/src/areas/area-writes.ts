@@ -17,8 +17,8 @@ import { isIn, mayGive, placementOf } from "../database/area.js";
 import { withKeptTombstones } from "../merge-type/merge-type-writes.js";
 
 /**
- * Checks a write at a site, and returns the state to store. A new entry without an area gets the first area that the
- * site writes. See section 10 of the data model.
+ * Checks a write at a site, and returns the state to store. A new entry without an area gets the site's first writable
+ * area. See section 10 of the data model.
  *
  * @throws ReplicaError `area_not_writable` if the site may not write the entry's area, or may not move the entry to its
  * new area.
@@ -51,9 +51,9 @@ export const writtenAtSite = (batch: WriteBatch, state: EntryState, site: SiteRi
 };
 
 /**
- * If the change `at` has moved a staged entry, writes the new area into its other creations too, because each creation
- * replicates by its own area. Creations that are deleted or kept apart are skipped. A site hides an entry that it has
- * moved out of its areas.
+ * If the change `at` has moved a staged entry, writes the new area into the entry's other creations too, because each
+ * creation is replicated according to its own area. Creations that are deleted or kept apart are skipped. A site hides
+ * an entry that it has moved out of its areas.
  */
 export const completeMove = (batch: WriteBatch, uuid: Uuid, attribute: string, at: ChangeId): void => {
   const creations = batch.creationsOf(batch.nameOf(uuid));
@@ -74,8 +74,8 @@ export const completeMove = (batch: WriteBatch, uuid: Uuid, attribute: string, a
 };
 
 /**
- * Returns `entry` moved to another area by a writer that has seen all of it. Removing the area leaves a marker that is
- * never purged, because it proves that the entry moved.
+ * Returns `entry` moved to another area by a writer that has seen all of the entry's changes. Removing the area leaves
+ * a marker that is never purged, because it proves that the entry moved.
  */
 export const withArea = (
   entry: EntryState,

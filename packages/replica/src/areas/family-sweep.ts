@@ -18,16 +18,16 @@ export interface SweepContext extends ReplicaContext {
   readonly placing: () => string | undefined;
 }
 
-/** Everything on which the place of a child depends, other than the entries. */
+/** Everything that determines a child's area, apart from the entries themselves. */
 interface Circumstances extends Pick<Database, "index" | "rules"> {
   readonly database: Database;
   readonly attribute: string | undefined;
 }
 
 /**
- * Moves existing children to the area of their parent. Each commit keeps its own entries in place, but children can
- * be out of place when `belongs` is first declared, when the first site joins, and after a refresh. The sweep then
- * reads all entries once, in the background and one page per commit.
+ * Moves existing children to the area of their parent. Each commit keeps the entries that it writes in the right area,
+ * but children can be in the wrong area when `belongs` is first declared, when the first site joins, and after a
+ * refresh. The sweep then reads all entries once, in the background and one page per commit.
  */
 export class FamilySweep {
   #last: Circumstances | undefined;
@@ -52,7 +52,7 @@ export class FamilySweep {
     return !closing.aborted && served() === database && isSameSchema && placing() === attribute;
   }
 
-  /** Ends when all children are in place, or when the circumstances change. Never rejects. */
+  /** Ends when all children are in their parent's area, or when the circumstances change. Never rejects. */
   async #sweep(circumstances: Circumstances, attribute: string): Promise<void> {
     const { clock, closing, log, writeLock } = this.context;
     const sweepPage = async (after: Uuid | undefined): Promise<Uuid | undefined> => {
@@ -85,7 +85,10 @@ export class FamilySweep {
   }
 }
 
-/** Includes the times of the statements, so that a rule that was removed and declared again causes another sweep. */
+/**
+ * Includes the time at which each rule was published, so that a rule that was removed and declared again causes another
+ * sweep.
+ */
 const fingerprintOf = ({ attribute, index, rules }: Circumstances): string => {
   const statements = Object.entries(rules).filter(([, [, , { belongs }]]) => belongs);
   const text = JSON.stringify([

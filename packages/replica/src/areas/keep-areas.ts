@@ -16,15 +16,18 @@ import { jsonRow } from "../database/meta.js";
 import { followedMicros, inAreaOf, markedApart } from "./area-notes.js";
 import { parentOf, parentRulesOf } from "./parents.js";
 
-/** Identifies the rules under which all children are known to be in place. Without it, `FamilySweep` checks them. */
+/**
+ * Identifies the rules under which all children are known to be in their parent's area. If this row is missing,
+ * `FamilySweep` checks all children.
+ */
 export const FAMILIES_PLACED = jsonRow<string>("families-placed");
 
 /**
- * Adds the writes with which a full node keeps the entries of `batch` in their areas. Creations of one UUID in
+ * On a full node, adds the writes that keep the entries in `batch` in the right areas. Creations of one UUID in
  * different areas stay apart, and children move to the area of their parent. Nothing is written where the areas already
- * agree, so nodes do not answer each other's moves. See section 10 of the data model.
+ * agree, so one node's move does not trigger further moves on other nodes. See section 10 of the data model.
  *
- * @param attribute the area attribute; `undefined` if this node knows no sites, or may not write.
+ * @param attribute the area attribute; `undefined` if this node is not aware of any sites, or is not allowed to write.
  */
 export const keepAreas = async (batch: WriteBatch, attribute: string | undefined): Promise<void> => {
   const { database } = batch;
@@ -49,8 +52,8 @@ export const keepAreas = async (batch: WriteBatch, attribute: string | undefined
 };
 
 /**
- * Marks each of the `creations` of one uuid that is in another area than the creation that counts as the entry. That
- * is a creation without an area if there is one, and otherwise the earliest one other than `newcomer`.
+ * Marks as separate each of a UUID's `creations` that is in a different area from the primary creation. The primary
+ * creation is one without an area if there is any, and otherwise the earliest one other than `newcomer`.
  */
 export const keepApart = (
   batch: WriteBatch,
@@ -79,7 +82,8 @@ export const moveChildren = async (
   ownChange: () => ChangeId,
 ): Promise<void> => {
   const { database } = batch;
-  // The reference rows lack the children that this batch writes, so these are found through their own references.
+  // The reference rows do not yet include the children that this batch writes, so find those children through their own
+  // references.
   const childrenByParent = new Map<Uuid, Set<Uuid>>();
   for (let generation = entries; generation.length > 0; ) {
     await batch.load(generation);
@@ -116,10 +120,10 @@ const isInWrongArea = (batch: WriteBatch, childUuid: Uuid, parentUuid: Uuid, att
   const [child, parent] = [batch.visible(childUuid), batch.visible(parentUuid)];
   if (child === undefined || parent?.kind !== "live") return false;
   const [own, wanted] = [child, parent].map(({ attributes }) => attributes.get(attribute)?.register);
-  // Losing values count too, so that two nodes that have followed different moves leave no conflict behind.
+  // Losing values count too, so that no conflict remains when two nodes have applied different moves of the parent.
   const areas = own ? versionsOf(own).map(({ value }) => value) : [undefined];
   if (areas.every((area) => sameValue(area, wanted?.value))) return false;
-  // The child has followed a move of the parent that has not arrived here yet.
+  // The child already reflects a move of its parent that has not reached this node yet.
   if (followedMicros(child, parent.uuid, attribute) > (wanted?.changeId.ts ?? 0)) return false;
   // If the parent's uuid was created in several areas, the reference does not say which creation it means.
   return !batch.creationsOf(parent.uuid).some(apartBy);

@@ -5,7 +5,7 @@ import type { Database } from "../database/database.js";
 import type { RuleList } from "../database/rule-list.js";
 import { visibleValue } from "../merge-type/visible-value.js";
 
-/** A `belongs` rule: the reference by which the entries of one kind name their parent. */
+/** A `belongs` rule: the reference that points from each entry of a kind to its parent. */
 export interface ParentRule {
   /** The stored name of the reference. */
   readonly attribute: string;
@@ -13,10 +13,10 @@ export interface ParentRule {
   readonly cascades: boolean;
 }
 
-/** The `belongs` rules by kind. The key `undefined` stands for entries that name no kind. */
+/** The `belongs` rules by kind. The key `undefined` stands for entries without a kind. */
 export type ParentRules = ReadonlyMap<string | undefined, ParentRule>;
 
-/** The parent that an entry names, whether or not this node has it. */
+/** The parent that an entry refers to, whether or not this node has the parent. */
 export interface Parent extends ParentRule {
   readonly uuid: Uuid;
   /** The change that wrote the reference. */
@@ -26,7 +26,7 @@ export interface Parent extends ParentRule {
 const RULES_BY_LIST = new WeakMap<RuleList, ParentRules>();
 
 /**
- * Returns the `belongs` rules in the domain's list. The application's own kinds do not count, because two nodes that
+ * Returns the `belongs` rules in the shared schema. The application's own kinds do not count, because two nodes that
  * disagreed about an entry's parent would move the entry back and forth.
  */
 export const parentRulesOf = ({ rules }: Pick<Database, "rules">): ParentRules => {
@@ -39,7 +39,7 @@ export const parentRulesOf = ({ rules }: Pick<Database, "rules">): ParentRules =
 export const parentRuleFor = (database: Database, kind: unknown): ParentRule | undefined =>
   kind === undefined || typeof kind === "string" ? parentRulesOf(database).get(kind) : undefined;
 
-/** Returns the parent that `entry` names. A deleted entry has none. */
+/** Returns the parent that `entry` refers to. A deleted entry has none. */
 export const parentOf = (database: Database, entry: EntryState | undefined): Parent | undefined => {
   if (entry?.kind !== "live" || parentRulesOf(database).size === 0) return undefined;
   const kind = entry.attributes.get(KIND);

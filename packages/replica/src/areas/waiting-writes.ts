@@ -13,9 +13,9 @@ import { readLocalNotes } from "../database/local-notes.js";
 import { hexadecimal, hexadecimalBytes } from "../runtime/hexadecimal.js";
 
 /**
- * The changes of one creation that a site has sent, and that its rights do not allow as far as this full node knows.
- * They keep their change IDs, so that they count once even if they also arrive from another node. See section 10 of the
- * data model.
+ * A site's changes to one creation that, as far as this full node knows, the site had no permission to make. They keep
+ * their change IDs, so that they are applied only once even if they also arrive from another node. See section 10 of
+ * the data model.
  */
 export interface WaitingWrite {
   /** The origin of the site. */
@@ -52,7 +52,7 @@ export const readWaiting = async (
 /**
  * Merges `write` into the note `name`. It never replaces the note, which may hold the last copy of other changes.
  *
- * @returns whether the note has gained a change.
+ * @returns whether a change was added to the note.
  */
 export const keepWaiting = async (batch: WriteBatch, name: string, write: WaitingWrite): Promise<boolean> => {
   const [before] = await readWaiting(batch, [name]);

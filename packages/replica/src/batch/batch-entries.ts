@@ -58,7 +58,7 @@ export class BatchEntries {
   /** Returns all creations of a UUID, which must be loaded. */
   creationsOf(name: Uuid): EntryState[] {
     if (this.later.has(name)) return this.storedUuidsOf(name).flatMap((uuid) => this.current(uuid) ?? []);
-    // Every write comes here, and `flatMap` is slow.
+    // This runs for every write, and `flatMap` is slow.
     const only = this.current(name);
     return only ? [only] : [];
   }
@@ -96,7 +96,7 @@ export class BatchEntries {
   }
 
   /**
-   * Returns the UUID by which readers know a loaded entry. For a later creation, that is the UUID that it was created
+   * Returns the UUID that readers use for a loaded entry. For a later creation, that is the UUID that it was created
    * with.
    */
   nameOf(uuid: Uuid): Uuid {

@@ -27,9 +27,9 @@ import {
 import { replacedAttribute } from "./write-attribute.js";
 
 /**
- * Distributes a change to a combined entry over its live creations, and returns the creations that change. New values
- * go into the first one, and the values that they replace are removed from the others. A deletion deletes all of them.
- * See section 3 of the data model.
+ * Applies a change to a combined entry by distributing it across the entry's live creations, and returns the creations
+ * that change. New values go into the first creation, and the values that they replace are removed from the others. A
+ * deletion applies to all creations. See section 3 of the data model.
  */
 export const changedCreations = (
   creations: readonly EntryState[],
@@ -94,7 +94,7 @@ const addedTo = (state: AttributeState | undefined, written: Written): Attribute
 };
 
 /**
- * Removes the values that a change replaces from one creation. The causal context comes only from this creation,
+ * Removes from one creation the values that a change replaces. The causal context comes only from this creation,
  * because the others may reach a partner later, or never.
  */
 const replacedIn = (state: AttributeState, written: Written, declared: DeclaredMerge): AttributeState | undefined => {

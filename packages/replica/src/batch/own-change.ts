@@ -4,8 +4,8 @@ import { newServerUuid } from "../database/site-state.js";
 import type { WriteBatch } from "./write-batch.js";
 
 /**
- * Returns a function that gives the id for a change that this node makes on its own, outside any transaction. The id
- * is later than everything in `batch`. The first call adds the change to the batch, and later calls reuse it for as
+ * Returns a function that provides the ID for a change that this node makes automatically, outside any transaction. The
+ * ID is later than everything in `batch`. The first call adds the change to the batch, and later calls reuse it for as
  * long as it is the latest.
  */
 export const ownChangeIn = ({ builder, database }: WriteBatch): (() => ChangeId) => {
@@ -20,12 +20,12 @@ export const ownChangeIn = ({ builder, database }: WriteBatch): (() => ChangeId)
   };
 };
 
-/** The temporary server of each open database. */
+/** The temporary server UUID for each open database. */
 const ANONYMOUS_SERVERS = new WeakMap<Database, ServerUuid>();
 
 /**
  * Adds a change by a temporary server to the batch, and returns its ID, which is later than every change in `entry`. A
- * change by a real server would imply that it has seen all of that server's earlier writes.
+ * change by a real server would implicitly claim to have seen all of that server's earlier writes.
  */
 export const anonymousChangeIn = ({ builder, database }: WriteBatch, entry: EntryState): ChangeId => {
   const server = ANONYMOUS_SERVERS.get(database) ?? newServerUuid(database.random);

@@ -45,8 +45,8 @@ export interface AttributeWrite {
   /** The merge type that the attribute currently holds, if the schema does not declare it as a set, map or counter. */
   readonly held?: MergeKind | NamedKind | DefinedKind | undefined;
   /**
-   * The hidden values. They are kept when the change removes the values that it does not mention, because the writer
-   * could not see them.
+   * The hidden values. The writer could not see these values, so they are kept even if the change removes all values
+   * that it does not mention.
    */
   readonly hidden?: ReadonlySet<ElementKey> | undefined;
 }

@@ -65,7 +65,10 @@ export class WriteBatch extends BatchEntries {
     this.claims = database.index.constraints.claimed.length > 0 ? new UniqueChanges(database.index) : undefined;
   }
 
-  /** Adds a creation that this node does not have yet. It is stored under a derived UUID if its own is taken. */
+  /**
+   * Adds a creation that this node does not have yet. It is stored under a derived UUID if its own UUID is already in
+   * use.
+   */
   add(state: EntryState): void {
     const isFree = this.current(state.conflictOf ?? state.uuid) === undefined;
     this.stage(isFree === (state.conflictOf === undefined) ? state : underOtherUuid(state));
@@ -138,8 +141,8 @@ export class WriteBatch extends BatchEntries {
   }
 
   /**
-   * Writes what remains of an entry after a purge. The entry keeps its feed position, because partners and readers need
-   * not be told.
+   * Writes what remains of an entry after a purge. The entry keeps its feed position, because partners and readers do
+   * not need to be notified.
    */
   rewrite(state: EntryState): void {
     this.#replace(state.uuid, { record: this.encode(state), state, kind: "in place" });
@@ -151,7 +154,8 @@ export class WriteBatch extends BatchEntries {
   }
 
   /**
-   * Commits the batch durably, and returns the number of entries that were written or removed, without history records.
+   * Commits the batch durably, and returns the number of entries that were written or removed, excluding history
+   * records.
    */
   async commit(): Promise<number> {
     const { builder, claims, database } = this;
@@ -293,7 +297,7 @@ export class WriteBatch extends BatchEntries {
   }
 
   /**
-   * Returns, for each UUID, the UUID under which one of its creations is stored. Creations that the batch writes are
+   * Maps each entry's UUID to the UUID under which one of its creations is stored. Creations that the batch writes are
    * skipped.
    */
   async #storedUuids(uuids: readonly Uuid[]): Promise<Uuid[]> {

@@ -59,7 +59,7 @@ export const entryConflicts: ConflictsAt = async ({ database, stored, visible },
   for (const [at, uuid] of uuids.entries()) {
     const [creation, entry] = [creations[at], entries[at]];
     const gone = creation?.kind === "tombstone" ? await deletedEntryOf(database, stored, creation) : undefined;
-    // The conflict is listed once, under the first creation that has updates which the deletion had not seen.
+    // The conflict is listed once, under the first creation with updates that were concurrent with the deletion.
     const lost = gone?.deleted.find((one) => lostUpdates(one));
     if (gone && lost?.uuid === uuid) conflicts.push(deletionView(lost, gone.entry, constraints.merges));
     if (entry?.kind !== "live" || entry.uuid !== uuid) continue;
@@ -79,15 +79,15 @@ export const deletedEntryOf = async (database: Database, stored: RowSource, tomb
   return { deleted, entry: visibleEntry(deleted.map(undeletedEntry), database.index.constraints.merges) as LiveEntry };
 };
 
-/** Builds the conflicts over values of an entry that were overwritten concurrently, sorted by ID. */
+/** Builds the conflicts for an entry's concurrently overwritten values, sorted by ID. */
 const overwriteViews = (entry: LiveEntry, index: RowRules): Conflict[] =>
   visibleConflicts(entry, mergesOf(entry, index.constraints))
     .flatMap((conflict) => (conflict.kind === "overwrite" ? [overwriteView(entry, conflict, index)] : []))
     .sort((left, right) => (left.id < right.id ? -1 : 1));
 
 /**
- * Returns the merge types for an entry. Its own kind's merge type is added wherever that can combine the concurrently
- * written values.
+ * Returns the merge types for an entry. They include each merge type that the entry's kind declares, if that type can
+ * combine the concurrently written values.
  */
 const mergesOf = ({ attributes }: LiveEntry, constraints: Constraints): DeclaredMerges => {
   const own = Object.entries(kindOfEntry(attributes, constraints)?.stored ?? {}).flatMap(([name, rules]) => {
@@ -163,7 +163,8 @@ const overwriteView = (state: LiveEntry, conflict: OverwriteConflict, index: Row
 };
 
 /**
- * Describes a conflict in which a counter has a value that nobody wanted. Returns `undefined` for any other conflict.
+ * Describes a conflict in which a counter has ended up with a value that no writer intended. Returns `undefined` for
+ * any other conflict.
  */
 const counterMessage = (attribute: string, state: AttributeState, { winner, losers }: OverwriteConflict) => {
   if (!state.named?.has(ASSIGNED) || winner.value === undefined) return undefined;

@@ -34,12 +34,12 @@ import { resolveWaiting } from "./waiting-conflicts.js";
 type Action = ConflictResolution["action"];
 
 /**
- * Resolves one conflict, or all conflicts of a cause to which `action` applies. The resolution is a change that has
- * seen all sides, so it resolves the conflict on every node that receives it. All earlier writes must already be
+ * Resolves one conflict, or all conflicts that share a cause and support `action`. The resolution is a change that
+ * supersedes all sides, so it resolves the conflict on every node that receives it. All earlier writes must already be
  * committed.
  *
- * @returns the entry that holds the kept value or lost a reference. It is `undefined` if a deletion was kept, or if
- * several conflicts were resolved one by one.
+ * @returns the entry that holds the kept value, or from which a reference was removed. It is `undefined` if a deletion
+ * was kept, or if several conflicts were resolved one by one.
  * @throws ReplicaError `conflict_not_found`, or `invalid_change` if the action does not apply.
  */
 export const resolveConflict = async (
@@ -109,7 +109,7 @@ const notResolvedBy = ({ id, resolutions, losers }: Conflict, action: string, lo
 
 /**
  * Confirms a deletion, or brings the entry back under its UUID, with the children that were deleted together with it.
- * Optional unique values that other entries have taken since are dropped.
+ * An optional unique value is dropped if another entry has claimed it in the meantime.
  */
 const resolveDeletion = async (
   transaction: EntryTransaction,
@@ -177,7 +177,7 @@ const restore = async (
 
 /**
  * Returns the attributes of `entry` for an entry `uuid`. Unique values that other entries have are dropped, unless they
- * are required or belong to the attribute `restored`. Those are kept, and become conflicts.
+ * are required or belong to the attribute `restored`. Such values are kept, and become conflicts.
  */
 const withoutTakenValues = async (
   transaction: EntryTransaction,
@@ -192,7 +192,7 @@ const withoutTakenValues = async (
   for (const [key, { attribute, bytes }] of claims) {
     const { name, isKept } = ruledAttribute(attribute, constraints);
     const isTaken = [...(claimants.get(key)?.keys() ?? [])].some((other) => other !== uuid);
-    // A value that is kept is written again, so that its original age does not take it from the other entry.
+    // Rewrite a value that is kept, because its original timestamp could make it win over the other entry's value.
     if (isTaken && name !== restored)
       attributes.set(name, resolvedValue(transaction, { attributes }, name, bytes, isKept));
   }
@@ -200,8 +200,8 @@ const withoutTakenValues = async (
 };
 
 /**
- * Returns `entry` with `state` in `attribute`. A value that was already visible keeps its original age, even though
- * `state` rewrites it.
+ * Returns `entry` with `state` in `attribute`. A value that was already visible keeps its original timestamp, even
+ * though `state` rewrites it.
  *
  * @param isAccepted whether references in the attribute are kept although their targets are gone.
  */

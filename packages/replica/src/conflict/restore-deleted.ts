@@ -25,8 +25,9 @@ import { copyIn } from "../transaction/restored-writes.js";
 import { withAssignment } from "../transaction/write-notes.js";
 
 /**
- * Returns the lines of the `deleted` creations of an entry, which must be loaded. Returns `undefined` if the entry has
- * been created again independently, so that it cannot continue those lines.
+ * Returns the lines (creations together with their restored copies) that contain the `deleted` creations. The entry
+ * must be loaded. Returns `undefined` if the entry has been created again independently, so that it cannot continue
+ * those lines.
  */
 export const linesToRestore = (
   { batch }: EntryTransaction,
@@ -60,7 +61,10 @@ export const restoredEntry = async (transaction: EntryTransaction, lines: readon
   return { ...copy, attributes };
 };
 
-/** Confirms the visible values of creations that were made independently, because the conflict has shown only those. */
+/**
+ * Rewrites the visible values of independent creations so that they supersede the losing values, which the conflict did
+ * not show.
+ */
 const withoutLosers = (state: AttributeState, { changeId, database }: EntryTransaction): AttributeState => {
   const isContested = (register: RegisterState | undefined): boolean => (register?.siblings.length ?? 0) > 0;
   if (isContested(state.named?.get(ASSIGNED)))
@@ -87,8 +91,9 @@ const withWinners = (
 };
 
 /**
- * Returns the lines of each descendant that a cascade deleted together with the entry `uuid`, parents first. Only the
- * record of the deletion leads to them, so this needs history. A site leaves the children that it may not write.
+ * Returns the lines of each descendant that a cascade deleted together with the entry `uuid`, parents first. The
+ * descendants can only be found through the deletion's history record, so history must be enabled. A site skips the
+ * children that it is not allowed to write.
  */
 export const deletedDescendantsOf = async (
   { batch, constraints, database }: EntryTransaction,

@@ -33,7 +33,7 @@ export interface Sides {
   readonly merged: EntryState | undefined;
 }
 
-/** Lists the waiting writes that would change an entry. All waiting writes of one site have the same cause. */
+/** Lists the waiting writes that would change an entry. All waiting writes from one site have the same cause. */
 export const waitingConflicts: ConflictsAt = async ({ database, stored }, keys) => {
   const { merges } = database.index.constraints;
   const conflicts: Conflict[] = [];
@@ -69,7 +69,7 @@ export const localNoteOfWaiting = (id: string): string => `${WAITING}${id.slice(
 
 /**
  * Accepts or rejects a waiting write. Both decisions merge the site's changes, because another node may have applied
- * them, and this node must cover them eventually. A rejection then writes the previous values again.
+ * them, and this node's version vector must cover them eventually. A rejection then writes the previous values again.
  *
  * @returns the uuid of the entry, unless it is deleted afterwards.
  * @throws ReplicaError `invalid_change` if the changes are later than this node's clock, `unknown_merge_kind`.
@@ -84,7 +84,7 @@ export const resolveWaiting = async (
   if (waiting === undefined) return undefined;
   const { held, merged } = await sidesOf(database, database.store, waiting.state);
   removeWaiting(transaction, localNoteOfWaiting(id));
-  // The site's next offer is what lets this node cover the changes.
+  // This node's version vector can cover the changes only after the site has sent them again.
   SiteOffers.forget(database);
   if (merged === undefined) return undefined;
   await batch.loadFor([merged]);

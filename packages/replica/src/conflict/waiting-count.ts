@@ -10,7 +10,10 @@ import { pagesOf, withSnapshot } from "../database/snapshot-reads.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import { sidesOf } from "./waiting-conflicts.js";
 
-/** The shortest pause between two counts that other commits cause. Each stored write adds a millisecond to it. */
+/**
+ * The minimum delay between recounts that unrelated commits trigger. Each stored waiting write adds a millisecond to
+ * the delay.
+ */
 const PAUSE_MS = 1_000;
 
 export interface WaitingContext extends Pick<ReplicaContext, "clock" | "closing" | "database"> {
@@ -22,13 +25,14 @@ export interface WaitingContext extends Pick<ReplicaContext, "clock" | "closing"
 
 interface StoredWrite {
   readonly origin: string;
-  /** Describes where this node has the entry, and changes with each move. */
+  /** Describes which area the entry is in on this node. The value changes with each move. */
   readonly placement: string | undefined;
 }
 
 /**
  * Counts the `waiting` conflicts for the status. Any commit can resolve one, by bringing the same changes from another
- * full node. So while writes wait, they are counted again after commits, with a pause that limits the cost.
+ * full node. As long as there are waiting writes, they are therefore recounted after commits, with a delay that limits
+ * the cost.
  *
  * If an entry has moved since the previous count, or its write has been resolved, the site is asked to offer its writes
  * again at once. This node can then apply or cover them without waiting for the next periodic offer.
@@ -47,7 +51,7 @@ export class WaitingCount {
 
   constructor(private readonly context: WaitingContext) {}
 
-  /** Counts for the first time. Call it before the replica is used. */
+  /** Performs the initial count. Call it before the replica is used. */
   async start(): Promise<void> {
     this.#database = this.context.database();
     await this.#count();

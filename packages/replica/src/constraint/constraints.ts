@@ -46,7 +46,8 @@ export const constraintsOf = (
   ]);
   const columnsOf = (...uses: readonly ColumnUse[]): string[] =>
     [...columns].filter((column) => uses.some((use) => isColumnOf(use, column)));
-  // Only custom merge types of kinds apply to all entries. With built-in types, the newest change decides.
+  // A merge type that a kind declares applies to all entries only if it is custom. For built-in types, the newest
+  // change determines the type.
   const kinds = new Map([
     ...merges,
     ...ofKinds.flatMap(({ stored, rules: { merge } }) => (isDefinedKind(merge) ? [[stored, merge] as const] : [])),
@@ -119,7 +120,7 @@ export const ruledAttribute = (name: string, { declared, schema }: Constraints):
   if (!isColumn(name)) return { name, isKept: schema[name]?.required === true, isHidden: true };
   const [kind, own] = pairOfColumn(name);
   const attribute = (kind === "" ? declared.every : declared.byName.get(kind))?.attributes.get(own);
-  // No single value can be removed to free a composite key.
+  // A conflict over a composite key cannot be resolved by removing a single value.
   const isKept = attribute?.rules.required === true || attribute?.key !== undefined;
   return { name: attribute?.stored ?? own, isKept, isHidden: false, uniqueWith: attribute?.rules.uniqueWith };
 };
@@ -141,8 +142,8 @@ type CompoundIndexes = readonly (readonly [kind: string, attribute: string, inde
 type Days = readonly (readonly [kind: string, attribute: string])[];
 
 /**
- * Keeps compound indexes and formats apart from the kinds, because the tools of earlier releases reject a rule that
- * they do not know.
+ * Stores compound indexes and formats separately from the kinds, because tools from earlier releases reject unknown
+ * rules.
  */
 const descriptionOf = (schema: StoredSchema): Uint8Array => {
   const all = Object.entries(schema.kinds ?? {});

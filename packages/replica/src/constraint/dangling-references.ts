@@ -26,10 +26,11 @@ interface DanglingReferences {
 const KNOWN = new WeakMap<ConstraintIndex, DanglingReferences>();
 
 /**
- * Yields the keys of the references that follow `after` that may have no target, in order. The first call scans all
+ * Yields the keys of possibly dangling references in order, starting after the key `after`. The first call scans all
  * references. Later calls check only the cached ones and the entries that have changed.
  *
- * @param index the database's constraints from just before the snapshot, which therefore contains their rows.
+ * @param index the database's constraints from just before the snapshot was taken, so that the snapshot contains their
+ * index rows.
  */
 export async function* doubtfulReferences(
   database: Database,

@@ -20,7 +20,7 @@ import { valueKeyBytes, valueKeyOf } from "./ruled-values.js";
 
 export { encodeIndexed };
 
-/** An encoded value that is identical exactly for values that are equal. */
+/** An encoded value. Two values have the same encoding if and only if they are equal. */
 export type IndexedValue = ElementKey;
 
 /** Returns the elements of an array, or any other value as a single element. */
@@ -95,11 +95,11 @@ export const plainIndexRows = (attribute: string): KeyRange => prefixRange(index
 export const HASHED_INDEX_ROWS: KeyRange = prefixRange(indexKey(HASHED));
 
 /**
- * Returns the operations that store the entries of one indexed value.
+ * Returns the operations that record which entries have an indexed value.
  *
- * Up to a limit, the row `key` lists their UUIDs in order, so that one read finds them. Beyond it, that row holds only
- * their count and each entry gets a member row, so that a change never rewrites a long row. Member rows are not removed
- * here.
+ * Up to a limit, the row `key` lists their UUIDs in order, so that one read finds them. Beyond the limit, that row
+ * holds only their count and each entry gets a member row, so that a change never rewrites a long row. Member rows are
+ * not removed here.
  *
  * @param others the number of further entries that already have member rows.
  */

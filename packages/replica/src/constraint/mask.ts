@@ -27,7 +27,7 @@ export const masksOf = async (
   const references = states.map((state) => referencesOf(state, constraints, constraints.reference));
   const claimants = await readUniqueRows(source, [...new Set(claims.flatMap((ours) => [...ours.keys()]))]);
   const targets = await readTargets(database, source, targetsOf(references.flat()));
-  // Decide each value only once, because thousands of entries may share it.
+  // Check each value only once, because thousands of entries may share it.
   const maskedByKey = new Map(
     [...claimants].map(([key, claims]) => [key, maskedHolders(claims, constraints.uniquePolicy)]),
   );

@@ -32,7 +32,8 @@ export const orderedEnd = (bytes: Uint8Array, start: number): number => {
   const kind = bytes[start];
   if (kind === KIND.number) return start + NUMBER_LENGTH;
   if (kind === 0 || kind === KIND.boolean) return start + (kind === 0 ? 1 : 2);
-  // The end is two zeros, and an escaped zero is followed by a one. Any other byte rules out two positions at once.
+  // The terminator is two zero bytes, and an escaped zero is followed by 0x01. After a non-zero byte, the search can
+  // advance by two.
   for (let at = start + 2; at < bytes.length; at += bytes[at] === 0 ? 1 : 2)
     if (bytes[at] === 0 && bytes[at - 1] === 0) return at + 1;
   return bytes.length + END.length;
@@ -41,7 +42,7 @@ export const orderedEnd = (bytes: Uint8Array, start: number): number => {
 /** The size of the encoding of a stored date. */
 export const ORDERED_DATE_BYTES = 1 + "2026-01-01T00:00:00.000Z".length + 2;
 
-/** Returns whether the encoding that starts at `start` is that of a string. */
+/** Returns whether the encoding that starts at `start` represents a string. */
 export const isOrderedText = (bytes: Uint8Array, start: number): boolean => bytes[start] === KIND.text;
 
 const FLOAT = new DataView(new ArrayBuffer(8));
@@ -69,7 +70,7 @@ export const decodedExactly = (bytes: Uint8Array): Value | undefined => {
     const value = readOrdered(bytes, 0, bytes.length);
     return value !== undefined && compareKeys(orderedValue(value), bytes) === 0 ? value : undefined;
   } catch {
-    // The key may come from a cursor, and hold any bytes.
+    // The key may come from a cursor, so it can contain arbitrary bytes.
     return undefined;
   }
 };

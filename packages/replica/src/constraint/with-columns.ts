@@ -100,8 +100,8 @@ const columnsOf = (state: LiveEntry, entryKinds: EntryKinds, known: DeclaredMerg
 };
 
 /**
- * Returns a register with the entry's composite key, which dates from the latest change of any part. The state is empty
- * if the attribute that declares the key has no value, because such an entry claims no key.
+ * Returns a register that holds the entry's composite key, timestamped with the latest change to any part of the key.
+ * The state is empty if the attribute that declares the key has no value, because such an entry claims no key.
  */
 const keyState = (key: readonly KeyPart[], entry: LiveEntry, known: DeclaredMerges): AttributeState => {
   const { changeId, values } = valuesOfParts(key, entry, known);
@@ -110,7 +110,7 @@ const keyState = (key: readonly KeyPart[], entry: LiveEntry, known: DeclaredMerg
   return { register: registerOf([{ changeId, context: NO_CONTEXT, value }]) };
 };
 
-/** Returns what the entry's row in a compound index has between the name of the index and the UUID. */
+/** Returns the part of the entry's compound index row that lies between the index name and the UUID. */
 const compoundOf = (parts: readonly KeyPart[], entry: LiveEntry, known: DeclaredMerges): Uint8Array => {
   const { values } = valuesOfParts(parts, entry, known);
   const actual = parts.map((part, at) => (values[at] === undefined ? part.default : values[at]));
@@ -119,7 +119,7 @@ const compoundOf = (parts: readonly KeyPart[], entry: LiveEntry, known: Declared
   return hasPlaceholder ? IRREGULAR : encodeCompound(actual);
 };
 
-/** Returns the written values of several attributes, and the latest change of any of them. */
+/** Returns the written values of several attributes, and the latest change to any of them. */
 const valuesOfParts = (key: readonly KeyPart[], entry: LiveEntry, known: DeclaredMerges) => {
   let changeId = entry.createdAt;
   const values = key.map(({ rules, stored }) => {

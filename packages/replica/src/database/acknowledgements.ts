@@ -4,10 +4,10 @@ import { CommitSignal } from "../runtime/commit-signal.js";
 import { jsonRow } from "./meta.js";
 
 /**
- * How far this node's own changes have reached at least one full node.
+ * The position up to which this node's own changes have been sent to at least one full node.
  *
- * This is a compressed version vector. A node accumulates writer uuids, and partners have everything of almost all of
- * them, so only the exceptions are listed.
+ * This is a compressed version vector. A node accumulates writer UUIDs, and for almost all of them the partners already
+ * have every change, so only the exceptions are listed.
  */
 export interface SentPosition {
   /** No entry at or before this feed number has an unsent change. */
@@ -33,7 +33,7 @@ interface StoredAcknowledgements {
 
 export const ACKNOWLEDGEMENTS = jsonRow<StoredAcknowledgements>("acknowledged");
 
-/** Each write is acknowledged, so the row would otherwise enlarge every small commit by a third. */
+/** Every write is acknowledged, so storing the row each time would make every small commit a third larger. */
 const STORED_EVERY_MICROS = 1_000_000;
 
 const NOTHING_SENT: SentPosition = { sequence: 0, serverCount: 0, sentMicros: {} };
@@ -42,7 +42,7 @@ const NOTHING_SENT: SentPosition = { sequence: 0, serverCount: 0, sentMicros: {}
 export interface OwnChanges {
   readonly ruv: Ruv;
   readonly sequence: number;
-  /** The writers under which this node may write again, now or after a restart. */
+  /** The writer UUIDs that this node may use again, now or after a restart. */
   readonly writers: readonly ServerUuid[];
   readonly isOwn: (server: ServerUuid) => boolean;
   /** Returns the position of a server in the server table, or `undefined` if it is not there. */
@@ -61,7 +61,8 @@ export const sentThrough = (position: SentPosition, own: OwnChanges, server: Ser
 export const advanceSent = (position: SentPosition, own: OwnChanges, theirs: Ruv): SentPosition => {
   const sentMicros: Record<ServerUuid, number> = {};
   for (const writer of own.writers) sentMicros[writer] = own.ruv.get(writer)?.seen ?? 0;
-  // A refresh keeps local changes under their former writers, which the new database cannot tell from other nodes.
+  // A refresh keeps local changes under their former writer UUIDs, which the new database cannot distinguish from those
+  // of other nodes.
   const isFirst = position.serverCount === 0;
   let hasUnsent = false;
   for (const [server, { seen }] of differingRows(own.ruv, theirs)) {
@@ -77,7 +78,7 @@ export const advanceSent = (position: SentPosition, own: OwnChanges, theirs: Ruv
  * Remembers across restarts what full nodes have acknowledged. Sites do not count, because they hold only their areas.
  *
  * The data is stored with a commit at most once a second, and when the replica closes. A crash can lose the latest
- * acknowledgements, which makes sent changes look unsent and never the reverse.
+ * acknowledgements, so sent changes may look unsent, but unsent changes never look sent.
  */
 export class Acknowledgements {
   /** Notifies when `sent` advances. */

@@ -4,16 +4,16 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { agreedKey, numberBytes } from "./key-space.js";
 
 /**
- * Records, for each partner, up to when it had the same history of this server as this database does. Times are in
- * microseconds.
+ * Records, for each partner, the time up to which the partner and this database agree on this server's history. Times
+ * are in microseconds.
  */
 export class Agreements {
   readonly #server: ServerUuid;
   readonly #untilMicros: Map<ServerUuid, number>;
   readonly #unwritten = new Set<ServerUuid>();
   /**
-   * The newest local change that a partner may have without having confirmed it. It is stored under this server's own
-   * UUID.
+   * The time of the newest local change that a partner may have received but not confirmed. It is stored under this
+   * server's own UUID.
    */
   #sharedMicros: number;
 

@@ -82,7 +82,7 @@ export const visibleIn = (database: CombiningSource, stored: Snapshot): Snapshot
   return {
     getMany: (keys) => visibleMany(snapshot, keys),
     scan,
-    // Only the rows of entries have to be combined, so the store can still lend those of an index.
+    // Only entry rows have to be combined, so the store can still pass index rows without copying them.
     visit: (range, { rowsMax, keysOnly }, use) =>
       visitPage(range.from[0] === SPACES.entry.byte ? { scan } : snapshot, range, rowsMax, use, keysOnly),
     close: () => snapshot.close(),

@@ -52,7 +52,7 @@ describe("a storage that has lost the name of its current database", () => {
     await replica.close();
   });
 
-  test("without a current name, the only database that has data is opened", async () => {
+  test("if no database is marked as current, the only one that has data is opened", async () => {
     const lost = forgetful(storage);
     expect(await hasReplica(lost)).toBe(true);
     const replica = await openReplica({ storage: lost });
@@ -63,7 +63,7 @@ describe("a storage that has lost the name of its current database", () => {
     await storage.close();
   });
 
-  test("without a current name, a new database is created if none has data", async () => {
+  test("if no database is marked as current and none has data, a new one is created", async () => {
     const empty = memoryStorage();
     await (await openReplica({ storage: empty })).close();
     expect(await hasReplica(forgetful(empty))).toBe(false);
@@ -71,7 +71,7 @@ describe("a storage that has lost the name of its current database", () => {
     expect(await namesIn(empty)).toHaveLength(2);
   });
 
-  test("without a current name, opening and restoring fail if several databases have data, and delete none", async () => {
+  test("if several databases have data and none is marked as current, open and restore fail and delete nothing", async () => {
     const restored = await restoreStorage({ storage, backup: inPieces(backup), discardLocalChanges: true });
     expect(restored.kind).toBe("restored");
     const names = await namesIn(storage);
@@ -88,7 +88,7 @@ describe("a storage that has lost the name of its current database", () => {
     expect(await namesIn(storage)).toEqual(names);
   });
 
-  test("a backup can be restored into a storage that has no current name", async () => {
+  test("a backup can be restored into a storage in which no database is marked as current", async () => {
     const outcome = await restoreStorage({ storage: forgetful(storage), backup: inPieces(backup) });
     expect(outcome).toMatchObject({ kind: "would-discard", entries: 1 });
   });

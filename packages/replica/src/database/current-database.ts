@@ -52,7 +52,7 @@ export const UNREADABLE = "unreadable";
 /**
  * Finds the replica's database, which is normally the one that the storage names as current.
  *
- * If there is no name, the storage is either new or has lost it, for example because a directory was copied
+ * If there is no name, the storage is either new or has lost the name, for example because a directory was copied
  * incompletely. The only database that has data is then used.
  *
  * @returns the name, or `undefined` for a new storage.

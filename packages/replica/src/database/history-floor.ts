@@ -3,8 +3,8 @@ import { jsonRow } from "./meta.js";
 
 /**
  * The time up to which this node's history may lack records, in microseconds. That is the time of the newest removed
- * record, or of the last change before history was turned on. The row is absent if neither has happened to this
- * database, which includes a database that a refresh, a restore or a released version has filled.
+ * record, or of the last change before history was turned on. The row is absent if neither event has happened in this
+ * database. For example, it is absent if the database was filled by a refresh, a restore or a released version.
  */
 export const HISTORY_FLOOR = jsonRow<number>("history-floor");
 

@@ -36,11 +36,15 @@ const HISTORY: NamedKind = "x.concordat/history";
 const [PIECE_FORMAT, RECORD_FORMAT, NOTICE_FORMAT] = [0, 1, 2];
 const [IS_LAST, RESOLVES_CONFLICT] = [1, 2];
 
-/** The highest turn that a site can give a transaction, so that a full node can always exceed it. */
+/**
+ * The highest turn (undo and redo count) that a site can assign to a transaction. The limit ensures that a full node
+ * can always exceed it.
+ */
 const SITE_TURN_MAX = 2 ** 32;
 
 /**
- * Says that a revert has undone a transaction, if `turn` is odd, or has put it in force again. The highest turn counts.
+ * Records that a revert has undone a transaction (odd `turn`) or reapplied it (even `turn`). The mark with the highest
+ * `turn` wins.
  */
 export interface RevertMark {
   readonly id: Uuid;
@@ -62,14 +66,17 @@ export interface RecordContent {
   readonly resolvesConflict: boolean;
   /** The original time of a transaction whose timestamp was corrected. It is 0 for all other transactions. */
   readonly stampMicros: number;
-  /** The ID of the revert of which the transaction is a step. */
+  /** The ID of the revert that this transaction is part of. */
   readonly revert: Uuid | undefined;
   readonly marks: readonly RevertMark[];
   /** The UUIDs of new entries, 16 bytes each. They need no details, and are found through their creation time. */
   readonly created: Uint8Array;
   /** The UUIDs of the entries that `details` describes, 16 bytes each. */
   readonly written: Uint8Array;
-  /** The number of pieces at the positions before this record. They hold the start of details that are too large. */
+  /**
+   * The number of overflow pieces that precede this record. If the details are too large for one record, the pieces
+   * hold their first part.
+   */
   readonly pieces: number;
   readonly details: Uint8Array;
 }
@@ -100,7 +107,7 @@ export const recordState = (uuid: Uuid, changeId: ChangeId, area: RecordArea | u
 export const pieceState = (uuid: Uuid, changeId: ChangeId, area: RecordArea | undefined, bytes: Uint8Array) =>
   stateWith(uuid, changeId, area, [PIECE_FORMAT, bytes]);
 
-/** Says that a node has removed records of its own transactions before any partner had them. */
+/** Indicates that a node removed history records of its own transactions before any partner had received them. */
 export interface GapNotice {
   readonly area: RecordArea | undefined;
   /** The time of the newest of those records, in microseconds. */
@@ -113,7 +120,7 @@ export const gapNoticeState = (uuid: Uuid, changeId: ChangeId, { area, untilMicr
 /** Decodes a gap notice. Returns `undefined` for any other entry. */
 export const parseGapNotice = (state: EntryState): GapNotice | undefined => {
   const { cells: [format, micros] = [], area } = envelopeOf(state) ?? {};
-  // The time is later than the notice itself if its timestamp has been corrected.
+  // If the notice's timestamp has been corrected, the stored time can be later than the notice itself.
   return format === NOTICE_FORMAT && isCount(micros)
     ? { area, untilMicros: Math.min(micros, state.createdAt.ts) }
     : undefined;

@@ -31,7 +31,9 @@ export const sumOfHistory = (one: HistoryTotals, other: HistoryTotals): HistoryT
   others: one.others + other.others,
 });
 
-/** Returns the keys of the rows through which a record is found from the entries and transactions that it mentions. */
+/**
+ * Returns the keys of a record's mention rows, which index the record by the entries and transactions that it mentions.
+ */
 export const mentionKeysOf = (state: EntryState): Uint8Array[] => {
   const record = parseHistoryRecord(state);
   if (record === undefined) return [];
@@ -43,7 +45,8 @@ export const mentionKeysOf = (state: EntryState): Uint8Array[] => {
 
 /**
  * The totals, followed by a stamp of the commit that stored them. Released versions store and purge records without
- * maintaining the totals or the mention rows. Their commits leave the stamp outdated, and both are then built again.
+ * maintaining the totals or the mention rows. Their commits leave the stamp outdated, and the totals and mention rows
+ * are then rebuilt.
  */
 const HISTORY_TOTALS = new MetaRow<readonly number[]>("history", (numbers) => numberBytes(...numbers), numbersOf);
 
@@ -69,7 +72,7 @@ export const readHistoryTotals = async (
 };
 
 /**
- * Wraps `snapshot` so that scans of the entries jump over the records. It returns `snapshot` itself if there are no
+ * Wraps `snapshot` so that entry scans skip the history records. It returns `snapshot` itself if there are no
  * records, or if ordinary entries lie among them.
  */
 export const withoutRecords = (history: HistoryTotals | undefined, snapshot: Snapshot): Snapshot => {

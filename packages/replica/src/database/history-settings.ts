@@ -10,7 +10,7 @@ const isBytesMax = (value: unknown): value is number => Number.isSafeInteger(val
 const isKindList = (value: unknown): value is readonly string[] =>
   Array.isArray(value) && value.every((kind) => typeof kind === "string" && kind !== "");
 
-/** Returns the cluster's history settings, or `undefined` if no node has ever stated them. */
+/** Returns the cluster's history settings, or `undefined` if no node has ever set them. */
 export const historySettingsOf = (list: RuleList): HistorySettings | undefined => {
   const stated = list[HISTORY_RULE]?.[2];
   return (

@@ -2,8 +2,8 @@ import type { ServerUuid } from "@concordat/crdt";
 import { jsonRow } from "./meta.js";
 
 /**
- * The writers of this node's former server UUIDs that have changes which no partner is known to have. Those changes
- * stay this node's own, so it may still correct their timestamps. See section 1 of the data model.
+ * The writers from this node's former server UUIDs whose changes are not all known to have reached a partner. This node
+ * still owns those changes, so it may still correct their timestamps. See section 1 of the data model.
  */
 export interface InheritedWriters {
   readonly writers: readonly ServerUuid[];

@@ -34,7 +34,7 @@ describe("numbers", () => {
   });
 
   for (const key of [commitKey, feedKey, ruvKey]) {
-    test("keys sort in the order of their numbers, which can be read back", () => {
+    test("numeric keys sort in numeric order, and decode to the original numbers", () => {
       fc.assert(
         fc.property(number, number, (left, right) => {
           expect(sign(compareKeys(key(left), key(right)))).toBe(sign(left - right));

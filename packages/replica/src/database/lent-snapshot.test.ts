@@ -29,7 +29,7 @@ const openFilled = async () => {
 
 test("a slow reader may continue indefinitely, but an inactive one gets an error and its snapshot is released", async () => {
   const { clock, replica } = await openFilled();
-  // The timer that watches commits ends once there have been none for a while.
+  // The timer that watches commits stops after a period without commits.
   await pass(clock, IDLE_MS);
   const pauses = fc.array(fc.constantFrom(0, 0.5, 0.9, 2.5), { minLength: ENTRIES, maxLength: ENTRIES });
   await fc.assert(

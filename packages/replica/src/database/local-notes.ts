@@ -30,8 +30,9 @@ export const localNotesAfterPurge = async (store: Store, purged: readonly Uuid[]
 };
 
 /**
- * Copies the notes into the database that replaces `from`. The note of an entry that the replacement lacks is truncated
- * as after a purge. It is dropped if the entry is only missing because the replacement is an older backup.
+ * Copies the notes into the database that replaces `from`. If the replacement lacks an entry, the entry's note is
+ * truncated as it would be after a purge. The note is dropped if the entry is only missing because the replacement is
+ * an older backup.
  */
 export const carryLocalNotes = async (from: Store, to: Store, isBackup = false): Promise<void> => {
   if ((await from.getMany([HAS_NOTES.key]))[0] === undefined) return;

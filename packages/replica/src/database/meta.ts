@@ -40,7 +40,8 @@ export interface Identity {
   readonly domainUuid: DomainUuid;
   readonly serverUuid: ServerUuid;
   /**
-   * Set in an unfinished copy, to the supplier that is being copied. Such a database must not be opened as a replica.
+   * In an unfinished copy, the supplier whose database is being copied. Such a database must not be opened as a
+   * replica.
    */
   readonly refreshFrom: ServerUuid | undefined;
 }
@@ -96,8 +97,8 @@ export const REFRESH_FROM = uuidRow<ServerUuid>("refresh-from");
 export const ROWS_DESCRIPTION = bytesRow("constraints");
 
 /**
- * The description of the schema that entries after `ROWS_REACHED` still have rows for. It exists only during an index
- * change.
+ * The description of the previous schema, under which the entries after `ROWS_REACHED` are still indexed. It exists
+ * only during an index change.
  */
 export const FORMER_ROWS = bytesRow("former-rows");
 export const ROWS_REACHED = uuidRow<Uuid>("rows-reached");
@@ -105,7 +106,7 @@ export const ROWS_REACHED = uuidRow<Uuid>("rows-reached");
 /** The highest feed number of a purged deletion. Databases from version 0.1 lack this row. */
 export const PURGED_SEQUENCE = numberRow("purged-sequence");
 
-/** Marks a database of which a partner has been sent a copy. */
+/** Records that a copy of this database has been sent to a partner. */
 export const COPIED = bytesRow("copied");
 
 export const NO_TOTALS: Totals = { liveEntries: 0, tombstones: 0, recordBytes: 0 };

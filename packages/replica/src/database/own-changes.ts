@@ -3,7 +3,10 @@ import type { Database } from "./database.js";
 import { isServerOf } from "./site-state.js";
 import { isWriterOf } from "./writer-uuid.js";
 
-/** Describes the changes that were made on this node. At a site, that includes those made before its latest copy. */
+/**
+ * Describes the changes that were made on this node. At a site, that includes the changes made before the site last
+ * copied its full node's data.
+ */
 export const ownChangesOf = ({ latestWriter, serverUuid, site, state, table, writerUuid }: Database): OwnChanges => ({
   ruv: state.ruv,
   sequence: state.head.sequence,

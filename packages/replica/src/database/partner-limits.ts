@@ -5,7 +5,7 @@ import { jsonRow } from "./meta.js";
 /** The partners that support fewer servers than this node. Earlier versions read this row too. */
 const LOWER_LIMITS = jsonRow<readonly (readonly [origin: string, serversMax: number])[]>("partner-limits");
 
-/** The other partners, each with the node that it has reported as having a lower limit, if there is one. */
+/** The remaining partners. If a partner has reported a node with a lower limit, that node is stored with it. */
 const PARTNER_REPORTS = jsonRow<readonly (readonly [origin: string, report?: LimitingNode])[]>("partner-reports");
 
 /** What a partner's last hello said about the size of version vectors. */
@@ -33,7 +33,9 @@ export class PartnerLimits {
     return limits;
   }
 
-  /** The known nodes with lower limits than this node's. The lowest come first, and the nearest among those. */
+  /**
+   * The known nodes with lower limits than this node's. They are sorted by limit and then by distance, lowest first.
+   */
   get limiting(): readonly LimitingNode[] {
     this.#limiting ??= [...this.#byOrigin]
       .flatMap(([origin, { report, serversMax }]) => (serversMax ? { origin, serversMax, via: [] } : (report ?? [])))
@@ -41,7 +43,7 @@ export class PartnerLimits {
     return this.#limiting;
   }
 
-  /** Returns whether the partner at `origin` has sent a hello since this node has known about raised limits. */
+  /** Returns whether the partner at `origin` has sent a hello since this node began tracking raised limits. */
   has(origin: string): boolean {
     return this.#byOrigin.has(origin);
   }

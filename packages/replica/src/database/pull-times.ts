@@ -11,7 +11,10 @@ export interface PullTimes {
 
 export const PULL_TIMES = jsonRow<readonly (readonly [origin: string, times: PullTimes])[]>("pulled");
 
-/** How often pull times are stored. A crash can lose this much, which only makes the lag look larger. */
+/**
+ * How often pull times are stored. A crash can lose the updates from one such interval, which only makes the lag look
+ * larger.
+ */
 const WRITTEN_EVERY_MICROS = 60_000_000;
 
 /**
@@ -23,7 +26,8 @@ export class PartnerPullTimes {
   readonly #times: Map<string, PullTimes>;
   #written: ReadonlyMap<string, PullTimes>;
   /**
-   * The most time that a crash would lose for any partner. A hub has too many partners to compute it at each commit.
+   * The largest difference between any partner's current and stored pull times. A hub has too many partners to
+   * recompute this at each commit.
    */
   #unwrittenMicrosMax = 0;
 

@@ -2,7 +2,7 @@ import type { EntryState } from "@concordat/crdt";
 import { isHistoryRecord } from "./history-record.js";
 
 /*
- * A receipt says that a transaction of an offline client has been applied. Like a history record, it is a tombstone
+ * A receipt records that an offline client's transaction has been applied. Like a history record, it is a tombstone
  * that the transaction both creates and deletes. It therefore replicates with the transaction's writes, no node of any
  * version lists or exports it, and the purge removes it.
  */

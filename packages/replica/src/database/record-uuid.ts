@@ -36,7 +36,7 @@ export const transactionIdOf = ({ ts, server }: ChangeId): Uuid =>
 export const recordUuidFrom = (uuid: Uuid, distance: number): Uuid =>
   distance === 0 ? uuid : uuidAt(microsOfRecord(uuid), (numberOf(uuid) + distance) >>> 0);
 
-/** The numbers from here on belong to gap notices. No transaction has enough records to reach them. */
+/** This number and all higher ones are reserved for gap notices. No transaction has enough records to reach them. */
 const FIRST_NOTICE_NUMBER = 0xc000_0000;
 
 /** Returns the UUID of the gap notice at `position` among those that one change writes. */
@@ -84,13 +84,13 @@ export const isNearRecords = (bytes: Uint8Array, offset: number): boolean =>
 
 /*
  * A short ID is the low 32 bits of the time, multiplied by an odd number. The multiplication makes the IDs of
- * consecutive transactions look different, so that a typing error does not select a neighbour. It can be reversed, so a
- * short ID is found without reading every record.
+ * consecutive transactions look different, so that a typo does not select an adjacent transaction. It can be reversed,
+ * so a short ID is found without reading every record.
  */
 const SCRAMBLE = 0x9e3779b1;
 const UNSCRAMBLE = 0x0e8b2f51;
 
-/** The interval at which the times with one short ID repeat, which is about 72 minutes. */
+/** The interval at which short IDs repeat, which is about 72 minutes. */
 export const SHORT_ID_PERIOD_MICROS = 2 ** 32;
 
 export const shortIdOf = (id: Uuid): string =>

@@ -68,7 +68,10 @@ export const partsOf = (value: Uint8Array, bytes: number): Uint8Array[] =>
 export const uuidsIn = <U extends Uuid = Uuid>(value: Uint8Array): U[] =>
   Array.from({ length: value.length / UUID_BYTES }, (_, at) => uuidFromBytes<U>(value, at * UUID_BYTES));
 
-/** A view of each new array would move that array out of the heap, which costs more than the rest of a row. */
+/**
+ * This array is reused, because creating a view of a new array moves it off the heap, which costs more than encoding
+ * the rest of the row.
+ */
 const SCRATCH_HASH = new Uint8Array(HASH_BYTES);
 const SCRATCH_HASH_VIEW = new DataView(SCRATCH_HASH.buffer);
 

@@ -5,7 +5,7 @@ import { isRecord } from "../api/is-record.js";
 import { MetaRow } from "./meta.js";
 
 /**
- * The rules of attributes, by the names from `nameOfRule`. Rules that only later versions know are kept, but ignored.
+ * The rules for each attribute, keyed by `nameOfRule`. Rules that only later versions know are kept, but ignored.
  */
 export type Declared = Readonly<Record<string, Readonly<Record<string, Value>>>>;
 
@@ -21,7 +21,9 @@ export type RuleList = Readonly<Record<string, Statement>>;
 /** Returns an attribute's key in the rule list. The `kind` "" stands for entries of every kind. */
 export const nameOfRule = (kind: string, attribute: string): string => `${kind}\0${attribute}`;
 
-/** The key of the history settings. Released nodes pass them on as the unknown rules of an attribute. */
+/**
+ * The key of the history settings. Released versions treat the settings as unknown attribute rules, and forward them.
+ */
 export const HISTORY_RULE = nameOfRule("", "x.concordat/history");
 
 /** The key of the statement that lets the version vector grow beyond the limit of version 0.5. */
@@ -39,8 +41,8 @@ const valueRow = <T>(name: string): MetaRow<T> =>
 export const RULES = valueRow<RuleList>("rules");
 
 /**
- * The rules that this node declared at its last start on this disk. A restore removes them, so that it does not retract
- * newer rules.
+ * The rules that this node declared at its last start on this disk. A restore removes them, so that the restored node
+ * does not retract newer rules.
  */
 export const DECLARED = { attributes: valueRow<Declared>("declared"), kinds: valueRow<Declared>("declared-kinds") };
 
@@ -112,13 +114,13 @@ type RuledDatabase = { readonly domainUuid: DomainUuid; readonly rules: RuleList
 export interface RulesSource {
   readonly domainUuid: DomainUuid;
   readonly rules: RuleList;
-  /** Whether the replacement is the copy of a site. */
+  /** Whether the replacement is a site's partial copy. */
   readonly isSite: boolean;
 }
 
 /**
- * Returns the operations that copy the rules into a replacement database. If that belongs to another domain, the rules
- * get the time 0, so that the other domain's rules win.
+ * Returns the operations that copy the rules into a replacement database. If the replacement belongs to another domain,
+ * the rules get the timestamp 0, so that the other domain's rules win.
  *
  * The supplier's history settings are adopted at once, so that the first writes after a refresh are recorded. A node
  * brings its own settings into another domain only if its application asks for them in the option `history`. A

@@ -2,7 +2,10 @@ import type { Ruv, ServerUuid } from "@concordat/crdt";
 import type { Cursor } from "@concordat/protocol";
 import type { Database } from "./database.js";
 
-/** The end of a stream from a site that a full node has received but not covered, because some of its writes wait. */
+/**
+ * The end position of a site's stream. The full node has received the stream, but its version vector does not cover it,
+ * because some of the writes are waiting.
+ */
 export interface SiteOffer {
   readonly cursor: Cursor | undefined;
   /** The site's own rows of its version vector. */
@@ -21,8 +24,9 @@ const OFFER_AGAIN_MICROS = 60_000_000;
 const OFFERS = new WeakMap<Database, SiteOffers>();
 
 /**
- * Remembers what sites have offered. A full node does not cover waiting writes, so without this it would pull them
- * again without pause. It is kept in memory only: forgetting an offer merely makes the site repeat it.
+ * Remembers what sites have offered. A full node's version vector does not cover waiting writes, so the node would
+ * otherwise pull them again in a tight loop. It is kept in memory only: forgetting an offer merely makes the site
+ * repeat it.
  */
 export class SiteOffers {
   readonly #byTag = new Map<string, SiteOffer>();
@@ -38,13 +42,16 @@ export class SiteOffers {
     OFFERS.delete(database);
   }
 
-  /** Returns the last offer of a site; `undefined` if nothing waits, or if it is time to ask for everything again. */
+  /**
+   * Returns the last offer of a site; `undefined` if no writes are waiting, or if it is time to request all of them
+   * again.
+   */
   recent(tag: string, nowMicros: number): SiteOffer | undefined {
     const offer = this.#byTag.get(tag);
     return offer && Math.abs(nowMicros - offer.sinceMicros) < OFFER_AGAIN_MICROS ? offer : undefined;
   }
 
-  /** Returns whether writes of a site wait, however long ago it has offered them. */
+  /** Returns whether a site has waiting writes, regardless of how long ago it offered them. */
   has(tag: string): boolean {
     return this.#byTag.has(tag);
   }

@@ -58,7 +58,7 @@ export const visitKeys = async (snapshot: Snapshot, range: KeyRange, use: (key: 
   while (last !== undefined);
 };
 
-/** This is more than a page of entries has, because index rows are short and each read has a fixed cost. */
+/** This is larger than a page of entries, because index rows are short and each read has a fixed cost. */
 const INDEX_ROWS_TOGETHER = 2_048;
 
 /** Reads all rows of a range, which must fit into memory. */

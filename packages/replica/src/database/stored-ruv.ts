@@ -12,7 +12,7 @@ import { ReplicaError } from "../api/replica-error.js";
 import { behind, NUMBER_BYTES, numberOfKey, SPACES } from "./key-space.js";
 import { firstRowOf, visitPage } from "./snapshot-reads.js";
 
-/** A database's server table and its version vector, which has a row for each server that the table had when stored. */
+/** A database's server table and its version vector, which has a row for each server in the stored table. */
 export interface StoredRuv {
   readonly table: ServerTable;
   readonly ruv: PartedRuv;
@@ -24,9 +24,9 @@ export const emptyStoredRuv = (): StoredRuv => {
 };
 
 const ROWS_READ_TOGETHER = 16_384;
-/** No more memory than for this many rows is allocated in advance, in case the last key is damaged. */
+/** Memory is preallocated for at most this many rows, in case the last key is damaged. */
 const ROWS_RESERVED_MAX = 10_000_000;
-/** The table is allocated with this fraction of free space, so that the next writers do not make it grow. */
+/** The table is allocated with this fraction of free space, so that adding a few writers does not force it to grow. */
 const SPARE_FRACTION = 1 / 128;
 
 /**

@@ -4,8 +4,8 @@ import { jsonRow, MetaRow } from "./meta.js";
 import { uuidsIn } from "./rows.js";
 
 /**
- * For each server, up to when this database may store changes that its version vector does not cover yet, in
- * microseconds. Partners may deliver those changes again, so tombstones must not be purged until they are covered. See
+ * For each server, the time in microseconds up to which this database may hold changes that the version vector does not
+ * cover yet. Partners may deliver those changes again, so tombstones must not be purged until they are covered. See
  * section 7 of the data model.
  */
 export type UncoveredChanges = ReadonlyMap<ServerUuid, number>;

@@ -3,12 +3,11 @@ import type { Attributes } from "../api/entry.js";
 import type { MetaField } from "../query/entry-meta.js";
 
 /**
- * A condition of a tool that does not know the application's schema.
- *
- * A `name` is that of an attribute, or leads into maps and objects with dots. An array matches if any element does. A
- * value of another type than the operand does not match. `eq`, `startsWith`, `endsWith` and `contains` treat the
- * Unicode forms of a string as equal, and ranges compare strings by UTF-16 code units. For a declared date, an operand
- * that is a complete time is compared as an instant.
+ * A filter condition from a tool that does not know the application's schema. A `name` is an attribute name, or a
+ * dotted path into maps and objects. An array matches if any element does. A value whose type differs from the
+ * operand's does not match. `eq`, `startsWith`, `endsWith` and `contains` treat the Unicode forms of a string as equal,
+ * and ranges compare strings by UTF-16 code units. For a declared date, an operand that is a complete time is compared
+ * as an instant.
  *
  * @internal
  */
@@ -42,7 +41,7 @@ export interface FilterComparison {
 
 export type OrderOperator = "eq" | "gt" | "gte" | "lt" | "lte";
 
-/** Returns the conditions in a tree that have no parts. It does not descend into the target of a reference. */
+/** Returns the leaves of a condition tree. It does not descend into the target of a reference. */
 export const leavesOf = (condition: FilterCondition | undefined): FilterCondition[] => {
   if (condition === undefined) return [];
   if (condition.kind === "not") return leavesOf(condition.part);

@@ -8,7 +8,7 @@ import { searchTest } from "../read/search.js";
 import type { FilterComparison, FilterCondition, OrderOperator } from "./filter-condition.js";
 import { valueNamed } from "./named-values.js";
 
-/** Tests the attributes of an entry. Conditions on the UUID and the times also need the entry itself. */
+/** Tests the attributes of an entry. Conditions on the UUID and the timestamps also need the entry itself. */
 export type FilterPredicate = (attributes: Attributes, entry?: Entry) => boolean;
 
 /**
@@ -61,7 +61,7 @@ const someValue =
     return Array.isArray(value) ? value.some((one) => test(storedValue(one))) : test(storedValue(value));
   };
 
-/** Returns the operand in the stored form of a date, if the comparison is one of instants. */
+/** Converts the operand to the stored date format, if the comparison is between instants. */
 export const instantOperand = (
   { name, operator, operand }: FilterComparison,
   isDate: (name: string) => boolean,

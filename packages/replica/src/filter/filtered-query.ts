@@ -99,7 +99,7 @@ export class FilteredQuery {
   /**
    * Passes all matches to `sink`, with the attributes that the `names` may read.
    *
-   * @param also further requirements, which are tested on the entries as the kind reads them.
+   * @param also additional conditions, which are tested on the kind's typed view of each entry.
    */
   async scan(names: readonly string[], sink: MatchSink, also: Requirements = NO_REQUIREMENTS): Promise<void> {
     const { filter } = this.#query;
@@ -141,7 +141,7 @@ export class FilteredQuery {
 
   /**
    * Returns a query that decodes only the attributes that it needs, or reads them from an index. Returns `undefined` if
-   * the engine does not see those attributes as a filter does.
+   * the query engine and the filter would read those attributes differently.
    */
   #partialQuery(names: readonly string[], tests: readonly ParsedTest[]): ParsedQuery | undefined {
     const { condition, of } = this;

@@ -13,8 +13,8 @@ import { prefixesOf, spellingsOf } from "./unicode-spellings.js";
 export const ANY_ENTRY: ParsedWhere = { conditions: [], tests: [] };
 
 /**
- * Returns conditions of the query engine that every match of a filter satisfies, unless the match is a misfit. They may
- * also admit other entries.
+ * Returns query conditions that hold for every entry that matches a filter, except for entries with wrongly typed
+ * values (misfits). The conditions may also match other entries.
  */
 export const impliedWhere = (
   condition: FilterCondition,
@@ -35,7 +35,10 @@ export const impliedWhere = (
   return operands ? { conditions: [{ attribute, ...operands }], tests: [] } : ANY_ENTRY;
 };
 
-/** The misfits of an attribute are not all known until a change of its type has reached every entry. */
+/**
+ * The list of entries with wrongly typed values is incomplete until an attribute's type change has been applied to
+ * every entry.
+ */
 export const isChangingType = ({ former }: Constraints, of: EntryKind | undefined, attribute: string): boolean => {
   const own = of?.attributes.get(attribute);
   if (former === undefined || of === undefined || own === undefined) return false;
@@ -81,7 +84,7 @@ const isStorable = (operand: FilterComparison["operand"]): boolean => {
   );
 };
 
-/** From these characters upwards, the order of code units differs from that of code points, which indexes have. */
+/** From these characters upwards, code unit order differs from the code point order that indexes use. */
 const AMBIGUOUS = /[\ud7ff-\uffff]/;
 
 /** Widens a bound that has an ambiguous character to all strings that are equal up to that character. */
@@ -98,7 +101,8 @@ const allOf = (parts: readonly ParsedWhere[], of: EntryKind | undefined): Parsed
   for (const condition of parts.flatMap((part) => part.conditions)) {
     const { attribute } = condition;
     const earlier = conditions.get(attribute);
-    // Different elements of an array may satisfy two comparisons, so only a single value has to meet both.
+    // In an array, each comparison may be satisfied by a different element, so combine two comparisons only for a
+    // single-valued attribute.
     if (earlier === undefined || hasOneValue(of, attribute)) conditions.set(attribute, { ...condition, ...earlier });
     else if (soughtValues(condition) && !soughtValues(earlier)) conditions.set(attribute, condition);
   }

@@ -8,15 +8,15 @@ import { missingOf, unknownAttribute } from "../query/parsed-query.js";
 import { filterViewOf, type Paging } from "./filtered-query.js";
 import { attributeNamed, attributesOfName, queriedAttribute, valueNamed } from "./named-values.js";
 
-/** The order and the limits of a page of a tool. Names mean the same as in a `FilterCondition`. */
+/** The sort order and the limits of a page that a tool requests. Names mean the same as in a `FilterCondition`. */
 export interface ListOrder {
   /** Without keys, the entries are sorted by UUID. */
   readonly orderBy?: readonly SortKey[] | undefined;
   readonly missing?: "omit" | "last" | undefined;
   readonly limit?: number | undefined;
   /**
-   * A cursor, or a position among the entries that only their UUIDs sort. With one sort key, those are the entries
-   * without a value, and a position without a UUID is their start.
+   * A cursor, or a position among the entries that are sorted by UUID alone. With one sort key, those are the entries
+   * without a value. A position without a UUID means the start of those entries.
    */
   readonly after?: string | { readonly uuid: Uuid | undefined } | undefined;
 }
@@ -32,7 +32,8 @@ export const pagingOf = (options: ListOrder, constraints: Constraints, of: Entry
       throw unknownAttribute(of, name, "invalid_argument");
     return { name, reverse, read: (view) => valueNamed(filterViewOf(view, constraints, of), name) };
   };
-  // An attribute may be given under its declared and under its stored name, so check for duplicates by one of them.
+  // An attribute can be given by its declared name or its stored name, so use the declared name to check for
+  // duplicates.
   const declared = options.orderBy?.map((key) =>
     "attribute" in key ? { ...key, attribute: attributeNamed(of, key.attribute)?.name ?? key.attribute } : key,
   );

@@ -32,7 +32,7 @@ export const misfitEntries = async (
  */
 interface Misfits {
   readonly index: ConstraintIndex;
-  /** The position in the change feed whose misfits are all included. */
+  /** The change feed position up to which all misfits are included. */
   readonly sequence: number;
   /** The misfits by kind and attribute. */
   readonly byKind: Map<string, Map<string, Set<Uuid>>>;
@@ -44,7 +44,7 @@ const misfitsAt = async (context: QueryContext): Promise<Misfits> => {
   const { database, snapshot } = context;
   const { index } = database;
   const { sequence } = await readHead(snapshot);
-  // The feed tells nothing about a schema change in progress, and lists the creations of a combined entry separately.
+  // The feed does not reflect a schema change in progress, and lists the creations of a combined entry separately.
   const isFollowed = index.constraints.former === undefined && !database.hasCombined;
   const known = KNOWN.get(database);
   if (isFollowed && known?.index === index && known.sequence <= sequence) {

@@ -17,8 +17,9 @@ export const kindOfView = (entry: Entry, kinds: readonly EntryKind[]): EntryKind
   kinds.find((kind) => isOfKind(entry, kind));
 
 /**
- * Returns the values of an untyped entry as filters see them. An attribute of its kind has the value that the kind
- * reads, which may be a default, under its declared and its stored name. All other stored values stay visible.
+ * Returns the values of an untyped entry as filters see them. Each attribute that the entry's kind declares appears
+ * under both its declared name and its stored name. Its value is the one that a typed read returns, which may be a
+ * default. All other stored values stay visible.
  *
  * @param typed the entry as its kind reads it, if the caller already has that view.
  */
@@ -37,8 +38,8 @@ export const filterView = (entry: Entry, kind: EntryKind | undefined, typed?: En
 };
 
 /**
- * Returns the value that a name stands for in filters, sort orders and totals. Dots lead into maps and objects, unless
- * there is an attribute or a key with the whole name. If the name leads to several values, they form an array.
+ * Returns the value that a name stands for in filters, sort orders and totals. A dotted name is a path into maps and
+ * objects, unless an attribute or a key has that exact name. If the path matches several values, they form an array.
  */
 export const valueNamed = (container: Attributes, name: string): Value | undefined => {
   if (Object.hasOwn(container, name)) return container[name];
@@ -54,16 +55,17 @@ export const valueNamed = (container: Attributes, name: string): Value | undefin
 };
 
 /**
- * Returns the attributes that a name may read. Each dot is either part of an attribute's name or leads into its value.
+ * Returns the attributes that a name may read. Each dot is either part of an attribute's name or a path separator.
  */
 export const attributesOfName = (name: string): string[] =>
   name.split(".").map((_, at, parts) => parts.slice(0, at + 1).join("."));
 
 /**
- * Returns the attribute of a query that has the same values as `name` has in a filter, except in the entries that
- * violate the schema. Returns `undefined` if there is none, and no index can therefore serve the name.
+ * Returns the query attribute that corresponds to the filter name `name`. Both have the same values, except in entries
+ * that violate the schema. Returns `undefined` if there is no such attribute, in which case no index can be used for
+ * the name.
  *
- * @param of the kind that is queried. Without a kind, a query reads the stored values and knows no defaults.
+ * @param of the kind that is queried. Without a kind, a query reads the stored values and applies no defaults.
  */
 export const queriedAttribute = (
   constraints: Constraints,

@@ -67,7 +67,7 @@ export const withResolved = async (
 };
 
 /**
- * Compiles a resolved condition to a test of untyped entries. The kind of each entry decides which names are dates.
+ * Compiles a resolved condition to a test of untyped entries. Each entry's kind determines which attributes are dates.
  *
  * @param of the kind of all entries, if it is known. The test then also takes the entry as that kind reads it.
  */

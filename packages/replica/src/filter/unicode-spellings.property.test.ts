@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { prefixesOf, spellingsOf } from "./unicode-spellings.js";
 
-/** Letters and marks that compose, reorder, have twins, or are excluded from composition. */
+/** Letters and marks that compose, reorder, have canonical equivalents, or are excluded from composition. */
 const CHARACTERS = [
   ..."aeuKüéêệẹÅ\u212b\u212a;\u037eάα\u1f71\u0301\u0341\u0302\u0308\u0323\u030a\u0344한하\u1112\u1161\u11abक\u0958\u093c😀",
 ];
@@ -21,7 +21,7 @@ test("every string is among the spellings of its normal form, and all of those a
   );
 });
 
-test("every string starts with one of the prefixes for each beginning of its normal form", () => {
+test("for each prefix of a string's normal form, the string starts with one of the listed prefixes", () => {
   fc.assert(
     fc.property(text, fc.nat(3), (written, length) => {
       const prefixes = prefixesOf([...written.normalize()].slice(0, length + 1).join(""), 10_000);
@@ -32,7 +32,7 @@ test("every string starts with one of the prefixes for each beginning of its nor
   );
 });
 
-test("everyday names have few spellings, and a string with too many has none listed", () => {
+test("common names have few Unicode spellings, and no list is returned for a string with too many", () => {
   const names = ["Bern", "Zürich", "Nguyễn Thị Minh Khai", "東京", "김민준"];
   expect(names.map((name) => (spellingsOf(name, 1_024)?.length ?? Number.NaN) <= 32)).not.toContain(false);
   expect(spellingsOf("ü".repeat(11), 1_024)).toBeUndefined();

@@ -1,9 +1,9 @@
 import { combinationCount, combinationsOf } from "../query/value-ranges.js";
 
 /*
- * An index stores strings as they were written, whereas a filter treats canonically equivalent strings as equal. Such
- * strings are more than the forms NFC and NFD: each letter can be composed or not, and "K" has a twin in the Kelvin
- * sign. This file lists all of them, so that a lookup in an index finds exactly what a scan finds.
+ * An index stores strings as they were written, whereas a filter treats canonically equivalent strings as equal. NFC
+ * and NFD are not the only equivalent forms: each letter can be composed or decomposed, and "K" is equivalent to the
+ * Kelvin sign. This file lists all equivalent spellings, so that a lookup in an index finds exactly what a scan finds.
  */
 
 /** Returns all strings that have the same normal form as `text`, or `undefined` if there are more than `most`. */
@@ -11,8 +11,8 @@ export const spellingsOf = (text: string, most: number): readonly string[] | und
   HAS_ONE_SPELLING.test(text) ? [text] : joined(segmentsOf(text), [""], most);
 
 /**
- * Returns prefixes of which a string has one if its NFC form starts with that of `text`. Returns `undefined` if there
- * are more than `most`.
+ * Returns a list of prefixes. Any string whose NFC form starts with the NFC form of `text` starts with one of them.
+ * Returns `undefined` if there are more than `most`.
  */
 export const prefixesOf = (text: string, most: number): readonly string[] | undefined => {
   if (HAS_ONE_SPELLING.test(text)) return [text];
@@ -32,7 +32,9 @@ const HAS_ONE_SPELLING = /^[^K;`\x80-\uffff]*$/;
 
 const MARK = /\p{M}/u;
 
-/** The spellings of a letter multiply with each mark. No language puts this many on one letter. */
+/**
+ * Each combining mark multiplies the number of spellings of a letter. No language puts this many marks on one letter.
+ */
 const SEGMENT_LENGTH_MAX = 5;
 
 const joined = (segments: readonly string[], ends: readonly string[], most: number): string[] | undefined => {
@@ -94,7 +96,7 @@ interface Composite {
 interface Decompositions {
   /** The composites, by the first character of their decomposition. */
   readonly byFirst: ReadonlyMap<string, readonly Composite[]>;
-  /** The characters that occur later in a decomposition. */
+  /** The characters that occur after the first position in a decomposition. */
   readonly trailing: ReadonlySet<string>;
 }
 

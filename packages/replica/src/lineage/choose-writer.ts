@@ -35,7 +35,7 @@ export const chooseWriter = async (database: Database, choice: WriterChoice): Pr
   const incarnation = (writersLeft <= 1 && (await storage.incarnation?.())) || "";
   const keepable = await KEEPABLE_WRITER.read(database.store);
 
-  // A marker that contradicts the disk, or another incarnation of the storage, is evidence of a rollback.
+  // A marker that contradicts the disk, or a change in the storage's `incarnation`, is evidence of a rollback.
   const isUnsuspected =
     marked === undefined && keepable?.writer === formerWriter && keepable.incarnation === incarnation;
   const isRecent = Math.abs(nowMicros - seenIn(state.ruv)(formerWriter)) < KEPT_WRITER_MS_MAX * 1_000;
@@ -46,7 +46,8 @@ export const chooseWriter = async (database: Database, choice: WriterChoice): Pr
   if (keepable?.writer !== writer && (writersLeft <= 1 || keepable !== undefined)) {
     const operation = KEEPABLE_WRITER.write(writersLeft <= 1 ? { writer, incarnation } : undefined);
     database.writeWithNext(operation);
-    // The marker is about to be replaced, so the evidence must not wait for a commit. A full disk still has to open.
+    // The marker is about to be replaced, so store the evidence now instead of with the next commit. Ignore a failure,
+    // because the database must open even if the disk is full.
     if (marked !== undefined && !isProven)
       await database.store.commit({ operations: [operation] }).catch(() => undefined);
   }

@@ -4,7 +4,7 @@ import type { Database } from "../database/database.js";
 import { stateOfRecord } from "../database/stored-state.js";
 import { writerCountOf } from "../read/neutral-record.js";
 
-/** An entry with this many writers has about 150 kB, and takes tens of milliseconds to read or write. */
+/** An entry with this many writers is about 150 kB in size, and takes tens of milliseconds to read or write. */
 export const CROWDED_ENTRY_WRITERS = 10_000;
 
 /** Each writer takes at least an index and a timestamp in a record. */
@@ -15,7 +15,7 @@ const REMEMBERED_MAX = 1_000;
 
 const REMEDY = "Give each site an entry of its own, and add them up with a query.";
 
-/** Warns about an entry that the whole fleet writes, which grows with each writer and never shrinks. */
+/** Warns about an entry that very many nodes write to. Such an entry grows with each writer and never shrinks. */
 export class CrowdedEntries {
   /** For each large entry, the record size below which it need not be decoded again. */
   readonly #nextCheckBytes = new Map<Uuid, number>();
@@ -32,7 +32,7 @@ export class CrowdedEntries {
     if (this.#nextCheckBytes.size >= REMEMBERED_MAX) this.#nextCheckBytes.clear();
     this.#nextCheckBytes.set(uuid, missing > 0 ? record.length + missing * WRITER_BYTES_MIN : Infinity);
     if (missing > 0) return;
-    const message = `Entry ${uuid} has been written by ${writers} writers. It grows and becomes slower with each further one.`;
+    const message = `Entry ${uuid} has been written by ${writers} writers. It grows and becomes slower with each additional writer.`;
     this.log.warn("entry_has_many_writers", message, { uuid, writers, remedy: REMEDY });
   }
 }

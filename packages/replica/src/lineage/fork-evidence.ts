@@ -10,7 +10,7 @@ import { ownHistoryOf } from "./own-history.js";
  *
  * Each row of a version vector therefore has a lineage, a running hash of that writer's commits. This node records the
  * lineage of each of its own commits (see `own-history.ts`). If a partner's lineage for one of this node's writers is
- * not among them, the partner has the other history. The functions here only detect that. `replacement/healing.ts`
+ * not among them, the partner has the other history. The functions here only detect a fork. `replacement/healing.ts`
  * repairs it.
  */
 
@@ -25,7 +25,7 @@ export interface HistoryComparison {
 /**
  * Compares a partner's rows for this node's writers with the local commits.
  *
- * Former writers are compared too, because a node can fork and then reboot before it meets a partner.
+ * Former writers are compared too, because a node can fork and then reboot before it connects to a partner.
  */
 export const compareHistories = async (database: Database, theirs: Ruv): Promise<HistoryComparison> => {
   const { latestWriter, serverUuid, state, withdrawn } = database;
@@ -62,7 +62,10 @@ export const forkEvidence = async (
   return undefined;
 };
 
-/** Returns evidence if the partner has this node's server UUID, which means that one runs on a copy of the other. */
+/**
+ * Returns evidence if the partner has this node's server UUID, which means that one of the two nodes runs on a copy of
+ * the other's database.
+ */
 export const evidenceOfCopy = (database: Database, partner: ServerUuid): ForkEvidence | undefined => {
   if (partner !== database.serverUuid) return undefined;
   const oursMicros = database.state.ruv.get(database.latestWriter)?.seen ?? 0;

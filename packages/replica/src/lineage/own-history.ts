@@ -54,7 +54,10 @@ export const endsWithOwnCommit = async (database: Database, writer: ServerUuid):
 export const lastCommitMicros = async (database: Database, writer: ServerUuid): Promise<number> =>
   (await ownCommitBefore(database, writer, Number.MAX_SAFE_INTEGER))?.lineage.at ?? 0;
 
-/** Returns the time from which all commits of `writer` are recorded, in microseconds, or 0 if none was forgotten. */
+/**
+ * Returns the time since which all commits by `writer` are recorded, in microseconds, or 0 if no commit has been
+ * dropped.
+ */
 export const historySince = async ({ state, store, table }: Database, writer: ServerUuid): Promise<number> => {
   // Asking for the index of a writer that has not written yet would add a row to the version vector.
   if (!state.ruv.has(writer)) return 0;
@@ -63,8 +66,8 @@ export const historySince = async ({ state, store, table }: Database, writer: Se
 };
 
 /**
- * Returns the commit that founded the domain, or `undefined` if another server founded it. It is never forgotten,
- * because every node has it.
+ * Returns the commit that founded the domain, or `undefined` if another server founded it. This commit is never dropped
+ * from the history, because every node has it.
  */
 export const foundingOf = async (database: Database, writer: ServerUuid): Promise<OwnCommit | undefined> => {
   if (!database.state.ruv.has(writer)) return undefined;
@@ -75,15 +78,15 @@ export const foundingOf = async (database: Database, writer: ServerUuid): Promis
 const isFounding = ({ sequence }: OwnCommit): boolean => sequence === 0;
 
 export interface ForgetScope {
-  /** Only commits up to this time are forgotten, in microseconds. */
+  /** Only commits up to this time are dropped, in microseconds. */
   readonly throughMicros: number;
   /** Commits with a later feed number are kept, however old the clock says they are. */
   readonly sequenceMax: number;
 }
 
 /**
- * Returns the operations that forget one page of old local commits. A partner that is still at one of them can then no
- * longer be checked for a fork.
+ * Returns the operations that drop one page of old local commits. A partner whose position is still at one of those
+ * commits can then no longer be checked for a fork.
  */
 export const forgetHistoryOperations = async (
   database: Database,
@@ -161,8 +164,9 @@ export const countCommitsAfter = async (database: Database, writer: ServerUuid, 
 };
 
 /**
- * Goes through `someTimes` in ascending order, and returns the last one before the first that is not in a local commit.
- * That first time comes from another history. Times before the recorded commits count as local.
+ * Scans `someTimes` in ascending order, stops at the first time that is not in a local commit, and returns the previous
+ * time. A time that is not in a local commit comes from another history. Times before the recorded commits count as
+ * local.
  */
 export const lastOwnTime = async (
   database: Database,

@@ -25,7 +25,10 @@ export const newestInherited = (database: Database): number =>
 export const newestShared = ({ agreements, inherited }: Database): number =>
   Math.max(agreements.sharedMicros, inherited?.sharedMicros ?? 0);
 
-/** Returns this node's writers that have changes after `micros`, including inherited ones, in the order of writing. */
+/**
+ * Returns this node's writers that have changes after `micros`, including inherited ones, in the order in which they
+ * wrote.
+ */
 export const ownWritersAfter = (database: Database, micros: number): ServerUuid[] => {
   const newest = (writer: ServerUuid): number => newestChangeBy(database, writer);
   const inherited = database.inherited?.writers.filter((writer) => newest(writer) > micros) ?? [];

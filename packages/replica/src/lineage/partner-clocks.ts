@@ -10,7 +10,7 @@ export class PartnerClocks {
   /** For each origin, the partner's wall clock minus this process's monotonic clock, in microseconds. */
   readonly #offsets = new Map<string, number>();
 
-  /** @param isTrusted whether a partner's clock may influence this node. The clock of a read-only partner may not. */
+  /** @param isTrusted whether a partner's clock may influence this node. A read-only partner's clock is not trusted. */
   constructor(
     private readonly clock: Clock,
     private readonly isTrusted: (origin: string) => boolean,

@@ -45,7 +45,7 @@ export interface Renewal {
   readonly timeOf?: ((ts: number) => number) | undefined;
   /** The writers whose changes move to the new server UUID, in the order in which they wrote. */
   readonly writers: readonly ServerUuid[];
-  /** Whether the writers have a second history, of which partners may have passed some changes on to this node. */
+  /** Whether the writers have a second history. Partners may already have sent some of its changes to this node. */
   readonly isFork?: boolean;
 }
 
@@ -84,7 +84,7 @@ export const renewServer = async (database: Database, renewal: Renewal): Promise
   }
   if (row.seen > after) builder.addOperations(await removalsOf(store, SPACES.cursor));
   if (isGuess) unclaimOthers(builder, writers, after);
-  // No partner can be assumed to have what lies beyond the lowered rows.
+  // Partners may not have the changes that the lowered version vector rows no longer cover.
   if (isGuess || row.seen > after) builder.setUnclaimed(withStream(state.unclaimed, latestWriter, true));
   // No other node has seen the deletions that were purged after the fork point, so the new UUID inherits that purge
   // time.
@@ -97,7 +97,7 @@ export const renewServer = async (database: Database, renewal: Renewal): Promise
     builder.setRow(to, { ...first.row, purged });
     builder.addOperations([first.operation]);
   }
-  // The agreements were about the former UUID, so discard them.
+  // The agreements refer to the former server UUID, so discard them.
   agreements.takeOperations();
   for (const range of [SPACES.agreed, SPACES.counter]) builder.addOperations(await removalsOf(store, range));
   const inherited = writersToInherit(database, (writer) => !withdrawn.has(writer));
@@ -148,7 +148,7 @@ const reannounce = async (
               const kept = from === first ? before.attributes.get(attribute)?.counter?.totals.get(from) : undefined;
               return endedBase(before, how.after, kept);
             }
-            // A later writer had not counted anything at the fork point.
+            // A later writer had not changed the counter yet at the fork point.
             return from === first ? baseUntil(bases(before.uuid, attribute), how.after) : emptyBase(how.after);
           };
           const one = {
@@ -184,8 +184,9 @@ const baseUntil = (base: CounterBase | undefined, after: number): CounterBase | 
   base && base.total.ts <= after ? base : undefined;
 
 /**
- * Returns the base for correcting timestamps. Other nodes may have any earlier total, so the former UUID ends with a
- * new total at `after`. The amounts that it keeps count once, even if a copy of this disk corrects them too.
+ * Returns the counter base to use when correcting timestamps. Other nodes may have any earlier total, so the former
+ * UUID gets a final total at `after`. The amounts that stay with the former UUID count once, even if a copy of this
+ * disk also corrects its timestamps.
  *
  * @param kept the amounts that stay with the former UUID. By default, the new UUID takes the whole count.
  */
@@ -204,7 +205,7 @@ const splitCounters = ({ attributes }: EntryState, { from, after }: { from: Serv
 
 /**
  * Lowers the rows of other servers to the fork point, so that their changes are pulled again. Other nodes may have
- * applied them to a creation that has now moved, and they must reach the right entry.
+ * applied those changes to a creation that has now moved, and the changes must reach the right entry.
  */
 const unclaimOthers = (builder: CommitBuilder, writers: readonly ServerUuid[], after: number): void => {
   for (const [server, { seen, purged }] of rowsAfter(builder.database.state.ruv, after)) {
@@ -226,7 +227,8 @@ const rowUntil = async (
   const { seen, purged } = database.state.ruv.get(writer) ?? EMPTY_ROW;
   const founded = (await foundingOf(database, writer))?.lineage.at ?? 0;
   const until = Math.max(knownUntil, Math.min(after, Math.max(founded, purged)));
-  // The row of an inherited writer can be lower than its recorded commits, and must not name a later one.
+  // The row of an inherited writer can be lower than its recorded commits, and must not refer to a commit beyond its
+  // own position.
   const commit = await ownCommitBefore(database, writer, Math.min(seen, until) + 1);
   return { seen: Math.min(seen, until), purged: Math.min(purged, until), lineage: commit?.lineage ?? NO_LINEAGE };
 };

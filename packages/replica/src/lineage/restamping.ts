@@ -49,7 +49,7 @@ export class Restamping {
     const { current } = served;
     const { ownMicros, othersMicros } = this.#newest(current);
     const [nowMicros, skewMicros] = [clock.wallMicros(), live().clockSkewMaxMs * 1_000];
-    // The usual answer needs no look at the partners, of which a hub has thousands.
+    // In the common case, avoid checking the partners, because a hub can have thousands.
     if (Math.max(ownMicros, othersMicros) <= nowMicros + skewMicros) {
       this.#refusal = undefined;
       return { kind: "none" };
@@ -75,7 +75,7 @@ export class Restamping {
 
   /**
    * The latest timestamp that is accepted from partners. A node that already shares future timestamps with other nodes
-   * accepts slightly later ones too, until that time has come.
+   * accepts slightly later ones too, until the clock catches up with those timestamps.
    */
   get allowedMicros(): number {
     const { ahead } = this;
@@ -86,7 +86,7 @@ export class Restamping {
 
   /**
    * Records that local changes are being sent to a partner. If the partner's clock or version vector would accept them,
-   * they count as shared even if it never confirms them.
+   * they count as shared even if the partner never confirms them.
    */
   observeSupplied(origin: string, database: Database, latestMicros: number, ruv: Ruv): void {
     const ownMicros = Math.max(latestMicros, newestInherited(database));
@@ -103,7 +103,8 @@ export class Restamping {
    */
   #newest(database: Database): Newest {
     const { serverUuid, state } = database;
-    // The rows of one database only rise. Whatever lowers a row also replaces the `Database`.
+    // Within one `Database`, version vector rows only increase. Any operation that lowers a row also replaces the
+    // `Database`.
     const known = this.#seen?.database === database ? this.#seen : undefined;
     if (known?.ruv === state.ruv) return known;
     let { ownMicros, othersMicros } = known ?? {
@@ -159,9 +160,9 @@ export class Restamping {
   }
 
   /**
-   * Gives this node's future changes current timestamps, under a new server UUID and in one commit. They keep their
-   * order, and come after all other changes. It does nothing if other nodes have them, or if this node's clock may be
-   * wrong.
+   * Assigns current timestamps to this node's future-dated changes, under a new server UUID and in one commit. They
+   * keep their order, and come after all other changes. It does nothing if other nodes have them, or if this node's
+   * clock may be wrong.
    */
   async #restampNow(): Promise<boolean> {
     const { clock, closing, live, log, served } = this.context;
@@ -183,8 +184,9 @@ export class Restamping {
       return false;
     }
     const { countedSinceMicros, newestOtherMicros, times } = changes;
-    // If a copy of this disk corrects the same writer, the one with more of its commits must end it at the later time.
-    // Partners then request that one's counter totals, in whichever order they meet the two.
+    // If a copy of this disk also corrects this writer's timestamps, the copy with more of the writer's commits must
+    // give the writer the later end time. Partners then request that copy's counter totals, regardless of which copy
+    // they connect to first.
     const commits = await countCommitsAfter(current, from, lastMicros);
     const after = Math.max(lastMicros, countedSinceMicros) + Math.max(1, commits);
     const first = Math.max(Math.max(newestOtherMicros, othersMicros) + 2, after + 1, nowMicros - times.length + 1);
@@ -213,8 +215,8 @@ interface ChangesAhead {
   /** The newest timestamp that is not in the future. */
   readonly newestOtherMicros: number;
   /**
-   * The creation time of the newest entry in which the first writer has counted ahead, apart from entries that were
-   * created ahead. The writer's final total must not precede it.
+   * The creation time of the newest entry with a future-dated counter change by the first writer. Entries whose
+   * creation is itself future-dated are ignored. The writer's final total must not precede this time.
    */
   readonly countedSinceMicros: number;
 }
@@ -233,7 +235,7 @@ const changesAhead = async (
   const times: number[] = [];
   let newestOtherMicros = 0;
   let countedSinceMicros = 0;
-  // Scan all entries, because the feed lacks those that came with a refresh.
+  // Scan all entries, because the feed lacks the entries that a refresh copied.
   for await (const rows of pagesIn(database.store, ALL_ENTRIES)) {
     const states = rows.map(({ value }) => stateOf(database, value));
     for (const state of states)

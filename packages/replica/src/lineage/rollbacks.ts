@@ -19,13 +19,14 @@ export interface LostChanges {
   readonly throughMicros: number;
 }
 
-/** A partner can invent any number of writers. A real rollback loses one for each reboot since the snapshot. */
+/** A partner can invent any number of writers. A real rollback loses one writer for each reboot since the snapshot. */
 const LOST_WRITERS_MAX = 1_000;
 
 /**
  * Reports rollbacks of this node's disk in the status and the log, and counts the entries that partners return.
  *
- * It only observes. The lost writes come back through ordinary replication, like those of any other server.
+ * This class does not recover anything itself. The lost writes come back through ordinary replication, like those of
+ * any other server.
  */
 export class Rollbacks {
   readonly #lost = new Map<ServerUuid, LostChanges>();
@@ -51,7 +52,8 @@ export class Rollbacks {
       if (isFormerWriter && seen > ours(writer))
         this.observeLost(origin, writer, { afterMicros: ours(writer), throughMicros: seen });
     }
-    // A node that is known to have been rolled back takes a new writer at its next start, whatever its budget.
+    // A node that is known to have been rolled back takes a new writer UUID at its next start, even if its writer
+    // budget is used up.
     if (isFirst && this.#noticed) database.writeWithNext(KEEPABLE_WRITER.write(undefined));
     if (!isFirst || this.#noticed === undefined) return;
     const outlook = this.context.isReader(origin) ? "" : " The writes are recovered automatically.";
@@ -74,7 +76,10 @@ export class Rollbacks {
     return false;
   }
 
-  /** Counts the entries in `received` that bring their first lost change. Call it before they are merged. */
+  /**
+   * Counts the entries in `received` for which a lost change is being recovered for the first time. Call it before they
+   * are merged.
+   */
   async countReturned(batch: WriteBatch, received: readonly EntryState[]): Promise<number> {
     const returned = received.filter((state) => this.#hasLostChange(state));
     await batch.loadFor(returned);
@@ -89,7 +94,10 @@ export class Rollbacks {
     this.context.log.info("rollback_recovered", message, { origin, entries });
   }
 
-  /** Only a pull counts entries. Lost writes that arrive with a new copy, as on a site, show in the version vector. */
+  /**
+   * Recovered entries are counted only during a pull. If lost writes arrive in a new copy of the database, as on a
+   * site, only the version vector shows that they are back.
+   */
   #progress(database: Database): string {
     const isRecovering = this.isRecovering(database);
     if (this.#recoveredEntries === 0)

@@ -15,25 +15,26 @@ import { isServerLimitRaised, type RuleList } from "../database/rule-list.js";
 /**
  * Thresholds, as fractions of the number of servers that a version vector can hold.
  *
- * Sites stop adding writers first. They are many and reboot often, and would otherwise use up the rows that protect the
- * full nodes. The last fifth is reserved for joins, refreshes and restores, and for nodes that are offline and do not
- * know how large the vector has become.
+ * Sites stop adding writers first. Sites are numerous and reboot often, so they would otherwise use up the rows that
+ * protect the full nodes. The last fifth is reserved for joins, refreshes and restores, and for nodes that are offline
+ * and do not know how large the vector has become.
  */
 const WARNING_FRACTION = 0.25;
 const SITE_FRACTION = 0.5;
 const FULL_NODE_FRACTION = 0.8;
 
-/** A report that has passed this many nodes is not passed on, so that it always fits into a hello. */
+/** A report is not forwarded after this many hops, so that it always fits into a hello. */
 const REPORT_HOPS_MAX = 64;
 /** The number of nodes that an error lists by name. */
 const NODES_NAMED_MAX = 5;
 
-/** Whether a remedy names a command of the daemon or a method of the library. */
+/** Whether a suggested fix refers to a CLI command or to a library method. */
 type RemedyStyle = "commands" | "calls";
 
 /**
- * Returns how many servers a database with these `rules` may know after a stream from a partner with these `features`.
- * Until an administrator raises the limit, it is the one that version 0.5 supports.
+ * Returns the maximum number of servers in the version vector after a stream from a partner, given the database's
+ * `rules` and the partner's `features`. Until an administrator raises the limit, it is the one that version 0.5
+ * supports.
  */
 export const adoptedServersMax = (rules: RuleList, limits: ProtocolLimits, features: readonly string[]): number =>
   isServerLimitRaised(rules) ? vectorRowsMaxFor(limits, features) : serversMaxFor(limits, features);
@@ -47,7 +48,8 @@ export const serverLimitOf = (
   const servers = database.state.ruv.size;
   const isRaised = isServerLimitRaised(database.rules);
   const ownMax = adoptedServersMax(database.rules, limits, FEATURES);
-  // Once a raised vector has outgrown a node, that node is rejected until its upgrade, so holding back helps nobody.
+  // Once the limit is raised and the vector exceeds what a node supports, that node is rejected until it is upgraded.
+  // There is then no reason to respect its lower limit.
   const limiting = database.partnerLimits.limiting.find(({ serversMax }) => !isRaised || serversMax >= servers);
   const serversMax = Math.min(limiting?.serversMax ?? ownMax, ownMax);
   if (servers < serversMax * WARNING_FRACTION) return undefined;
@@ -92,7 +94,7 @@ export const observePartnerLimit = (
   return JSON.stringify(limitToReport(database)) !== before;
 };
 
-/** Returns the node with the lowest limit that a full node knows of, for its hellos. */
+/** Returns the known node with the lowest limit, which a full node reports in its hello messages. */
 export const limitToReport = ({ partnerLimits, serverUuid, site }: Database): LimitingNode | undefined => {
   const [lowest] = partnerLimits.limiting;
   if (site || lowest === undefined || lowest.via.length >= REPORT_HOPS_MAX) return undefined;
@@ -100,7 +102,7 @@ export const limitToReport = ({ partnerLimits, serverUuid, site }: Database): Li
 };
 
 /**
- * Checks that every known node could follow a version vector beyond the limit of version 0.5.
+ * Checks that every known node supports a version vector that exceeds the limit of version 0.5.
  *
  * @param partners the origins of this node's partners.
  * @throws ReplicaError `invalid_change`.

@@ -1,7 +1,7 @@
 import type { StampedAhead } from "../api/replica-status.js";
 import { localTimeText } from "../runtime/local-time.js";
 
-/** The facts from which `stampsAhead` decides. Times are in microseconds since the Unix epoch. */
+/** The inputs to `stampsAhead`. Times are in microseconds since the Unix epoch. */
 export interface StampsView {
   readonly nowMicros: number;
   /** The largest accepted difference between two clocks, or between a change and the clock. */

@@ -63,14 +63,14 @@ export class WriterWarnings {
   observeHello(database: Database, origin: string, server: ServerUuid): void {
     const key = nodeKeyOf(server);
     if (key === nodeKeyOf(database.serverUuid) || this.#origins.get(key) === origin) return;
-    // A partner has one server UUID at a time, and must not fill the memory by inventing others.
+    // A partner has one server UUID at a time, and must not be able to exhaust memory by inventing more.
     this.#origins.delete(this.#keysByOrigin.get(origin) ?? "");
     this.#keysByOrigin.set(origin, key);
     this.#origins.set(key, origin);
     this.#count(database, server, origin);
   }
 
-  /** Counts the writers of each node that has a new one. It must be called at the start, and after each commit. */
+  /** Recounts the writers of each node that has added a writer. It must be called at startup, and after each commit. */
   check(database: Database): void {
     const { ruv } = database.state;
     const before = this.#checked;
@@ -103,7 +103,10 @@ export class WriterWarnings {
     else log.warn("partner_restarts_often", message, fields);
   }
 
-  /** A node without a budget still names its partners, because their rows cost it the same. */
+  /**
+   * A node whose own budget is disabled still warns about its partners, because their writers add rows to its version
+   * vector too.
+   */
   #thresholdFor(origin: string | undefined): number {
     const { writerBudget } = this.context;
     if (origin !== undefined) return Math.max(2, writerBudget || WRITER_BUDGET);

@@ -34,8 +34,8 @@ export const countedIn = (state: AttributeState): number =>
 const sumOfNote = rememberedByContent((values) => sumOfRows(mergedRows(values)));
 
 /**
- * Returns the amount that the totals of clients add, and the updated note. Returns `undefined` if each of these steps,
- * or a later one, is already known.
+ * Returns the amount that the clients' running totals add to the counter, and the updated note. Returns `undefined` if
+ * each of these steps, or a later one, is already known.
  */
 export const newInCounts = (state: AttributeState, counts: readonly ClientCount[], { server }: ChangeId) => {
   const rows = countedRowsOf(state);
@@ -47,15 +47,16 @@ export const newInCounts = (state: AttributeState, counts: readonly ClientCount[
     rows.set(`+${by}`, [step, total]);
   }
   if (amount === undefined) return undefined;
-  // A copy may lack this server's last row in the former creation, so the server starts another row there.
+  // A restored copy may lack this server's last row from the former creation, so the server starts a new row in the
+  // copy.
   const key = `-${server}${newestCopyIn(rows.keys())}`;
   const [serverStep, added] = rows.get(key) ?? [0, 0];
   return { amount, value: encodeRows(rows.set(key, [serverStep + 1, added - amount])) };
 };
 
 /**
- * Returns the note for a counter that is overwritten by a plain value, which cancels the correction. Returns
- * `undefined` if there is none.
+ * Returns a note that cancels the correction for duplicate totals when a plain value overwrites the counter. Returns
+ * `undefined` if there is no correction.
  */
 export const settledCounts = (state: AttributeState, { ts }: ChangeId) => {
   const rows = countedRowsOf(state);

@@ -27,15 +27,18 @@ const SEEN = "@";
 const SEEN_SUM = "@=";
 const WRITER_DIGITS = 8;
 
-/** Returns the name under which the amount of a transaction is compensated. */
+/** Returns the name of the compensation that cancels a transaction's increment. */
 export const countNameOf = (transactionId: Uuid): string => transactionId.slice("ffffffff-".length).replaceAll("-", "");
 
-/** Returns the name under which a client's step is compensated. The compensation has the step's time as its step. */
+/**
+ * Returns the name of the compensation that cancels a client's step. The compensation uses the time of that step as its
+ * own step number.
+ */
 export const clientCountNameOf = (by: string, step: number): string => `revert ${by} ${step}`;
 
 export const isSeenRow = (key: string): boolean => key.startsWith(SEEN);
 
-/** Returns the rows that say what an assignment to the counter in `state` has seen. */
+/** Returns the rows that record which changes an assignment to the counter in `state` has seen. */
 export const seenRowsOf = (state: AttributeState, { ts }: ChangeId): Rows => {
   const counted = countedRowsOf(state);
   const changes = [...causalChangesOfAttribute(state)].map(({ changeId }) => changeId);
@@ -52,8 +55,8 @@ export const seenRowsOf = (state: AttributeState, { ts }: ChangeId): Rows => {
 };
 
 /**
- * Returns the sum of the compensations that an assignment has missed, for amounts that it had seen. It is 0 if the
- * assignment has itself been reverted, or if a released version made it.
+ * Returns the sum of the compensations that were concurrent with an assignment and that cancel amounts the assignment
+ * had already seen. It is 0 if the assignment has itself been reverted, or if a released version made it.
  */
 export const missedCompensations = ({ named }: AttributeState, assignment: ValueBytes): number =>
   missedIn([assignment, ...valuesIn(named?.get(COUNTED))]);
@@ -77,7 +80,7 @@ export const hasSeenCount = (assignment: Rows, countName: string, micros: number
 interface Compensation {
   /** When the compensated amount was added, in microseconds. */
   readonly micros: number;
-  /** The writer that added the amount. It is unknown for the step of a client. */
+  /** The writer that added the amount. It is unknown if the amount came from a client's running total. */
   readonly writer: string | undefined;
   readonly amount: number;
 }

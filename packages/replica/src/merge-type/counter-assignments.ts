@@ -15,7 +15,8 @@ import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
 
 /*
  * This file reads and writes the hidden note `ASSIGNED`. Its rows hold, for each server, the sum of the differences
- * that it has added. The row "" holds the difference that plain numbers have made, of which only the latest counts.
+ * that it has added. The row "" holds the difference caused by writing plain numbers. Only the latest plain number
+ * applies.
  */
 
 const notesOf = ({ named }: AttributeState): readonly Version[] => {
@@ -60,7 +61,9 @@ export const concurrentAssignments = (state: AttributeState, visible: number): r
   return notes.map(({ changeId }, at) => ({ changeId, context: NO_CONTEXT, value: encodeValue(values[at] as number) }));
 };
 
-/** Plain numbers in one register are an ordinary conflict, even if they have notes for the sake of reverts. */
+/**
+ * Plain numbers in one register are an ordinary conflict, even if they have notes that exist only to support reverts.
+ */
 const isTrackedNumber = ({ register }: AttributeState, note: Version): boolean =>
   register !== undefined &&
   versionsOf(register).some(({ changeId }) => compareChangeIds(changeId, note.changeId) === 0) &&

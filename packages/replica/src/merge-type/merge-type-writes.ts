@@ -114,8 +114,8 @@ export const writeKey = (
 };
 
 /**
- * Adds `amount` to this server's own total. An amount of 0 is written too, which gives the counter the time of
- * `changeId`.
+ * Adds `amount` to this server's own total. An amount of 0 is written too, which updates the counter's timestamp to
+ * that of `changeId`.
  */
 export const withCounted = (state: AttributeState | undefined, amount: number, changeId: ChangeId): AttributeState => {
   const { server, ts } = changeId;

@@ -5,7 +5,7 @@ import { rememberedByContent } from "./remembered-by-content.js";
 const large = (last: number) => new Uint8Array(2_000).fill(last, -1) as ValueBytes;
 const lastBytes = (values: readonly ValueBytes[]) => values.map((value) => value.at(-1));
 
-it("computes once for equal large values, and again for a value that was modified in place", () => {
+it("caches the result for equal large values, and recomputes it if a value is modified in place", () => {
   const compute = vi.fn(lastBytes);
   const remembered = rememberedByContent(compute);
   const lent = large(1);
@@ -15,7 +15,7 @@ it("computes once for equal large values, and again for a value that was modifie
   expect([remembered([lent]), remembered([large(1), large(2)])]).toEqual([[3], [1, 2]]);
 });
 
-it("forgets the results that were not used for the longest time", () => {
+it("evicts the least recently used results", () => {
   const compute = vi.fn(lastBytes);
   const remembered = rememberedByContent(compute);
   for (const last of [...Array(100).keys(), 99, 0]) remembered([large(last)]);

@@ -7,7 +7,7 @@ const CACHED_BYTES_MAX = 4 * 1024 * 1024;
 const CACHED_COUNT_MAX = 64;
 
 /**
- * Wraps a pure function of some encoded values, and remembers its latest results for large values.
+ * Memoizes a pure function of encoded values. Only the latest results for large values are cached.
  *
  * A counter keeps one row for each increment that was reverted. Those rows rarely change, but every read and write of
  * the counter needs their sum. The values are compared by content, because each read of an entry has its own copy.
@@ -19,7 +19,7 @@ export const rememberedByContent = <T>(compute: (values: readonly ValueBytes[]) 
     if (bytes < CACHED_BYTES_MIN) return compute(values);
     const index = results.findIndex((one) => one.bytes === bytes && areEqual(one.values, values));
     const [known] = index < 0 ? [] : results.splice(index, 1);
-    // The values may be lent by the store, so they are copied.
+    // The values may point into the store's own buffers, so copy them.
     const latest = known ?? { values: values.map((value) => new Uint8Array(value)), bytes, result: compute(values) };
     results.unshift(latest);
     let keptBytes = results.reduce((sum, one) => sum + one.bytes, 0);

@@ -102,7 +102,7 @@ const ofOneType = (state: AttributeState, declared: DeclaredMerge): AttributeSta
   return stateAs(parts, visibleType(parts, declared));
 };
 
-/** Gives rewritten values their original change IDs back, according to `standings`. */
+/** Restores the original change IDs of rewritten values, as recorded in `standings`. */
 const sinceThen = (visible: AttributeState, standings: readonly Standing[]): AttributeState => {
   let { register, set } = visible;
   for (const [value, writtenAt, ts, by] of standings) {
@@ -128,7 +128,7 @@ export const visibleEntry = (creations: readonly EntryState[], merges: DeclaredM
     const all = [...(state.named ?? [])];
     const notes = all.filter(([type]) => isMergedNote(type));
     if (notes.length === 0) return visibleOf(name, state);
-    // Counts that a client sent twice, and concurrent assignments, only become apparent in all creations together.
+    // Duplicate client totals and concurrent assignments can be detected only after all creations have been combined.
     const visible = visibleOf(name, { ...state, named: new Map(all.filter(([type]) => !isMergedNote(type))) });
     return visible.counter ? { ...visible, named: new Map(notes) } : visible;
   });
@@ -139,8 +139,8 @@ export const visibleEntry = (creations: readonly EntryState[], merges: DeclaredM
 const isMergedNote = (type: NamedKind): boolean => HIDDEN_NOTES.get(type)?.combined === "merged";
 
 /**
- * Copies the `STANDING` notes of the creations to the combined entry. The note gets the change ID of the visible value,
- * so that it never wins over that value.
+ * Copies the creations' `STANDING` notes, which store the original change IDs of rewritten values, to the combined
+ * entry. The note gets the change ID of the visible value, so that it never wins over that value.
  */
 const withStandings = (combined: LiveEntry, creations: readonly LiveEntry[]): LiveEntry => {
   const attributes = new Map(combined.attributes);

@@ -69,8 +69,8 @@ export const partedFor = (
 };
 
 /**
- * Returns an attribute as a kind with these rules reads it: everything that its merge type can hold, or else the newest
- * value that matches its type. Returns `undefined` if nothing matches.
+ * Returns an attribute as a kind with these rules reads it: all values that the declared merge type can hold, or else
+ * the newest value that has the declared type. Returns `undefined` if nothing matches.
  */
 export const stateFor = (state: AttributeState, rules: AttributeSchema): AttributeState | undefined => {
   const merge = isDefinedKind(rules.merge) ? undefined : rules.merge;
@@ -95,8 +95,8 @@ export const kindOfEntry = (
  *
  * An attribute that the entry's kind declares as a set or a map is read as one, so that typed and untyped reads agree.
  * An assignment to a counter may be stored as a plain number, which would hide the increments that are concurrent but
- * older, so such an attribute is read as a counter. In all other cases the newest change decides, which keeps a value
- * visible that the kind cannot read.
+ * older, so such an attribute is read as a counter. In all other cases the newest change determines the type, so a
+ * value stays visible even if the kind cannot read it.
  */
 export const mergeInEntry = (
   attributes: ReadonlyMap<string, AttributeState>,

@@ -16,7 +16,7 @@ import type { PurgeContext } from "./purge.js";
  * the data model.
  */
 export const forgetRows = async (context: PurgeContext, scope: ForgetScope, signal: AbortSignal): Promise<void> => {
-  // Store the agreements now, because an idle node has no other commit that would, and a copy of its disk needs them.
+  // Store the agreements now, because an idle node makes no other commit, and a copy of its disk needs them.
   await inPages(context, signal, async ({ agreements }) => agreements.takeOperations());
   // The history of local commits is removed last, because it is used to date the other rows.
   await inPages(context, signal, (database) => forgetCommits(database, scope));
@@ -42,7 +42,8 @@ const inPages = async (
 };
 
 /**
- * Returns the removals of old commit names. The newest old commit is kept for partners that were in sync at that time.
+ * Returns the operations that remove old commit names. The newest old commit is kept for partners that were in sync at
+ * that time.
  */
 const forgetCommits = async (
   database: Database,
@@ -54,8 +55,8 @@ const forgetCommits = async (
 };
 
 /**
- * Returns the removals of commits under former server UUIDs. Withdrawn commits are kept forever, because a partner that
- * has them may appear at any time.
+ * Returns the operations that remove the commits made under former server UUIDs. Withdrawn commits are kept forever,
+ * because a partner that has them may appear at any time.
  */
 const forgetFormerHistory = async (
   database: Database,
@@ -67,7 +68,7 @@ const forgetFormerHistory = async (
     const index = numberOfKey(row.key);
     const server = database.table.at(index) as ServerUuid;
     const after = database.withdrawn.get(server);
-    // The newest commits go first. Commits that were missing before a recorded one would look like a fork.
+    // Remove the newest commits first, because a gap before a recorded commit would look like a fork.
     const range = { ...(after === undefined ? wholeHistoryOf(index) : historyBefore(index, after + 1)), reverse: true };
     const rows = isHistoryInUse(database, server, throughMicros) ? [] : await firstRows(database, range);
     if (rows.length > 0) return removalsOfRows(rows);
@@ -76,8 +77,8 @@ const forgetFormerHistory = async (
 };
 
 /**
- * Returns whether the commits of `server` are still needed to detect a fork or to correct timestamps. Those of the
- * server UUID always are, because an older version that opens this database writes under it again.
+ * Returns whether the commits of `server` are still needed to detect a fork or to correct timestamps. Commits under the
+ * server UUID are always needed, because an older version that opens this database writes under that UUID again.
  */
 const isHistoryInUse = (database: Database, server: ServerUuid, throughMicros: number): boolean => {
   const { inherited, serverUuid, writerUuid } = database;

@@ -24,11 +24,13 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 export type PurgeContext = Pick<ReplicaContext, "database" | "writeLock">;
 
 export interface PurgeScope {
-  /** Only tombstones up to this time are considered, in microseconds. All history records up to it are removed. */
+  /**
+   * Only tombstones up to this time are considered, in microseconds. All history records up to this time are removed.
+   */
   readonly throughMicros: number;
   /**
-   * Decides whether a tombstone may be purged. It must return false if the version vector does not cover it. See
-   * section 5 of the data model.
+   * Decides whether a tombstone may be purged. It must return false if the version vector does not cover the tombstone.
+   * See section 5 of the data model.
    */
   readonly isDue: IsDue;
   /**
@@ -68,8 +70,9 @@ export const purge = async (
 };
 
 /**
- * Purges what the supplier has purged, as far as this replica has seen it. This must run before the supplier's changes
- * are applied, or an old local tombstone would delete an entry that was created again. See section 5 of the data model.
+ * Purges the tombstones that the supplier has purged and that this replica has seen. This must run before the
+ * supplier's changes are applied, or an old local tombstone would delete an entry that was created again. See section 5
+ * of the data model.
  */
 export const purgeAsSupplier = async (
   context: PurgeContext,
@@ -77,12 +80,13 @@ export const purgeAsSupplier = async (
   supplier: PartedRuv,
 ): Promise<void> => {
   const [ours, theirs] = [seenIn(database.state.ruv), seenIn(supplier)];
-  // This includes what this replica has already purged, because a tombstone written by several servers needs all of
-  // them to be due.
+  // This includes what this replica has already purged, because a tombstone written by several servers can be purged
+  // only when it is due for all of those servers.
   const common: Seen = (server) => Math.min(supplier.get(server)?.purged ?? 0, ours(server));
   const before = database.purgedAsSupplier;
   const isRisen = (server: ServerUuid): boolean => common(server) > (before.get(server)?.purged ?? 0);
-  // At the first stream, every purge time counts as risen. Rows that equal this node's own need no update, though.
+  // On the first stream, every purge time is treated as having advanced. Rows that equal this node's own need no
+  // update, though.
   const isFirst = before.size === 0;
   const differing = [...differingRows(supplier, isFirst ? database.state.ruv : before)];
   const risen = differing.map(([server]) => server).filter(isRisen);
@@ -118,7 +122,7 @@ const purgeEntries = async (
   for (const uuid of uuids) {
     const entry = batch.current(uuid);
     if (entry === undefined) continue;
-    // A record was never live, so no partner can miss its deletion, and it does no harm if it arrives again.
+    // A history record is never live, so no partner can miss its deletion. Receiving the record again is harmless.
     if (isHistoryRecord(entry)) {
       batch.remove(uuid);
       floorMicros = Math.max(floorMicros, entry.createdAt.ts);

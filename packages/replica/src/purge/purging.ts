@@ -13,7 +13,7 @@ import { forgetRows } from "./forget-rows.js";
 import { purge } from "./purge.js";
 import { excessOfHistory, trimHistory } from "./trim-history.js";
 
-/** The share of its size by which the history may exceed its limit between two purges. */
+/** The fraction by which the history may exceed its size limit between two purges. */
 const TRIM_MARGIN = 1 / 16;
 
 /** What the purge needs to know about this node's partners. `PartnerLinks` implements it. */
@@ -33,7 +33,7 @@ export class Purging {
   #running: Promise<unknown> = Promise.resolve();
   #waiting: AbortScope | undefined;
   #trimming: Promise<void> | undefined;
-  /** The size of the history that the last trim left, which may be over the limit. */
+  /** The size of the history after the last trim, which may be over the limit. */
   #trimmedBytes = 0;
 
   constructor(private readonly context: PurgingContext) {}
@@ -51,7 +51,10 @@ export class Purging {
     this.#running = this.#repeat(this.#firstWaitMs());
   }
 
-  /** Trims the history once it is well over its size limit, which many writes can cause long before the next purge. */
+  /**
+   * Trims the history once it is well over its size limit. Under a heavy write load, that can happen long before the
+   * next purge.
+   */
   observeCommit(): void {
     const { closing, database } = this.context;
     const bytes = database().state.history?.bytes ?? 0;
@@ -122,8 +125,9 @@ export class Purging {
    * Returns the test for whether an old tombstone may be purged. See section 7 of the data model.
    *
    * The version vector must cover the tombstone and everything that it removed, and a partner must have it too.
-   * Otherwise removed data could arrive again with nothing to remember the removal. The node that has that data may be
-   * gone permanently, so after twice the retention period, it is enough that the version vector covers the tombstone.
+   * Otherwise removed data could arrive again when no tombstone is left to reject it. The node that has that data may
+   * be gone permanently, so after twice the retention period, it is enough that the version vector covers the
+   * tombstone.
    */
   #dueIn({ ruv, uncovered }: DatabaseState, throughMicros: number): IsDue {
     const { database, links, live } = this.context;
@@ -158,7 +162,8 @@ export class Purging {
   }
 
   /**
-   * Removes old bookkeeping. `isConfirmed` says that a partner's clock confirms the age, or that there are no partners.
+   * Removes old bookkeeping rows. `isConfirmed` is true if a partner's clock confirms their age, or if there are no
+   * partners.
    */
   async #forget(throughMicros: number, isConfirmed: boolean): Promise<void> {
     const { clock, closing, database, links, live } = this.context;

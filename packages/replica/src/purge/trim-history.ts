@@ -18,7 +18,7 @@ import type { PurgeContext } from "./purge.js";
 
 type TrimContext = PurgeContext & Pick<ReplicaContext, "live">;
 
-/** An upper bound for the size of a gap notice without the names in its area. */
+/** An upper bound for the size of a gap notice excluding the names of its area and area attribute. */
 const NOTICE_BYTES = 128;
 
 /** Returns the number of bytes by which the records exceed their size limit. It is not positive if they fit. */
@@ -27,8 +27,8 @@ export const excessOfHistory = ({ rules, state }: Database): number =>
 
 /**
  * Removes the oldest transactions from the history until it fits into its size limit. Each page is a separate commit,
- * so other writers can run in between. If no partner has a removed record yet, a gap notice tells them that it is
- * missing.
+ * so other writers can run in between. If a record is removed before any partner has received it, a gap notice tells
+ * the partners that it is missing.
  */
 export const trimHistory = async (context: TrimContext, signal: AbortSignal): Promise<void> => {
   let reached: Uint8Array | undefined;
@@ -45,7 +45,7 @@ export const trimHistory = async (context: TrimContext, signal: AbortSignal): Pr
       const state = stateOfRecord(database, record);
       reached = key;
       if (!isHistoryRecord(state)) continue;
-      // The rest of a transaction goes too, because a revert of half a transaction would look complete.
+      // Remove the transaction's remaining records too, because a revert of half a transaction would look complete.
       if (excess <= 0 && state.createdAt.ts !== removedMicros) {
         hasMore = false;
         break;

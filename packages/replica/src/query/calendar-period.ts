@@ -30,7 +30,8 @@ export const periodNamer = (period: Period, timeZone: string): ((value: Value) =
   expectPeriod(period);
   const offsetAt = offsetReader(timeZone);
   const nameAt = (ms: number, offsetMs = offsetAt(ms)): string => periodName(period, ms + offsetMs);
-  // Asking for an offset is slow. Most hours lie within one period, and nearly all have one offset.
+  // Looking up a time zone offset is slow, so cache by hour. Most hours lie within one period, and nearly all have a
+  // single offset.
   const hours = new Map<string, { readonly name?: string; readonly offsetMs?: number }>();
   const describe = (hour: string) => {
     const start = msOf(`${hour}:00:00.000Z`);
@@ -92,7 +93,7 @@ const offsetReader = (timeZone: string): ((ms: number) => number) => {
   };
 };
 
-/** The IANA names that have three letters. `Intl` also accepts abbreviations, and takes BST for Bangladesh. */
+/** The IANA names that have three letters. `Intl` also accepts abbreviations, and interprets BST as Bangladesh time. */
 const SHORT_ZONES = /^(UTC|UCT|GMT|CET|EET|MET|WET|EST|MST|HST|PRC|ROC|ROK)$/i;
 
 const offsetFormat = (timeZone: string): Intl.DateTimeFormat => {

@@ -18,8 +18,8 @@ import type { Candidate } from "./sorted-source.js";
 export const READ_TOGETHER = 256;
 
 /**
- * Returns the candidates that match, in their order, with one read. `rejected` counts the entries that bring a page
- * closer to an early end.
+ * Returns the candidates that match, in their order, with one read. `rejected` is the number of rejected entries that
+ * count towards the limit at which a page ends early.
  */
 export const matchesAmong = async (
   context: QueryContext,
@@ -27,7 +27,8 @@ export const matchesAmong = async (
   query: ParsedQuery,
   answered: readonly string[] = [],
 ): Promise<{ readonly accepted: readonly Match[]; readonly rejected: number }> => {
-  // Nearly all candidates meet the conditions that the index has answered, so it does not pay to test those twice.
+  // Nearly all candidates meet the conditions that the index has answered, so testing those conditions twice is not
+  // worthwhile.
   const isOpen = ({ attribute }: ParsedCondition): boolean => !answered.includes(attribute);
   const failsCondition = rowRejection(query, query.conditions.filter(isOpen));
   const rejectsRow = rowRejectionOf(query);
@@ -81,7 +82,7 @@ interface RankedCandidate extends Candidate {
 }
 
 /**
- * Passes those candidates to `add` that may belong on the page. It decodes only their first sort key, and then
+ * Calls `add` for each candidate that may belong on the page. It decodes only their first sort key, and then
  * proceeds in that order until the page is full, so that most entries are never built.
  */
 const addBestFirst = async (

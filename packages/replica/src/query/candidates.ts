@@ -45,7 +45,7 @@ import { rowRejectionOf } from "./row-rejection.js";
 import { type Candidate, type CandidatePage, type CandidateSource, listSource, mergedSource } from "./sorted-source.js";
 import { combinationCount, combinationsOf, distinctBy, rangesOf } from "./value-ranges.js";
 
-/** A way to find the candidates of a query by an index. */
+/** An access path: one way to find a query's candidates through an index. */
 export interface Way {
   /** The attribute that declares the index. */
   readonly index: string;
@@ -74,7 +74,7 @@ export interface CompoundRows {
   readonly irregular: CandidateSource;
 }
 
-/** Returns the ways that indexes on single attributes offer for the conditions of a query. */
+/** Returns the access paths that single-attribute indexes provide for a query's conditions. */
 export const waysOf = (index: RowRules, query: Pick<ParsedQuery, "conditions" | "tests" | "of" | "orderBy">): Way[] => [
   ...query.conditions.flatMap((condition) => wayOf(index, query, condition) ?? []),
   ...query.tests.flatMap((test) => testWay(index, query.of, test) ?? []),
@@ -91,7 +91,10 @@ const testWay = (index: RowRules, of: EntryKind | undefined, test: ParsedTest): 
   return { index: name, answered: [name], source: listSource((uuids as readonly Uuid[]).map(uuidToBytes)) };
 };
 
-/** Unites the candidates of all alternatives, if each of them asks for particular values of an indexed attribute. */
+/**
+ * Builds the union of the candidates of all `or` alternatives, if each alternative asks for specific values of an
+ * indexed attribute.
+ */
 const alternativesWay = (
   index: RowRules,
   of: EntryKind | undefined,
@@ -107,7 +110,7 @@ const alternativesWay = (
 };
 
 /**
- * Finds the entries of each requested value, sorted by UUID, or those of a range, sorted by value.
+ * Finds the entries that have one of the requested values, sorted by UUID, or the entries in a range, sorted by value.
  */
 const wayOf = (
   index: RowRules,
@@ -167,7 +170,7 @@ export const expectIndexed = ({ index: { constraints } }: Database, query: Parse
     kind === undefined
       ? "Declare `index: true` for equality or `ordered: true` for ranges, or scan all entries with `list` and a filter."
       : `Query one kind instead, as in \`kinds.${kind}.query(…)\`.`;
-  throw new ReplicaError("not_indexed", `No index finds entries by ${quoted}. ${remedy}`);
+  throw new ReplicaError("not_indexed", `No index can look up entries by ${quoted}. ${remedy}`);
 };
 
 /** Finds entries by the unique row of a composite key, if the query asks for values of each attribute of the key. */
@@ -197,7 +200,10 @@ export const keyWay = ({ constraints, createHash }: RowRules, { conditions, of }
 const keyValues = (condition: ParsedCondition | undefined): readonly Value[] =>
   distinctBy((condition && soughtValues(condition)) ?? [], (value) => encodeKey([value]));
 
-/** Follows the index of an `ordered` attribute. Returns `undefined` if there is none, or while it is being built. */
+/**
+ * Returns the access path through the index of an `ordered` attribute. Returns `undefined` if there is none, or while
+ * it is being built.
+ */
 export const orderedWay = ({ constraints }: RowRules, query: ParsedQuery, attribute: string): Way | undefined => {
   const ordered = rowsNamed(constraints, "ordered", query.of, attribute);
   if (ordered === undefined) return undefined;
@@ -330,8 +336,8 @@ export const invalidSource = rowSource(SPACES.invalid, ({ uuid }) => invalidKey(
 const SEARCHED_TOGETHER = 1_024;
 
 /**
- * Like `entrySource`, but skips the rows that `rejectsRow` rules out without copying them. A page ends with the last
- * row that was tested, even if it is ruled out, so that the next page starts after it.
+ * Like `entrySource`, but skips the rows that `rejectsRow` rules out, and does not copy those rows. A page ends with
+ * the last row that was tested, even if it is ruled out, so that the next page starts after it.
  */
 const searchedSource =
   (rejectsRow: (row: Uint8Array) => boolean): CandidateSource =>

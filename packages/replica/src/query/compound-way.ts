@@ -24,7 +24,8 @@ export interface CompoundWay extends Way {
 }
 
 /**
- * Returns a way for each complete compound index of the query's kind. Those that answer the most conditions come first.
+ * Returns an access path for each complete compound index of the query's kind. Those that answer the most conditions
+ * come first.
  *
  * @param orderBy the order in which the caller needs the candidates, if any.
  */
@@ -40,15 +41,15 @@ export const compoundWays = (
     .sort((one, other) => other.answered.length - one.answered.length);
 };
 
-/** Returns whether the way narrows down its candidates by every part of `where` that an index could serve. */
+/** Returns whether the access path narrows down its candidates by every part of `where` that an index could serve. */
 export const answersAll = ({ answered }: Way, { conditions, tests }: ParsedQuery): boolean =>
   answered.length === conditions.length + tests.filter((test) => test.kind !== "predicate" || test.isViolation).length;
 
-/** What all queries know about one compound index. */
+/** The query-independent description of one compound index. */
 interface CompoundIndex {
   readonly column: string;
   readonly attributes: readonly string[];
-  /** The start of all its keys. */
+  /** The prefix of all keys in the index. */
   readonly start: Uint8Array;
   readonly irregular: CandidateSource;
 }
@@ -73,7 +74,10 @@ const indexesOf = (kind: EntryKind): readonly CompoundIndex[] => {
 /** Sorts after an attribute without a value, and before every value. */
 const ANY_VALUE = Uint8Array.of(0x01);
 
-/** A way through a compound index. It encodes its range on first use, because a query discards most of its ways. */
+/**
+ * An access path through a compound index. Its range is encoded on first use, because the planner discards most access
+ * paths.
+ */
 class PlannedWay implements CompoundWay {
   readonly index: string;
   readonly answered: readonly string[];

@@ -16,7 +16,7 @@ export const isMetaField = (name: unknown): name is MetaField => META_FIELDS.inc
 /** Returns the name of a field in plans and error messages. */
 export const metaName = (field: MetaField): string => `@${field}`;
 
-/** Returns an entry's UUID, or one of its times in microseconds. */
+/** Returns an entry's UUID, or one of its timestamps in microseconds. */
 export const metaValue = (entry: Entry, field: MetaField): Value => (field === "uuid" ? entry.uuid : entry[field].ts);
 
 /**
@@ -33,7 +33,7 @@ export const metaOperand = (field: MetaField, given: unknown): Value => {
       "invalid_argument",
       `${field} must be compared with a time, but got ${typeof text === "string" ? JSON.stringify(text.slice(0, 60)) : `a value of type ${typeof text}`}. Use a complete time with an offset, such as "2026-01-31T09:00Z".`,
     );
-  // A `Date` has only milliseconds.
+  // A `Date` has only millisecond precision.
   const [, micros = ""] = /\.\d{3}(\d{1,3})/.exec(text as string) ?? [];
   return 1_000 * date.getTime() + Number(micros.padEnd(3, "0"));
 };

@@ -17,7 +17,7 @@ import type { QueryContext } from "./query-context.js";
 type RunQuery = (query: ParsedQuery) => Promise<MatchPage>;
 
 /**
- * Reads a page that is sorted by several keys, along an index that has the order of the first key.
+ * Reads a page that is sorted by several keys, using an index that is sorted by the first key.
  *
  * Short runs of equal values are read and sorted in memory. A run that continues beyond one read may be very long, so
  * it becomes a query of its own, which can use a compound index for the next key.
@@ -74,7 +74,7 @@ const FIRST_ROWS = 2;
 /**
  * Returns a page of the matches whose first sort key has the encoded `value`, or is `MISSING`.
  *
- * @param wanted the size of the page. With 0, one match is read all the same, to reveal whether there are more.
+ * @param wanted the size of the page. With 0, one match is still read, to reveal whether there are more.
  */
 export const pageOfTies = async (
   query: ParsedQuery,

@@ -3,7 +3,7 @@ import type { Snapshot } from "@concordat/storage";
 import type { Way } from "./candidates.js";
 import { type Candidate, type CandidateSource, positionOf } from "./sorted-source.js";
 
-/** All candidates of one way. */
+/** All candidates from one access path. */
 export interface Gathered {
   readonly way: Way;
   readonly candidates: readonly Candidate[];
@@ -15,13 +15,16 @@ interface Progress {
   more: boolean;
 }
 
-/** Collects the candidates of a query's ways. An attempt with a higher limit continues where the last one stopped. */
+/**
+ * Collects the candidates from a query's access paths. An attempt with a higher limit continues where the last one
+ * stopped.
+ */
 export class Gatherer {
   readonly #progress = new Map<CandidateSource, Progress>();
 
   constructor(private readonly snapshot: Snapshot) {}
 
-  /** Returns the way with the fewest candidates, or `undefined` if each has more than `most`. */
+  /** Returns the access path with the fewest candidates, or `undefined` if each has more than `most`. */
   async fewestOf(ways: readonly Way[], most: number): Promise<Gathered | undefined> {
     let best: Gathered | undefined;
     for (const way of ways) {

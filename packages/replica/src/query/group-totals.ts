@@ -17,7 +17,7 @@ export interface Total {
   sum: number;
   min?: Value;
   max?: Value;
-  /** @internal The exact sum of the integers, from the moment at which `sum` has left the range of safe integers. */
+  /** @internal The exact sum of the integers, set once `sum` has exceeded the safe integer range. */
   exact?: bigint;
   /** @internal Whether some value is not an integer, so that rounding is expected. */
   isApproximate?: true;
@@ -124,7 +124,7 @@ export class GroupTotals {
     return [this.#groupAt(node)];
   }
 
-  /** Forgets a group whose entries are all gone. */
+  /** Removes a group that no longer has any entries. */
   remove(group: Group): void {
     this.#groups.delete(group);
     const prune = (node: GroupNode, level: number): boolean => {

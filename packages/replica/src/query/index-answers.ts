@@ -90,7 +90,7 @@ const onlyShowing = onlyIn(UUID_BYTES);
 const onlyClaiming = onlyIn(CLAIM_BYTES);
 
 /**
- * Counts the matches of a query. It reads no entries if an index has the answer.
+ * Counts the matches of a query. It reads no entries if an index alone can answer the query.
  *
  * @throws ReplicaError `not_indexed`, `invalid_argument`.
  */
@@ -110,7 +110,7 @@ export const countEntries = async (context: QueryContext, query: ParsedQuery): P
 
 /**
  * Reads the number of entries for each value from the attribute's index, which stores it. Returns `undefined` if there
- * is no such index, or if its rows do not tell everything.
+ * is no such index, or if the index alone cannot give exact counts.
  */
 export const countsInIndex = async (
   { database, snapshot }: QueryContext,

@@ -117,11 +117,11 @@ export class KindReader<S extends QuerySource = QuerySource> {
     const [entry] = (await this.source.page({ ...query, mayEndEarly: false })).entries;
     if (entry === undefined) return undefined;
     const value = actualValue(entry.attributes, attribute);
-    // The index does not sort long values that start alike.
+    // The index does not order long values that share a prefix.
     return value !== undefined && isDecodable(storedValue(value)) ? value : fromAll();
   }
 
-  /** Returns one figure, or a map with a figure for each value of `by`. */
+  /** Returns one aggregate, or a map with an aggregate for each value of `by`. */
   async #each<T>(
     attribute: string | undefined,
     options: TotalOptions = {},

@@ -42,7 +42,7 @@ test("identical live queries share one result, and each reader receives every ch
   expect(removed.map(({ uuid }) => uuid)).toEqual([id]);
 });
 
-test("a live query on one page fills up with entries from the next page", async () => {
+test("a live query with a limit refills its page with entries from the next page", async () => {
   for (const name of ["c", "d", "e"]) await replica.create({ name });
   const asked = { orderBy: "name", limit: 2 };
   const { entries, next: after } = await replica.query(asked);

@@ -5,7 +5,7 @@ import { matchesIn } from "./matching.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import { resolveReferences, type TargetFinder, type Targets } from "./resolve-references.js";
 
-/** Keeps the conditions through references of a live query up to date. */
+/** Keeps a live query's conditions on referenced entries up to date. */
 export class LiveReferences {
   /** The query with its references resolved, once `update` has been called. */
   query: ParsedQuery;
@@ -19,7 +19,7 @@ export class LiveReferences {
   }
 
   /**
-   * Resolves the references again if one of the changed entries has started or stopped to satisfy a condition.
+   * Resolves the references again if one of the changed entries has started or stopped matching a condition.
    *
    * @returns whether the result has to be read again.
    */

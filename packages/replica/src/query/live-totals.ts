@@ -12,7 +12,10 @@ import { matchesIn } from "./matching.js";
 import type { QuerySource } from "./query-source.js";
 import type { TotalsQuery, TotalsRow } from "./totals-query.js";
 
-/** Yields the rows of `totals`, and then new rows whenever a write changes them. Any of `signals` ends it. */
+/**
+ * Yields the rows of `totals`, and then new rows whenever a write changes them. The iteration ends when any of
+ * `signals` aborts.
+ */
 export async function* followTotals(
   source: QuerySource,
   totals: TotalsQuery,
@@ -56,7 +59,7 @@ class TrackedTotals implements MatchSink {
   hasChanged = true;
   readonly #entries = new Map<Uuid, { readonly groups: readonly Group[]; readonly total: Total }>();
   readonly #parts = new Map<Group, Set<Total>>();
-  /** Groups that have lost an entry. A minimum cannot be subtracted, so they are added up again. */
+  /** Groups that have lost an entry. A minimum cannot be updated by subtraction, so their totals are recomputed. */
   readonly #stale = new Set<Group>();
 
   constructor(private readonly totals: GroupTotals) {}

@@ -18,7 +18,7 @@ export interface MatchPage<T = Match> {
 
 export const NO_MATCHES: MatchPage = { matches: [], reached: undefined };
 
-/** Returns a page of a completely read result. */
+/** Returns one page of a result that has been read in full. */
 export const pageOfMatches = <T extends Positioned>(
   matches: readonly T[],
   query: ParsedQuery,
@@ -43,10 +43,10 @@ export const mergePages = (one: MatchPage, other: MatchPage, query: ParsedQuery)
   return { matches, reached: reached ?? end };
 };
 
-/** Collects one page from matches that arrive in any order. Holds at most about twice as many as the page has. */
+/** Collects one page from matches that arrive in any order. It holds at most about two pages of matches. */
 export class BestPositions<T extends Positioned> {
   #kept: T[] = [];
-  /** Once enough matches are known, one after this position cannot be on the page. */
+  /** Set once there are enough matches. A match after this position cannot be on the page. */
   #last: OrderPosition | undefined;
   readonly #limit: number;
 

@@ -59,7 +59,8 @@ const keyValue = (entry: Pick<Entry, "attributes">, { name, read }: OrderKey): V
   read ? read(entry as Entry) : actualValue(entry.attributes, name);
 
 /**
- * Encodes the value by which an entry sorts. Of several values that match, that is the first in the key's direction.
+ * Encodes the value by which an entry sorts. If several values match, it uses the first one in the key's sort
+ * direction.
  */
 export const sortValue = (visible: Value | undefined, key: OrderKey, condition?: ParsedCondition): Uint8Array => {
   const values = matchingValues(visible, condition ?? { attribute: key.name }).map(orderedValue);

@@ -32,7 +32,7 @@ type Signals = readonly (AbortSignal | undefined)[];
 /** With more changes than this at once, a live query is faster if it reads its result again. */
 const SINGLE_CHANGES_MAX = 500;
 
-/** Runs the queries of kinds on entries in memory. It has no indexes, so every query scans its kind. */
+/** Runs kind queries against in-memory entries. It has no indexes, so every query scans its kind. */
 export class MemorySource extends QuerySource {
   readonly #views = new WeakMap<Entry, Entry | undefined>();
 
@@ -48,7 +48,7 @@ export class MemorySource extends QuerySource {
   }
 
   override get constraints(): Constraints {
-    // The queries of a kind use no other constraints.
+    // A query on a kind needs only the `declared` field of the constraints.
     return { declared: this.declared } as Constraints;
   }
 
@@ -74,7 +74,7 @@ export class MemorySource extends QuerySource {
     return sink;
   }
 
-  /** Yields the result of a query, and then each changed result. Any of `signals` ends it. */
+  /** Yields the result of a query, and then each changed result. The iteration ends when any of `signals` aborts. */
   live(options: KindQueryOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
     const window = new LiveWindow(expectLiveQuery(this.parsed(options, of)), this);
     let told: readonly Match[] | undefined;
@@ -86,7 +86,10 @@ export class MemorySource extends QuerySource {
     });
   }
 
-  /** Yields the rows of `totals`, and then new rows whenever they change. Any of `signals` ends it. */
+  /**
+   * Yields the rows of `totals`, and then new rows whenever they change. The iteration ends when any of `signals`
+   * aborts.
+   */
   liveTotals(options: TotalsOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
     const totals = new TotalsQuery(of, options);
     let told: readonly TotalsRow[] | undefined;

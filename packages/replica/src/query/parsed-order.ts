@@ -9,7 +9,7 @@ import { isMetaField, META_FIELDS, metaName, metaValue } from "./entry-meta.js";
 
 /** One key of a sort order. */
 export interface OrderKey {
-  /** The name of an attribute, unless there is `read`. */
+  /** The name of an attribute, unless `read` is set. */
   readonly name: string;
   readonly reverse: boolean;
   /** Reads a value that no index holds, such as the creation time. It needs the whole entry. */
@@ -49,7 +49,7 @@ export const parseOrder = (orderBy: AnyQueryOptions["orderBy"] | null, reverse: 
   );
   if (repeated) throw invalid(`orderBy names ${JSON.stringify(repeated.name)} twice. Remove one of them.`);
   const [first] = keys;
-  // UUIDs have no ties, and the entries are stored in their order.
+  // UUIDs are unique, and the entries are already stored in UUID order.
   return first?.read && first.name === metaName("uuid") ? orderOf([], first.reverse) : orderOf(keys, reverse);
 };
 

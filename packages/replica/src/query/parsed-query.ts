@@ -30,7 +30,7 @@ export interface ParsedQuery extends ParsedWhere, ParsedOrder {
   readonly include: readonly string[];
   /** What happens to the entries that have no value for the first sort key. */
   readonly missing: "omit" | "last";
-  /** Whether the result also has the number of all matches. */
+  /** Whether the result includes the total number of matches. */
   readonly hasTotal: boolean;
   readonly limit: number | undefined;
   readonly after: OrderPosition | undefined;

@@ -15,14 +15,17 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { isMetaField, type MetaField, metaName, metaOperand } from "./entry-meta.js";
 import { kindOf } from "./order-position.js";
 
-/** Comparisons that one value of an attribute must satisfy, with operands in their stored form. An index can help. */
+/**
+ * Comparisons that one value of an attribute must satisfy, with operands in their stored form. An index can serve such
+ * a condition.
+ */
 export interface ParsedCondition extends Omit<ValueComparison<Value>, "ne" | "present"> {
   readonly attribute: string;
   /** Matches strings that start with any of these prefixes, none of which starts with another. */
   readonly prefixes?: readonly string[];
 }
 
-/** A part of `where` that is not about one value of one attribute. */
+/** A part of `where` other than a comparison on a single attribute value. */
 export type ParsedTest =
   | { readonly kind: "none-of"; readonly attribute: string; readonly values: readonly Value[] }
   | { readonly kind: "present"; readonly attribute: string; readonly isPresent: boolean }
@@ -56,11 +59,11 @@ export interface ParsedWhere {
 
 export interface WhereRules {
   readonly schema: Schema;
-  /** Whether the entries are of a kind, and so cannot show values of another type. */
+  /** Whether the entries are read through a kind, which never returns values of the wrong type. */
   readonly isOfKind: boolean;
 }
 
-/** Returns the values of which the attribute must have one, or `undefined` if the condition names none. */
+/** Returns the values that `eq` or `in` allows for the attribute, or `undefined` if the condition lists no values. */
 export const soughtValues = ({ eq, in: some }: ParsedCondition): readonly Value[] | undefined =>
   eq === undefined ? some : [eq];
 
@@ -187,7 +190,7 @@ const parseBranches = (given: unknown, rules: WhereRules, counted: { branches: n
 
 /**
  * Returns `value`, and its normal form if the attribute's schema has one, such as an address in lower case. A transform
- * that changes its own output again, such as euros to cents, is no normalization.
+ * that is not idempotent, such as converting euros to cents, does not count as normalization.
  */
 const formsOf = (value: Value, rules: AttributeSchema): readonly Value[] => {
   const written = storedChange(value, rules) as Value;

@@ -31,7 +31,8 @@ export type ChosenPlan =
   | { readonly kind: "sort" };
 
 /**
- * Follows the requested order, or sorts the entries of another condition if those are few.
+ * Chooses between reading in the requested order and sorting the matches of another condition, if there are few of
+ * them.
  *
  * @throws ReplicaError `not_indexed`.
  */
@@ -43,7 +44,7 @@ export const planQuery = async (database: Database, snapshot: Snapshot, query: P
   if (byKey) return following(byKey);
   const compounds = compoundWays(index.constraints, query, orderBy);
   const compound = compounds.find(({ isInOrder }) => isInOrder);
-  // No other index can do better than one that has the order and answers every condition.
+  // No other index can do better than one that provides the sort order and covers every condition.
   if (compound && answersAll(compound, query) && conditions.some(({ attribute }) => attribute !== orderBy))
     return following(compound);
   const single = orderBy === undefined ? undefined : orderedWay(index, query, orderBy);
@@ -54,7 +55,7 @@ export const planQuery = async (database: Database, snapshot: Snapshot, query: P
   const unordered = compounds.filter(({ isInOrder }) => !isInOrder);
   const candidates = [...unordered.filter(({ answered }) => answered.length > 1), ...singles, ...unordered];
   const ways = inOrder ? [inOrder] : [];
-  // A way whose conditions an earlier one also answers cannot have fewer candidates.
+  // An access path cannot have fewer candidates than an earlier path that covers all of its conditions.
   for (const way of candidates)
     if (way.answered.length > 0 && !ways.some(({ answered }) => way.answered.every((name) => answered.includes(name))))
       ways.push(way);
@@ -97,7 +98,7 @@ const SORTED_KEYS_MAX = 8 * REPLICA_LIMITS.gatheredEntriesMax;
 const following = (way: Way) => ({ kind: "follow", way, source: way.source }) as const;
 
 /**
- * Describes the plan by which a query would run now.
+ * Describes the plan that a query would use now.
  *
  * @param isScan whether the query reads all matches in any order, instead of a page.
  * @throws ReplicaError `not_indexed`.

@@ -55,8 +55,8 @@ const FIRST_BUDGET = 64 * COST.fetched;
 const ROWS_TOGETHER = 128;
 
 /**
- * Counts the rows of all plans side by side, always continuing the one that has cost the least so far. The first to
- * end is the cheapest. Returns `undefined` if every plan costs more than `costMax`.
+ * Counts the rows of all plans side by side, always continuing the one that has cost the least so far. The first plan
+ * to finish is the cheapest. Returns `undefined` if every plan costs more than `costMax`.
  */
 const cheapestOf = async (
   snapshot: Snapshot,

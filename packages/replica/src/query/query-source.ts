@@ -173,7 +173,7 @@ export const countedQuery = (query: ParsedQuery): ParsedQuery => {
   return { ...all, tests: [...tests, sortableTest(name, true)] };
 };
 
-/** Returns the cursor with which a query of a kind continues after one entry of its result. */
+/** Returns the cursor that continues a query on a kind after the given entry. */
 export const cursorAfter = (entry: Entry, options: KindQueryOptions, of: EntryKind): string => {
   const query = parseQuery(options, of.schema, of);
   const position = positionInResult(entry, query) ?? positionInResult(entry, secondReading(query, of.schema) ?? query);

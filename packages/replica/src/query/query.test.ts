@@ -94,7 +94,7 @@ describe("a query", () => {
     expect([all.entries.length, all.next]).toEqual([10, undefined]);
   });
 
-  test("rejects a query that has no usable index or has an empty condition", async () => {
+  test("a query is rejected if it has no usable index or has an empty condition", async () => {
     const refused: [unknown, string][] = [
       [{ where: { title: "1" } }, "not_indexed"],
       [{ where: { title: "1" }, orderBy: "title" }, "not_indexed"],
@@ -115,7 +115,7 @@ describe("a query", () => {
       await expect(node.replica.query(query as QueryOptions), JSON.stringify(query)).rejects.toMatchObject({ code });
   });
 
-  test("query and find can use an attribute that is declared as ordered later", async () => {
+  test("query and find can use an ordered index that is added to an existing attribute", async () => {
     const { replica } = node;
     await replica.setSchema({ ...SCHEMA, title: { ordered: true } });
     expect(await titles({ where: { title: { startsWith: "99" } } })).toEqual([
@@ -142,7 +142,7 @@ describe("a query", () => {
   });
 });
 
-test("a value that fails the rest of its condition matches nothing", async () => {
+test("an `eq` value matches nothing if it fails another operator in the same condition", async () => {
   const { replica } = node;
   await replica.create({ state: "new" });
   const found = async (state: ValueComparison): Promise<number> =>

@@ -13,7 +13,7 @@ export interface TargetFinder {
   targetsOf(query: ParsedQuery): Promise<Pick<Targets, "query" | "uuids">>;
 }
 
-/** The entries that satisfy one condition through a reference. */
+/** The referenced entries that satisfy one nested `where` condition. */
 export interface Targets {
   readonly attribute: string;
   readonly query: ParsedQuery;
@@ -28,7 +28,7 @@ export interface ResolvedQuery {
 }
 
 /**
- * Replaces each condition through a reference with the list of the UUIDs that satisfy it (a semi-join). Both queries
+ * Replaces each condition on a referenced entry with the list of the UUIDs that satisfy it (a semi-join). Both queries
  * can then use their indexes.
  *
  * @throws ReplicaError `invalid_argument`, `not_indexed`.

@@ -10,7 +10,7 @@ import { inOneBuffer } from "../read/one-buffer.js";
 
 /**
  * Reads some attributes from the stored row of an entry, with values in their stored form. Returns `"other-kind"` for
- * an entry of another kind, and `undefined` if only the whole entry shows the values.
+ * an entry of another kind, and `undefined` if the whole entry has to be decoded to get the values.
  */
 export type RowProjection = (row: Uint8Array) => Attributes | "other-kind" | undefined;
 
@@ -22,7 +22,7 @@ export const rowProjection = (
 ): RowProjection => {
   const wanted = names.map((name) => ({ name, attribute: of?.attributes.get(name) }));
   const stored = [...wanted.map(({ name, attribute }) => attribute?.stored ?? name), ...(of ? [KIND] : [])];
-  // A kind also shows the values that constraints hide from other readers.
+  // Reading through a kind also returns the values that constraints hide from other readers.
   if (stored.some((name) => constraints.merges.has(name)) || (!of && masksAnything(constraints)))
     return () => undefined;
   const found = new PlainValues(stored);

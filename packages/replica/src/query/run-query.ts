@@ -29,7 +29,7 @@ export const runQuery = async (
   if (plan.kind === "gathered") return sortedAmong(context, [plan.candidates], query);
   const listsMissing =
     orderBy !== undefined && query.missing === "last" && !conditions.some(({ attribute }) => attribute === orderBy);
-  // An index has only the entries with a value. The others follow once it is exhausted.
+  // An index contains only the entries that have a value. The other entries are read once the index is exhausted.
   const page = isMissing(after?.value)
     ? NO_MATCHES
     : await followIndex(context, plan, listsMissing ? { ...query, missing: "omit" } : query, merged);
@@ -56,7 +56,7 @@ const followIndex = async (
   return others.matches.length === 0 ? page : mergePages(page, others, query);
 };
 
-/** The number of keys that a walk may read from another index for each entry that it has read in vain. */
+/** The number of keys that an ordered scan may read from another index for each non-matching entry that it has read. */
 const KEYS_PER_ENTRY = 8;
 
 const followSource = async (
@@ -91,7 +91,8 @@ const followSource = async (
     const needed = Math.ceil((1.25 * (limit - matches.length) * lookedAt) / Math.max(matches.length, 1));
     rowsMax = Math.min(needed, 2 * rowsMax, READ_TOGETHER);
     // Switch to sorting the candidates of another condition if there are fewer of them than this walk is likely to
-    // read. Finding that out takes only keys, so it may run ahead of the entries that the walk has wasted.
+    // read. Checking this reads only keys, so the check may read more keys than the number of entries that the walk has
+    // rejected.
     const wasted = lookedAt - matches.length;
     const most = Math.max(wasted, Math.min(KEYS_PER_ENTRY * wasted, Number.isFinite(limit) ? needed : 0));
     if (most < 2 * gatheredAt) continue;

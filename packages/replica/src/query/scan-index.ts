@@ -102,7 +102,9 @@ interface KnownText {
 
 const TEXTS_MAX = 4_096;
 
-/** Remembers decoded strings. Totals are grouped by few values, and finding one is faster than decoding it. */
+/**
+ * Caches decoded strings. Totals are grouped by only a few distinct values, and a cache lookup is faster than decoding.
+ */
 class TextReader {
   readonly #byHash = new Map<number, KnownText>();
   /** The rows are sorted, so the leading attribute usually repeats. */

@@ -143,7 +143,7 @@ async function* merged(
     const low = branches.filter((branch) => branch.more && branch.buffer.length < branch.pageRows / 2);
     for (let start = 0; start < low.length; start += SOURCES_READ_TOGETHER)
       await Promise.all(low.slice(start, start + SOURCES_READ_TOGETHER).map(refill));
-    // Beyond the earliest end of a page, a source may have candidates that were not read yet.
+    // Stop at the page that ends first, because its source may have unread candidates beyond that point.
     const [end] = branches.flatMap(({ buffer, more }) => (more ? buffer.slice(-1) : [])).sort(compare);
     const ready = branches.flatMap((branch) => {
       const count = firstIndex(branch.buffer, (one) => end === undefined || compare(one, end) <= 0);

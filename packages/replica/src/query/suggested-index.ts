@@ -3,7 +3,7 @@ import type { ParsedQuery } from "./parsed-query.js";
 import { hasRange, soughtValues } from "./parsed-where.js";
 
 /**
- * Returns the index with which a query of a kind would read only its matches, in order. Returns `undefined` if the kind
+ * Returns the index that would let a query on a kind read only its matches, in order. Returns `undefined` if the kind
  * has that index, or if no index would help.
  */
 export const suggestedIndex = ({ conditions, of, keys }: ParsedQuery, plan: QueryPlan): QueryPlan["suggestedIndex"] => {

@@ -25,7 +25,7 @@ export interface TotalsRow {
   readonly max: Value | undefined;
 }
 
-/** The checked options of a query for totals. */
+/** The validated options of a `totals` query. */
 export class TotalsQuery {
   readonly query: ParsedQuery;
   readonly attribute: string | undefined;

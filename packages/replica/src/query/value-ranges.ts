@@ -17,7 +17,7 @@ export const rangesOf = (condition: ParsedCondition, most: number = REPLICA_LIMI
   return distinctBy(filled, ({ from }) => from);
 };
 
-/** Removes the items whose bytes equal those of another. Long values that start alike have the same sort key. */
+/** Removes duplicate items, comparing them by their bytes. Long values with a common prefix have the same sort key. */
 export const distinctBy = <T>(items: readonly T[], bytesOf: (item: T) => Uint8Array): T[] =>
   items.length < 2 ? [...items] : [...new Map(items.map((item) => [elementKey(bytesOf(item)), item])).values()];
 

@@ -141,7 +141,7 @@ test("a copy maintained from the change feed matches the replica, and is reset o
   );
 });
 
-/** The errors that the data model allows in these histories. */
+/** The errors that the data model allows in these random scenarios. */
 const REFUSALS: ReadonlySet<string> = new Set([
   "entry_deleted",
   "entry_not_found",

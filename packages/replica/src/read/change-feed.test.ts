@@ -168,7 +168,7 @@ describe("a reader that was offline", () => {
     return position;
   };
 
-  test("a reader resumes from the start position of a feed that had no changes", async () => {
+  test("a reader can resume from a feed's start position even if the feed delivered no changes", async () => {
     await createEntries(node, 1);
     const { position } = open();
     expect(open({ after: position }).position).toBe(position);

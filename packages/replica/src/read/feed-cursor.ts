@@ -5,8 +5,8 @@ import { AbortScope } from "../runtime/abort-scope.js";
 import { changePagesFrom } from "./change-feed.js";
 
 /**
- * An entry that changes again during a read moves to the end of the feed, so a read continues for a few pages after the
- * end that it set out for. Without a limit, it would never finish on a busy node.
+ * An entry that changes again during a read moves to the end of the feed, so a read continues for a few pages past its
+ * original end position. Without a limit, the read would never finish on a busy node.
  */
 const EXTRA_PAGES_MAX = 3;
 

@@ -164,7 +164,7 @@ describe("find", () => {
     await other.replica.close();
   });
 
-  test("find matches entries that came with a refresh", async () => {
+  test("find matches entries that a refresh copied", async () => {
     const other = await testNode("b", { attributes });
     const uuid = await node.replica.create({ name: "x" });
     await other.replica.create({ name: "x" });
@@ -250,7 +250,7 @@ describe("a new index", () => {
     await closeAll([full]);
   });
 
-  test("is maintained by a node that opens with a changed schema while its disk is full", async () => {
+  test("an index is maintained even if the node opens with a changed schema while its disk is full", async () => {
     let isFull = false;
     const storage = faultyStorage(memoryStorage(), ({ operation }) =>
       operation === "commit" && isFull ? { kind: "error", code: "store_full" } : undefined,

@@ -33,7 +33,7 @@ export const neutralRecord = (state: EntryState): Uint8Array => {
   return joinedBytes([record, ...servers]);
 };
 
-/** Returns the number of writers that an entry's state names. */
+/** Returns the number of writers that appear in an entry's state. */
 export const writerCountOf = (state: EntryState): number => recordWithServers(state).servers.length;
 
 /** Encodes a state with its own server table. The record refers to the UUIDs in `servers` by index. */

@@ -28,7 +28,7 @@ import type { NewsDemand } from "../runtime/news-demand.js";
 const FORMAT = 1;
 const TIME_BYTES = 7;
 const ROW_BYTES = UUID_BYTES + TIME_BYTES;
-/** A token with this many rows has about 2 kB. */
+/** A token with this many rows is about 2 kB long. */
 const EXACT_ROWS_MAX = 64;
 /** A token with this many rows has 3,927 characters. Proxies commonly limit a header to 4 or 8 kB. */
 const WRITE_TOKEN_ROWS_MAX = 128;
@@ -78,14 +78,14 @@ const unimpliedRows = ({ writerUuid, state: { ruv, writtenRuv } }: Database): Ro
 };
 
 /**
- * Returns the rows that have risen since `known`. If there are many, it keeps only the latest writer of each node, so
- * that a token does not grow with the number of reboots.
+ * Returns the version vector rows that have advanced since `known`. If there are many, it keeps only the latest writer
+ * of each node, so that a token does not grow with the number of reboots.
  *
- * A writer's changes imply those of the node's earlier writers. The exception is a change that the node had lost in a
- * rollback when it wrote, which is why small tokens name every writer.
+ * A writer's changes imply those of the node's earlier writers. The exception is an earlier change that the node had
+ * lost in a rollback at the time of the write. That is why small tokens list every writer.
  */
 const risenRows = (ruv: PartedRuv, known: PartedRuv | undefined): Row[] => {
-  // Before the first write, that is every row, and there may be millions.
+  // Before the first write, every row counts as advanced, and there may be millions of rows.
   if (known === undefined && ruv.size > EXACT_ROWS_MAX) return latestWriterRows(ruv);
   const risen = [...claimedRows(known ?? PartedRuv.EMPTY, ruv)];
   return risen.length > EXACT_ROWS_MAX ? latestWriterRows(PartedRuv.EMPTY.with(risen)) : risen;

@@ -24,13 +24,16 @@ import { lifetimesOf } from "./lifetimes.js";
 /** What one record says about one entry. */
 export interface LoggedChange extends EntryDiff {
   readonly record: HistoryRecord;
-  /** Those of its `creations` that were deleted and created again without this change. */
+  /** The subset of `creations` that were deleted and then recreated without this change. */
   readonly lostIn?: readonly CreationKey[];
-  /** For a restored entry, the creations that the record names. `creations` has their lines instead. */
+  /**
+   * For a restored entry, the creations that the record names. In that case, `creations` identifies each one's line
+   * (the original creation and its restored copies).
+   */
   readonly members?: readonly CreationKey[];
-  /** Whether the change made a copy, which continues the entry and does not replace its values. */
+  /** Whether the change restored the entry as a copy, which keeps the entry's values instead of replacing them. */
   readonly isRestore?: boolean;
-  /** Whether the record of a site has a move that does not count, because nothing confirms it. */
+  /** Whether a site's record contains an area move that is ignored because nothing confirms it. */
   readonly isMoveOmitted?: boolean;
 }
 
@@ -38,7 +41,7 @@ export const microsOf = ({ record }: LoggedChange): number => record.changeId.ts
 
 export const isRevert = ({ record }: LoggedChange): boolean => record.revert !== undefined;
 
-/** Returns whether the record of a site moves an entry to another area. Such a record has only the move. */
+/** Returns whether a site's record moves an entry to another area. Such a record contains only the move. */
 export const isMove = ({ fields, record: { area } }: LoggedChange): boolean =>
   fields.some(({ attribute, before, after }) => attribute === area?.attribute && !sameValue(before, after));
 
@@ -49,7 +52,8 @@ interface Held {
 }
 
 /**
- * Selects the recorded changes of an entry that count, and corrects their timestamps. See section 11 of the data model.
+ * Selects the recorded changes that actually apply to an entry, and corrects their timestamps. See section 11 of the
+ * data model.
  *
  * @param changes all recorded changes of the entry, oldest first.
  * @param seen what the version vector of this node covers.
@@ -61,16 +65,17 @@ export const countedChanges = (
   siteSinceMicros: SiteSince,
 ): LoggedChange[] => {
   const known = knownIn(entry.creations);
-  // A record can arrive before its changes, and the changes of a site may be waiting or may never be applied.
+  // A record can arrive before its changes, and a site's changes may be waiting or may never be applied.
   const inForce = changes.filter(({ record }) => !isUnseen(record.changeId, seen) || !isUnseen(record.changeId, known));
-  // Anything older than the creations that are left belongs to an earlier entry with this UUID, which has been purged.
+  // Any change that is older than the remaining creations belongs to an earlier entry with this UUID, which has been
+  // purged.
   const arrived = inForce.filter(
     (change) =>
       entry.creations.length === 0 || entry.creations.some(({ createdAt }) => createdAt.ts <= microsOf(change)),
   );
   const ofFullNodes = arrived.filter(({ record }) => record.area === undefined);
   const { content } = entry;
-  // Creations in different areas are different entries, and the record of a full node does not say which one it means.
+  // Creations in different areas are different entries, and a full node's record does not say which one it refers to.
   const isAmbiguous = entry.creations.some(apartBy);
   const counted = arrived.flatMap((change): LoggedChange | [] => {
     const { record, fields } = change;
@@ -78,8 +83,8 @@ export const countedChanges = (
     if (area === undefined) return isAmbiguous ? [] : change;
     if (content === undefined || wasInArea(record, area, content.visible, isAmbiguous ? [] : ofFullNodes))
       return change;
-    // A site may write to an entry that has moved since the site joined. Its record for such an entry gives it no more
-    // power than that, unless the record claims an earlier area.
+    // A site may write to an entry that has moved since the site joined. Accepting the site's record for such an entry
+    // therefore grants no extra rights, unless the record claims an earlier area.
     const { movedMicros } = placementOf(content.visible, area.attribute);
     if (isAmbiguous || movedMicros <= (siteSinceMicros(changeId.server) ?? changeId.ts)) return [];
     const others = fields.filter(({ attribute }) => attribute !== area.attribute);
@@ -102,8 +107,8 @@ const knownIn = (creations: readonly EntryState[]): Seen => {
 };
 
 /**
- * Returns whether the entry was in the area of a site's record. A site can make up records, so the evidence must come
- * from the entry itself or from the record of a full node.
+ * Returns whether the entry was in the area that a site's record names. A site can forge records, so the evidence must
+ * come from the entry itself or from a full node's record.
  */
 const wasInArea = (
   { changeId }: HistoryRecord,
@@ -113,7 +118,7 @@ const wasInArea = (
 ): boolean => {
   const { area, changes, movedMicros } = placementOf(entry, attribute);
   if (area === name) return true;
-  // A full node has accepted the move by which this very transaction gave the entry away.
+  // This transaction itself moved the entry out of the site's area, and a full node has accepted the move.
   if (movedMicros > 0 && changes.some((change) => compareChangeIds(change, changeId) === 0)) return true;
   const value = encodeValue(name);
   return ofFullNodes.some(
@@ -123,7 +128,7 @@ const wasInArea = (
   );
 };
 
-/** Makes the changes refer to lines instead of their members. */
+/** Rewrites the changes to refer to lines (a creation and its restored copies) instead of individual creations. */
 const inLines = (changes: LoggedChange[], { lines }: Held): LoggedChange[] => {
   if (!lines?.size) return changes;
   const members = new Map<CreationKey, { readonly root: CreationKey; readonly isCopy: boolean }>();
@@ -140,8 +145,8 @@ const inLines = (changes: LoggedChange[], { lines }: Held): LoggedChange[] => {
 };
 
 /**
- * Empties the changes that went to a former creation, and that the entry did not get when it was created again. Their
- * writers had not heard of the deletion yet.
+ * Clears the changes that were applied to a deleted creation and were not carried over when the entry was recreated.
+ * Their writers had not received the deletion yet.
  */
 const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held): LoggedChange[] => {
   if (creations.length < 2) return changes;
@@ -152,7 +157,7 @@ const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held
     const birth = changes.findLast(({ action, creations }) => action === "returned" && creations.includes(key));
     const rebornMicros = birth ? microsOf(birth) : lifetimes.find((one) => one.sinceMicros >= untilMicros)?.sinceMicros;
     if (rebornMicros === undefined) return [];
-    // A revert or a conflict resolution repeats the deletion over the updates that it brings back.
+    // A revert or a conflict resolution rewrites the deletion so that it supersedes the updates that are restored.
     const isCopied = birth !== undefined && (isRevert(birth) || birth.record.resolvesConflict);
     return [{ key, rebornMicros, isCopied, deletions: versionsOf(creation.deletion) }];
   });
@@ -177,8 +182,8 @@ const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held
 };
 
 /**
- * Converts the times inside records whose timestamps were corrected, which still refer to the former timestamps. No
- * time inside a record can be as late as the record itself.
+ * Updates the times inside restamped records, because those times still refer to the old timestamps. Every time inside
+ * a record must be earlier than the record itself.
  */
 const withCorrectedTimes = (changes: readonly LoggedChange[], { creations, lines }: Held): LoggedChange[] => {
   const members = [...(lines?.values() ?? [])].flatMap(({ names }) => names.slice(1));
@@ -191,7 +196,7 @@ const withCorrectedTimes = (changes: readonly LoggedChange[], { creations, lines
     const correctedKey = (key: CreationKey): CreationKey => {
       const [micros, server] = numbersOfKey(key);
       const corrected = creationKeyFrom(timeOf(micros), server);
-      // A correction or the healing of a fork may also have given the creation another server.
+      // Correcting timestamps or healing a fork may also have changed the creation's server UUID.
       const candidates = held.filter(({ ts }) => ts === timeOf(micros)).map(creationKeyOf);
       return candidates.length === 1 ? (candidates[0] as CreationKey) : corrected;
     };

@@ -14,7 +14,7 @@ import { currentValues } from "./past-entry.js";
 import { nameOf } from "./transaction-name.js";
 
 /**
- * Lists the entries that are still deleted, by the transactions that deleted them, newest first. A cursor consists of
+ * Lists the entries that are still deleted, sorted by the deleting transaction, newest first. A cursor consists of
  * the ID of a transaction, the position of one of its records, and the number of that record's entries to skip.
  *
  * @throws ReplicaError `invalid_argument`, `transaction_not_found`.
@@ -51,8 +51,8 @@ export const listDeletedEntries = async (
 const CURSOR = /^([^.]+)\.(\d+)\.(\d+)$/;
 
 /**
- * The record of the latest deletion of each entry that a page has looked at, or `undefined` if the entry is not listed.
- * An entry that was deleted many times is therefore read only once.
+ * Maps each entry that a page has examined to the record of its latest deletion, or to `undefined` if the entry is not
+ * listed. An entry that was deleted many times is therefore read only once.
  */
 type LatestDeletions = Map<Uuid, Uuid | undefined>;
 

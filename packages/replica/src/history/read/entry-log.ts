@@ -14,7 +14,10 @@ import type { HistoryLog, RecordCache, TimeSpan } from "./history-log.js";
 /** One entry as this node holds it. */
 export interface HeldEntry {
   readonly uuid: Uuid;
-  /** All creations of the UUID that have ever been visible, whether live or deleted. A line counts as one creation. */
+  /**
+   * All creations of the UUID that have ever been visible, whether live or deleted. A creation and its restored copies
+   * (a line) count as one creation.
+   */
   readonly creations: readonly EntryState[];
   /** It is `undefined` if the entry is unknown, has been purged, or has left the areas of this site. */
   readonly content: HeldContent | undefined;
@@ -25,7 +28,7 @@ export interface HeldEntry {
 
 /** An entry, with everything that the records say about it. */
 export interface EntryLog<C extends LoggedChange = LoggedChange> extends HeldEntry {
-  /** The recorded changes that count, oldest first. */
+  /** The recorded changes that apply to the entry, oldest first. */
   readonly changes: readonly C[];
   /** The time of the oldest record on this node. Any earlier record has expired. */
   readonly oldestMicros: number;
@@ -40,7 +43,9 @@ export const heldEntryOf = (log: HistoryLog, uuid: Uuid, held: readonly EntrySta
   return { uuid, creations, content, rules: log.rules.forEntry(content), lines };
 };
 
-/** The entries with several creations that belong to each cache. One page may list such an entry many times. */
+/**
+ * For each record cache, the cached entries that have several creations. One page may list such an entry many times.
+ */
 const HELD_ENTRIES = new WeakMap<RecordCache, Map<Uuid, HeldEntry>>();
 
 /** Reads an entry. The derived UUID of a later creation stands for the entry's real UUID. */
@@ -58,7 +63,7 @@ export const readHeldEntry = async (log: HistoryLog, uuid: Uuid): Promise<HeldEn
 export interface EntryLogOptions {
   /** By default, all records are read. */
   readonly span?: TimeSpan | undefined;
-  /** Returns the part of a change that is kept. It sees the changes after a creation oldest first. */
+  /** Returns the part of a change to keep. It receives the changes that follow a creation in order, oldest first. */
   readonly reduce?: (change: LoggedChange) => LoggedChange;
 }
 
@@ -86,7 +91,7 @@ export const readEntryLog = async (
   return { ...entry, changes, oldestMicros: await log.oldestMicros() };
 };
 
-/** Returns the members that the restored lines of an entry have had in one role. */
+/** Returns the creations with the given role, including purged ones, from an entry's restored lines. */
 export const membersIn = ({ lines }: { readonly lines?: HeldEntry["lines"] }, role: MemberRole): ChangeId[] =>
   [...(lines?.values() ?? [])].flatMap(({ names }) =>
     names.flatMap((name) => (name.role === role ? name.createdAt : [])),
@@ -104,7 +109,7 @@ export const joinedMicros = ({ lines }: HeldEntry): number => {
   return micros;
 };
 
-/** Returns when the creations of an entry were made, other than its restored copies. */
+/** Returns the change IDs of an entry's creations, excluding restored copies. */
 export const originalsOf = (entry: HeldEntry): ChangeId[] => [
   ...new Map(
     [...entry.creations.map(({ createdAt }) => createdAt), ...membersIn(entry, "original")].map((createdAt) => [
@@ -114,7 +119,10 @@ export const originalsOf = (entry: HeldEntry): ChangeId[] => [
   ).values(),
 ];
 
-/** Leaves out the attributes with the rule `history: false`, which the writing node may not have known yet. */
+/**
+ * Leaves out the attributes with the rule `history: false`, because the writing node may not have received that rule
+ * yet.
+ */
 export const recordedPart = ({ fields, counts, ...others }: EntryDiff, rules: EntryRules): EntryDiff => ({
   ...others,
   fields: fields.filter(({ attribute }) => rules.isRecorded(attribute)),

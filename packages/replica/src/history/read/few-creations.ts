@@ -10,16 +10,16 @@ import { type HeldEntry, heldEntryOf, readHeldEntry } from "./entry-log.js";
 import type { HistoryLog } from "./history-log.js";
 
 /*
- * An application may delete and create one UUID every day, and an entry may be restored any number of times. Each time
- * adds a creation. This file finds the few creations that a page of the history needs.
+ * An application may delete and create one UUID every day, and an entry may be restored any number of times. Each of
+ * these operations adds a creation. This file finds the few creations that a page of the history needs.
  */
 
-/** An entry with up to this many creations is simply read whole. */
+/** An entry with up to this many creations is simply read in full. */
 const CREATIONS_READ_MAX = 8;
 
 /**
- * Returns the creations that a change concerns, if the entry has many. They are a single creation, or concurrent
- * copies. A copy has everything that the creations before it had.
+ * Returns the creations that a change affects, if the entry has many. The result is a single creation, or several
+ * concurrent copies. A copy contains all data from the earlier creations.
  */
 export const creationsOfChange = async (
   log: HistoryLog,
@@ -64,7 +64,7 @@ const rowOfManyCreations = async ({ database, snapshot }: HistoryLog, uuid: Uuid
   return row && laterCountIn(row) >= CREATIONS_READ_MAX ? row : undefined;
 };
 
-/** Finds the change ID of a creation, because a key has only part of the server. */
+/** Finds the change ID of a creation, because a creation key contains only part of the server UUID. */
 const changeIdOf = async (log: HistoryLog, key: CreationKey, row: Uint8Array): Promise<ChangeId | undefined> => {
   const [micros] = numbersOfKey(key);
   for await (const { records } of log.transactionsIn({ sinceMicros: micros, untilMicros: micros }))

@@ -70,13 +70,17 @@ const REMEMBERED_MAX = 1_000;
 /** The size of the transactions that are read ahead of the consumer. */
 const BUFFERED_BYTES_MAX = 1024 * 1024;
 
-/** Reads the stored transactions by time, if it has to catch up, and then the new ones along the feed. */
+/**
+ * Catches up by reading the stored transactions in time order if necessary, and then reads new transactions from the
+ * change feed.
+ */
 class Follower {
   #position: FeedPosition;
   /** The query for the next page of the transactions that arrived up to `#position`, while there are any. */
   #backlog: HistoryQuery | undefined;
   /**
-   * The time up to which this node had stored changes when the follower started, or of the newest yielded transaction.
+   * The time of the newest yielded transaction. Initially, it is the time up to which this node had stored changes when
+   * the follower started.
    */
   #reachedMicros: number;
   readonly #yielded = new Set<Uuid>();
@@ -98,7 +102,7 @@ class Follower {
 
   async next(log: HistoryLog): Promise<RecordedTransaction[]> {
     const newest = newestPosition(log.database);
-    // The feed of a replaced database starts over, so the follower continues by time.
+    // The feed of a replaced database starts over, so the follower resumes from a timestamp instead.
     if (newest.server !== this.#position.server) {
       const { filter } = this.query;
       const sinceMicros = Math.max(filter.sinceMicros, this.#reachedMicros + 1);
@@ -114,7 +118,7 @@ class Follower {
     const page: RecordedTransaction[] = [];
     const budget = new ValueBudget(BUFFERED_BYTES_MAX);
     for await (const match of matchesOf(log, backlog)) {
-      // A transaction that arrived later is found along the feed.
+      // A transaction that arrived later will be read from the change feed.
       if (match.transaction.sequence <= this.#position.sequence) page.push(budget.spend(await this.#view(match)));
       if (page.length < PAGE_LIMIT && !budget.isSpent) continue;
       this.#backlog = { ...backlog, filter: filterAfter(backlog.filter, match.transaction.id) };

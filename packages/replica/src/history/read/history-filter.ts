@@ -110,7 +110,7 @@ const findTransaction = async (log: HistoryLog, name: string): Promise<LoggedTra
   throw invalid(`Several transactions have the short ID ${name}. Pass one of their full IDs: ${ids}.`);
 };
 
-/** Looks at each time that has the short ID, and skips the periods without records. */
+/** Checks each timestamp that maps to the short ID, and skips the periods without records. */
 const transactionsWithShortId = async (log: HistoryLog, earliestMicros: number): Promise<LoggedTransaction[]> => {
   const found: LoggedTransaction[] = [];
   for (let micros = earliestMicros; micros <= ALL_TIME.untilMicros; ) {

@@ -128,7 +128,8 @@ export class HistoryLog {
       for (const { key, value } of rows) {
         const record = this.#cache.records.get(uuidAtEnd(key)) ?? parseHistoryRecord(stateOf(this.database, value));
         if (record === undefined) continue;
-        // Every step of a revert and every transaction that it selected lead back to its marks.
+        // Cache a revert's marks, because they are needed for each of its steps and for each transaction that it
+        // selected.
         if (record.marks.length > 0) this.#cache.records.set(record.uuid, record);
         if (simultaneous[0] && simultaneous[0].record.changeId.ts !== record.changeId.ts) {
           yield* transactionsOf(simultaneous, isNewestFirst);
@@ -177,7 +178,7 @@ export class HistoryLog {
   async #readFirstRecords(changeId: ChangeId): Promise<readonly HistoryRecord[]> {
     const id = transactionIdOf(changeId);
     let records = await this.recordsAt(Array.from({ length: CREATION_RECORDS_MAX }, (_, at) => recordUuidFrom(id, at)));
-    // After a fork was healed, the transaction has another writer than the one that its ID was derived from.
+    // After a fork was healed, the transaction's writer differs from the one that its ID was derived from.
     if (records.length === 0)
       for await (const one of this.transactionsIn({ sinceMicros: changeId.ts, untilMicros: changeId.ts }))
         records = records.concat(one.records);
@@ -221,8 +222,8 @@ export class HistoryLog {
   }
 
   /**
-   * Returns how often the transaction of `record` has been undone and put in force again. It is undone if the turn is
-   * odd. The revert of a site counts only for records in the same area.
+   * Returns how often the transaction of `record` has been undone or reapplied. The transaction is currently undone if
+   * this number is odd. A site's revert applies only to records in the same area.
    */
   async turnOf({ id, area }: Pick<HistoryRecord, "id" | "area">): Promise<number> {
     const marks = this.#marks.get(id) ?? (await this.#readMarks(id));
@@ -244,7 +245,7 @@ export class HistoryLog {
     return marks;
   }
 
-  /** Returns those of the records `uuids` that exist. */
+  /** Returns the records with the given UUIDs, skipping any that do not exist. */
   async recordsAt(uuids: readonly Uuid[]): Promise<HistoryRecord[]> {
     const { records } = this.#cache;
     const missing = uuids.filter((uuid) => !records.has(uuid));
@@ -264,7 +265,10 @@ interface StoredRecord {
   readonly sequence: number;
 }
 
-/** Groups records with the same time by transaction. A record that only claims to belong to another one is dropped. */
+/**
+ * Groups records with the same time by transaction. A record that falsely claims to belong to another author's
+ * transaction is dropped.
+ */
 const transactionsOf = (stored: readonly StoredRecord[], isNewestFirst: boolean): LoggedTransaction[] => {
   const byId = new Map<Uuid, { id: Uuid; records: [HistoryRecord, ...HistoryRecord[]]; sequence: number }>();
   for (const { record, sequence } of isNewestFirst ? stored.toReversed() : stored) {

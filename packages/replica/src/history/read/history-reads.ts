@@ -25,11 +25,14 @@ import { type HistoryLog, withHistoryLog } from "./history-log.js";
 import { listHistory, parseHistoryQuery } from "./list-history.js";
 import { readPastEntry } from "./past-entry.js";
 
-/** Returns whether the second argument of a read asks for an earlier time. `map` passes an index there. */
+/**
+ * Returns whether the second argument of a read asks for an earlier time. `Array.prototype.map` passes an index as that
+ * argument.
+ */
 export const asksForPast = (options: unknown): options is PastOptions =>
   options !== undefined && isRecord(options) && Object.keys(options).length > 0;
 
-/** Serves the reads of the history, for entries of every kind or through one kind. */
+/** Serves history reads, either across all kinds or for one kind. */
 export class HistoryReads {
   constructor(private readonly queries: Pick<Queries, "current">) {}
 

@@ -17,7 +17,7 @@ import type { HistoryLog, TimeSpan } from "./history-log.js";
 
 /** The log of an entry, in which each large value is replaced with a short placeholder. */
 export interface LeanLog extends EntryLog {
-  /** Says for each placeholder where its value is. */
+  /** Maps each placeholder to the location of its value. */
   readonly locations: ReadonlyMap<ValueBytes, ValueLocation>;
 }
 
@@ -37,7 +37,7 @@ const ROW_BYTES = 1_024;
 /**
  * Reads the records of an entry, by default all of them, without keeping their large values.
  *
- * @throws ReplicaError `entry_too_large` if the result would exceed `entryLogBytesMax` all the same.
+ * @throws ReplicaError `entry_too_large` if the result would still exceed `entryLogBytesMax`.
  */
 export const readLeanLog = async (log: HistoryLog, entry: HeldEntry, span?: TimeSpan): Promise<LeanLog> => {
   const lean = await readKeeping(new Set(), log, entry, span);
@@ -69,9 +69,9 @@ export const readRealValues = async (
   return real;
 };
 
-/** Reads which recorded changes of an entry count, and their actions. Their values are left out. */
+/** Reads the recorded changes that apply to an entry, with their actions. Their values are left out. */
 export const readActions = async (log: HistoryLog, entry: HeldEntry): Promise<readonly LoggedChange[]> => {
-  // The record of a site may count because of a later move, so the writes to its area attribute are needed.
+  // A later move can prove that a site's record is valid, so the writes to the area attribute are needed.
   const areaAttributes = new Set<string>();
   const reduce = (change: LoggedChange): LoggedChange => {
     if (change.record.area) areaAttributes.add(change.record.area.attribute);

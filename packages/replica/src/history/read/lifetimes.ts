@@ -42,8 +42,8 @@ export const haveOverlapped = (lifetimes: readonly Lifetime[]): boolean =>
   lifetimes.some((one, at) => lifetimes.slice(0, at).some((earlier) => earlier.untilMicros > one.sinceMicros));
 
 /**
- * Returns whether some node has seen several creations as one entry. Their lifetimes need not overlap for that, because
- * the node may have lacked a deletion.
+ * Returns whether some node has seen several creations as one entry. This can happen even if their lifetimes do not
+ * overlap, because the node may not have received a deletion yet.
  */
 export const wereCombined = (lifetimes: readonly Lifetime[], changes: readonly TimedChange[]): boolean =>
   haveOverlapped(lifetimes) || changes.some(({ creations }) => creations.length > 1);

@@ -23,7 +23,9 @@ import { changesOf, transactionView } from "./transaction-view.js";
 export const PAGE_LIMIT = 100;
 const ENTRIES_MAX = 20;
 
-/** A revert may have selected any number of transactions, and must not make a page that lists it expensive. */
+/**
+ * A revert may have selected any number of transactions. This limit keeps a page that lists the revert cheap to build.
+ */
 const REVERT_NAMES_MAX = 100;
 
 /** Validated `HistoryOptions`. */
@@ -34,7 +36,7 @@ export interface HistoryQuery {
   readonly entriesMax: number;
   readonly entriesFrom: number;
   readonly bytesMax: number;
-  /** The number of transactions that are named in a revert. */
+  /** The maximum number of transactions to list for each revert. */
   readonly namesMax: number;
 }
 
@@ -146,7 +148,10 @@ async function* candidatesFor(
   yield* creations;
 }
 
-/** Returns a test for the records that count for `entry`. Most records pass without reading the entry's whole log. */
+/**
+ * Returns a predicate that accepts the records that apply to `entry`. Most records pass without reading the entry's
+ * whole log.
+ */
 const countedTest = (log: HistoryLog, entry: HeldEntry): ((record: HistoryRecord) => Promise<boolean>) => {
   const isOrdinary = !entry.rules.isExcluded && !entry.creations.some(apartBy);
   let counted: ReadonlySet<Uuid> | undefined;

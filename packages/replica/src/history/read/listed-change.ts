@@ -15,7 +15,7 @@ import { currentValues, isUnchangedSince, readValuesAt, type TypedValues } from 
 /**
  * Converts what `record` says about an entry. The values of a creation or deletion come from the entry's timeline.
  *
- * If the entry has many creations, only those that the change concerns are read, with the records from their lifetime.
+ * If the entry has many creations, only those that the change affects are read, with the records from their lifetime.
  */
 export const listedChange = async (
   log: HistoryLog,
@@ -63,8 +63,8 @@ const readWholeLog = (log: HistoryLog, entry: HeldEntry): Promise<LeanLog> => {
 };
 
 /**
- * Reads the changes to some creations. Returns `undefined` if they are copies, and other members of their line were
- * written meanwhile. Only the whole line tells which of those writes a copy has.
+ * Reads the changes to some creations. Returns `undefined` if they are restored copies, and other creations in the same
+ * line were written in the meantime. The whole line is then needed to determine which of those writes a copy contains.
  */
 const readLifetimeLog = async (
   log: HistoryLog,
@@ -77,7 +77,7 @@ const readLifetimeLog = async (
   };
   const keys = creations.map(({ createdAt }) => creationKeyOf(createdAt));
   const lean = await readLeanLog(log, entry, lifetime);
-  // A change that created the entry again names these creations too, but has written only to the next one.
+  // A change that created the entry again names these creations too, but wrote only to the new creation.
   const changes = lean.changes.filter(({ action }) => action !== "returned");
   if (!creations.some(isCopy))
     return { ...lean, changes: changes.filter((change) => change.creations.some((key) => keys.includes(key))) };

@@ -26,7 +26,7 @@ import { type FieldTimeline, timelineOf } from "./timeline.js";
 import { omittedBy } from "./unrecorded-writes.js";
 
 /**
- * Reads an entry with all changes up to the time `micros` that this node has now.
+ * Reads an entry as of the time `micros`, based on all changes that this node has received so far.
  *
  * @throws ReplicaError `entry_too_large`.
  */
@@ -44,7 +44,8 @@ export const readPastEntry = async (log: HistoryLog, given: Uuid, micros: number
     !lifetimes.some(({ sinceMicros, untilMicros }) => sinceMicros <= micros && micros < untilMicros)
   )
     return { kind: "absent", isComplete };
-  // A tombstone keeps its values for replication. Only the history makes them readable.
+  // A tombstone keeps its values for replication. Those values may be read only if the history has recorded the
+  // deletion.
   if (content.visible.kind === "tombstone" && !isDeletionRecorded(entry)) return { kind: "absent", isComplete: false };
   const { attributes } = await readValuesAt(log, entry, content, micros);
   return { kind: "live", entry: { uuid, attributes, isComplete } };
@@ -93,7 +94,7 @@ export const isUnchangedSince = ({ creations }: HeldEntry, micros: number): bool
 /** Chooses the value of each field and counter at the time `micros`. */
 const fieldsAt = (entry: EntryLog, content: HeldContent, micros: number) => {
   const { types, fields, counters } = timelineOf(entry, content, (change) => microsOf(change) > micros);
-  // The creations that were live then started with all of their values, so nothing older counts.
+  // Each creation that was live at that time started with a complete set of values, so older values are ignored.
   const live = lifetimesOf(entry.creations, entry.changes).filter(
     (one) => one.sinceMicros <= micros && micros <= one.untilMicros,
   );
@@ -141,13 +142,13 @@ const isAwaitingRestore = ({ changes }: EntryLog, micros: number): boolean => {
   return last?.action === "deleted" && next?.isRestore === true;
 };
 
-/** Returns whether the records have the restore at `micros`, and directly before it the deletion that it has undone. */
+/** Returns whether the records contain the restore at `micros`, directly preceded by the deletion that it undid. */
 const isExplainedRestore = (changes: readonly LoggedChange[], micros: number): boolean => {
   const [deletion, restore] = changes.filter((one) => one.action !== "changed" && microsOf(one) <= micros).slice(-2);
   return deletion?.action === "deleted" && restore !== undefined && microsOf(restore) === micros;
 };
 
-/** Returns whether a change replaced a creation whose counter has another value than the one that the change saw. */
+/** Returns whether a change replaced a creation whose counter value differs from the value that the change saw. */
 const hasMissedCounts = ({ counts, creations: [former], record }: LoggedChange, { creations }: EntryLog): boolean => {
   if (!creations.some(({ createdAt }) => createdAt.ts === record.changeId.ts)) return false;
   const replaced = creations.find(({ createdAt }) => creationKeyOf(createdAt) === former);
@@ -172,7 +173,7 @@ const isRecordedAfter = (entry: EntryLog, micros: number, ruv: Ruv): boolean => 
   if (later.some((change) => omittedBy(change, entry).some(rules.isRecorded) || hasMissedCounts(change, entry)))
     return false;
   if (changes[0]?.action === "created") return true;
-  // The entry is older than its records. An increment leaves no trace in it, and neither does a purged removal.
+  // The entry is older than its records. An increment leaves no trace in the entry, and neither does a purged removal.
   if (micros < oldestMicros - 1 && changes.some(({ counts }) => counts.length > 0)) return false;
   return ruvSummary(ruv).newestPurged <= micros;
 };

@@ -12,7 +12,7 @@ interface RevertView {
 /** The reverts that have been converted from each log. All steps of a revert share one view. */
 const VIEWS = new WeakMap<HistoryLog, Map<Uuid, RevertView>>();
 
-/** Describes the revert `id` by the first `namesMax` transactions that it selected. */
+/** Describes the revert `id`, listing the first `namesMax` transactions that it selected. */
 export const revertView = async (log: HistoryLog, id: Uuid, namesMax: number): Promise<RevertView> => {
   const views = VIEWS.get(log) ?? new Map<Uuid, RevertView>();
   const view = views.get(id) ?? (await readRevertView(log, id, namesMax));
@@ -40,7 +40,7 @@ const readRevertView = async (log: HistoryLog, id: Uuid, namesMax: number): Prom
     redone: namesWhere(false),
     ...(!isComplete && { undoneCount: undone.size, redoneCount: redone.size }),
   };
-  // A revert is reverted when each of its marks has been turned over.
+  // A revert counts as reverted once every transaction that it marked has switched back to the opposite state.
   for (const { mark, area } of named)
     if (isUndoneAt(await log.turnOf({ id: mark.id, area })) === isUndoneAt(mark.turn))
       return { isReverted: false, revert };

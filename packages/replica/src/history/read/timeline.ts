@@ -23,11 +23,11 @@ export interface KnownValue<C> {
   readonly server?: ServerUuid;
   readonly value: ValueBytes | undefined;
   /**
-   * The change that wrote the value. A value without one is older than the records, belongs to a creation, or was
-   * written by a node that keeps no records.
+   * The change that wrote the value. If it is absent, the value is older than the records, belongs to a creation, or
+   * was written by a node that keeps no records.
    */
   readonly change?: C;
-  /** Set if a revert has undone the value, and the record of the transaction that wrote it has expired since. */
+  /** Set if a revert has undone the value, and the record of the transaction that wrote it has since expired. */
   readonly isPermanentlyUndone?: boolean;
 }
 
@@ -50,7 +50,7 @@ export interface CounterTimeline<C> {
   readonly counts: readonly KnownCount<C>[];
 }
 
-/** The values of an entry over time, as far as the entry and its records tell them. */
+/** The values of an entry over time, as far as they can be reconstructed from the entry and its records. */
 export interface Timeline<C> {
   readonly types: ReadonlyMap<string, AttributeType>;
   readonly fields: readonly FieldTimeline<C>[];
@@ -60,8 +60,8 @@ export interface Timeline<C> {
 /**
  * Builds the timeline of an entry.
  *
- * @param isRelevant selects the changes that the caller wants to look behind. If one of them replaced a set, a map or a
- * counter by a plain value, the attribute is read as that type.
+ * @param isRelevant selects the changes for which the caller needs the previous state. If one of them replaced a set, a
+ * map or a counter with a plain value, the attribute is read as that type.
  */
 export const timelineOf = <C extends LoggedChange>(
   entry: EntryLog<C>,
@@ -157,8 +157,8 @@ const knownValues = <C extends LoggedChange>(
 };
 
 /**
- * Returns a test for the times of the values that were undone, and whose records have expired. The last revert that
- * went back beyond the oldest record shows which values those are.
+ * Returns a test for the times of the values that were undone, and whose records have expired. These values are
+ * identified by the last revert that restored a value from before the oldest record.
  */
 export const expiredUndoneIn = (writes: readonly Write<LoggedChange, FieldChange>[], oldestMicros: number) => {
   const last = writes.findLast(({ change, row }) => isRevert(change) && row.originMicros < oldestMicros);
@@ -166,9 +166,9 @@ export const expiredUndoneIn = (writes: readonly Write<LoggedChange, FieldChange
 };
 
 /**
- * Repeats each value that was still visible after a removal, just after that removal. A removal in one creation does
- * not hide the value of another creation. Removing a plain value does not hide a concurrent set element or map key
- * either. The evidence is the current value, and the value that each writer saw.
+ * If a value stayed visible after a removal, adds it to the timeline again just after that removal. A removal in one
+ * creation does not hide the value of another creation. Removing a plain value does not hide a concurrent set element
+ * or map key either. The evidence is the current value, and the value that each writer saw.
  */
 const unhiddenValues = <C extends LoggedChange>(
   known: readonly KnownValue<C>[],
@@ -193,7 +193,10 @@ export const newestFirst = (left: KnownValue<unknown>, right: KnownValue<unknown
   return right.micros - left.micros || (leftServer === rightServer ? 0 : leftServer < rightServer ? 1 : -1);
 };
 
-/** Converts a write to the type of the attribute. A node with another schema may have written a set or a map whole. */
+/**
+ * Converts a write to the type of the attribute. A node with another schema may have written a set or a map as a single
+ * plain value.
+ */
 const fieldsAs = (row: FieldChange | CountChange, type: Field["type"]): readonly FieldChange[] => {
   if ("amount" in row) return [];
   if (row.type === type) return [row];
@@ -219,7 +222,9 @@ const partsOf = (bytes: ValueBytes | undefined, type: Field["type"]): Map<string
   return new Map(Object.entries(isRecord(value) ? value : {}).map(([key, one]) => [key, encodeValue(one as Value)]));
 };
 
-/** Lists the amounts that were added to a counter. One step of a client counts once, whichever nodes recorded it. */
+/**
+ * Lists the amounts that were added to a counter. Each step from a client is counted once, whichever nodes recorded it.
+ */
 const distinctCounts = <C extends LoggedChange>(writes: readonly Write<C>[]): KnownCount<C>[] => {
   const counts: KnownCount<C>[] = [];
   const byClient = new Map<string, Write<C, CountChange & { readonly client: ClientStep }>[]>();

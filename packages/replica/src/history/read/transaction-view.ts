@@ -11,7 +11,7 @@ import { nameOf } from "./transaction-name.js";
 /**
  * Converts a transaction to the form that applications see, without its changes.
  *
- * @param namesMax the number of transactions that are named if it is a revert.
+ * @param namesMax the maximum number of selected transactions to list if the transaction is a revert.
  */
 export const transactionView = async (
   log: HistoryLog,

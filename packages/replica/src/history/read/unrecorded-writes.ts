@@ -11,11 +11,11 @@ import { isMove, type LoggedChange, microsOf } from "./counted-changes.js";
 import type { EntryLog } from "./entry-log.js";
 
 /*
- * The entry outranks its records. Its change IDs prove that somebody wrote, whether or not this node has a record that
- * says what. This file finds those writes. See section 11 of the data model.
+ * The entry is more authoritative than its history records. Its change IDs prove that a write happened, even if this
+ * node has no record of that write. This file finds such unrecorded writes. See section 11 of the data model.
  */
 
-/** Returns whether a site gave the entry away by `change`, in which case it has recorded only the move. */
+/** Returns whether `change` moved the entry out of a site's area, in which case the site has recorded only the move. */
 export const isHandover = (change: LoggedChange): boolean => change.isMoveOmitted === true || isMove(change);
 
 /** Returns the attributes that the transaction of `change` has written, but that its record leaves out. */
@@ -35,12 +35,12 @@ export const omittedBy = (change: LoggedChange, { changes, creations, rules }: E
 
 const mayHaveChangeAt = (state: AttributeState, change: LoggedChange): boolean => {
   const { ts, server } = change.record.changeId;
-  // A counter has only the time of each server's last change.
+  // A counter stores only the time of each server's last change.
   const isCountedLater = isHandover(change) && (state.counter?.totals.get(server)?.ts ?? 0) > ts;
   return isCountedLater || timesOf(causalChangesOfAttribute(state)).includes(ts);
 };
 
-/** Returns when somebody last set a counter to a number without a record of it, or 0. */
+/** Returns the time of the last unrecorded write that set a counter to a number, or 0 if there is none. */
 export const unrecordedAssignment = ({ changes, content }: EntryLog, attribute: string): number => {
   const recorded = new Set(changes.filter((change) => !isHandover(change)).map(microsOf));
   const times = (content?.creations ?? []).flatMap(({ attributes }) => assignmentsIn(attributes.get(attribute) ?? {}));

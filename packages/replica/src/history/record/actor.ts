@@ -1,6 +1,6 @@
 import { ReplicaError } from "../../api/replica-error.js";
 
-/** The actor of the writes that an application makes without naming one. */
+/** The default actor for an application's writes. */
 export const APPLICATION = "app";
 
 const CHARACTERS_MAX = 500;

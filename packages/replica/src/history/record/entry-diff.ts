@@ -23,8 +23,8 @@ export type EntryAction = "changed" | "created" | "returned" | "deleted";
 export interface EntryDiff {
   readonly action: EntryAction;
   /**
-   * The creations that formed the entry on the writing node, earliest first. New values went to the first
-   * one. For an entry that was created again, these are the creations that it replaces.
+   * The creations that formed the entry on the writing node, earliest first. New values were written to the first
+   * creation. For an entry that was created again, these are the creations that it replaces.
    */
   readonly creations: readonly CreationKey[];
   readonly fields: readonly FieldChange[];
@@ -64,7 +64,7 @@ export interface CountChange {
 export interface ClientStep {
   readonly by: string;
   readonly step: number;
-  /** The last step of this client that the writing node had, or -1. */
+  /** The last step that the writing node had received from this client, or -1. */
   readonly previousStep: number;
   readonly total: number;
 }
@@ -110,7 +110,7 @@ export const entryDiffOf = (
     const type = typeOf(declared, [had, has]);
     if (type === "counter") {
       const isAssignment = isReplaced || isOwn(has?.register?.changeId) || isOwn(has?.named?.get(ASSIGNED)?.changeId);
-      // The starting number of a copy only repeats the value that the counter had.
+      // In a restored copy, the counter's initial number only repeats its previous value.
       counts.push(...countChanges(attribute, had, has, isAssignment).filter(({ client }) => client || !isCopied));
       continue;
     }
@@ -124,7 +124,7 @@ export const entryDiffOf = (
       const held = old.get(part)?.[0];
       const isSame = held?.changeId.ts === written?.changeId.ts && sameValue(held?.value, written?.value);
       const isForeign = written !== undefined && !isReplaced && !isOwn(written.changeId);
-      // A new creation lacks the removals of the old one, so the record is the only place that remembers them.
+      // A new creation does not inherit the old creation's removals, so they are preserved only in the record.
       const isEmpty = !held?.value && !written?.value && type !== "custom" && !isReplaced;
       if (isSame || isForeign || isEmpty) continue;
       const beforeMicros = held?.changeId.ts ?? 0;
@@ -166,7 +166,7 @@ const hasChange = (state: AttributeState | undefined, isOwn: IsOwn): boolean => 
   return false;
 };
 
-/** Splits the change of a counter into the steps of clients, which other nodes may record too, and the rest. */
+/** Splits a counter's change into client steps, which other nodes may also record, and the remaining amount. */
 const countChanges = (
   attribute: string,
   had: AttributeState | undefined,
@@ -176,7 +176,7 @@ const countChanges = (
   const before = counterIn(had) ?? 0;
   let rest = (counterIn(has) ?? 0) - before;
   const counts: CountChange[] = [];
-  // A plain increment leaves the rows alone, and there may be thousands of them.
+  // A plain increment does not change the per-client rows, and there may be thousands of them.
   const hasNewRows = had?.named?.get(COUNTED) !== has?.named?.get(COUNTED);
   const known = countedRowsOf((hasNewRows && had) || {});
   for (const [key, [step, total]] of countedRowsOf((hasNewRows && has) || {})) {

@@ -21,7 +21,7 @@ import type { DeclaredMerge, DeclaredMerges } from "../../database/constraint-in
 import { partedType, visibleEntry, visibleState } from "../../merge-type/visible-state.js";
 import { visibleValue } from "../../merge-type/visible-value.js";
 
-/** The merge type by which the history treats an attribute. */
+/** The merge type that the history uses for an attribute. */
 export type AttributeType = MergeKind | "custom";
 
 /** A part of an entry that is overwritten as a whole: a register, one element of a set, or one key of a map. */
@@ -35,7 +35,7 @@ export interface Field {
 export const fieldKey = ({ attribute, part }: Pick<Field, "attribute" | "part">): string =>
   `${attribute.length} ${attribute}${part}`;
 
-/** The value of the field of an element that is in its set. */
+/** The field value that marks an element as present in its set. */
 export const PRESENT: ValueBytes = encodeValue(true);
 
 export type FieldVersion = Pick<Version, "changeId" | "value">;
@@ -69,7 +69,7 @@ export const heldContentOf = (held: readonly EntryState[], merges: DeclaredMerge
 };
 
 /**
- * Returns the declared type of an attribute, or else the first type other than `register` that one of `states` shows.
+ * Returns the declared type of an attribute, or else the first type other than `register` that occurs in `states`.
  */
 export const typeOf = (declared: DeclaredMerge, states: readonly (AttributeState | undefined)[]): AttributeType => {
   if (isDefinedKind(declared)) return "custom";
@@ -132,7 +132,7 @@ const customValueOf = (state: AttributeState, declared: DeclaredMerge): ValueByt
   try {
     return value === undefined ? undefined : encodeValue(value);
   } catch {
-    // A custom merge type may show a value that cannot be stored, which must not make the write fail.
+    // A custom merge type may produce a value that cannot be stored, which must not make the write fail.
     return undefined;
   }
 };

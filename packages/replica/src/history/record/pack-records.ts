@@ -10,7 +10,7 @@ export interface TransactionFacts {
   readonly changeId: ChangeId;
   readonly actor: string;
   readonly resolvesConflict: boolean;
-  /** The ID of the revert of which the transaction is a step. */
+  /** The ID of the revert that this transaction is part of. */
   readonly revert: Uuid | undefined;
 }
 
@@ -22,8 +22,8 @@ export interface AreaChanges {
 }
 
 /**
- * The new entries in this many records at the start of a transaction get no mention rows, which makes inserts cheaper.
- * They are found by reading those records, so the number must stay small.
+ * The number of records at the start of a transaction whose new entries get no mention rows, which makes inserts
+ * cheaper. Those entries are found by reading those records, so the number must stay small.
  */
 export const CREATION_RECORDS_MAX = 8;
 
@@ -70,7 +70,7 @@ export const packRecords = (
   return states;
 };
 
-/** Takes the first `changes`. Their details fit into `bytesMax`, unless there is only one. */
+/** Takes the first `changes`. Their details fit into `bytesMax`, unless a single change is larger than that. */
 const packEntries = (changes: AreaChanges["changes"], mayOmitCreations: boolean, bytesMax: number) => {
   const [created, written]: [Uuid[], Uuid[]] = [[], []];
   const items: Uint8Array[] = [];

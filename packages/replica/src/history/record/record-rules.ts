@@ -57,7 +57,7 @@ export class RecordRules {
   #forKind(kind: string | undefined): EntryRules {
     const { declared, merges, schema } = this.constraints;
     const own = (kind === undefined ? undefined : declared.byName.get(kind)?.stored) ?? {};
-    // The cluster's rules count even if this node enforces only its own, because the attribute may hold a secret.
+    // The cluster's rules apply even if this node enforces only its own, because the attribute may hold a secret.
     const prefixes = [nameOfRule("", ""), nameOfRule(kind ?? "", "")];
     const listed = Object.entries(this.list).flatMap(([ruleName, [, , rules]]) =>
       rules.history === false && prefixes.some((prefix) => ruleName.startsWith(prefix))

@@ -3,8 +3,8 @@ import { changeElements, withPlainValue, writeCounts, writeKey } from "../../mer
 import type { EntryPlan } from "./plan-entry.js";
 
 /**
- * Returns a live entry with the fields and the counts of a plan. Values are written as they were stored, without the
- * transforms of the schema, which have already been applied to them.
+ * Returns a live entry with the plan's fields and counter changes applied. Values are written as they were stored,
+ * without the schema's transforms, which have already been applied to them.
  *
  * @throws ReplicaError `invalid_change`.
  */

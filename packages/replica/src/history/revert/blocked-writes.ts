@@ -10,9 +10,9 @@ import { referencedEntry, rejectedEntry, separatedChild } from "./skipped-entry.
 /** What a revert wants to write to one entry. */
 export interface EntryWrite {
   readonly state: EntryState;
-  /** The members of the entry's line that are deleted again, if `state` is a new copy. */
+  /** If `state` is a newly restored copy, the entry's earlier creations that are deleted again. */
   readonly copied?: readonly EntryState[];
-  /** The parent of a child that may return or be deleted only together with that parent. */
+  /** The entry's parent, if the entry may be restored or deleted only together with that parent. */
   readonly parent?: Uuid | undefined;
 }
 
@@ -28,7 +28,7 @@ export const putUnblockedWrites = async (
   let blockedBy: ((uuid: Uuid) => SkippedEntry[]) | undefined;
   for (let obstacles = await obstaclesTo(transaction, writes); obstacles.length > 0; ) {
     blockedBy ??= dependenciesOf(transaction, writes);
-    // The list grows while it is read.
+    // The loop appends to this list while iterating over it.
     for (const obstacle of obstacles) {
       if (!writes.delete(obstacle.uuid)) continue;
       blocked.push(obstacle);
@@ -79,9 +79,10 @@ const obstaclesTo = async (
 ): Promise<SkippedEntry[]> => {
   putWrites(transaction, writes);
   const rejected = [...(await rejectedEntries(transaction))].filter(([uuid]) => writes.has(uuid));
-  // References come second, because the reference of a rejected entry must not keep its target.
+  // Check references afterwards, because a reference from a rejected entry must not prevent its target from being
+  // deleted.
   if (rejected.length > 0) return rejected.map(([uuid, error]) => rejectedEntry(uuid, error));
-  // The validation has added cascading deletions, which would hide the references of children.
+  // Validation has added cascading deletions, which would hide the children's references.
   putWrites(transaction, writes);
   const referenced = await referencedDeletions(transaction);
   return referenced.length > 0 ? referenced : separatedChildren(transaction, writes);
@@ -97,7 +98,7 @@ const putWrites = ({ creations, adopted, written }: EntryTransaction, writes: Re
   }
 };
 
-/** Returns the entries that the transaction deletes although an entry that stays refers to them. */
+/** Returns the entries that the transaction deletes although a remaining entry refers to them. */
 const referencedDeletions = async (transaction: EntryTransaction): Promise<SkippedEntry[]> => {
   const { batch, constraints, database, written } = transaction;
   const deleted = new Set([...written].flatMap(([uuid, { kind }]) => (kind === "tombstone" ? uuid : [])));
@@ -112,7 +113,9 @@ const referencedDeletions = async (transaction: EntryTransaction): Promise<Skipp
   return referenced;
 };
 
-/** Returns the children that the transaction restores without their parents, or deletes although their parents stay. */
+/**
+ * Returns the children that the transaction restores without their parents, or deletes although their parents are kept.
+ */
 const separatedChildren = async (
   transaction: EntryTransaction,
   writes: ReadonlyMap<Uuid, EntryWrite>,

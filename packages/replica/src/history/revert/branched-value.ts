@@ -9,8 +9,9 @@ import type { CreationAncestry } from "./creation-ancestry.js";
 import { isValueInForce, type JudgedChange } from "./existence.js";
 
 /*
- * This file finds the value in force of one field, in an entry that disconnected nodes have created several times. Each
- * creation has its own values, and they are combined as a read combines them. See sections 3 and 11 of the data model.
+ * This file finds a field's effective value in an entry that several disconnected nodes have created independently.
+ * Each creation has its own values, which are combined in the same way as for a read. See sections 3 and 11 of the data
+ * model.
  */
 
 type Known = KnownValue<JudgedChange>;
@@ -18,7 +19,7 @@ type Known = KnownValue<JudgedChange>;
 const NEVER_WRITTEN: Known = { micros: 0, value: undefined };
 
 /**
- * Returns the value that a field is to have, or `undefined` if the records do not explain the value that it has now.
+ * Returns the field's target value, or `undefined` if the records do not explain its current value.
  */
 export const branchedValueOf = (
   field: FieldTimeline<JudgedChange>,
@@ -52,14 +53,14 @@ export const branchedValueOf = (
   for (const [creation, values] of known) {
     const own = values.filter((one) => isValueInForce(one) && !isExpiredUndone(one.micros));
     const birth = lineage.birthOf(creation);
-    // A creation that a revert made, or that is undone, continues with the values of its parents.
+    // If a creation was made by a revert or has been undone, it inherits the values of the creations that it replaced.
     if (birth && (isRevert(birth) || birth.isUndone)) own.push(combinedOf(birth.creations));
     inForce.set(creation, own.sort(newestFirst)[0] ?? NEVER_WRITTEN);
   }
   return combinedOf(lineage.current);
 };
 
-/** Combines one value of each creation. A removal hides only the default values of the other creations. */
+/** Combines one value from each creation. A removal hides only the default values of the other creations. */
 const combined = (values: readonly Known[]): Known => {
   const sorted = values.toSorted(newestFirst);
   return sorted.find(({ micros, value }) => value && micros !== DEFAULT_MICROS) ?? sorted[0] ?? NEVER_WRITTEN;
@@ -93,7 +94,7 @@ const valuesIn = (
   let survivor: FormerValue | undefined = held?.[0]?.value && held[0];
   for (const { change, before, isWritten, value } of own.toReversed()) {
     const micros = microsOf(change);
-    // Where the writer saw nothing to remove, it has left no trace, so a value that it had not seen survives.
+    // A removal leaves no trace if the writer saw nothing to remove, so a concurrent value survives.
     const isMissed =
       !value && before && !before.value && survivor && before.micros < survivor.micros && survivor.micros < micros;
     if (isWritten && !isMissed) values.push({ micros, server: change.record.changeId.server, value, change });
@@ -105,7 +106,7 @@ const valuesIn = (
   const others = [...(held ?? []), ...own.flatMap(({ before }) => (before?.micros ? before : []))];
   const isRecorded = ({ micros, value }: Known): boolean =>
     byTime.has(micros) && sameValue(byTime.get(micros)?.value, value);
-  // The server breaks the tie between the first values of two creations of the same microsecond.
+  // If two creations were made in the same microsecond, the server UUID breaks the tie between their initial values.
   const createdAt = lineage.createdAtOf(creation);
   const withServer = (one: Known): Known => (one.micros === createdAt?.ts ? { server: createdAt.server, ...one } : one);
   return [...values, ...others.filter((one) => !isRecorded(one)).map(withServer)];

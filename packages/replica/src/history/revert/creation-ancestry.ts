@@ -7,8 +7,8 @@ import type { HeldContent } from "../record/fields.js";
 import type { Existence, JudgedChange } from "./existence.js";
 
 /**
- * Says how the creations of a UUID descend from each other. A creation that was made over a tombstone descends from the
- * creations in that tombstone, which are its parents.
+ * Describes how the creations of a UUID descend from each other. A creation that was made over a tombstone descends
+ * from the creations in that tombstone, which are its parents.
  */
 export class CreationAncestry {
   /** The creations that form the entry now. */
@@ -29,7 +29,9 @@ export class CreationAncestry {
     this.members = [...this.#withAncestors(this.current)].sort();
   }
 
-  /** Whether disconnected nodes have created the UUID, so that its creations do not simply follow each other. */
+  /**
+   * Whether disconnected nodes have created the UUID independently, so that its creations do not form a single chain.
+   */
   get isBranched(): boolean {
     const { changes, creations } = this.entry;
     const lifetimes = lifetimesOf(creations, changes);
@@ -66,12 +68,12 @@ export class CreationAncestry {
     return this.birthOf(creation)?.creations ?? [];
   }
 
-  /** Returns the creation that received the new values and the counts of a change. */
+  /** Returns the creation that received a change's new values and counter increments. */
   targetOf(change: LoggedChange): CreationKey | undefined {
     return this.isBirth(change) ? creationKeyOf(change.record.changeId) : change.creations[0];
   }
 
-  /** Returns the entry without the counts that went to creations which are no part of it. */
+  /** Returns the entry's log without the counter increments that were applied to unrelated creations. */
   withoutForeignCounts(): EntryLog<JudgedChange> {
     const members = new Set<CreationKey | undefined>(this.members);
     const changes = this.entry.changes.map((one) => (members.has(this.targetOf(one)) ? one : { ...one, counts: [] }));
@@ -79,8 +81,8 @@ export class CreationAncestry {
   }
 
   /**
-   * Returns whether the revert would have to treat the creations differently. It cannot, because it deletes or brings
-   * back an entry only as a whole.
+   * Returns whether the revert would have to treat the creations differently. A revert cannot do that, because it
+   * deletes or restores an entry only as a whole.
    */
   isAmbiguous(existence: Existence): boolean {
     if (this.#selected.some((change) => this.#namesUnknownCreation(change))) return true;
@@ -97,7 +99,7 @@ export class CreationAncestry {
   }
 
   /**
-   * Returns whether a selected deletion concerned only some creations, so that the revert leaves its effect as it is.
+   * Returns whether a selected deletion affected only some creations, in which case the revert does not undo it.
    */
   hasPartialDeletion(existence: Existence): boolean {
     const members = new Set(this.members);
@@ -129,7 +131,7 @@ export class CreationAncestry {
     return all;
   }
 
-  /** Returns the current creations that would not be live with only the transactions that are in force. */
+  /** Returns the current creations that would not be live if the undone transactions had never happened. */
   #endedCreations(): CreationKey[] {
     const deletions = this.entry.changes.filter(({ action }) => action === "deleted");
     const recorded = new Set(deletions.flatMap(({ creations }) => creations));

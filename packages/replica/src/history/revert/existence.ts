@@ -8,18 +8,19 @@ import type { HeldContent } from "../record/fields.js";
 
 /** A recorded change, with the state of its transaction once the revert has marked it. */
 export interface JudgedChange extends LoggedChange {
-  /** Whether this revert undoes the transaction, or puts it in force again. */
+  /** Whether this revert undoes the transaction, or reapplies it. */
   readonly isSelected: boolean;
   readonly isUndone: boolean;
 }
 
 /**
- * Returns whether a value is in force. What a revert wrote is no value of its own, because it repeats an earlier one.
+ * Returns whether a value is still in effect (not undone). A value that a revert wrote is ignored, because it only
+ * repeats an earlier value.
  */
 export const isValueInForce = ({ change, isPermanentlyUndone }: KnownValue<JudgedChange>): boolean =>
   !isPermanentlyUndone && !(change && (change.isUndone || isRevert(change)));
 
-/** What a revert does about the existence of an entry. */
+/** Whether a revert deletes an entry, restores it, or leaves it live or deleted. */
 export type Existence =
   | "stays live"
   | "stays deleted"
@@ -31,16 +32,16 @@ export type Existence =
   | "is kept deleted";
 
 /**
- * Decides whether an entry exists after a revert. That changes only through a selected creation or deletion, and only
- * in the direction of that change. The function is pure.
+ * Decides whether an entry exists after a revert. The revert deletes or restores the entry only if a selected creation
+ * or deletion calls for that outcome. The function is pure.
  */
 export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent): Existence => {
   const { visible } = content;
   const recorded = new Set(entry.changes.map(microsOf));
   const lifetimes = lifetimesOf(entry.creations, entry.changes);
   const isRestored = ({ createdAt }: EntryState): boolean => entry.lines?.has(creationKeyOf(createdAt)) === true;
-  // A deletion did not end the entry if the deleting node lacked one of its creations. A restored entry has a single
-  // lifetime, which includes its own deletions.
+  // The entry survived a deletion if the deleting node had not received one of the entry's creations. A restored entry
+  // has a single lifetime, which includes its own deletions.
   const isOutlived = (micros: number, deleted: readonly CreationKey[] = []): boolean =>
     lifetimes.some(
       ({ creation, sinceMicros, untilMicros }) =>
@@ -61,14 +62,14 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent)
   const isBrought = events.some((change) => change.isSelected && bringsEntry(change));
   const last = events.findLast(({ isUndone }) => !isUndone);
   const lastMicros = last ? microsOf(last) : startMicros;
-  // A creation is no event if it has no record, or if its transaction deleted the former creation first.
+  // A creation is missing from `events` if it has no record, or if its transaction deleted the former creation first.
   const hasLaterCreation = lifetimes.some(
     ({ sinceMicros }) => sinceMicros > lastMicros && isInForceAt(entry.changes, sinceMicros),
   );
   const isRestoredUnseen = membersIn(entry, "restore").some(({ ts }) => ts > lastMicros && !recorded.has(ts));
   const existsInForce =
     hasLaterCreation || isRestoredUnseen || (last ? last.action !== "deleted" : events[0]?.action === "deleted");
-  // Later work keeps an entry even if its creation is undone.
+  // Later writes keep an entry alive even if its creation is undone.
   const revival = entry.changes.find((change) => microsOf(change) > lastMicros && isCreation(change));
   const isNeeded = existsInForce || (revival !== undefined && isWrittenSince(entry, microsOf(revival), recorded));
   if (visible.kind === "live") {
@@ -82,7 +83,7 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent)
   }
   const deletions = versionsOf(visible.deletion).map(({ changeId }) => changeId.ts);
   const isRevertible = deletions.every((micros) => recorded.has(micros));
-  // Work on a copy cannot bring the entry back against a deletion that is in force, and that has ended it.
+  // Writes to a restored copy cannot bring the entry back if a deletion has removed it and is still in effect.
   const isEnded =
     last?.action === "deleted" &&
     isRestored(visible) &&
@@ -92,8 +93,8 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent)
 };
 
 /**
- * Returns when somebody last created the entry again after a deletion, or 0. Whoever does that gives all of its values,
- * so nothing older counts.
+ * Returns when the entry was last recreated after a deletion, or 0. Recreating an entry sets all of its values, so
+ * older values are ignored.
  */
 export const recreatedMicros = ({ changes, creations }: EntryLog<JudgedChange>): number => {
   const lifetimes = lifetimesOf(creations, changes);
@@ -106,7 +107,9 @@ export const recreatedMicros = ({ changes, creations }: EntryLog<JudgedChange>):
   return Math.max(returned ? microsOf(returned) : 0, ...rebirths);
 };
 
-/** Returns whether a restored entry has a deletion in force that the restoring node did not know. */
+/**
+ * Returns whether a restored entry has a deletion that is still in effect and that the restoring node had not received.
+ */
 export const hasOverriddenDeletion = (entry: EntryLog<JudgedChange>): boolean => {
   const last = entry.changes.findLast((change) => change.action !== "changed" && isInForce(change));
   if (last?.action !== "deleted" || !last.creations.some((key) => entry.lines?.has(key))) return false;
@@ -116,19 +119,22 @@ export const hasOverriddenDeletion = (entry: EntryLog<JudgedChange>): boolean =>
 
 const isInForce = (change: JudgedChange): boolean => !isRevert(change) && !change.isUndone;
 
-/** Returns whether the write at `micros` is in force. A write without a record always is. */
+/** Returns whether the write at `micros` is still in effect. A write without a record is always in effect. */
 const isInForceAt = (changes: readonly JudgedChange[], micros: number): boolean =>
   changes.every((change) => microsOf(change) !== micros || isInForce(change));
 
-/** A creation that is in force brings the entry, and so does a deletion that is undone. */
+/**
+ * Returns whether a change makes the entry exist. That is true of a creation that is in effect, and of a deletion that
+ * is undone.
+ */
 const bringsEntry = ({ action, isUndone }: JudgedChange): boolean => (action === "deleted") === isUndone;
 
 const isCreation = ({ action }: LoggedChange): boolean => action === "created" || action === "returned";
 
-/** The notes with which a full node writes an area on its own. Those writes are nobody's work. */
+/** The notes that a full node adds when it sets an area automatically. Such writes do not count as user changes. */
 const AREA_NOTES: readonly NamedKind[] = [FOLLOWS, APART];
 
-/** Returns whether the entry has a write after `sinceMicros` that is in force, with or without a record. */
+/** Returns whether the entry has a write after `sinceMicros` that is still in effect, with or without a record. */
 const isWrittenSince = (
   { changes, creations }: EntryLog<JudgedChange>,
   sinceMicros: number,

@@ -35,13 +35,13 @@ export const findGap = async (
   expiredMicros: number,
 ): Promise<HistoryGap> => {
   const { names, sinceMicros, untilMicros } = filter;
-  // Transactions that are selected only by their IDs are all there.
+  // No records can be missing if the transactions are selected only by ID.
   if (names !== undefined && sinceMicros === 0) return { sinceMicros, unrecordedUntilMicros: 0, floors: new Map() };
   const own = await ownFloorOf(log, sinceMicros);
   const floors = await noticedFloorsOf(log, sinceMicros);
   if (own > 0) floors.set(undefined, Math.max(own, expiredMicros, floors.get(undefined) ?? 0));
   for (const [area, micros] of floors) if (micros < sinceMicros) floors.delete(area);
-  // A site has no records of the full nodes, so a write without a record is normal there.
+  // A site does not receive history records from full nodes, so a write without a record is normal there.
   const unrecordedUntilMicros = Math.min(untilMicros, log.database.site ? newestFloorOf(floors) : untilMicros);
   return { sinceMicros, unrecordedUntilMicros, floors };
 };
@@ -56,7 +56,7 @@ export const newestFloorOf = (
 
 const ownFloorOf = async (log: HistoryLog, sinceMicros: number): Promise<number> => {
   const stored = await HISTORY_FLOOR.read(log.snapshot);
-  // Whoever purges a deletion also removes the records up to its time.
+  // A node that purges a deletion also removes all records up to the time of that deletion.
   const purged = ruvSummary(log.ruv).newestPurged;
   if (stored !== undefined) return Math.max(stored, purged);
   const oldest = Math.min(await log.oldestMicros(), log.database.state.clockMicros + 1);
@@ -66,8 +66,8 @@ const ownFloorOf = async (log: HistoryLog, sinceMicros: number): Promise<number>
 };
 
 /**
- * Returns whether an entry is older than the oldest record, although its creation should have one. The whole scan runs
- * only if every entry has a record, so its cost is bounded by the size of the history.
+ * Returns whether an entry is older than the oldest record, although its creation should have been recorded. The whole
+ * scan runs only if every entry has a record, so its cost is bounded by the size of the history.
  */
 const hasEntryBefore = async ({ database, rules, snapshot }: HistoryLog, micros: number): Promise<boolean> => {
   const rights = database.site?.rights;
@@ -80,7 +80,7 @@ const hasEntryBefore = async ({ database, rules, snapshot }: HistoryLog, micros:
   return false;
 };
 
-/** Reads the notices of the nodes that have removed records before any partner had them. */
+/** Reads the gap notices from nodes that removed records before any partner had received them. */
 const noticedFloorsOf = async ({ database, snapshot }: HistoryLog, sinceMicros: number) => {
   const floors = new Map<string | undefined, number>();
   for await (const rows of pagesOf(snapshot, recordsBetween(sinceMicros, ALL_TIME.untilMicros)))

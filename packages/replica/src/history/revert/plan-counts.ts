@@ -13,15 +13,16 @@ import type { JudgedChange } from "./existence.js";
 export interface PlannedCounts {
   /** The compensations to send to the counter. */
   readonly totals: readonly ClientCount[];
-  /** Whether a selected amount stays, because somebody has set the counter to a number since. */
+  /** Whether a selected increment is not reverted, because the counter was later set to a number. */
   readonly isSuperseded: boolean;
 }
 
 /**
- * Takes counts back, or adds them again. Each such step is sent as the total of a client whose name consists of the
- * count and the number of the step, so it counts once however many nodes send it. The function is pure.
+ * Undoes or reapplies counter increments. Each such step is sent as the running total of a synthetic client, which is
+ * named after the increment and the step number. The step therefore counts once, however many nodes send it. The
+ * function is pure.
  *
- * @param recreatedMicros when the entry was last created again, which has set all of its counters.
+ * @param recreatedMicros when the entry was last recreated, which set all of its counters.
  */
 export const plannedCounts = (
   { attribute, counts }: CounterTimeline<JudgedChange>,
@@ -41,7 +42,7 @@ export const plannedCounts = (
     Math.max(recreatedMicros, unrecordedAssignment(entry, attribute)),
   );
   const assignments = mergedRows(valuesIn(state.named?.get(ASSIGNED)));
-  // A released version does not say what its assignment has seen, so the order of the timestamps decides.
+  // Released versions do not record which increments an assignment has seen, so timestamp order is used instead.
   const saysWhatWasSeen = [...assignments.keys()].some(isSeenRow);
   const totals: ClientCount[] = [];
   let isSuperseded = false;
@@ -55,10 +56,11 @@ export const plannedCounts = (
     const isInForce = count.changes.every(({ isUndone }) => !isUndone);
     const isSelected = count.changes.some((change) => change.isSelected);
     const lastSentMicros = sentMicros.get(`${name} ${turn}`);
-    // Somebody has counted the stock since, and that number already includes the count.
+    // The counter was later set to an absolute value, as after a stock count, and that value already accounts for the
+    // increment.
     const isAssignedSince = assignedMicros > micros;
     if (isInForce === (turn % 2 === 0)) {
-      // A node that had not heard of that assignment has taken the count back a second time.
+      // A node that had not received the assignment has cancelled the increment a second time.
       const isTakenTwice =
         isAssignedSince &&
         assignedMicros > recreatedMicros &&
@@ -76,7 +78,10 @@ export const plannedCounts = (
   return { totals, isSuperseded };
 };
 
-/** Returns a name for a count that is the same on every node, and that stays when timestamps are corrected. */
+/**
+ * Returns a name for an increment. The name is the same on every node, and does not change when timestamps are
+ * corrected.
+ */
 const nameOfCount = ({ changes: [{ record }], client }: KnownCount<JudgedChange>): string => {
   if (client) return clientCountNameOf(client.by, client.step);
   return countNameOf(record.stampMicros > 0 ? recordUuidAt(record.id, record.stampMicros) : record.id);

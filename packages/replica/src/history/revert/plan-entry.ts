@@ -13,21 +13,21 @@ import { plannedCounts } from "./plan-counts.js";
 import type { Skip, SkipCause } from "./skipped-entry.js";
 
 /*
- * This file decides what a revert does to one entry. It is pure. A revert marks transactions as undone, and gives each
- * field that they wrote its newest value that is not undone. See section 11 of the data model.
+ * This file decides what a revert does to one entry. It is pure. A revert marks transactions as undone, and resets each
+ * field that they wrote to the newest value that has not been undone. See section 11 of the data model.
  */
 
-/** The value that a field is to have, and when that value was originally written. */
+/** A field's target value, and when that value was originally written. */
 export interface PlannedField extends Field {
   readonly value: ValueBytes | undefined;
   readonly originMicros: number;
-  /** Whether the field has another value now. */
+  /** Whether the field's current value differs from the target value. */
   readonly isDifferent: boolean;
 }
 
 export interface EntryPlan {
   readonly action: "keep" | "change" | "return" | "delete";
-  /** The fields that the selected transactions wrote, or all fields of an entry that returns. */
+  /** The fields that the selected transactions wrote, or all fields of an entry that is being restored. */
   readonly fields: readonly PlannedField[];
   /** The totals to send to each counter. */
   readonly counts: ReadonlyMap<string, readonly ClientCount[]>;
@@ -46,7 +46,8 @@ export const planEntry = (entry: EntryLog<JudgedChange>, { ignored, gap }: PlanS
   const { content } = entry;
   if (content === undefined) return declined("deleted-since");
   const selected = entry.changes.filter((change) => change.isSelected && !isRevert(change));
-  // The records do not count for this entry, for example because it is in another area than the site that wrote them.
+  // The records do not apply to this entry, for example because a site wrote them and the entry is outside that site's
+  // area.
   if (selected.length === 0) return entry.rules.isExcluded ? NOTHING : declined("unrecorded-write");
   const existence = existenceOf(entry, content);
   const ancestry = new CreationAncestry(entry, content);
@@ -104,7 +105,7 @@ const some = (cause: SkipCause, attributes: ReadonlySet<string>): Skip | undefin
 
 /**
  * Returns whether the planned values may themselves be part of the mistake. The selected actor may have written an
- * earlier value that has no record, or may have counted while records are missing.
+ * earlier value that has no record, or may have incremented a counter during a period whose records are missing.
  */
 const reachesIntoGap = (
   { changes, creations }: EntryLog<JudgedChange>,
@@ -126,7 +127,7 @@ const reachesIntoGap = (
   return mayHaveCounted || fields.some(isInGap);
 };
 
-/** Returns the newest value in force. Values from before `floorMicros` do not count. */
+/** Returns the newest value that is still in effect. Values from before `floorMicros` are ignored. */
 const newestInForce = ({ values }: FieldTimeline<JudgedChange>, floorMicros: number): KnownValue<JudgedChange> =>
   values.find((one) => one.micros >= floorMicros && isValueInForce(one)) ?? { micros: floorMicros, value: undefined };
 
@@ -140,7 +141,7 @@ const isWrittenToAll = (
   writes.some(({ change, row }) => microsOf(change) === known.micros && sameValue(row.after, known.value));
 
 interface FieldScope {
-  /** Returns the value that a field is to have, or `undefined` if the records cannot tell. */
+  /** Returns a field's target value, or `undefined` if the records do not determine it. */
   readonly inForce: (field: FieldTimeline<JudgedChange>) => KnownValue<JudgedChange> | undefined;
   readonly returns: boolean;
   readonly ignored: string | undefined;

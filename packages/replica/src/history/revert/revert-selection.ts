@@ -8,11 +8,11 @@ import { matchingTransactions, type TransactionFilter } from "../read/history-fi
 import { type HistoryLog, isUndoneAt } from "../read/history-log.js";
 import { findGap, type HistoryGap } from "./history-gap.js";
 
-/** The work of one revert. */
+/** The transactions and entries that one revert has to process. */
 export interface RevertSelection {
   /** The transactions that the filter matched, oldest first. */
   readonly matched: readonly Uuid[];
-  /** The turn that the revert gives to each transaction that it undoes or puts in force again. */
+  /** The new turn (undo and redo count) of each transaction that the revert undoes or reapplies. */
   readonly turns: ReadonlyMap<Uuid, number>;
   readonly marks: RevertStep["marks"];
   /** Whether the marks change the state of a transaction. If they do not, an earlier run has already written them. */
@@ -23,7 +23,7 @@ export interface RevertSelection {
 }
 
 /**
- * Finds the transactions that a revert turns.
+ * Finds the transactions that a revert undoes or reapplies.
  *
  * @param expiredMicros the time up to which any node may have purged its records.
  * @throws ReplicaError `invalid_argument`, `transaction_not_found`.
@@ -70,12 +70,12 @@ interface Target {
   readonly undoes: boolean;
 }
 
-/** Reverting a revert turns over each of its marks. */
+/** Reverting a revert inverts each of its marks, so that undone transactions are reapplied and vice versa. */
 const targetsOfRevert = async (log: HistoryLog, revert: Uuid): Promise<Map<Uuid, Target>> => {
   const targets = new Map<Uuid, Target>();
   for (const { area, marks } of await recordsOf(log, revert, revert))
     for (const { id, turn } of marks) {
-      // A site can make up marks, so they count only for the records in its area.
+      // A site can forge marks, so its marks apply only to the records in its own area.
       const records = (await recordsOf(log, id, revert)).filter((one) => !area || one.area?.name === area.name);
       const all = [...(targets.get(id)?.records ?? []), ...records.filter((one) => one.revert === undefined)];
       if (all.length > 0) targets.set(id, { records: all, undoes: !isUndoneAt(turn) });

@@ -18,9 +18,9 @@ import type { RevertSelection } from "./revert-selection.js";
 import { rejectedEntry, skippedEntry } from "./skipped-entry.js";
 
 export interface StepOutcome {
-  /** The entries that were left alone, completely or in part, because of what others have written. */
+  /** The entries that were skipped, completely or in part, because of writes by others. */
   readonly skipped: readonly SkippedEntry[];
-  /** The entries that were left alone, but that may succeed once the other steps have run. */
+  /** The entries that were skipped, but that may be reverted once the other steps have run. */
   readonly blocked: readonly SkippedEntry[];
   /** For each written entry, when the value of each field was originally written. */
   readonly origins: ReadonlyMap<Uuid, ReadonlyMap<string, number>>;
@@ -106,7 +106,8 @@ class StepPlanner {
     const lines = linesOf(batch.creationsOf(uuid)).filter((line) =>
       content.creations.some((one) => sameCreation(one, { createdAt: rootOf(line) })),
     );
-    // The plan is based on the merge of a line, which a site or a refreshed node may not have written yet.
+    // The plan is based on the merged state of a creation and its restored copies. A site or a refreshed node may not
+    // have written that state yet.
     const isBehind =
       content.visible.kind === "live" &&
       lines.length === 1 &&
@@ -120,7 +121,7 @@ class StepPlanner {
       : undefined;
   }
 
-  /** Returns whether the revert deletes an entry unless something keeps it. */
+  /** Returns whether the revert would delete an entry if nothing blocked the deletion. */
   async #ends(uuid: Uuid): Promise<boolean> {
     const known = this.#isEnded.get(uuid);
     if (known !== undefined) return known;

@@ -35,7 +35,7 @@ export interface RevertContext {
 
 const ENTRIES_MAX = 100;
 
-/** Implements `Replica.revert`, and throws the errors that it lists. */
+/** Implements `Replica.revert`, and throws the errors that are documented there. */
 export const revert = async (
   context: RevertContext,
   given: HistoryFilter,
@@ -107,7 +107,7 @@ const rehearsal = ({ actor, writing }: RevertContext, database: Database): RunSt
 
 /** One run of a revert. */
 class Revert {
-  /** The ID of the first step that wrote anything. That step has the marks. */
+  /** The ID of the first step that wrote anything. That step's record stores the revert marks. */
   #id: Uuid | undefined;
   readonly #counts = { returned: 0, changed: 0, deleted: 0, skipped: 0 };
   readonly #entries: RecordedChange[] = [];
@@ -135,7 +135,8 @@ class Revert {
       }
       // A later step may have freed a unique value or removed a reference, so blocked entries are tried again.
       const isStuck = blocked.length === pending.length && pending.length <= stepEntries;
-      // Entries in different steps may also block each other, so they share one step once a round achieves little.
+      // Entries in different steps may also block each other, so retry them in a single step once a round makes little
+      // progress.
       if (pending !== entries && 2 * blocked.length > pending.length)
         stepEntries = Math.max(stepEntries, blocked.length);
       if (isStuck) for (const entry of blocked) this.#skip(entry);

@@ -1,7 +1,7 @@
 import type { Uuid } from "@concordat/crdt";
 import type { SkippedEntry } from "../../api/history.js";
 
-/** Why a plan leaves an entry alone, completely or in part. */
+/** Why a plan skips an entry, completely or in part. */
 export type SkipCause =
   | "changed-since"
   | "deleted-since"
@@ -14,7 +14,7 @@ export type SkipCause =
 
 export interface Skip {
   readonly cause: SkipCause;
-  /** The attributes that are left alone. It is empty if the cause concerns the whole entry. */
+  /** The attributes that are skipped. The list is empty if the cause applies to the whole entry. */
   readonly attributes: readonly string[];
 }
 

@@ -19,7 +19,10 @@ export interface BackupHeader {
   /** The files of `BackupOptions.identity`. They contain private keys. */
   readonly identity?: Readonly<Record<string, string>>;
   readonly totals: Totals;
-  /** For each server, up to when the backup has its changes, in microseconds. It is empty if `vector` is set. */
+  /**
+   * For each server, the time up to which the backup contains that server's changes, in microseconds. It is empty if
+   * `vector` is set.
+   */
   readonly seen: ReadonlyMap<ServerUuid, number>;
   /** Replaces `seen` in a backup whose version vector has more than 100,000 rows. */
   readonly vector?: {
