@@ -102,8 +102,7 @@ const TABLE = `
 const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, one) => total + one, 0);
 
 /**
- * Refreshes a new node from `source`, and returns its size on disk after `prepare`. The source database keeps its page
- * layout.
+ * Refreshes a new node from `source`, and returns its size on disk after `prepare`. `prepare` changes only the copy.
  */
 const bytesOfCopy = async (
   source: Pick<Replica, "accept">,

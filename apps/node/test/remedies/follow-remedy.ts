@@ -31,7 +31,7 @@ export interface Situation {
 
 const CERTIFICATE = /certificate: "([^"]+)"/;
 
-/** Replaces the pinned certificate in the section for partner `of` with the certificate in `printed`. */
+/** Pins the certificate from `printed` in the configuration section for the partner `of`, replacing the old one. */
 const pin = async (into: TestNode, of: string, printed: string): Promise<void> => {
   const [, certificate = ""] = CERTIFICATE.exec(printed) ?? [];
   expect(certificate, `a certificate in ${printed}`).not.toBe("");

@@ -6,7 +6,7 @@ import { startChain } from "./site-situation.js";
 
 const OPEN = { blockedProtocol: "", bytesLeft: Number.POSITIVE_INFINITY, pullsLeft: Number.POSITIVE_INFINITY };
 
-/** Puts a relay in front of the hub, which can hold back the data that the hub sends, or block connections. */
+/** Puts a relay in front of the hub. The relay can hold back the hub's outgoing data, or block connections. */
 export const behindRelay = async () => {
   const relay = { ...OPEN };
   const sockets = new Set<Socket>();

@@ -155,7 +155,7 @@ export const certificateMade = async (
   return { node: a, others: [b], precious: [await a.put({ title: "precious" })] };
 };
 
-/** Sets up a node whose disk and memory were rolled back, while only a read-only partner has the lost changes. */
+/** Sets up a node whose disk and memory were rolled back. Only a read-only partner still has the lost changes. */
 const forkedBeforeReaders = async (): Promise<Situation> => {
   const [a, b] = await createPair();
   for (const node of [a, b]) await node.addReplicationLines(QUICK);

@@ -67,7 +67,7 @@ const misnamed = async (node: TestNode, wrong: string): Promise<() => Promise<vo
   return () => name(wrong, node.origin);
 };
 
-/** Sets up a second node that announces an origin at which it cannot be reached. */
+/** Sets up a second node that announces an unreachable origin. */
 const misplaced = async (host: string): Promise<Joined> => {
   const situation = await joined();
   const [partner] = situation.others;

@@ -38,7 +38,7 @@ export const onFullDisk = async (given?: TestNode): Promise<Situation> => {
   }
   const makeRoom = async (): Promise<void> => {
     await disk.freeSpace(node.process.pid ?? 0);
-    // Lifting a limit on file sizes frees no space, so the node learns of it only when the write is repeated.
+    // Lifting a file size limit frees no disk space, so the node notices the change only when the write is retried.
     if (disk.launcher.length > 0) await node.put({ text: `${text}, and some more` });
   };
   return { node, precious, acts: { "make-room": makeRoom }, release: disk.remove };
@@ -66,7 +66,10 @@ export const withoutSpaceForIndexes = async (given?: TestNode): Promise<Situatio
   return { node, precious, acts: { "make-room": () => disk.freeSpace(0) }, release: disk.remove };
 };
 
-/** Sets up a shop whose server.toml declares an attribute. The operator then edits the file of the node `where`. */
+/**
+ * Sets up a shop whose server.toml declares an attribute. `where` selects the node whose server.toml the operator edits
+ * afterwards.
+ */
 const shopWithOwnSchema = async (where: "hub" | "shop"): Promise<Situation> => {
   const table = "\n[attributes.receipt]\nunique = true\n";
   const hub = await createNode();
@@ -79,7 +82,7 @@ const shopWithOwnSchema = async (where: "hub" | "shop"): Promise<Situation> => {
   return { node: shop, others: [hub], acts: { "edit-configuration": edit } };
 };
 
-/** Sets up a shop that is expected every second, and is switched off. */
+/** Sets up a shop that is expected to connect every second, but is switched off. */
 const silentShop = async (): Promise<Situation> => {
   const node = await createNode();
   await node.start();
@@ -88,7 +91,10 @@ const silentShop = async (): Promise<Situation> => {
   return { node, acts: { "make-reachable": () => shop.start() } };
 };
 
-/** Sets up a node that writes after each of several starts without a boot marker, and has a budget of four writers. */
+/**
+ * Sets up a node with a budget of four writer UUIDs. The node restarts several times without a boot marker, and writes
+ * after each start.
+ */
 const restartLoop = async (writers: number): Promise<Record<"ofJob" | "ofPartner", Situation>> => {
   const { node: job, others, precious = [] } = await synced(`${QUICK}writer_budget = 4\n`);
   const written = [...precious];
@@ -419,7 +425,10 @@ export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-ou
   ],
 };
 
-/** A shop has changed an entry that moved to it on node `a`, and follows node `b`, which has not heard of the move. */
+/**
+ * Sets up a write that waits for a decision. Node `a` moves an entry into a shop's area, and the shop changes the
+ * entry. The shop then fails over to node `b`, which has not received the move.
+ */
 const withWaitingWrite = async () => {
   const [a, b] = await startHeadquarters();
   const shop = await startShop(a, "shop-1");

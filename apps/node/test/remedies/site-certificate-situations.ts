@@ -31,7 +31,7 @@ export const withClock = async (chain: Chain, secondsAhead: number): Promise<Sit
   return { ...chain, acts: { "set-clock": set } };
 };
 
-/** The conditions of a shop that concern its own certificate, or the certificate of a full node. */
+/** The problems that a shop can have with its own certificate or with a full node's certificate. */
 export const SITE_CERTIFICATE_SITUATIONS = {
   "own-certificate-expired":
     "A node opens no connection with an expired certificate, so headquarters can only report site-silent.",
@@ -51,7 +51,8 @@ export const SITE_CERTIFICATE_SITUATIONS = {
     return withClock(await startChain({ hasTwoHubs: true, beforeHeadquarters: old, beforeJoin: old }), -HOURS_SECONDS);
   },
   "pin-expired": async () => {
-    // The link to a hub that the shop follows would report certificate-expired instead.
+    // Expire the second full node's certificate. For the hub that the shop follows, the link would report
+    // certificate-expired instead.
     const leftMs = 120_000;
     const chain = await startChain({ hasTwoHubs: true, beforeHeadquarters: agedCertificate(LIFETIME_MS - leftMs) });
     const { headquarters, hub, shop } = chain;

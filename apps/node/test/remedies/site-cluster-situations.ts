@@ -15,7 +15,10 @@ const withBackupRemedy = (chain: Chain): SiteSituation => {
   return { ...chain, acts: { "edit-configuration": schedule } };
 };
 
-/** Sets up a cluster that has lost its only administrator, and a node that has promoted itself in its place. */
+/**
+ * Sets up a cluster that has lost its only administrator, and in which another node has promoted itself to
+ * administrator.
+ */
 const withNewAdministrator = async (): Promise<SiteSituation> => {
   const { headquarters, hub, shop } = await startChain({ hasTwoHubs: true, inviting: ["--read-only"] });
   await hub.stop();
@@ -25,7 +28,7 @@ const withNewAdministrator = async (): Promise<SiteSituation> => {
   return { shop, hub: headquarters, headquarters };
 };
 
-/** The conditions of a shop whose cause is on the full nodes. */
+/** The conditions that a shop reports but that are caused by the full nodes. */
 export const SITE_CLUSTER_SITUATIONS = {
   "history-unsupported": async () => {
     const released = await unpackProgram("700e82c");
@@ -35,7 +38,7 @@ export const SITE_CLUSTER_SITUATIONS = {
     };
     const chain = await startChain({ hasTwoHubs: true, beforeHub });
     const { headquarters, hub, shop } = chain;
-    // The shop would otherwise move to the newer full node.
+    // The shop would otherwise switch to the newer full node.
     await headquarters.pause(shop);
     await headquarters.json("history", "on");
     const upgrade = (): Promise<void> => {

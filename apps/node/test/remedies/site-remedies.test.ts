@@ -1,4 +1,4 @@
-// Gives a shop each condition that a site can have, reads the remedy at headquarters, and follows it.
+// Triggers every possible site condition on a shop, reads the remedy at headquarters, and follows the remedy.
 import { type ConditionJson, REPORTED_KINDS, type SiteHealthJson } from "@concordat/http-api/json";
 import { beforeEach, expect, it } from "vitest";
 import { eventually } from "../testing/eventually.js";
@@ -58,11 +58,11 @@ const expectAlarm = async ({ headquarters, shop }: Chain): Promise<void> => {
   expect(body).toMatch(/^concordat_site_problems\{.*site="shop-1",code="[a-z-]+"\} [1-9]/m);
 };
 
-/** The full nodes report missing backups themselves, so a site's report of them raises no second alarm. */
+/** The full nodes report missing backups themselves, so the same report from a site does not raise a second alarm. */
 const isAlarming = (code: string): boolean =>
   code !== "backup-missing" && REPORTED_KINDS[code as keyof typeof REPORTED_KINDS].degrades;
 
-/** `npm test` runs one case of each sort, and `npm run test:long` runs them all. */
+/** `npm test` runs one case of each type, and `npm run test:long` runs them all. */
 const SAMPLE = ["disk-full", "clock-skew", "certificate-not-pinned", "read-only"];
 
 const cases = Object.entries(SITE_SITUATIONS)
@@ -104,7 +104,7 @@ it.for(cases)("headquarters shows a site's condition, and its remedy works: %s",
   await situation.release?.();
 });
 
-it.each(["remove", "retire"])("after members %s, the shop's remedy lets it rejoin and sell again", async (act) => {
+it.each(["remove", "retire"])("after `members %s`, following the printed remedy lets the shop rejoin and write again", async (act) => {
   const { hub, shop } = await startChain();
   await hub.json("members", act, shop.origin);
   await eventually(() => conditionAt(shop, "membership-ended"), Boolean);
@@ -117,14 +117,14 @@ it.each(["remove", "retire"])("after members %s, the shop's remedy lets it rejoi
   await eventually(() => hub.has(sale), Boolean);
 });
 
-it("a shop's problem makes status exit with 6 at headquarters, but affects neither its probes nor its upgrade", async () => {
+it("a shop's problem makes status exit with 6 on the hub, but the hub's probes and upgrade check still pass", async () => {
   const chain = await startChain();
   const { hub, shop } = chain;
   await hub.json("backup", "before-upgrade.concordat");
   await shop.editConfig((text) => `${text}\n[attributes.receipt]\nunique = true\n`);
   await shop.restart();
   await appearsAtHeadquarters(chain, "site-schema-differs");
-  // One shop must not take a hub out of its load balancer.
+  // A problem at one shop must not make the load balancer drop the hub.
   for (const path of ["/livez", "/readyz"])
     expect((await fetchOnce({ socketPath: hub.socketPath, path })).status, path).toBe(200);
   expect(await hub.run("status")).toMatchObject({ exitCode: 6 });
@@ -135,7 +135,7 @@ it("a shop's problem makes status exit with 6 at headquarters, but affects neith
   });
 });
 
-it("site_partner_metrics omits the partner series of sites, and keeps those of full nodes and of the fleet", async () => {
+it("site_partner_metrics omits per-site partner metrics, and keeps the metrics for full nodes and the fleet", async () => {
   const { headquarters, hub } = await startChain({ hasTwoHubs: true });
   const metrics = async () => (await fetchOnce({ socketPath: hub.socketPath, path: "/metrics" })).body;
   expect(await metrics()).toContain('concordat_partner_healthy{partner="shop-1"}');

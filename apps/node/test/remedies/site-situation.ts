@@ -8,7 +8,10 @@ import { shopToken } from "../testing/sites.js";
 import type { Situation } from "./follow-remedy.js";
 import { QUICK } from "./link-situations.js";
 
-/** A shop, the hub that it follows, and the full node at which the operator sits. That may be the hub. */
+/**
+ * A shop, the hub that it follows, and the full node on which the operator runs commands. That full node may be the hub
+ * itself.
+ */
 export interface Chain {
   readonly shop: TestNode;
   readonly hub: TestNode;
@@ -17,16 +20,16 @@ export interface Chain {
 
 /** A shop with a problem, together with the manual steps that its remedy may require. */
 export interface SiteSituation extends Chain, Pick<Situation, "acts" | "others" | "release" | "words"> {
-  /** Removes an obstacle that has kept the shop from recovering before the condition was seen. */
+  /** Removes the fault that keeps the shop from recovering until the test has observed the condition. */
   readonly beforeRemedy?: () => Promise<unknown>;
   readonly afterRemedy?: () => Promise<unknown>;
   /** The index of the remedy to follow, if the site offers several. */
   readonly way?: number;
-  /** Set if the site cannot report the condition, and headquarters finds it itself. */
+  /** Set if the site cannot report the condition, so that headquarters has to detect it. */
   readonly isFoundAtHeadquarters?: true;
 }
 
-/** Gives a shop a condition. Returns `undefined` if that is not possible on this machine. */
+/** Triggers a condition on a shop. Returns `undefined` if that is not possible on this machine. */
 export type SitePlant = () => Promise<SiteSituation | undefined>;
 
 export interface ChainOptions {
@@ -36,9 +39,9 @@ export interface ChainOptions {
   readonly beforeHub?: (hub: TestNode) => Promise<unknown>;
   /** Prepares the second full node before its first start. */
   readonly beforeHeadquarters?: (headquarters: TestNode) => Promise<unknown>;
-  /** The options of the invitation for the second full node. */
+  /** The `invite` options for the second full node. */
   readonly inviting?: readonly string[];
-  /** Prepares the empty directory of the shop. */
+  /** Prepares the shop's empty directory. */
   readonly beforeJoin?: (shop: TestNode) => Promise<unknown>;
   /** Prepares the shop after it has joined, and before its first start. */
   readonly beforeShop?: (shop: TestNode) => Promise<unknown>;
@@ -91,7 +94,7 @@ export const watchMemberships = (): void => {
   onTestFinished(() => attach.mockRestore());
 };
 
-/** Makes a shop in this process start its next round of meetings now, instead of within ten seconds. */
+/** Makes a shop in this process start its next round of membership exchanges now, instead of within ten seconds. */
 export const hurry = ({ origin, clock, lastWords }: TestNode): void => {
   const membership = (attach.mock.contexts as NodeMembership[]).findLast((one) => one.origin === origin);
   const tell = (): void => membership?.tellOfItself();
@@ -100,7 +103,10 @@ export const hurry = ({ origin, clock, lastWords }: TestNode): void => {
   else tell();
 };
 
-/** Returns a shop's own view of a condition. It hurries the shop, which learns some facts only in meetings. */
+/**
+ * Returns a condition as the shop itself reports it. Also triggers a membership exchange, because that is the only way
+ * in which the shop learns some facts.
+ */
 export const conditionAt = async (shop: TestNode, code: string): Promise<ConditionJson | undefined> => {
   hurry(shop);
   return (await shop.status()).conditions?.find((one) => one.code === code);

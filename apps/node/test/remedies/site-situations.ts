@@ -27,7 +27,7 @@ import {
 
 const DAY_MS = 86_400_000;
 
-/** Applies a situation of a single node to a shop. `plant` starts the shop. */
+/** Reuses a single-node problem scenario for a shop. `plant` starts the shop. */
 const atShop =
   (plant: (shop: TestNode) => Promise<Situation | undefined>, way = 0): SitePlant =>
   async () => {
@@ -77,7 +77,10 @@ const stalledTransfer = async (
   return { ...chain, acts: { wait: repair } };
 };
 
-/** Sets up a shop or a hub that has taken a new writer at each of several starts, and has a budget of four. */
+/**
+ * Sets up a shop or a hub with a budget of four writer UUIDs. The node restarts several times, and takes a new writer
+ * UUID each time.
+ */
 const restartLoop = async (writers: number, role: "shop" | "hub" = "shop"): Promise<SiteSituation> => {
   const limit = (node: TestNode) => node.addReplicationLines("writer_budget = 4\n");
   const chain = await startChain({ beforeHub: limit, beforeShop: limit });
@@ -109,7 +112,7 @@ const forkedShop = async (): Promise<SiteSituation> => {
   await rm(data, { recursive: true });
   await rename(snapshot, data);
   await exchangeBootMarker(data, memory);
-  // The first pull reveals the fork. The comparison that would heal it is blocked, and is not tried again for long.
+  // The first pull reveals the fork. The comparison that would heal it is blocked, and is not retried for an hour.
   await shop.editConfig((text) => text.replace(QUICK, "task_poll_interval = 3600\n"));
   Object.assign(relay, { blockedProtocol: "concordat-supply", pullsLeft: 1 });
   await shop.start();
@@ -117,9 +120,13 @@ const forkedShop = async (): Promise<SiteSituation> => {
   return { ...chain, beforeRemedy: repair };
 };
 
-/** Sets up a shop of whose disk a copy keeps running under another name. A node corrects its profile only once. */
+/**
+ * Sets up a shop whose disk was cloned, with the clone running under another name. A node corrects its membership
+ * profile only once.
+ */
 const shopWithRenamedCopy = async (): Promise<SiteSituation> => {
-  // TLS checks the certificate that the remedy creates against the real clock, so the chain must not overtake it.
+  // TLS checks the certificate that the remedy creates against the real clock, so the simulated clock must not get
+  // ahead of real time.
   advanceChainClock(-DAY_MS);
   const chain = await startChain();
   const { hub, shop } = chain;
@@ -129,7 +136,7 @@ const shopWithRenamedCopy = async (): Promise<SiteSituation> => {
   await copy.editConfig((text) => text.replace(shop.origin, copy.origin));
   await shop.start();
   const isReported = async (): Promise<boolean> => {
-    // For a minute after the two machines have taken turns, the shop has copied-disk instead.
+    // For a minute after the shop and its clone have connected alternately, the shop reports copied-disk instead.
     advanceChainClock(61_000);
     hurry(shop);
     const { health } = await siteIs(hub, shop.origin, () => true);
@@ -142,7 +149,7 @@ const shopWithRenamedCopy = async (): Promise<SiteSituation> => {
     return eventually(isReported, Boolean, 3_000).catch(() => false);
   };
   await eventually(runCopy, Boolean);
-  // The shop joins again as a new member, and the other machine reports as the former one from then on.
+  // The shop joins again as a new member, and from then on the clone reports under the old membership.
   return { ...chain, afterRemedy: () => copy.start() };
 };
 
@@ -161,8 +168,8 @@ const FULL_NODES_ONLY = "Only a full node has it, because it is about the sites 
 const TAKES_A_COPY = "A site takes a new copy instead, and its link is catching-up or refreshing meanwhile.";
 
 /**
- * For every condition, a shop that has it, or the reason why headquarters can never see it at a shop. The type makes
- * the compiler ask for one of the two when a condition is added.
+ * Maps every condition to a setup that triggers it on a shop, or to the reason why headquarters can never see that
+ * condition on a shop. The type forces an entry for each new condition.
  */
 export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, SitePlant | string>> = {
   paused: async () => {

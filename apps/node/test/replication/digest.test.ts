@@ -20,7 +20,7 @@ const loseEntry = async (node: TestNode, uuid: string): Promise<void> => {
 };
 
 describe("concordat digest --with", () => {
-  it("lists differing entries, separates expected differences from unexplained ones, and sets the exit code accordingly", async () => {
+  it("lists differing entries, separates expected differences from unexpected ones, and sets the exit code accordingly", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await b.addPartner(a);

@@ -151,7 +151,7 @@ it("reports each link state in status --json, /readyz, /metrics, the web UI and 
   await converge(a, synced);
   await expired.linkIs(a, "certificate-expired");
 
-  // The partner also reports the refused connection, but that does not make it degraded.
+  // The partner also reports the refused connection, but its status does not become degraded.
   const got = await shownBy(a);
   const refused = await closed.daemon.logged("connection_refused");
   expect(refused).toMatchObject({ level: "warn", code: "certificate_not_pinned", msg: expect.stringContaining(got) });

@@ -17,7 +17,7 @@ const startedTogether = async (): Promise<[TestNode, TestNode]> => {
 };
 
 describe("a data directory that was rolled back", () => {
-  it("keeps the changes from before and after the rollback, reports it, and still names their author", async () => {
+  it("keeps the changes from before and after a rollback with their author, and reports the rollback", async () => {
     const [a, b] = await startedTogether();
     const before = (await a.status()).serverUuid;
     const data = join(a.directory, "data");
@@ -25,7 +25,7 @@ describe("a data directory that was rolled back", () => {
     await a.stop();
     await cp(data, copy, { recursive: true });
     await a.start();
-    // A restart without a rollback keeps the writer, and so adds no row to the version vector.
+    // A restart without a rollback keeps the writer UUID, and so adds no row to the version vector.
     expect((await a.status()).writerUuid).toBe(before);
     const forgotten = await a.put({ title: "forgotten" });
     await converge(a, b);

@@ -22,7 +22,7 @@ const startedApart = async (): Promise<{ a: TestNode; b: TestNode; onlyOnB: stri
 };
 
 describe("concordat refresh-replication-consumer", () => {
-  it("exits with 5 and changes nothing if entries would be lost and there is no terminal, also with --json", async () => {
+  it("exits with 5 and changes nothing if entries would be lost and there is no terminal, even with --json", async () => {
     const { a, b, onlyOnB } = await startedApart();
     const before = await b.digest();
     const { exitCode, stdout, stderr } = await b.run("refresh-replication-consumer");

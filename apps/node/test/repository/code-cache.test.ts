@@ -13,11 +13,11 @@ const PRINT_IS_REJECTED = `
   const script = new vm.Script(fs.readFileSync(file, "latin1"), { filename: file, cachedData: fs.readFileSync(cache) });
   process.stdout.write(String(script.cachedDataRejected));`;
 
-// A build has caches only for the version of Node.js that made it.
+// A build has caches only for the Node.js version that produced the build.
 const caches = readdirSync(DIST).filter((name) => name.endsWith(SUFFIX));
 
 it.runIf(caches.length > 0)(
-  "V8 accepts the code caches of the build, without which every command starts slowly",
+  "V8 accepts the build's code caches, which speed up the start of every command",
   () => {
     for (const name of caches) {
       const args = ["-e", PRINT_IS_REJECTED, join(DIST, name), join(DIST, name.slice(0, -SUFFIX.length))];

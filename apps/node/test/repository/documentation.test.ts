@@ -8,7 +8,7 @@ import { REPOSITORY_FILES, textOfFile } from "../testing/repository-files.js";
 
 const docs = new URL("../../../../docs/", import.meta.url);
 const files = REPOSITORY_FILES.filter((file) => /^docs\/.*\.md$/.test(file)).map((file) => file.slice("docs/".length));
-/** Pages outside docs/, relative to it. */
+/** The pages outside docs/, with paths relative to docs/. */
 const readmes = [
   ...["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "SECURITY.md"].map((name) => `../${name}`),
   ...(
@@ -38,7 +38,7 @@ const anchorsIn = (text: string): string[] =>
 
 it("the table of contents lists every page", () => {
   const contents = textOf("README.md");
-  // The other pages directly in docs/ only forward the links that released versions print.
+  // The other pages directly in docs/ exist only to redirect the links that released versions print.
   const missing = files.filter((name) => name.includes("/") && !contents.includes(`](${name})`));
   expect(missing).toEqual([]);
 });
@@ -75,7 +75,7 @@ describe("errors/README.md", () => {
   });
 });
 
-it("the configuration page has every key in its table", () => {
+it("the configuration page lists every key in its table", () => {
   const tables: Readonly<Record<keyof typeof knownKeys, string>> = {
     top: "## Top-level keys",
     storage: "## [storage]",
@@ -125,7 +125,7 @@ describe.each(pages)("$name", ({ name, text }) => {
     expect(missing.filter((target) => target !== undefined)).toEqual([]);
   });
 
-  it("names only existing files", () => {
+  it("mentions only files that exist", () => {
     const root = new URL("../", docs);
     const paths = [...text.matchAll(/`((?:packages|apps|docs|examples|packaging|scripts)\/[\w./-]+)`/g)].map(
       ([, path = ""]) => path,
@@ -134,22 +134,22 @@ describe.each(pages)("$name", ({ name, text }) => {
     const sources = [...text.matchAll(/`([a-z][a-z\d./-]*\.tsx?)`/g)].map(([, end = ""]) => end);
     expect(sources.filter((end) => !REPOSITORY_FILES.some((file) => `/${file}`.endsWith(`/${end}`)))).toEqual([]);
   });
-  it("names the tarball of this version", () => {
+  it("uses the current version in tarball names", () => {
     const { version } = JSON.parse(textOfFile("package.json"));
     const named = [...text.matchAll(/concordat-([\d.]+)\.tgz/g)].map(([, one]) => one);
     expect(named.filter((one) => one !== version)).toEqual([]);
   });
 
-  it("names only functions, options, fields and keys that the code has", () => {
+  it("mentions only functions, options, fields and keys that exist in the code", () => {
     const names = [...text.matchAll(/`(?:\w+\.)?([a-z]+[A-Z_]\w+)[`(]/g)].map(([, one = ""]) => one);
     expect(names.filter((one) => !namesInCode.has(one) && !EXTERNAL_NAMES.includes(one))).toEqual([]);
   });
 
-  it("names only existing commands and options", async () => {
+  it("mentions only commands and options that exist", async () => {
     const commands = allCommands(commandTree(await createProgram({ uiDirectory: "" })));
     for (const [, line = ""] of text.matchAll(/(?:^|[`$(]| {4})concordat ((?:[a-z][\w-]*|-)[^\n`#|)]*)/gm)) {
       const words = line.trim().split(/\s+/);
-      // The text that a renewing node signs is not a command.
+      // Skip the string that a node signs during a certificate renewal, which only looks like a command.
       if (line.startsWith("successor v1")) continue;
       const node = commands
         .filter(({ path }) => path.every((name, at) => words[at] === name))

@@ -11,7 +11,7 @@ describe.each(folders)("packages/%s", (folder) => {
 });
 
 it.each(["crdt", "replica", "storage"])(
-  "the list of %s has every value that the built package exports",
+  "exports.txt for %s lists every value that the built package exports",
   async (folder) => {
     const [[specifier, file] = []] = entryPointsOf(folder);
     const listed = exportsOf(file as URL).map(({ name }) => name);

@@ -9,7 +9,7 @@ import { metricsPage } from "../../src/reference/metrics-page.js";
 
 // `pnpm generate` writes these files. This test fails if one is out of date.
 
-it("docs/reference/openapi.json equals the answer to GET /openapi.json", async () => {
+it("docs/reference/openapi.json matches the response to GET /openapi.json", async () => {
   const text = `${JSON.stringify(openapiDocument(VERSION), undefined, 2)}\n`;
   await expect(text).toMatchFileSnapshot("../../../../docs/reference/openapi.json");
 });
@@ -26,12 +26,12 @@ it("docs/reference/cli.md matches the program's commands", async () => {
   );
 });
 
-it("docs/reference/http-api.md has every route and every error", async () => {
+it("docs/reference/http-api.md lists every route and every error", async () => {
   const page = "../../../../docs/reference/http-api.md";
   await expect(httpApiPage(await readFile(new URL(page, import.meta.url), "utf8"))).toMatchFileSnapshot(page);
 });
 
-it("docs/reference/metrics.md has every metric", async () => {
+it("docs/reference/metrics.md lists every metric", async () => {
   const page = "../../../../docs/reference/metrics.md";
   await expect(await metricsPage(await readFile(new URL(page, import.meta.url), "utf8"))).toMatchFileSnapshot(page);
 });

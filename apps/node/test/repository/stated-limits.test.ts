@@ -15,8 +15,8 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 /**
- * A page ties a figure to a constant with a comment right after it:
- * `4 MiB<!-- = protocol/src/limits entryBytesMax -->`. The comment has the beginning of the file's path below
+ * A page links a number to a constant with a comment right after the number:
+ * `4 MiB<!-- = protocol/src/limits entryBytesMax -->`. The comment contains a prefix of the file's path relative to
  * `packages`, and the name of the constant.
  */
 const STATED_FIGURE = /(\d[\d,]*)(?:\s(\w+))?<!-- = (\S+ \w+) -->/g;
@@ -45,7 +45,7 @@ it("finds the pages that state limits", () => {
   expect(pages.length).toBeGreaterThan(10);
 });
 
-it.each(pages)("%s states the limits that the code has", (page) => {
+it.each(pages)("the limits stated in %s match the code", (page) => {
   const text = textOfFile(page);
   const figures = [...text.matchAll(STATED_FIGURE)];
   expect(figures, "a figure before each comment").toHaveLength(text.split("<!-- = ").length - 1);

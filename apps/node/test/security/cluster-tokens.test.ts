@@ -28,7 +28,7 @@ const startCluster = async () => {
 const create = (node: TestNode, name: string, ...options: string[]): Promise<CreatedTokenAnswer> =>
   node.json("token", "create", name, "--scope", "monitor", ...options);
 
-it("the token of the documented Prometheus job works on every full node, and on no site", async () => {
+it("the token for the documented Prometheus job works on every full node, but not on sites", async () => {
   const { a, b, atA, atB } = await startCluster();
   const [, command = ""] = /^concordat (token create prometheus .*)$/m.exec(await readFile(GUIDE, "utf8")) ?? [];
   const { stdout, stderr } = await a.run(...command.split(" "));
@@ -55,13 +55,13 @@ it("the token of the documented Prometheus job works on every full node, and on 
   await shop.linkIs(a, "in-sync");
   expect(await atShop(token)).toBe(401);
 
-  // The token outlives the node that created it, which no longer accepts it.
+  // After the node that created the token is removed, that node rejects the token, but the other nodes still accept it.
   await b.json("members", "remove", a.origin);
   await later.restart();
   expect([await atA(token), await atB(token), await atLater(token)]).toEqual([401, 200, 200]);
 });
 
-it("a revocation names the node that is offline, reaches it later, and survives a restore", async () => {
+it("revoking a token lists the offline node, takes effect there later, and survives a restore", async () => {
   const { a, b, atA, atB } = await startCluster();
   const { token } = await create(a, "leaked", "--everywhere");
   const own = await create(b, "own");
@@ -80,7 +80,7 @@ it("a revocation names the node that is offline, reaches it later, and survives 
   await expect.poll(() => atB(token), { timeout: 30_000 }).toBe(401);
   expect([await atA(own.token), await atB(own.token)]).toEqual([401, 200]);
 
-  // A node that has lost its settings learns them again.
+  // A node that has lost its settings receives them again from the cluster.
   const kept = await create(a, "kept", "--everywhere");
   await b.stop();
   await rm(join(b.directory, "data/cluster-settings.json"));
@@ -89,7 +89,7 @@ it("a revocation names the node that is offline, reaches it later, and survives 
   expect(await atB(token)).toBe(401);
 });
 
-it("a name is used once, and a node that is not a member says so", async () => {
+it("token names must be unique, and creating a cluster token requires cluster membership", async () => {
   const node = await createNode();
   await node.start();
   const attempt = async (...words: string[]) => (await node.run("token", ...words, "--json")).stderr;

@@ -11,7 +11,7 @@ import { holdsItsPart, joinShop, startHeadquarters, startShop } from "../testing
 
 const GUIDE = await readFile(new URL("../../../../docs/guides/backup-and-recovery.md", import.meta.url), "utf8");
 
-/** Runs a command of the guide. `names` replaces the examples in it. */
+/** Runs a command from the guide. `names` replaces the example names in the command. */
 const follow = async (node: TestNode, line: string, names: Readonly<Record<string, string>> = {}) => {
   expect(GUIDE).toContain(line);
   const [command = "", file] = line.split(" > ");
@@ -40,7 +40,7 @@ it("the guide's steps roll back a cluster with sites, and keep the sales", async
   const backup = join(a.directory, "nightly.concordat");
   await a.json("backup", backup);
 
-  // The mistake touches a shared area and the area of a shop, and reaches every shop.
+  // The mistake affects a shared area and one shop's area, and replicates to every shop.
   await a.patch(tea, { price: 0 });
   await a.remove(shelf);
   const junk = await a.put({ kind: "product", area: "all", price: -1 });
@@ -64,7 +64,7 @@ it("the guide's steps roll back a cluster with sites, and keep the sales", async
 
   for (const shop of shops) {
     if (shop === offline) {
-      // It returns long after the others, and must not bring the mistake back.
+      // The offline shop reconnects long after the others, and must not reintroduce the mistake.
       await shop.start();
       await shop.resume(a);
       await eventually(

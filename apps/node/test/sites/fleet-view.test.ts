@@ -7,7 +7,7 @@ import { fetchOnce } from "../testing/http.js";
 import { createCaller, createNode } from "../testing/nodes.js";
 import { siteIs, startHeadquarters, startShop } from "../testing/sites.js";
 
-it("every full node shows where a site is, and still does after a restart", async () => {
+it("every full node shows which hub a site follows, even after a restart", async () => {
   const [a, b] = await startHeadquarters();
   const shop = await startShop(a, "shop-1");
   const kiosk = await createCaller("kiosk");
@@ -38,14 +38,14 @@ it("every full node shows where a site is, and still does after a restart", asyn
   expect((await other.status()).verdict).toMatch(/sites? follows? (an)?other node/);
 
   await Promise.all([shop.stop(), kiosk.stop()]);
-  // Reports are not stored, so a restart loses the health of a site.
+  // Reports are not stored, so a restart loses a site's health information.
   const { health: _, ...last } = await siteIs(hub, "shop-1", ({ isOnline }) => !isOnline);
   expect(Date.parse(last.writesArrivedUntil ?? "")).toBeGreaterThanOrEqual(beforeWriteMs);
   expect(Date.parse(last.lastSeenAt ?? "")).toBeGreaterThanOrEqual(beforeWriteMs);
   await siteIs(hub, "kiosk", ({ isOnline }) => !isOnline);
   expect((await hub.status()).verdict).toMatch(/^In sync with 1 of 3 partners \(shop-1, kiosk are offline\)/);
 
-  // The command makes the two full nodes meet.
+  // The command triggers a membership exchange between the two full nodes.
   await other.json("members", "set", "shop-1", "--expect-every", "1s");
   await siteIs(other, "shop-1", ({ isOverdue }) => isOverdue);
   await Promise.all([a.stop(), b.stop()]);
@@ -71,7 +71,7 @@ it("every full node shows where a site is, and still does after a restart", asyn
   }
 });
 
-it("an invitation survives a crash of its inviter, and works only once", async () => {
+it("an invitation survives a crash of the inviting node, and works only once", async () => {
   const hq = await createNode();
   hq.isProcess = true;
   await hq.start();
@@ -103,7 +103,7 @@ it("an invitation survives a crash of its inviter, and works only once", async (
   expect((await hq.run("members", "show", "shop-1")).stdout).toContain("every 36 h");
 });
 
-it("rejects an expected interval that is invalid or is not for a site", async () => {
+it("rejects --expect-every if the interval is invalid or the member is not a site", async () => {
   const hq = await createNode();
   await hq.start();
   await hq.json("invite");

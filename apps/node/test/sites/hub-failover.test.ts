@@ -20,9 +20,14 @@ const SITES = Number(process.env.CONCORDAT_FLEET_SITES ?? 10);
 const DEADLINE_MS = 100_000 + 600 * SITES;
 /** The sites share one process. If more of them were busy at once, the connections of the others would time out. */
 const BUSY_AT_ONCE = 16;
-/** A site must not take a delay in that process for the loss of its hub. */
+/**
+ * The failover delay. It is long enough that a site does not mistake a stall in the shared process for a hub failure.
+ */
 const SWITCH_AFTER_MS = Math.max(1_000, 30 * SITES);
-/** More sites than this are enrolled all at once, and choose their hubs themselves. */
+/**
+ * If there are more sites than this, they are enrolled in bulk instead of being invited, and they choose their own
+ * hubs.
+ */
 const INVITED_MAX = 50;
 
 interface Shop {
@@ -34,7 +39,10 @@ interface Shop {
   readonly orders: string[];
 }
 
-/** Starts the sites, which share this process. A small fleet joins through the hubs in turn. */
+/**
+ * Starts the sites, which share this process. In a small fleet, the sites alternate between the two hubs when they
+ * join.
+ */
 const startShops = async (hubs: readonly [TestNode, TestNode]): Promise<readonly Shop[]> => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   const replicas: Replica[] = [];
@@ -84,7 +92,7 @@ const sell = async ({ orders, replica, till }: Shop): Promise<void> => {
   orders.push(result);
 };
 
-/** Lets each shop sell once, and waits until its hub has the sale. */
+/** Records one sale at each shop, and waits until its hub has the sale. */
 const sellAndSend = async (shops: readonly Shop[]): Promise<void> => {
   const left = [...shops];
   const work = async (): Promise<void> => {
@@ -117,7 +125,7 @@ it(
       shops.filter(({ replica }) => replica.status().site?.follows === origin).length;
     expect(Math.min(following(lost), following(left))).toBeGreaterThan(SITES / 4);
 
-    // Some writes reach only the hub that is about to be killed, and others are on their way when it dies.
+    // Some writes reach only the hub that is about to be killed, and others are in flight when that hub dies.
     await left.pause(lost);
     await sellAndSend(shops);
     const stranded = shops.filter(({ replica }) => replica.status().site?.follows === lost.origin);

@@ -9,7 +9,7 @@ import { siteIs, startHeadquarters, startShop } from "../testing/sites.js";
 const newestIdAt = async (node: TestNode): Promise<string> =>
   (await node.ask<HistoryPageJson>("GET", "/v1/history?limit=1")).transactions[0]?.shortId ?? "";
 
-it("history and revert know about a site that follows another full node", async () => {
+it("history and revert recognise a site, even if it follows a different full node", async () => {
   const [a, b] = await startHeadquarters();
   await a.json("history", "on");
   const shop = await startShop(a, "shop-7");

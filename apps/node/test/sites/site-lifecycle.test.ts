@@ -33,7 +33,7 @@ const filesContaining = async ({ directory }: TestNode, text: string) => {
 };
 
 describe("members areas", () => {
-  it("changes the areas of an offline site, which hands in its writes to an area that it has lost", async () => {
+  it("changes an offline site's areas, and still accepts its pending writes to an area that it has lost", async () => {
     const hub = await startHub();
     const shop = await startShop(hub, "shop-7");
     const offer = await hub.put({ area: "offers" });
@@ -50,7 +50,7 @@ describe("members areas", () => {
     expect((await shop.entry(await shop.put({ title: "new" }))).attributes.area).toBe("east");
   });
 
-  it("keeps the options that are omitted, and limits where a site may move entries", async () => {
+  it("leaves omitted options unchanged, and limits where a site may move entries", async () => {
     const hub = await startHub();
     const options = "--name shop-7 --reads all,shop-7 --writes shop-7 --gives shop-*".split(" ");
     const shop = await createCaller("shop-7");
@@ -77,7 +77,7 @@ describe("members areas", () => {
 });
 
 describe("members retire", () => {
-  it("makes an offline site hand in its writes, erase its data and leave when it returns", async () => {
+  it("makes an offline site deliver its writes, erase its data and leave when it reconnects", async () => {
     const hub = await startHub();
     await hub.put({ title: "a-secret-price-list", area: "all" });
     const shop = await startShop(hub, "shop-7");
@@ -124,7 +124,7 @@ it("areas lists each area with its entries and sites, and names the areas that n
   expect(stderr).toContain('"shop7"');
 });
 
-it("unsent counts the writes that no full node has, on a running or stopped node, and can wait for them", async () => {
+it("`unsent` counts the writes that no full node has yet, even on a stopped node, and can wait for delivery", async () => {
   const hub = await startHub();
   const shop = await startShop(hub, "shop-7");
   await shop.put({ title: "sent" });
@@ -144,7 +144,7 @@ it("unsent counts the writes that no full node has, on a running or stopped node
 });
 
 describe("the shared schema", () => {
-  it("cannot be changed on a site or on a read-only member", async () => {
+  it("rejects schema changes on a site and on a read-only member", async () => {
     const hub = await startHub();
     const reader = await createNode();
     await reader.start();
@@ -158,7 +158,7 @@ describe("the shared schema", () => {
     }
   });
 
-  it("takes uniqueWith, belongs and initial on the command line", async () => {
+  it("accepts the schema options uniqueWith, belongs and initial on the command line", async () => {
     const hub = await startHub();
     await hub.json("invite", "--reads", "all");
     await hub.json("schema", "set", "order.area", "type=string", "initial=all");
@@ -178,7 +178,7 @@ describe("the shared schema", () => {
 });
 
 describe("a backup with the node's identity", () => {
-  it("rebuilds headquarters on an empty disk, and the sites hand back what the backup lacks", async () => {
+  it("rebuilds headquarters on an empty disk, and the sites send back the changes that the backup lacks", async () => {
     const hub = await startHub();
     const shop = await startShop(hub, "shop-7");
     await hub.json("token", "create", "till", "--scope", "write");
@@ -202,7 +202,8 @@ describe("a backup with the node's identity", () => {
     await hub.start();
     for (const uuid of [before, order, laterOrder])
       await eventually(() => hub.has(uuid), Boolean, MEMBERSHIP_DEADLINE_MS);
-    // The shops only read the product's area, so a person has to accept what they hand back there.
+    // The shops have read-only access to the product's area, so an operator has to accept the changes that they send
+    // back for that area.
     await eventually(
       () => hub.ask<{ conflicts: { kind: string }[] }>("GET", "/v1/conflicts"),
       ({ conflicts }) => conflicts.some(({ kind }) => kind === "waiting"),
@@ -214,7 +215,7 @@ describe("a backup with the node's identity", () => {
     expect((await hub.run("token", "list")).stdout).toContain("till");
   });
 
-  it("is made on schedule with with_identity, and only then contains the private key", async () => {
+  it("scheduled backups contain the private key if with_identity is set, but a plain manual backup does not", async () => {
     const hub = await createNode();
     await hub.editConfig((text) => `${text}\n[backup]\nwith_identity = true\n`);
     await hub.start();
@@ -228,7 +229,7 @@ describe("a backup with the node's identity", () => {
     expect(await filesContaining(hub, "PRIVATE KEY")).toContainEqual(expect.stringContaining("backups"));
   });
 
-  it("changes nothing on a running node, on a member, under another origin or without an identity", async () => {
+  it("restore --with-identity rejects a running node, a member, another origin and a backup without an identity", async () => {
     const [hub, other] = [await startHub(), await startHub()];
     const [plain, full] = [join(hub.directory, "plain.backup"), join(hub.directory, "full.backup")];
     await hub.json("backup", plain);

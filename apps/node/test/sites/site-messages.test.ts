@@ -1,4 +1,5 @@
-// Follows or checks the messages about sites and read-only members that depend on what has really happened.
+// Checks that the messages about sites and read-only members match what actually happened, and that their remedies
+// work.
 import { execFileSync } from "node:child_process";
 import { cp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -25,7 +26,7 @@ const snapshotOf = async (node: TestNode): Promise<() => Promise<void>> => {
   };
 };
 
-it("a site says why it takes a new copy, and that its lost writes have returned", async () => {
+it("a site logs the reason for its refresh, and reports that its lost writes were recovered", async () => {
   const hub = await createNode();
   await hub.start();
   const shop = await startShop(hub, "shop-1");
@@ -72,7 +73,7 @@ it("the remedy on a site recovers the changes that a rolled-back hub of version 
   expect(await hub.has(cocoa)).toBe(true);
 });
 
-it("the remedy on a read-only member lets it write", async () => {
+it("following the printed remedy makes a read-only member writable", async () => {
   const { node: administrator, others } = await joined(undefined, "--read-only");
   const [reader] = others;
   const { message, remedies = [] } = (await findingsOf(reader)).find(({ code }) => code === "read-only") ?? {};

@@ -89,7 +89,7 @@ it("a site joins with a token, holds only its areas, and commands report that it
   await expect(shop.start()).rejects.toThrow(/This node is a site/);
 });
 
-it("invite and join reject invalid site options without using up a token", async () => {
+it("invite and join reject invalid site options without consuming a token", async () => {
   const hq = await startNode();
   for (const [options, text] of [
     ["--writes a", "--reads"],
@@ -168,7 +168,7 @@ it("a removed site receives no more changes, and can rejoin with other areas wit
   await holdsItsPart(other, b);
 });
 
-it("a full node never sends a site other areas, even if its sites file is lost or server.toml pins the site's certificate", async () => {
+it("a full node never sends a site data from other areas, even if sites.json is lost or server.toml pins the site's certificate", async () => {
   const hq = await startNode();
   const salaries = await hq.put({ title: "salaries" });
   const shop = await startShop(hq, "shop-1");

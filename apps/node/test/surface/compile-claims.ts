@@ -90,9 +90,9 @@ const writeComparable = (
         for (const [path, declaration] of declarations) knownByFile.set(`${one.name}/${path}`, declaration.unions());
         known.set(one.name, new Map(declarations.flatMap(([, declaration]) => [...declaration.unions()])));
       }
-      // A package that the release did not have contains code that has moved there from any of the others.
+      // A package that is new since the release may contain code that was moved from any other package.
       const unions = known.get(one.name) ?? new Map([...known.values()].flatMap((members) => [...members]));
-      // The bundle has several types of one name, so the union in the same file takes precedence.
+      // The bundle has several types with the same name, so the union in the same file takes precedence.
       const unionsFor = (path: string): KnownMembers =>
         new Map([...unions, ...(knownByFile.get(`${one.name}/${path}`) ?? [])]);
       return {

@@ -2,7 +2,7 @@ import { freePort } from "./free-port.js";
 import { fetchOnce } from "./http.js";
 import type { TestNode } from "./node.js";
 
-/** Returns the HTTP status with which a node answers a request that has this token. */
+/** Sends a request with the given token to a node, and returns the HTTP status. */
 export type StatusWith = (token: string, path?: string) => Promise<number>;
 
 /** Makes a stopped node serve the data API over TCP, and returns a function that scrapes its metrics there. */

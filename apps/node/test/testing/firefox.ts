@@ -11,7 +11,7 @@ if (!hasFirefox) {
   process.stderr.write(`Skipping the tests in Firefox: ${message}\n`);
 }
 
-/** Launches Firefox. Puppeteer drives it, because Playwright needs a build of its own. */
+/** Launches Firefox. Puppeteer drives it, because Playwright requires its own Firefox build. */
 export const launchFirefox = (): Promise<Browser> =>
   launch({
     browser: "firefox",

@@ -1,9 +1,9 @@
 import type { Locator, Page } from "playwright-core";
 
-/** No control should need more presses of Tab than this. */
+/** The maximum number of Tab presses that it may take to reach a control. */
 const TABS_MAX = 60;
 
-/** Operates a page as a person without a mouse does. It never clicks, and never sets the focus by script. */
+/** Operates a page with the keyboard only. It never clicks, and never sets the focus by script. */
 export class KeyboardUser {
   constructor(readonly page: Page) {}
 

@@ -45,7 +45,7 @@ export const shownPartners = async (page: Page): Promise<Readonly<Record<string,
 /** Returns the name under which the web UI shows a node. */
 export const labelOf = ({ origin }: Pick<TestNode, "origin">): string => origin.replace("repl://", "");
 
-/** Opens the page of a node. Without a node, it opens the page of the node that serves the web UI. */
+/** Opens a node's page. The default is the node that serves the web UI. */
 export const showNode = async (page: Page, node?: Pick<TestNode, "origin">): Promise<void> => {
   await showSection(page, "Nodes");
   await page

@@ -45,7 +45,7 @@ interface Member {
 /** One etcd and several PostgreSQL servers under Patroni, all on loopback ports. */
 export class PatroniCluster {
   readonly #directory = mkdtempSync(join(tmpdir(), "concordat-patroni-"));
-  /** PostgreSQL does not run as root. */
+  /** PostgreSQL refuses to run as root. */
   readonly #user = process.getuid?.() === 0 ? { uid: idOfPostgres("-u"), gid: idOfPostgres("-g") } : undefined;
   readonly #members: Member[] = [];
   #etcd: ChildProcess | undefined;
@@ -53,7 +53,9 @@ export class PatroniCluster {
 
   constructor(private readonly replication: Replication) {}
 
-  /** A URL that lists every server. The first primary comes first, so a client has to get past it after a failover. */
+  /**
+   * A URL that lists every server. The initial primary is listed first, so a client has to skip it after a failover.
+   */
   get url(): string {
     return `postgres://postgres@${this.#members.map(({ address }) => address).join()}/postgres`;
   }
@@ -89,7 +91,7 @@ export class PatroniCluster {
     return output.split("\n").filter((line) => line !== "");
   }
 
-  /** Waits until the standby has every commit so far, and then keeps all later commits from it. */
+  /** Waits until the standby has every commit so far, and then stops later commits from reaching the standby. */
   async interruptReplication(): Promise<void> {
     const [position] = await this.query("SELECT pg_current_wal_lsn()");
     const caughtUp = `SELECT 1 FROM pg_stat_replication WHERE flush_lsn >= '${position}'`;
@@ -145,7 +147,7 @@ export class PatroniCluster {
           synchronous_mode_strict: isSynchronous,
           // Patroni then promotes the standby that is furthest ahead, so the other one can follow without a rewind.
           synchronous_node_count: 2,
-          // Promote a standby however many commits it lacks.
+          // Promote a standby no matter how far it lags behind.
           maximum_lag_on_failover: 2 ** 40,
         },
         initdb: [{ encoding: "UTF8" }, { locale: "C" }, "no-sync"],
@@ -215,7 +217,7 @@ const kill = async (child: ChildProcess): Promise<void> => {
   await exited;
 };
 
-/** Ends a member as a power failure would: no session gets to finish its commit or to notify its client. */
+/** Kills a member as a power failure would, so that no session can finish its commit or notify its client. */
 const killMember = async ({ patroni, dataDirectory }: Member): Promise<void> => {
   await kill(patroni);
   const pidFile = join(dataDirectory, "postmaster.pid");

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 
 const DEBIAN = "/usr/lib/postgresql";
 
-/** The directory with the programs of Debian's newest PostgreSQL, or `undefined` if none is installed. */
+/** The binary directory of the newest PostgreSQL version installed from Debian, or `undefined` if none is installed. */
 export const POSTGRES_PROGRAMS = (existsSync(DEBIAN) ? readdirSync(DEBIAN) : [])
   .sort((one, other) => Number(other) - Number(one))
   .map((version) => join(DEBIAN, version, "bin"))

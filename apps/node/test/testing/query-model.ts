@@ -1,7 +1,10 @@
 import type { Uuid } from "@concordat/replica";
 import fc from "fast-check";
 
-/** Random orders and queries, and what the queries return according to the manual, computed without any index. */
+/**
+ * Generates random orders and queries. A reference model computes the results that the manual specifies, without using
+ * any index.
+ */
 
 export const ORDER = {
   shop: { type: "string" },
@@ -40,7 +43,7 @@ export interface Totals extends Pick<Query, "where" | "search"> {
 
 const LONG = "x".repeat(300);
 
-/** Every five and a quarter hours, across the end of a month and a change to summer time. */
+/** Dates at intervals of 5.25 hours, which span the end of a month and the start of daylight saving time. */
 const DATES = Array.from({ length: 40 }, (_, at) => new Date(Date.UTC(2026, 2, 26) + at * 18_900_000).toISOString());
 
 const VALUES: Readonly<Record<Name, readonly Scalar[]>> = {
@@ -141,7 +144,7 @@ export const totalsQueries: fc.Arbitrary<Totals> = fc.record(
   { requiredKeys: ["where", "by"] },
 );
 
-/** The written values that suit the attribute's type, or else its default. */
+/** Returns the written values that match the attribute's type, or the attribute's default if there are none. */
 const valuesOf = (entry: ModelEntry, name: Name): Scalar[] => {
   const { type } = ORDER[name];
   const values = [entry[name] ?? []].flat().filter((one) => type === "json" || type === "date" || typeof one === type);
@@ -199,7 +202,8 @@ export const expectedOrder = (model: Model, query: Query, isOrdered: (name: stri
   const withValue = placed
     .filter(({ place }) => place !== undefined)
     .sort((left, right) => compare(left.place, right.place) * direction);
-  // Entries that lack a required sort key come last in either direction. Without an optional one, they are omitted.
+  // Entries that lack a required sort key come last in either direction. Entries that lack an optional sort key are
+  // omitted.
   const withoutValue = by === "cents" ? placed.filter(({ place }) => place === undefined) : [];
   return [...withValue, ...withoutValue].map(({ uuid }) => uuid);
 };
@@ -207,7 +211,7 @@ export const expectedOrder = (model: Model, query: Query, isOrdered: (name: stri
 const localDays = new Map<string, string>();
 
 const periodOf = (date: string, { per, timeZone }: Exclude<Grouping, string>): string => {
-  // Swedish dates have the form of ISO 8601.
+  // The Swedish locale formats dates as ISO 8601.
   const day = localDays.get(date + timeZone) ?? new Date(date).toLocaleDateString("sv-SE", { timeZone });
   localDays.set(date + timeZone, day);
   const start = new Date(day);

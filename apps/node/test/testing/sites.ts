@@ -37,7 +37,7 @@ export const startHeadquarters = async (): Promise<[TestNode, TestNode]> => {
   return [a, b];
 };
 
-/** Waits until a full node reports a site as `isExpected` wants it, and returns that report. */
+/** Waits until a full node's report about a site satisfies `isExpected`, and returns that report. */
 export const siteIs = async (
   node: TestNode,
   name: string,

@@ -123,7 +123,7 @@ describe("the web UI session", () => {
     expect((await post("api/v1/admin/restore", "{}", headers)).status).toBe(404);
   });
 
-  it("protects the routes for sites, backups and tokens like all others", async () => {
+  it("protects the routes for sites, backups and tokens in the same way as all other routes", async () => {
     const foreign = { ...asPage(), cookie: await session(), "sec-fetch-site": "same-site" };
     for (const path of ["api/backup", "api/v1/admin/backups", "api/v1/admin/tokens"])
       expect([path, (await get(path, asPage())).status, (await get(path, foreign)).status]).toEqual([path, 401, 403]);
@@ -144,7 +144,7 @@ describe("the web UI session", () => {
     expect((await get("api/backup?name=../backup%3Fidentity=true", headers)).status).toBe(400);
   });
 
-  it("neither makes nor sends backups, nor creates tokens, in read-only mode", async () => {
+  it("rejects creating or downloading backups and creating tokens in read-only mode", async () => {
     const { port, path, token, stop } = await startUi(node, "--no-open", "--read-only");
     const origin = `http://127.0.0.1:${port}`;
     const entered = await fetchOnce({ port, method: "POST", path: `${path}session`, body: token, headers: { origin } });

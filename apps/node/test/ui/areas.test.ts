@@ -30,7 +30,7 @@ const namesAt = async (replica: Replica) => (await replica.list()).entries.map((
 describe.runIf(hasChromium)("areas and sites in the data browser", () => {
   const open = pageOpener();
 
-  it("gives a new product the area of the others, and says which sites hold it", async () => {
+  it("assigns a new product to the same area as the other products, and shows which sites hold it", async () => {
     const { hq, shop } = await openShop();
     const page = await open(hq, "/new?kind=product");
     await page.getByLabel("name", { exact: true }).fill("Christmas Blend");
@@ -60,7 +60,7 @@ describe.runIf(hasChromium)("areas and sites in the data browser", () => {
     expect((await hq.get(assam))?.attributes.area).toBe("basel");
   });
 
-  it("offers no edits at a site that the site would reject", async () => {
+  it("on a site, does not offer edits that the site would reject", async () => {
     const { shop, assam } = await openShop();
     await shop.create({ kind: "product", name: "House Blend", price: 5 });
     const page = await open(shop, "/data?kind=product");

@@ -42,7 +42,7 @@ describe.runIf(hasChromium)("lists of more than one page", () => {
     await expect.poll(() => firstPrices(page)).toEqual(["300", "299", "298"]);
   });
 
-  it("aligns numbers on the right, with the same number of decimals", async () => {
+  it("right-aligns numbers, with the same number of decimals", async () => {
     const replica = await openProducts();
     await replica.create({ kind: "product", name: "Crumbs", price: 0.25 });
     const page = await open(replica, "/data?kind=product&sort=price");

@@ -10,7 +10,7 @@ import type { Step } from "./concurrent-scene.js";
 
 const invite = (node: TestNode, terms: object) => node.ask<InviteAnswer>("POST", "/v1/admin/invitations", terms);
 
-/** The controls that change the settings and the cluster. Each step continues where the previous one has ended. */
+/** The controls that change the settings and the cluster. Each step continues where the previous step left off. */
 export const CLUSTER_STEPS: readonly Step[] = [
   {
     title: "The schema dialogs ask again if the attribute has changed, and do not replace a new one.",
@@ -166,7 +166,10 @@ export const CLUSTER_STEPS: readonly Step[] = [
     calls: ["approvals daemon.changeMember"],
     run: async ({ hq, click, expectWrites }) => {
       const waiting = async () => (await hq.ask<MembersAnswer>("GET", "/v1/admin/members")).waitingIds?.sion;
-      /** Lets a machine ask to join as "sion". It stays in the list of waiting nodes after it has given up. */
+      /**
+       * Sends a join request from a machine named "sion". The machine stays in the list of waiting nodes even after its
+       * attempt has ended.
+       */
       const askToJoin = async (terms: object): Promise<void> => {
         const before = await waiting();
         const { id, token } = await invite(hq, { name: "sion", requiresApproval: true, ...terms });
@@ -210,7 +213,7 @@ export const CLUSTER_STEPS: readonly Step[] = [
         ["Remove…", "Remove"],
       ] as const) {
         await click(opener);
-        // The web UI polls nothing meanwhile, as on a slow connection.
+        // Hold back the web UI's polling requests, to simulate a slow connection.
         const thaw = await freeze("**/api/overview");
         await hq.ask("POST", "/v1/admin/members/remove", { name: "thun" });
         await joinShop(hq, "thun");

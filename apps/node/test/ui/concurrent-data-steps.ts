@@ -4,7 +4,7 @@ import { eventually } from "../testing/eventually.js";
 import type { Step } from "./concurrent-scene.js";
 import { disagreeOnPrice } from "./demo-cluster.js";
 
-/** The controls that write entries. Each step continues where the previous one has ended. */
+/** The controls that write entries. Each step continues where the previous step left off. */
 export const DATA_STEPS: readonly Step[] = [
   {
     title: "A cell keeps the focus after a conflict, and leaving it does not confirm the overwrite.",
@@ -211,7 +211,7 @@ export const DATA_STEPS: readonly Step[] = [
         [teas.sencha]: { price: 71 },
       });
       await hq.patch(teas.oolong, { price: 72 });
-      await expectWrites(() => page.keyboard.press("ControlOrMeta+Z"), "Some values in 1 entry could not be put back", {
+      await expectWrites(() => page.keyboard.press("ControlOrMeta+Z"), "Some values in 1 entry could not be restored", {
         [teas.sencha]: { price: 17.5 },
       });
     },

@@ -8,7 +8,7 @@ import { startDemoCluster } from "./demo-cluster.js";
 /** One control of the web UI, used while a second client changes the same data. */
 export interface Step {
   readonly title: string;
-  /** The writing calls that the step reaches, each as the name of a file in `apps/ui/src` and the called function. */
+  /** The write calls that the step covers. Each is identified by a file name in `apps/ui/src` and a function name. */
   readonly calls: readonly string[];
   readonly run: (scene: Awaited<ReturnType<typeof openScene>>) => Promise<void>;
 }
@@ -74,7 +74,10 @@ export const openScene = async () => {
   };
 };
 
-/** Reads everything that the web UI can change. The key of an entry is its UUID, and others are like "member thun". */
+/**
+ * Reads everything that the web UI can change. Entries are keyed by UUID, and other items have keys such as "member
+ * thun".
+ */
 const stateOf = async (node: TestNode): Promise<Record<string, object | undefined>> => {
   const [{ entries }, rules, { tokens }, { invitations }, { members, approved }, status] = await Promise.all([
     node.ask<{ entries: EntryJson[] }>("GET", "/v1/entries?limit=1000"),

@@ -1,4 +1,4 @@
-// An operator goes through every control of the web UI that writes. Each time, a second client changes the same data
+// An operator uses every web UI control that writes data. Each time, a second client changes the same data
 // after the web UI has shown it and before the operator confirms. After each step, the entries and the settings must be
 // as the second client left them, plus the part of the operator's action that is still valid.
 import { readdirSync, readFileSync } from "node:fs";
@@ -12,7 +12,7 @@ import { openScene } from "./concurrent-scene.js";
 
 const STEPS = [...DATA_STEPS, ...CLUSTER_STEPS];
 
-it.runIf(hasChromium)("no control of the web UI overwrites what a second client has changed", async () => {
+it.runIf(hasChromium)("no web UI control overwrites a second client's concurrent changes", async () => {
   const scene = await openScene();
   for (const { title, run } of STEPS) {
     await run(scene).catch((cause: unknown) => {
@@ -24,7 +24,7 @@ it.runIf(hasChromium)("no control of the web UI overwrites what a second client 
 
 const SOURCE = fileURLToPath(new URL("../../../ui/src", import.meta.url));
 
-/** The files that define the requests. All other files reach the node through them. */
+/** The files that define the requests. All other files reach the node through these files. */
 const CLIENTS = ["daemon", "data-api", "import-api", "request"];
 
 const CALL = /\b(?:acts\s*\.(?:perform|undo)|(?:api|daemon)\s*\.\w+|[a-z]+Import|post)(?=\()/g;
@@ -37,7 +37,7 @@ const READS = [
   "planImport",
 ];
 
-it("has a step for every call in the web UI that writes", () => {
+it("the scenario has a step for every write call in the web UI", () => {
   const files = readdirSync(SOURCE, { recursive: true, encoding: "utf8" }).filter(
     (file) => /(?<!\.test)\.tsx?$/.test(file) && !CLIENTS.includes(parse(file).name),
   );

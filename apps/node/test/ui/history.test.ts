@@ -90,7 +90,7 @@ describe.runIf(hasChromium)("the history in the web UI", () => {
     expect(entries.map(({ uuid }) => uuid).toSorted()).toEqual([alone, together[0]].toSorted());
   });
 
-  it("undoes an edit by a revert, even after a reload, and also undoes an edit that is not recorded", async () => {
+  it("undoes a recorded edit with a revert, even after a reload, and can also undo an unrecorded edit", async () => {
     const { replica, assam } = await openShop();
     const page = await open(replica, "/data?kind=tea");
     await cellOf(page, "Assam", "price").focus();
@@ -129,7 +129,7 @@ describe.runIf(hasChromium)("the history in the web UI", () => {
     expect(await priceOf(replica, assam)).toBe(14.9);
   });
 
-  it("says how to turn history on", async () => {
+  it("explains how to turn history on", async () => {
     const { replica } = await openShop(false);
     const page = await open(replica, "/history");
     await page.getByText("await replica.setHistory({ enabled: true })").waitFor();

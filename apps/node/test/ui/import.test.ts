@@ -44,7 +44,7 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     expect((await node.status()).totals.liveEntries).toBe(2);
   });
 
-  it("offers no import of a file that has a rejected row, and accepts the corrected file", async () => {
+  it("does not allow importing a file with a rejected row, and accepts the corrected file", async () => {
     const replica = await openReplica({ storage: memoryStorage(), attributes: { name: { required: true } } });
     onTestFinished(() => replica.close());
     const page = await open(replica, "/import");

@@ -140,7 +140,7 @@ describe.runIf(hasChromium)("the layout of the web UI", () => {
     },
   );
 
-  it.each([1_280, 1_440])("keeps each value of the list of nodes in its column at %i pixels", async (width) => {
+  it.each([1_280, 1_440])("keeps every value in the node list within its column at a width of %i pixels", async (width) => {
     overview = { ...SAMPLE_FLEET, status: { ...SAMPLE_FLEET.status, version: "0.10.0-beta.12+d74bdd0b" } };
     await page.setViewportSize({ width, height: 900 });
     await showSection(page, "Nodes");

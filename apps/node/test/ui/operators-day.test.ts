@@ -11,7 +11,7 @@ import { createCaller, createNode } from "../testing/nodes.js";
 import { openPage, sectionLink } from "../testing/page.js";
 import { startShop } from "../testing/sites.js";
 
-it.runIf(hasChromium)("lets an operator run a day at headquarters with the keyboard alone", async () => {
+it.runIf(hasChromium)("an operator can complete a day's tasks at headquarters using only the keyboard", async () => {
   const [hq, shop, apiPort] = await Promise.all([createNode(), createCaller("basel"), freePort()]);
   await hq.editConfig((text) => `bindaddress = "127.0.0.1:${apiPort}"\n${text}`);
   await hq.start();
@@ -28,7 +28,7 @@ it.runIf(hasChromium)("lets an operator run a day at headquarters with the keybo
   const field = (name: string) => page.getByRole("textbox", { name, exact: true });
   const shopRow = page.getByRole("row", { name: /^basel/ });
 
-  // Invite a shop, and see it join.
+  // Invite a shop, and check that it joins.
   await user.press(sectionLink(page, "Nodes"));
   await user.press(button("Invite a node…"));
   await user.type(field("Name"), "basel");
@@ -42,7 +42,7 @@ it.runIf(hasChromium)("lets an operator run a day at headquarters with the keybo
   await shopRow.getByText("Online").waitFor();
   expect(await Promise.all([tea, offer, salary].map((uuid) => shop.has(uuid)))).toEqual([true, false, false]);
 
-  // Stop the shop, and see it reported.
+  // Stop the shop, and check that the web UI reports it.
   await shop.stop();
   await shopRow.locator(".state.neutral", { hasText: "Offline" }).waitFor();
   await shopRow.getByText(/^seen /).waitFor();
@@ -50,7 +50,7 @@ it.runIf(hasChromium)("lets an operator run a day at headquarters with the keybo
   await page.locator(".verdict:not(.well)", { hasText: /basel is offline/ }).waitFor();
   await user.press(page.getByRole("link", { name: "Nodes online 2 of 3 1 offline" }));
 
-  // Change its areas while it is offline.
+  // Change the shop's areas while it is offline.
   await user.press(link("basel"));
   await user.press(button("Change areas…"));
   await user.type(field("Areas that it holds"), "all, basel, offers");
@@ -59,7 +59,7 @@ it.runIf(hasChromium)("lets an operator run a day at headquarters with the keybo
   await shop.start();
   await eventually(() => shop.has(offer), Boolean);
 
-  // Import a price list, see it reach the shop, and revert the import.
+  // Import a price list, check that it reaches the shop, and revert the import.
   const priceAtShop = async () => (await shop.entry(tea)).attributes.price;
   await user.press(sectionLink(page, "Data"));
   await user.press(page.getByRole("link", { name: /^product/ }).first());

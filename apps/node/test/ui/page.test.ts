@@ -15,7 +15,7 @@ import { type RunningUi, startUi } from "../testing/ui.js";
 /** How long to wait for the web UI to show the node's state. This allows for one poll on a busy machine. */
 const SHOWN_MS = 60_000;
 
-describe.runIf(hasChromium)("the sections Overview, Nodes and Settings", () => {
+describe.runIf(hasChromium)("the Overview, Nodes and Settings sections", () => {
   let [a, b]: TestNode[] = [];
   let ui: RunningUi;
   let browser: Browser;
@@ -82,7 +82,7 @@ describe.runIf(hasChromium)("the sections Overview, Nodes and Settings", () => {
     await stranger.close();
   });
 
-  it("opens the overview at the address that the status page had in version 0.4", async () => {
+  it("shows the overview at the URL of version 0.4's status page", async () => {
     await showSection(page, "Data");
     await page.evaluate('location.hash = "/node"');
     await page.getByRole("heading", { level: 1, name: "Overview" }).waitFor();
@@ -193,7 +193,7 @@ describe.runIf(hasChromium)("the sections Overview, Nodes and Settings", () => {
     await dialog.getByLabel("Default").fill("");
     await dialog.getByRole("button", { name: "Save" }).click();
     await expect.poll(settings).toEqual([["shirt.size", "type=string"]]);
-    // The next dialog would ask again if it opened while the page still showed the former settings.
+    // Wait for the page to show the new settings. Otherwise the next dialog would ask for a second confirmation.
     await page.getByRole("row", { name: /size.*Default: 42/ }).waitFor({ state: "detached" });
 
     await page.getByRole("button", { name: "Remove… shirt.size" }).click();
@@ -201,7 +201,7 @@ describe.runIf(hasChromium)("the sections Overview, Nodes and Settings", () => {
     await said("The schema is empty");
   });
 
-  it("pauses a partner, shows the pause in the verdict, and resumes it", async () => {
+  it("pauses a partner, shows the pause in the status summary, and resumes it", async () => {
     if (!a || !b) return;
     await showNode(page, a);
     await page.getByRole("button", { name: "Pause…" }).click();

@@ -100,7 +100,7 @@ export const SAMPLE_OVERVIEW: Overview = {
   })),
 };
 
-/** Returns the site with a number. Every hundredth site is offline. */
+/** Returns the sample site with the given number. Every hundredth site is offline. */
 const site = (number: number): MemberJson => ({
   id: number.toString(16).padStart(8, "0"),
   origin: `shop-${number}`,

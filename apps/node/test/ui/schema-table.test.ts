@@ -52,7 +52,8 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
       await expect.poll(async () => `${(await valuesOf(name))[0]}`).toBe(corrected);
     }
 
-    // The node rejects a value only after the next cell has been rejected too. Each gets the focus in turn.
+    // Delay the node's rejection of one value until the next cell has been rejected too. The two cells then get focus
+    // in turn.
     let answer = (): void => {};
     const isTyped = new Promise<void>((resolve) => {
       answer = resolve;
@@ -72,7 +73,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
     expect(await valuesOf("price")).toEqual([13, 14, 22]);
   });
 
-  it("undoes an import with Ctrl+Z, and forgets earlier edits after a write that cannot be undone", async () => {
+  it("undoes an import with Ctrl+Z, and clears the undo history after a write that cannot be undone", async () => {
     const { replica, valuesOf } = await openShop();
     const page = await open(replica, "/data?kind=product");
     await cellOf(page, "Assam", "price").click();
@@ -135,7 +136,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
     expect(await page.getByRole("textbox", { name: "state" }).inputValue()).toBe("draft");
   });
 
-  it("filters by a whole day and by the name of a reference, and does not sort by a hidden UUID", async () => {
+  it("filters by a whole day and by a referenced entry's name, and does not sort by a hidden UUID", async () => {
     const { replica } = await openShop();
     const { customer, order } = replica.kinds;
     const [ann, bo] = [await customer.create({ name: "Ann Lee", town: "Bern" }), await customer.create({ name: "Bo" })];
@@ -156,7 +157,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
     await page.keyboard.press("Enter");
     await expect.poll(() => rowNames(page)).toEqual(["3"]);
 
-    // The order stops matching although only its customer changes.
+    // The order stops matching the filter, even though only the customer entry that it refers to changes.
     await visit(page, `/data?kind=order&filter=${encodeURIComponent('customer[town eq "Bern"]')}`);
     await expect.poll(() => rowNames(page)).toEqual(["1", "3", "5"]);
     await page.getByLabel("Select all rows").check();
@@ -167,7 +168,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
     expect(await order.count()).toBe(5);
   });
 
-  it("never shows a part of a number, at the edge of a wide table or after the number has grown", async () => {
+  it("never shows a truncated number, even at the edge of a wide table or after the number gets longer", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     onTestFinished(() => replica.close());
     const amounts = Object.fromEntries(Array.from({ length: 11 }, (_, at) => [`amount ${at}`, 123_456_789.25]));

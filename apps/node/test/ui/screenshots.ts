@@ -16,7 +16,7 @@ const SHOPS = ["basel", "bern", "chur", "lugano", "luzern", "zug"];
 const PEOPLE = ["Ada", "Blaise", "Carl", "Daphne", "Emmy", "Fritz", "Grace", "Hedy", "Ida", "Joan", "Kurt", "Lise"];
 const STATES = ["paid", "packed", "sent"];
 
-/** How long the shops take orders before the first picture, so that the chart has something to show. */
+/** How long the shops take orders before the first screenshot, so that the chart has something to show. */
 const TRADING_SECONDS = 90;
 
 const openPage = async (node: TestNode): Promise<Page> => {

@@ -22,7 +22,7 @@ const actionsOn = async (page: Page): Promise<string[]> => {
   return [...new Set(labels.map((label) => label.split("\n")[0]?.trim() ?? "").filter(Boolean))];
 };
 
-describe.runIf(hasChromium)("the sections of the web UI", () => {
+describe.runIf(hasChromium)("web UI sections", () => {
   let cluster: DemoCluster;
 
   beforeAll(async () => {
@@ -30,7 +30,7 @@ describe.runIf(hasChromium)("the sections of the web UI", () => {
     await disagreeOnPrice(cluster);
   });
 
-  it("pass the accessibility checks in light and dark mode, on narrow and wide screens", async () => {
+  it("all sections pass the accessibility checks in light and dark mode, on narrow and wide screens", async () => {
     const page = await openPage(cluster.hq);
     const found: string[] = [];
     const check = async (name: string): Promise<void> => {
@@ -58,7 +58,7 @@ describe.runIf(hasChromium)("the sections of the web UI", () => {
     expect(found).toEqual([]);
   });
 
-  it("explain what is missing on a new node", async () => {
+  it("empty sections explain what is missing on a new node", async () => {
     const node = await createNode();
     await node.start();
     const page = await openPage(node);
@@ -74,7 +74,7 @@ describe.runIf(hasChromium)("the sections of the web UI", () => {
     }
   });
 
-  it("offer no action on a site that the site would reject", async () => {
+  it("on a site, the web UI offers no action that the site would reject", async () => {
     const page = await openPage(cluster.shops[0] ?? cluster.hq);
     await show(page, "/nodes", "To invite or remove nodes, use an administrator");
     expect(await actionsOn(page)).toEqual([]);
@@ -87,7 +87,7 @@ describe.runIf(hasChromium)("the sections of the web UI", () => {
     expect(await page.getByRole("dialog").getByRole("checkbox").count()).toBe(0);
   });
 
-  it("offer no action at all in read-only mode", async () => {
+  it("the web UI offers no actions in read-only mode", async () => {
     const page = await openPage(cluster.hq, "--read-only");
     for (const [route, text] of [
       ["/nodes/~", "Domain UUID"],
@@ -102,7 +102,7 @@ describe.runIf(hasChromium)("the sections of the web UI", () => {
     }
   });
 
-  it("invite a site that needs approval, and change its limits afterwards", async () => {
+  it("an operator can invite a site that needs approval, and change its limits afterwards", async () => {
     const { hq } = cluster;
     const [page, shop] = await Promise.all([openPage(hq), createCaller("thun")]);
     const dialog = page.getByRole("dialog");
@@ -141,7 +141,7 @@ describe.runIf(hasChromium)("the sections of the web UI", () => {
     expect((await member())?.contact).not.toHaveProperty("expectEverySeconds");
   });
 
-  it("offer only what a daemon of version 0.4.0 can do", async () => {
+  it("with a 0.4.0 daemon, the web UI offers only the actions that the daemon supports", async () => {
     const [hub, program] = await Promise.all([createNode(), unpackProgram("700e82c")]);
     onTestFinished(() => rm(program, { recursive: true }));
     hub.program = commandLineOf(program);

@@ -88,7 +88,7 @@ describe.runIf(hasChromium)("unsaved input in the web UI", () => {
     expect([...(tags as Iterable<string>)].toSorted()).toEqual(["heavy", "iron", "new"]);
   });
 
-  it("parses times in the user's time zone, and numbers where other entries have numbers", async () => {
+  it("parses times in the user's time zone, and parses input as a number if other entries have numbers", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const uuid = await replica.create({ kind: "order", placedAt: "2026-10-21T09:37:00.000Z" });
     await replica.create({ kind: "order", price: 7.5 });

@@ -12,5 +12,8 @@ export const Age = ({ at }: { readonly at: string }) => {
   );
 };
 
-/** The node's time is only as recent as the last poll, so an event that has just happened can appear to be ahead. */
+/**
+ * The node's time is only as recent as the last poll, so an event that has just happened can appear to be in the
+ * future.
+ */
 const JUST_NOW_MS = 10_000;

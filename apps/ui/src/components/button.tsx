@@ -1,7 +1,9 @@
 import type { LucideIcon } from "lucide-preact";
 import type { ComponentProps } from "preact";
 
-/** The look of a button. Use one `primary` button per view, and `dangerous` for an action that destroys data. */
+/**
+ * The visual style of a button. Use one `primary` button per view, and `dangerous` for an action that destroys data.
+ */
 export type ButtonVariant = "primary" | "dangerous" | "quiet";
 
 export interface ButtonLook {

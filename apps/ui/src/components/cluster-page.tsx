@@ -19,7 +19,7 @@ export interface ClusterPageProps {
   readonly refresh: RefreshControl;
 }
 
-/** Renders a page of the sections Overview, Nodes and Settings, followed by the node's running tasks. */
+/** Renders a page in the Overview, Nodes or Settings section, followed by the node's running tasks. */
 export const ClusterPage = ({ route, view, decisions, refresh }: ClusterPageProps) => {
   const { overview, suffix } = useShell();
   const rows = useMemo(() => nodeRows(overview), [overview]);

@@ -4,7 +4,7 @@ import { Button } from "./button.js";
 
 export interface CommandLineProps {
   readonly command: string;
-  /** Whether the text is a value, such as a token, instead of a command. It then has no prompt. */
+  /** Whether the text is a value, such as a token, instead of a command. A value is shown without a shell prompt. */
   readonly isValue?: boolean;
 }
 

@@ -4,11 +4,14 @@ import { Button, type ButtonLook } from "./button.js";
 
 export interface DialogButtonProps extends ButtonLook {
   readonly label: string;
-  /** The object of the action. Only screen readers announce it, because sighted users can see the table row. */
+  /**
+   * The name of the item that the action applies to. Only screen readers announce it, because sighted users can see the
+   * table row.
+   */
   readonly about?: string | undefined;
   readonly isDisabled?: boolean | undefined;
   readonly onOpen?: (() => void) | undefined;
-  /** Renders the dialog. The dialog exists only while it is open, so its fields start afresh each time. */
+  /** Renders the dialog. The dialog exists only while it is open, so its fields are reset each time. */
   readonly children: (close: () => void) => ComponentChildren;
 }
 

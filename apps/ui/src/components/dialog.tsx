@@ -45,7 +45,7 @@ export const Dialog = (props: DialogProps) => {
       if (focused instanceof HTMLElement) focused.focus();
     };
   }, []);
-  // Restore focus when the action button, which had it, is removed.
+  // Restore focus if the action button is removed while it is focused.
   useEffect(() => {
     if (document.activeElement === document.body)
       element.current?.querySelector<HTMLElement>(".buttons button")?.focus();

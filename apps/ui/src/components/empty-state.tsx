@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 export interface EmptyStateProps {
   readonly icon: LucideIcon;
   readonly title: string;
-  /** A button or a command that fills the list. */
+  /** A button or a command that adds items to the list. */
   readonly action?: ComponentChildren;
   /** One or two sentences that say what would appear here. */
   readonly children?: ComponentChildren;

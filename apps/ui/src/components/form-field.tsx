@@ -3,7 +3,7 @@ import { useId } from "preact/hooks";
 
 interface Labelled {
   readonly label: string;
-  /** A sentence below the control that explains it. */
+  /** Help text that appears below the control. */
   readonly hint?: ComponentChildren;
 }
 

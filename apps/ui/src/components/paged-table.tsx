@@ -6,7 +6,7 @@ import { Table, type TableProps } from "./table.js";
 
 export interface PagedTableProps<Row> extends TableProps<Row> {
   readonly pageSize: number;
-  /** The page number, starting at 1, if the caller keeps it. */
+  /** The page number, starting at 1, if the parent component controls the pagination. */
   readonly page?: number;
   readonly onPage?: (page: number) => void;
 }

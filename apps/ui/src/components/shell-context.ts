@@ -10,7 +10,7 @@ export interface ShellContext {
   readonly daemon: Daemon;
   /** The node's state, which is polled every second. */
   readonly overview: Overview;
-  /** What the node allows. Components must not offer other actions. */
+  /** The actions that the node allows. Components must not offer other actions. */
   readonly can: Capabilities;
   /** The option to append to commands for this node, with a leading space. It may be empty. */
   readonly suffix: string;

@@ -8,7 +8,7 @@ export interface TimeChartProps {
   readonly timesMs: readonly number[];
   /** The value at each time, or `null` where it is unknown. */
   readonly values: readonly (number | null)[];
-  /** The least value at the top of the axis, so that small fluctuations do not look like a problem. */
+  /** The minimum upper bound of the y-axis, so that small fluctuations do not look like a problem. */
   readonly scaleMin: number;
   readonly format: (value: number) => string;
 }
@@ -38,7 +38,7 @@ export const TimeChart = ({ label, timesMs, values, scaleMin, format }: TimeChar
     };
   }, [scaleMin, format]);
   useEffect(() => {
-    // uPlot draws no axes without a point, so an empty chart gets one without a value.
+    // uPlot draws no axes if there is no data, so give an empty chart one point without a value.
     plot.current?.setData(timesMs.length === 0 ? [[CHART_WINDOW_MS], [null]] : [[...timesMs], [...values]]);
   }, [timesMs, values]);
   return <div class="chart" ref={place} role="img" aria-label={label} />;

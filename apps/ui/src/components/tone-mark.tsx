@@ -4,7 +4,10 @@ import type { Tone } from "../model/tone.js";
 
 export interface ToneMarkProps {
   readonly tone: Tone;
-  /** Whether the icon precedes a message instead of a state. A neutral message is information, not inactivity. */
+  /**
+   * Whether the icon precedes a message instead of a state. With the neutral tone, a message gets an information icon
+   * instead of the icon for an inactive state.
+   */
   readonly isMessage?: boolean;
 }
 

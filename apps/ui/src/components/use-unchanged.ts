@@ -2,10 +2,11 @@ import { useRef } from "preact/hooks";
 
 /**
  * Makes the action of a dialog conditional on the state that the dialog was opened with. The returned function takes
- * the current state, and throws if it is a different one. The error describes the new state, so a retry passes.
+ * the current state, and throws if the state has changed. The error shows the user the new state, so a retry is then
+ * accepted.
  *
  * @param subject completes the sentence "someone else has changed …"
- * @param state a description of the state for the user. Only the first one counts.
+ * @param state a description of the state for the user. Only the value from the first render is used.
  */
 export const useUnchanged = (subject: string, state: string): ((now: string) => void) => {
   const seen = useRef(state);

@@ -21,14 +21,15 @@ export interface WriteOutcome {
   failure?: { readonly error: Error; readonly rest: readonly EntryChange[] };
 }
 
-/** A further attempt is needed only if an entry changes between the read and the write, so a few are enough. */
+/** A retry is needed only if an entry changes between the read and the write, so a few attempts are enough. */
 const ATTEMPTS_MAX = 5;
 
 /**
- * Writes the changes whose entries are still as the user saw them, and skips the others. Every write of the web UI to
- * an entry passes through this function. It reads the entries to decide, and makes the write conditional on that read.
+ * Applies changes to the entries that are still as the user saw them, and skips the other entries. All entry writes in
+ * the web UI go through this function. It reads the entries first, and makes the write conditional on the values that
+ * it read.
  *
- * @param list if it is given, an entry that has left this list is skipped too
+ * @param list if given, entries that no longer match this list are skipped too
  */
 export const writeIfUnchanged = async (
   api: DataApi,
@@ -75,7 +76,7 @@ const planWrite = async (api: DataApi, schema: SchemaJson, changes: readonly Ent
   return plan;
 };
 
-/** Returns the UUIDs of the entries that someone else has changed so that they are no longer in the list. */
+/** Returns the UUIDs of the entries that no longer match the list because someone else has changed them. */
 const unmatchedAmong = async (
   api: DataApi,
   list: SelectedFrom,
@@ -92,14 +93,14 @@ const unmatchedAmong = async (
     ...list,
     filter: joined(list.filter, suspects.map((uuid) => `@uuid eq "${uuid}"`).join(" or ")),
   });
-  // An older daemon has no condition on the UUID, so the whole list is read.
+  // An older daemon cannot filter by UUID, so read the whole list.
   const matches = await (suspects.length > NAMED_MAX
     ? matchesOf(api, list)
     : matchesOf(api, among()).catch(() => matchesOf(api, list)));
   return new Set(suspects.filter((uuid) => !matches.has(uuid)));
 };
 
-/** The number of UUIDs that fit into a filter. It covers the rows of one page. */
+/** The number of UUIDs that fit into a filter. This is enough for one page of rows. */
 const NAMED_MAX = 50;
 
 const matchesOf = async (api: DataApi, list: SelectedFrom): Promise<ReadonlySet<string>> => {

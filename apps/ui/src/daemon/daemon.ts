@@ -35,7 +35,7 @@ export interface Daemon {
   revokeInvitation(id: string): Promise<void>;
   changeMember(act: MemberAct, name: string): Promise<void>;
   renameMember(name: string, origin: string): Promise<void>;
-  /** Lists the areas that entries or sites have. The node reads all entries to do so. */
+  /** Lists the areas that entries or sites use. This makes the node scan all entries. */
   areas(signal: AbortSignal): Promise<AreasAnswer>;
   changeAreas(name: string, change: AreaChange): Promise<void>;
   /** Sets how often a site is expected to connect. With 0, the site may stay offline indefinitely. */

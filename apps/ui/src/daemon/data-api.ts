@@ -21,9 +21,14 @@ export interface ListQuery {
   readonly kind?: string | undefined;
   readonly search?: string | undefined;
   readonly filter?: string | undefined;
-  /** The name of an attribute. A leading minus sign sorts in descending order. Entries without it come last. */
+  /**
+   * The name of an attribute. A leading minus sign sorts in descending order. Entries that lack the attribute come
+   * last.
+   */
   readonly sort?: string | undefined;
-  /** An order in the syntax for metadata, instead of `sort`. Daemons up to version 0.5.0 reject it. */
+  /**
+   * A sort order on metadata, such as `-@createdAt`, to use instead of `sort`. Daemons up to version 0.5.0 reject it.
+   */
   readonly orderBy?: string | undefined;
   /** Whether to count all matches. Daemons up to version 0.5.0 reject it. */
   readonly total?: boolean;
@@ -61,7 +66,7 @@ export interface DataApi {
   conflictsNamed(id: string, isCause: boolean): Promise<readonly ConflictJson[]>;
   /** Applies the operations atomically. Resolves to the ID of the transaction, if the history has recorded it. */
   transact(operations: readonly object[]): Promise<string | undefined>;
-  /** Resolves a conflict, or all conflicts of a cause. Resolves to the same ID as `transact`. */
+  /** Resolves a conflict, or all conflicts with the same cause. Returns the transaction ID, as `transact` does. */
   resolve(id: string, resolution: object): Promise<string | undefined>;
   /** Lists transactions, each with the change to its first entry. */
   history(query: HistoryQuery, signal: AbortSignal): Promise<HistoryPageJson>;
@@ -101,7 +106,8 @@ export const httpData: DataApi = {
       : [await json<ConflictJson>(`api/v1/conflicts/${encodeURIComponent(id)}`, {})],
   transact: (operations) =>
     write("api/v1/transactions", { operations }).catch((error: Error) => {
-      // Daemons up to version 0.5.0 reject this condition. The caller has compared the values a moment ago.
+      // Daemons up to version 0.5.0 reject `ifValues`. Retry without it, because the caller has just compared the
+      // values.
       if (Object(error).status !== 422 || !error.message.includes("ifValues")) throw error;
       return write("api/v1/transactions", { operations: operations.map((one) => ({ ...one, ifValues: undefined })) });
     }),

@@ -3,13 +3,13 @@ import type { ImportSummary, UndoAnswer } from "@concordat/import/write";
 import { givenChoices, type ImportChoices } from "../model/data/import-choices.js";
 import { json, post } from "./request.js";
 
-/** A file that has been read into memory, so that the import gets the same bytes as its plan. */
+/** A file that has been read into memory, so that the import and its preview use the same bytes. */
 export interface Upload {
   readonly name: string;
   readonly bytes: Blob;
 }
 
-/** The size limit of the server. */
+/** The server's upload size limit. */
 export const UPLOAD_BYTES_MAX = 64 * 1024 * 1024;
 
 export const planImport = (upload: Upload, choices: ImportChoices, signal?: AbortSignal): Promise<UploadReport> =>

@@ -6,7 +6,7 @@ export interface ReadingOptions {
   /** The delay after a read, as a multiple of the time that the read took. The default is 2. */
   readonly pauses?: number | undefined;
   /**
-   * Is called for each change, and returns whether the data must be read again. By default, every change triggers a
+   * Called for each change. Returns whether the data must be read again. By default, every change triggers a
    * read.
    */
   readonly isAffected?: (...change: Parameters<OnChange>) => boolean;

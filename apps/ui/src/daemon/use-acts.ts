@@ -40,14 +40,14 @@ const enqueue = <T>(work: () => Promise<T>): Promise<T> => {
 /** The key in the tab's session storage. It includes the path, because another node may use the same port later. */
 const STORED = `undo ${location.pathname}`;
 
-/** A larger action is not announced entry by entry. */
+/** If an action changes more entries than this, listeners get one general notification instead of one per entry. */
 const TOLD_MAX = 200;
 
 const CHANGED = "someone else has changed the data in the meantime";
 
 /**
  * Tracks the user's actions for undo. An action that the history has recorded is undone by a revert, even after a
- * reload. If someone else overwrites any other action, the undo history is cleared.
+ * reload. If someone else overwrites the result of an unrecorded action, the undo history is cleared.
  */
 export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
   const [acts, setActs] = useState<DoneActs>(() => JSON.parse(sessionStorage.getItem(STORED) ?? "[]"));
@@ -92,12 +92,12 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
     } catch (error) {
       if (error instanceof PartlyDone) remember(error.act);
       else failedWrites.current += 1;
-      // A write that got no clear answer may have been applied.
+      // A write that got no definite response may have been applied.
       if (error instanceof DaemonProblem && (error.status ?? 500) >= 500) keep([]);
       throw error;
     }
   };
-  /** Returns the number of entries that were left alone. */
+  /** Undoes an action, and returns the number of entries that were skipped. */
   const takeBack = async ({ undoing }: DoneAct): Promise<number> => {
     if (undoing.kind === "write-back") return undoing.write();
     if (undoing.kind === "import") return (await undoImport(undoing.id)).left;
@@ -116,7 +116,7 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
       const left = await takeBack(last);
       forget(last);
       tell(left === 0 ? last.changes.map(reversed) : []);
-      const rest = left === 0 ? "" : ` Some values in ${formatEntries(left)} could not be put back.`;
+      const rest = left === 0 ? "" : ` Some values in ${formatEntries(left)} could not be restored.`;
       setNote(`Undone: ${last.words}.${rest}`);
       return last;
     } catch (error) {
@@ -144,5 +144,5 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
   };
 };
 
-/** The cause of a failed undo that another attempt would not repair. */
+/** The error cause that marks a failed undo as not worth retrying. */
 const SPENT = Symbol("spent");

@@ -20,7 +20,7 @@ export interface CellDraft {
   readonly saving?: EntryJson;
   /** The reason why the value could not be saved. */
   readonly problem?: string | undefined;
-  /** Whether saving would overwrite someone else's change, which only the Enter key confirms. */
+  /** Whether saving would overwrite someone else's change. The user must press Enter to confirm that. */
   readonly overwrites?: boolean;
 }
 
@@ -37,8 +37,8 @@ export interface Cells {
    */
   readonly leave: (entry: EntryJson, name: string, isConfirmed?: boolean) => void;
   /**
-   * Returns the key of the cell that was rejected last, once for each rejection, so that the cell can be focused.
-   * Returns `undefined` while the open cell has input, because whatever the user types next belongs there.
+   * Returns the key of the most recently rejected cell, so that the cell can be focused. Each rejection is returned
+   * only once. Returns `undefined` while the open cell has input, because whatever the user types next belongs there.
    */
   readonly takeRejected: () => string | undefined;
   readonly cancel: (entry: EntryJson, name: string) => void;

@@ -6,9 +6,10 @@ import type { DataApi } from "./data-api.js";
 const SAMPLES = 20;
 
 /**
- * Chooses the first order of a kind from a few of its entries, and keeps it. Returns `undefined` until it has chosen.
+ * Chooses a kind's default sort order from a sample of its entries, and keeps that order. Returns `undefined` until the
+ * sample has loaded.
  *
- * @param count at least the number of the kind's entries
+ * @param count an upper bound on the number of entries of the kind
  */
 export const useDefaultOrder = (
   api: DataApi,
@@ -19,7 +20,8 @@ export const useDefaultOrder = (
   const [order, setOrder] = useState<DefaultOrder | undefined>();
   useEffect(() => {
     const stopped = new AbortController();
-    // An older daemon rejects `orderBy`. Its lists stay unsorted, because it might omit the entries without a name.
+    // An older daemon rejects `orderBy`. Leave the list unsorted in that case, because such a daemon might omit entries
+    // without a name when it sorts.
     void api.list({ kind, orderBy: "@uuid", limit: SAMPLES }, stopped.signal).then(
       ({ entries }) => setOrder(defaultOrder(schema, kind, entries, count)),
       () => setOrder({}),

@@ -11,9 +11,9 @@ export interface Reading<T> {
 const PACE = { leastMs: 500, pauses: 4 };
 
 /**
- * Calls `read` now and after every change to the database. If a later call fails, the last value stays.
+ * Calls `read` now and after every change to the database. If a later call fails, the last value is kept.
  *
- * @param key identifies what `read` reads. A new key starts again without a value.
+ * @param key identifies what `read` reads. Changing the key discards the current value.
  */
 export const useReading = <T>(feed: ChangeFeed, key: string, read: (signal: AbortSignal) => Promise<T>): Reading<T> => {
   const [reading, setReading] = useState<Reading<T> & { readonly key?: string }>({});

@@ -33,10 +33,10 @@ export const useTargets = (api: DataApi, uuids: readonly string[], moment: strin
   return targets;
 };
 
-/** The values by which entries are named, by UUID. */
+/** The values from which entry labels are derived, keyed by UUID. */
 export type NamedEntries = ReadonlyMap<string, ChangedEntry | undefined>;
 
-/** The name of a deleted entry takes one request, so only this many are looked up. */
+/** Looking up a deleted entry's name takes one request, so at most this many names are looked up. */
 const DELETED_NAMED_MAX = 50;
 
 /** Loads entries like `useTargets`, and takes the last values of deleted entries from the history. */

@@ -6,14 +6,14 @@ import type { DataApi } from "./data-api.js";
 import { searchedPages } from "./searched-pages.js";
 import type { Acts } from "./use-acts.js";
 
-/** The entries that bulk actions apply to: the ticked rows of the page, or all matches of the list. */
+/** The entries that bulk actions apply to: the checked rows on the page, or all matching entries. */
 export interface Selection {
   /** The entries as they were when the user selected them, with the user's own changes since then. */
   readonly entries: readonly EntryJson[];
   readonly list: SelectedFrom;
   /** The UUIDs of the selected rows of the page. */
   readonly ticked: ReadonlySet<string>;
-  /** Whether the selection covers all matches. `finding` means that they are still being read. */
+  /** Whether the selection covers all matches. `finding` means that the matches are still loading. */
   readonly scope: "page" | "finding" | "matches";
   readonly problem: string | undefined;
   /** Selects exactly these rows of the page. */

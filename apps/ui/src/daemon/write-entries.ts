@@ -21,7 +21,7 @@ export const commandOf = (act: DataAct, { suffix, isProgram }: CommandForm): str
 
 /**
  * Performs the web UI's writes. Each write can be undone, and never overwrites a value that the user has not seen. A
- * write is one transaction, unless it exceeds the node's limits for one.
+ * write is one transaction, unless it exceeds the node's transaction size limits.
  */
 export class EntryWriter {
   readonly #api: DataApi;
@@ -52,7 +52,9 @@ export class EntryWriter {
     return this.changeAll([[entry, attributes]]);
   }
 
-  /** @param list the list from which the entries were selected. An entry that has left it is not changed. */
+  /**
+   * @param list the list from which the entries were selected. Entries that no longer match the list are not changed.
+   */
   changeAll(entries: readonly (readonly [ChangedEntry, JsonObject])[], list?: SelectedFrom): Promise<DoneAct> {
     const changes = entries.map(([before, attributes]) => ({ uuid: before.uuid, before, after: { attributes } }));
     const names = [...new Set(changes.flatMap(changedNames))].join(", ");
@@ -67,7 +69,7 @@ export class EntryWriter {
     return this.#write(changes, "Deleted", { act: "delete", uuid: changes[0]?.uuid ?? "" }, list);
   }
 
-  /** @param verb the start of the action's description, which the name or the number of the entries completes */
+  /** @param verb the start of the action's description. The entry's name or the number of entries is appended. */
   async #write(changes: readonly EntryChange[], verb: string, act: DataAct, list?: SelectedFrom): Promise<DoneAct> {
     const outcome = await writeIfUnchanged(this.#api, this.#schema, changes, list);
     const { written, skipped, failure } = outcome;
@@ -87,7 +89,7 @@ export class EntryWriter {
     throw new PartlyDone(`${failure.error.message} ${progress}`, done);
   }
 
-  /** Returns the error of a write that has skipped all entries, with the status that the node would have sent. */
+  /** Returns the error for a write that skipped all entries, with the status that the node would have sent. */
   #allSkipped(skipped: readonly SkippedChange[]): DaemonProblem {
     if (skipped.length === 1 && skipped[0]?.reason === "deleted")
       return new DaemonProblem("Someone else has deleted the entry.", 410, undefined);
@@ -100,7 +102,7 @@ export class EntryWriter {
     return labelOf({ uuid: only.uuid, attributes: (only.before ?? only.after)?.attributes ?? {} }, this.#schema);
   }
 
-  /** Returns whether the history records all of a change. It leaves out the attributes and kinds that are excluded. */
+  /** Returns whether the history records a change completely. The history omits excluded attributes and kinds. */
   #isRecorded(change: EntryChange): boolean {
     const kind = kindIn((change.before ?? change.after)?.attributes ?? {});
     if (kind !== undefined && this.#excludedKinds.includes(kind)) return false;
@@ -109,7 +111,7 @@ export class EntryWriter {
   }
 
   #writeBack(changes: readonly EntryChange[]): WriteBack {
-    // An undo that was interrupted between two transactions continues with the rest.
+    // An undo that was interrupted between two transactions resumes with the remaining changes.
     let rest: readonly EntryChange[] = changes.map(reversed);
     let skippedCount = 0;
     const write = async (): Promise<number> => {
@@ -118,7 +120,7 @@ export class EntryWriter {
       rest = failure?.rest ?? [];
       if (failure && written.length === 0) throw failure.error;
       if (failure)
-        throw new Error(`${failure.error.message} ${formatEntries(rest.length)} have not been put back yet.`);
+        throw new Error(`${failure.error.message} ${formatEntries(rest.length)} have not been restored yet.`);
       if (skippedCount === changes.length) throw this.#allSkipped(skipped);
       return skippedCount;
     };

@@ -10,7 +10,7 @@ const at = (seconds: number, ...applied: readonly number[]) => ({
   at: new Date(seconds * 1_000).toISOString(),
 });
 
-it("adds up the entries of all partners per second, and ignores a counter that started again", () => {
+it("sums the entries received per second across all partners, and ignores a counter that was reset", () => {
   expect(withActivity([], at(0, 10, 500), at(2, 16, 0, 4))).toEqual([{ atMs: 2_000, entriesPerSecond: 5 }]);
 });
 

@@ -12,7 +12,7 @@ export interface ActivitySample {
 /** The samples of the last five minutes, oldest first. */
 export type Activity = readonly ActivitySample[];
 
-/** Adds the sample for the time between two overviews, and drops the samples that have left the chart. */
+/** Adds the sample for the time between two overviews, and drops the samples that are too old for the chart. */
 export const withActivity = (activity: Activity, before: Overview | undefined, now: Overview): Activity => {
   if (before === undefined) return activity;
   const atMs = Date.parse(now.at);
@@ -20,7 +20,7 @@ export const withActivity = (activity: Activity, before: Overview | undefined, n
   // If the node's clock was set back, the earlier samples are in the future.
   if (seconds <= 0) return activity.filter((sample) => sample.atMs <= atMs);
   const applied = new Map(before.status.partners.map(({ origin, entriesApplied }) => [origin, entriesApplied]));
-  // A partner's counter starts again from 0 when the daemon restarts.
+  // A partner's counter resets to 0 when the daemon restarts.
   const entries = now.status.partners.reduce(
     (sum, { origin, entriesApplied }) => sum + Math.max(0, entriesApplied - (applied.get(origin) ?? 0)),
     0,

@@ -9,11 +9,11 @@ it.each<AppRoute>([
   { view: "node", name: "repl://[::1]:8444" },
   { view: "settings", tab: "tokens" },
   { view: "entry", uuid: "5422d531" },
-])("reads the address of the view $view back", (route) => {
+])("round-trips the URL of the $view view", (route) => {
   expect(parseAppRoute(hrefOf(route))).toEqual(route);
 });
 
-it("tolerates addresses that were edited by hand", () => {
+it("tolerates URLs that were edited by hand", () => {
   expect(parseAppRoute("#/nodes?role=king&page=x")).toEqual({ view: "nodes" });
   expect(parseAppRoute("#/nodes/%")).toEqual({ view: "node", name: "%" });
   expect(parseAppRoute("#/nothing")).toBeUndefined();

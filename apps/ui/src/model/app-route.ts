@@ -1,7 +1,7 @@
 import { addressOf, parseRoute, type Route } from "./data/route.js";
 import { type NodeQuery, nodeQueryText, parseNodeQuery } from "./node-query.js";
 
-/** A view of the sections Overview, Nodes and Settings. */
+/** A view in the Overview, Nodes or Settings section. */
 export type ClusterRoute =
   | { readonly view: "overview" }
   | ({ readonly view: "nodes" } & NodeQuery)
@@ -16,16 +16,16 @@ export type SettingsTab = (typeof SETTINGS_TABS)[number];
 /** Any view of the web UI, as encoded in the URL fragment. */
 export type AppRoute = ClusterRoute | Route;
 
-/** An item of the sidebar. */
+/** A sidebar item. */
 export type SectionName = "overview" | "nodes" | "data" | "conflicts" | "history" | "settings";
 
-/** The last segment of the address of this node's own page. It is not a valid node name. */
+/** The last URL segment of this node's own page. It is not a valid node name. */
 const SELF = "~";
 
 /** Returns the route in a URL fragment, or `undefined` if the fragment is not a route. */
 export const parseAppRoute = (hash: string): AppRoute | undefined => {
   const [, section, rest, query = ""] = /^#?\/(\w+)(?:\/([^?]+))?(?:\?(.*))?$/.exec(hash) ?? [];
-  // `#/node` is the address that the status page had up to version 0.4, which users may have bookmarked.
+  // `#/node` was the URL of the status page up to version 0.4, and users may have bookmarked it.
   if (section === "overview" || section === "node") return { view: "overview" };
   if (section === "settings") return { view: "settings", tab: SETTINGS_TABS.find((tab) => tab === rest) ?? "schema" };
   if (section === "invitations") return { view: "invitations" };
@@ -54,7 +54,7 @@ export const hrefOf = (route: AppRoute): string => {
 export const isClusterRoute = (route: AppRoute): route is ClusterRoute =>
   ["overview", "nodes", "invitations", "node", "settings"].includes(route.view);
 
-/** Returns the item of the sidebar that a route belongs to. */
+/** Returns the sidebar item that a route belongs to. */
 export const sectionOf = ({ view }: AppRoute): SectionName => {
   if (view === "node" || view === "invitations") return "nodes";
   return (["overview", "nodes", "conflicts", "history", "settings"] as const).find((name) => name === view) ?? "data";

@@ -1,9 +1,9 @@
 import type { Overview } from "@concordat/cli";
 
-/** What the web UI may do on the node. */
+/** The actions that the web UI may perform on the node. */
 export type Capabilities = NonNullable<Overview["can"]>;
 
-/** Returns the capabilities that the node reports. A server that reports none gets a web UI without changes. */
+/** Returns the capabilities that the node reports. If the server reports no capabilities, the web UI is read-only. */
 export const capabilitiesIn = ({ can, replicaName }: Overview): Capabilities =>
   can ?? {
     shell: "posix",

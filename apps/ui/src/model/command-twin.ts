@@ -7,7 +7,7 @@ import { type RefreshDecision, refreshOptions } from "./refresh-decision.js";
  */
 export type CommandTwin = (suffix: string) => string;
 
-/** Returns the twin for `concordat` with these arguments, which it quotes for the node's shell. */
+/** Returns a `CommandTwin` that builds a `concordat` command with these arguments, quoted for the node's shell. */
 export const command =
   (...words: readonly string[]): CommandTwin =>
   (suffix) =>
@@ -33,7 +33,7 @@ export const TWINS = {
 /** The node's shell. A page belongs to one node, so the value is the same for every command. */
 let shell: Shell = "posix";
 
-/** Sets the shell for which `shellWord` quotes. */
+/** Sets the shell whose quoting rules `shellWord` uses. */
 export const setShell = (nodeShell: Shell): void => {
   shell = nodeShell;
 };

@@ -14,10 +14,13 @@ export interface AreaControlProps extends Partial<FieldProblem> {
   readonly onText: (text: string) => void;
 }
 
-/** The value of the option that reveals a text field. No area can be typed with a line break. */
+/**
+ * The value of the option that reveals a text field. It cannot clash with an area, because a typed area name never
+ * contains a line break.
+ */
 const OTHER = "\n";
 
-/** Renders the list of the known areas. A user who may name another area can type its name. */
+/** Renders a dropdown of the known areas. If other areas are allowed, the user can also type an area's name. */
 export const AreaControl = ({ areas, isNew, none, text, onText, ...names }: AreaControlProps) => {
   const { known, allowsNone, allowsOthers } = areaChoices(areas, isNew);
   const [isOther, setOther] = useState(false);
@@ -61,11 +64,11 @@ export const AreaControl = ({ areas, isNew, none, text, onText, ...names }: Area
 export interface AreaReachProps {
   readonly areas: Areas;
   readonly area: string | undefined;
-  /** Names the entries, if the context does not. */
+  /** A label that says which entries are meant, if that is not clear from the context. */
   readonly about?: string;
 }
 
-/** Says which sites hold the entries of an area. */
+/** Shows which sites hold an area's entries. */
 export const AreaReach = ({ areas, area, about }: AreaReachProps) => {
   const { text, isWarning } = reachOf(areas, area);
   return (

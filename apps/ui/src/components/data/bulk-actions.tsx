@@ -17,13 +17,15 @@ export interface BulkActionsProps {
   readonly columns: readonly Column[];
   /** The rows of the page, which provide sample values for choosing an input type. */
   readonly rows: readonly EntryJson[];
-  /** The query for all matches of the list, including its kind. */
+  /** The query that selects all matching entries, including the condition on their kind. */
   readonly found: Pick<ListQuery, "search" | "filter">;
   /** The label of the button that selects all matches, or `undefined` if they are all on this page. */
   readonly more: string | undefined;
 }
 
-/** An open dialog. It keeps the entries that it has counted, even if they leave the table while it is open. */
+/**
+ * An open dialog. The dialog keeps its original set of entries, even if they disappear from the table while it is open.
+ */
 interface OpenDialog {
   readonly action: "edit" | "delete";
   readonly entries: readonly EntryJson[];
@@ -44,7 +46,7 @@ export const BulkActions = ({ selection, rows, columns, found, more }: BulkActio
   const leftOut = dialog !== undefined && dialog.readOnlyCount > 0 && (
     <Callout tone="warning">
       This site can only read {formatCount(dialog.readOnlyCount)} of the{" "}
-      {formatCount(dialog.readOnlyCount + dialog.entries.length)} selected entries. Those are left as they are.
+      {formatCount(dialog.readOnlyCount + dialog.entries.length)} selected entries. Those entries are skipped.
     </Callout>
   );
   const words = { page: `${count} selected`, finding: `Selecting… ${count}`, matches: `All ${count} matches selected` };

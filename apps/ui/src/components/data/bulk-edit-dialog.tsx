@@ -16,13 +16,13 @@ import { lockOf, useData } from "./data-context.js";
 import { FieldControl } from "./field-control.js";
 
 export interface BulkEditDialogProps {
-  /** The entries as the user selected them. */
+  /** The entries as they were when the user selected them. */
   readonly entries: readonly EntryJson[];
   readonly list: SelectedFrom;
   /** The rows of the page, which provide sample values for choosing an input type. */
   readonly rows: readonly EntryJson[];
   readonly columns: readonly Column[];
-  /** Called if someone else has changed some of the entries, so that the user has to select them again. */
+  /** Called if someone else has changed some of the entries. The user then has to select the entries again. */
   readonly onOutdated: () => void;
   readonly onClose: () => void;
   readonly children: ComponentChildren;

@@ -35,7 +35,7 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
   const locked = useRef<HTMLDivElement>(null);
   useEffect(() => locked.current?.focus(), []);
   const editor = useRef<HTMLDivElement>(null);
-  // The focus brings only one input into view, and the editor of a map has several.
+  // Focusing scrolls only one input into view, but a map editor has several inputs.
   useEffect(() => {
     editor.current?.querySelector(".of-map")?.scrollIntoView({ block: "nearest", inline: "nearest" });
   }, []);

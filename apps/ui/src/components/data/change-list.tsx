@@ -11,7 +11,7 @@ import { linkedInCell } from "./value-view.js";
 const CHANGES_SHOWN = 8;
 const VALUE_CHARACTERS = 120;
 
-/** Returns a function that formats any of `values` on one line, with references as the names of their entries. */
+/** Returns a function that formats any of `values` on one line, and shows each reference as the name of its target. */
 export const useValueTexts = (values: readonly (Json | undefined)[]): ((value: Json) => string) => {
   const { api, schema } = useData();
   const targets = useNamedEntries(api, values.flatMap(linkedInCell), "");

@@ -17,7 +17,7 @@ export interface ConflictSidesProps {
 
 const ROWS_SHOWN = 10;
 
-/** Shows what the user chooses between. The form depends on the type of the conflict. */
+/** Shows the competing versions in a conflict. The layout depends on the conflict type. */
 export const ConflictSides = ({ decision, entries }: ConflictSidesProps) => {
   const { conflicts } = decision;
   const [first] = conflicts;
@@ -86,7 +86,7 @@ const Values = ({ attributes }: { readonly attributes: JsonObject }) => {
   );
 };
 
-/** Lists the conflicts of a group, or the waiting writes of a site, with one row per conflict. */
+/** Lists the conflicts in a group, or a site's writes that are waiting for a decision, with one row per conflict. */
 const ConflictTable = ({ decision, entries }: ConflictSidesProps) => {
   const { conflicts } = decision;
   const entry: Column<ConflictJson> = {

@@ -28,7 +28,7 @@ export interface DataPageProps {
   readonly route: Route;
 }
 
-/** Renders the sections Data, Conflicts and History. */
+/** Renders the Data, Conflicts and History sections. */
 export const DataPage = (props: DataPageProps) => {
   const schema = useSchema(props.api, useShell().overview.rules);
   return schema && <Sections {...props} schema={schema} />;

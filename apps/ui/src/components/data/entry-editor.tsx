@@ -29,7 +29,8 @@ export interface EntryDraft {
  */
 export const EntryEditor = ({ entry, onEnd }: EntryEditorProps) => {
   const { api, writer, acts, areas, schema } = useData();
-  // An entry without an area gets the field too, because it is the way to bring the entry to a site.
+  // Show the area field even if the entry has no area, because setting an area is how the user sends an entry to a
+  // site.
   const area = { attributes: areas ? { [areas.attribute]: "" } : {} };
   const [first] = useState<EntryDraft>(() => ({
     base: entry,

@@ -83,7 +83,7 @@ export const EntryForm = (props: EntryFormProps) => {
           problem={read.kind === "wrong" ? read.problems.get(field.name) : undefined}
           onChange={(change) => set(index, change)}
           onRemove={() =>
-            // A declared attribute keeps its field.
+            // For a declared attribute, clear the field instead of removing it.
             rulesOf(schema, field.name) ? set(index, { text: "", isUnset: true }) : onFields(fields.toSpliced(index, 1))
           }
         />

@@ -24,7 +24,7 @@ export interface EntryGridProps {
   readonly marks: ReadonlyMap<string, TableMark>;
   readonly targets: Targets;
   readonly route: TableRoute;
-  /** The order of the table, which may be its default order. */
+  /** The table's current sort order, which may be the default order. */
   readonly sort: string | undefined;
   readonly ticked: ReadonlySet<string>;
   readonly onTick: (ticked: ReadonlySet<string>) => void;
@@ -69,7 +69,7 @@ export const EntryGrid = (props: EntryGridProps) => {
     if (place !== undefined && isFree) focusOn(cellAt(table.current, place), true);
   }, [list]);
 
-  // A column has to grow with its longest number, because a number with an ellipsis would read as a smaller one.
+  // A column must be wide enough for its longest number, because a truncated number would look like a smaller number.
   const numberWidths = all.map(({ name }) => numberWidthOf(rows.map(({ attributes }) => ownValue(attributes, name))));
   const clipped = useClippedColumns(table, all.map(({ name }) => name).join());
   useEffect(
@@ -83,7 +83,7 @@ export const EntryGrid = (props: EntryGridProps) => {
     const column = all.find((one) => one.name === name);
     if (entry && column) cells.begin(entry, column.name, column.rules);
   };
-  // A rejected value holds the focus, so that the correction that the user types next cannot land in another cell.
+  // Keep focus in a cell whose value was rejected, so that the user's correction does not end up in another cell.
   useEffect(() => {
     const place = cells.takeRejected();
     const focused = document.activeElement;
@@ -98,7 +98,7 @@ export const EntryGrid = (props: EntryGridProps) => {
     const { name } = cell?.dataset ?? {};
     if (!cell || !entry || event.defaultPrevented) return;
     const isEditing = name !== undefined && target.closest(".editor") !== null;
-    // Tab leads from the list of areas to the field for another area's name.
+    // Let Tab move from the area dropdown to the text field for a custom area name.
     if (event.key === "Tab" && !event.shiftKey && target.matches("select:has(+ input)")) return;
     const step = gridStep(event, isEditing, target.matches('select, textarea:not([rows="1"])'));
     const isLink = target.matches("a, button, input") && !isEditing;

@@ -215,7 +215,10 @@ const EntryActions = ({ read: { entry }, onEdit }: { readonly read: ReadEntry; r
   );
 };
 
-/** Deletes the entry as it was when the dialog opened. If it has changed since, the dialog says how and asks again. */
+/**
+ * Deletes the entry as it was when the dialog opened. If the entry has changed since, the dialog lists the changed
+ * attributes and asks again.
+ */
 const DeleteEntry = ({ entry, onClose }: { readonly entry: EntryJson; readonly onClose: () => void }) => {
   const { api, writer, acts, command, schema } = useData();
   const [seen, setSeen] = useState(entry);

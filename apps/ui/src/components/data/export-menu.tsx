@@ -10,7 +10,7 @@ export interface ExportMenuProps {
   readonly name: string;
 }
 
-/** Renders the links for downloading all matches of the list, and the equivalent `concordat export` commands. */
+/** Renders the links for downloading all matching entries, and the equivalent `concordat export` commands. */
 export const ExportMenu = ({ found, name }: ExportMenuProps) => {
   const { command } = useData();
   const { search, filter } = found;

@@ -17,7 +17,7 @@ export interface FieldControlProps {
   readonly problem: string | undefined;
   /** If set, the control takes focus, and either selects all of its text or leaves the caret at the end. */
   readonly focus?: "all" | "end" | undefined;
-  /** What the value is for. By default, it changes an existing entry. */
+  /** Whether the value is for a new entry or a filter. By default, the value is for an existing entry. */
   readonly use?: "new" | "filter" | undefined;
   readonly onText: (text: string) => void;
 }

@@ -9,7 +9,7 @@ export interface GridHeadingProps {
   readonly column: Column;
   readonly isNumeric: boolean;
   readonly route: TableRoute;
-  /** The order of the table, which may be its default order. */
+  /** The table's current sort order, which may be the default order. */
   readonly sort: string | undefined;
   readonly entries: readonly EntryJson[];
   readonly onOnly: (condition: string) => void;

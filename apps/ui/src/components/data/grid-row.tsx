@@ -19,7 +19,7 @@ export interface GridRowProps {
   readonly isGone: boolean;
   readonly naming: Column | undefined;
   readonly columns: readonly Column[];
-  /** The number of decimals of each numeric column, by name. */
+  /** The number of decimal places for each numeric column, by name. */
   readonly decimals: ReadonlyMap<string, number | undefined>;
   readonly clipped: ClippedColumns;
   readonly mark: TableMark | undefined;

@@ -81,7 +81,7 @@ const ComparisonForm = ({ column, example, place, onOnly }: HeadingFilterProps &
     const operand = form.current?.querySelector<HTMLElement>(".control :is(input, select)");
     (operand ?? form.current?.querySelector("select"))?.focus();
   }, []);
-  // A part of a name is typed, whereas an entry is picked from a list.
+  // "Contains" always uses a text field, because the user types part of a name instead of picking an entry from a list.
   const field = { name: column.name, type: operator === "co" ? "text" : type, text };
   return (
     <form

@@ -22,7 +22,8 @@ export const MapControl = ({ id, name, text, rules, onText, ...problem }: MapCon
   const shown = rows.at(-1)?.key === "" ? rows : [...rows, { key: "", type: usual, text: "" }];
   const set = (index: number, row: MapRow): void => onText(JSON.stringify(rows.toSpliced(index, 1, row)));
   const remove = (index: number, button: Element): void => {
-    // The last row disappears, and a cell would close if it had the focus.
+    // Move focus to the first input. The last row is about to be removed, and the cell would close if that row had
+    // focus.
     button.closest(".map-rows")?.querySelector("input")?.focus();
     onText(JSON.stringify(rows.toSpliced(index, 1)));
   };

@@ -52,12 +52,13 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   const sort = route.sort && isSortable(rulesOf(schema, parseSort(route.sort).name)) ? route.sort : undefined;
   const usual = useDefaultOrder(api, whole, kind, total ?? overview.status.totals.liveEntries);
   const order = sort === undefined ? usual : { sort };
-  // The address keeps the filter as the user has typed it.
+  // The URL keeps the filter as the user typed it.
   const declared = declaredDisplay(whole, kind);
   const list = { kind, search, filter: meantFilter(filter, declared) };
   const found = { search, filter: ofKind(kind, list.filter) };
   const orderBy = order?.isNewestFirst ? "-@createdAt" : undefined;
-  // The node sorts a declared kind only by its declared attributes, but it sorts the matches of a filter by any.
+  // The node sorts a declared kind only by its declared attributes, but it can sort the results of a filter by any
+  // attribute.
   const scope = isUndeclared(whole.kinds, kind, order?.sort) ? found : list;
   const reading = useTable(api, feed, order && { ...scope, sort: order.sort, orderBy, cursor, limit: PAGE_ENTRIES });
   const previous = useRef(new Map<string, TableRoute>());
@@ -79,7 +80,8 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   const targets = useTargets(api, referred, "");
   const name = kind ?? "All entries";
   const loaded = { rows: useSamples(rows), targets };
-  // Only the loaded entries tell how an undeclared attribute is displayed, so its conditions are translated at once.
+  // The display format of an undeclared attribute is known only from the loaded entries, so conditions on such an
+  // attribute are translated immediately.
   const observed: DisplayOf = (path) => (declared(path) ? undefined : observedDisplay(whole, kind, loaded)(path));
   const show = (more: TableRoute): void =>
     goTo({ view: "table", kind, sort, ...more, filter: meantFilter(more.filter, observed) });
@@ -219,7 +221,10 @@ const useFirstColumns = (columns: readonly Column[], rows: readonly EntryJson[])
   return (name) => picked?.has(name) || (isDeclaredIn(columns, name) && !isDeclaredIn(offered, name));
 };
 
-/** Returns the rows and an earlier row for each attribute that they lack, for completing filters. */
+/**
+ * Returns sample rows for filter autocompletion: the current rows, plus a previously loaded row for each attribute that
+ * the current rows lack.
+ */
 const useSamples = (rows: readonly EntryJson[]): readonly EntryJson[] => {
   const examples = useRef(new Map<string, EntryJson>()).current;
   for (const row of rows) for (const name of Object.keys(row.attributes)) examples.set(name, row);

@@ -3,12 +3,12 @@ import { useEffect, useState } from "preact/hooks";
 /** The edge at which a column is partly hidden. */
 export type ClippedColumns = ReadonlyMap<string, "start" | "end">;
 
-/** An edge may hide this much of a column, because that is only the padding of its cells. */
+/** A column does not count as clipped if at most this many pixels are hidden, because they are only cell padding. */
 const PADDING_PX = 12;
 
 /**
- * Returns the numeric columns that the edge of a scrolled table cuts through. The visible digits of such a column would
- * read as other numbers.
+ * Returns the numeric columns that are clipped at the edge of a scrolled table. The visible digits in such a column
+ * could be mistaken for different numbers.
  *
  * @param layout a value that changes whenever the widths of the columns may have changed
  */
@@ -35,7 +35,7 @@ export const useClippedColumns = (
 const clippedIn = (scroller: HTMLElement): readonly (readonly [string, string])[] => {
   const names = scroller.querySelector("thead th");
   if (names === null || scroller.scrollWidth <= scroller.clientWidth) return [];
-  // The column of the names stays in place, and covers the columns that scroll under it.
+  // The name column is sticky, and covers the columns that scroll under it.
   const start = names.getBoundingClientRect().right;
   const end = scroller.getBoundingClientRect().left + scroller.clientLeft + scroller.clientWidth;
   return [...scroller.querySelectorAll<HTMLElement>("thead th.number")].flatMap((heading) => {

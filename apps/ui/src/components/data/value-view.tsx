@@ -21,7 +21,7 @@ const CELL_REFERENCES = 10;
 const WHOLE_REFERENCES = 1_000;
 
 export interface ValueCellProps extends ValueViewProps {
-  /** The number of decimals that aligns a number with the others in its column. */
+  /** The number of decimal places to show, so that the numbers in a column line up. */
   readonly decimals?: number | undefined;
 }
 

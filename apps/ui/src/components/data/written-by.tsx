@@ -6,7 +6,7 @@ import { useData } from "./data-context.js";
 export interface WrittenByProps {
   readonly at: string;
   readonly server: string;
-  /** Puts the node on a line of its own, for a table cell. */
+  /** Shows the node's name on a separate line, for use in a table cell. */
   readonly isStacked?: boolean;
 }
 

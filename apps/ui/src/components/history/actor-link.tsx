@@ -2,7 +2,7 @@ import type { RecordedTransactionJson } from "@concordat/http-api/json";
 import { addressOf } from "../../model/data/route.js";
 import { importIn } from "../../model/data/transaction-text.js";
 
-/** Names who made a transaction, and links to that actor's other transactions. */
+/** Shows who made a transaction, and links to that actor's other transactions. */
 export const ActorLink = ({ by, areas }: Pick<RecordedTransactionJson, "by" | "areas">) => {
   return (
     <>

@@ -11,9 +11,9 @@ import { type Column, Table } from "../table.js";
 
 export interface ChangeTableProps {
   readonly changes: readonly RecordedChangeJson[];
-  /** The number of all changed entries, of which `changes` has the first ones. */
+  /** The total number of changed entries. `changes` may contain only the first few. */
   readonly total: number;
-  /** Whether the changes are those that a revert would make. */
+  /** Whether the changes are a preview of a revert. */
   readonly isPlan: boolean;
 }
 
@@ -42,7 +42,7 @@ export const ChangeTable = ({ changes, total, isPlan }: ChangeTableProps) => {
   );
 };
 
-/** Links to the entry of a change. An entry that no longer exists is named by the values in the change. */
+/** Links to the changed entry. If the entry no longer exists, its label comes from the values in the change. */
 const ChangedEntry = ({ change, targets }: { readonly change: RecordedChangeJson; readonly targets: NamedEntries }) => {
   const { schema } = useData();
   const { uuid, kind, action, before, after } = change;

@@ -32,10 +32,13 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
   useHeadingFocus(reading.value);
   if (reading.value === undefined) return <NotLoaded {...reading} />;
   const { entries, next } = reading.value;
-  /** A revert restores everything that the entry had, but it applies to all entries of its transaction. */
+  /**
+   * Restores a deleted entry. A revert recovers all of the entry's values, but is used only if the deleting transaction
+   * changed no other entry.
+   */
   const bringBack = async (entry: DeletedEntryJson): Promise<DoneAct | undefined> => {
     const { id } = entry.deletion;
-    // A later deletion of the same entry would be among the newest ones.
+    // If the entry was deleted again since the list was loaded, that deletion is among the most recent ones.
     const newest = (await api.deleted({ limit: CHECKED_ENTRIES })).entries.find(({ uuid }) => uuid === entry.uuid);
     if (newest && newest.deletion.id !== id) throw new Error("Someone else has just restored it and deleted it again.");
     const [deletion] = isHistoryOn ? (await api.transaction(id)).transactions : [];
@@ -45,7 +48,10 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
     if (returned === 0) throw new Error(skippedEntries[0]?.message ?? "It may have been restored already.");
     return recordedAct(`Restored ${labelOf(entry, schema)}`, revert?.id);
   };
-  /** The list omits the attributes that the history does not record, so a copy of its values would lose them. */
+  /**
+   * The list omits the attributes that the history does not record, so recreating an entry from the listed values would
+   * lose those attributes.
+   */
   const mayLackValues = ({ kind }: DeletedEntryJson): boolean =>
     Object.values(schemaFor(schema, kind).attributes).some(({ history }) => history === false);
   const restore = async (entry: DeletedEntryJson): Promise<void> => {

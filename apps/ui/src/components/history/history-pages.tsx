@@ -26,7 +26,7 @@ export const HistoryPages = ({ route, next }: HistoryPagesProps) =>
     </div>
   );
 
-/** Stands in for a list that has not been loaded. */
+/** Renders a placeholder for a list that has not been loaded. */
 export const NotLoaded = ({ problem }: Reading<unknown>) =>
   problem === undefined ? (
     <p class="hint">Loading…</p>

@@ -19,7 +19,7 @@ import { NotLoaded } from "./history-pages.js";
 
 export interface RevertButtonProps {
   readonly label: string;
-  /** The object of the revert, such as "the import of prices.csv". */
+  /** A description of what is being reverted, such as "the import of prices.csv". */
   readonly name: string;
   readonly filter: RevertFilter;
   /** The areas in which a site made the transaction. */
@@ -47,8 +47,8 @@ export const RevertButton = ({ label, name, filter, areas: written, isSmall }: R
   };
   const revert = (): Promise<void> =>
     acts.perform(async () => {
-      // A filter may match more transactions by now, so only those of the preview are reverted. The filter stays,
-      // because its start tells the revert which earlier values may be part of the mistake.
+      // A filter may match more transactions by now, so revert only the previewed transactions. Still pass the filter,
+      // because its start time tells the revert which earlier values may be part of the mistake.
       const previewed = { ...filter, transactions: filter.transactions ?? plan?.transactions.map(({ id }) => id) };
       const { revert, skipped, recordsSince } = await api.revert(previewed, { isPlan: false });
       if (revert === undefined)
@@ -113,7 +113,7 @@ const PlanDetails = ({ plan }: { readonly plan: RevertOutcomeJson }) => {
   const uuids = skippedEntries.map(({ uuid }) => uuid);
   const targets = useTargets(api, uuids, "");
   const { offlineWriters, status } = useShell().overview;
-  // The overview of an embedded replica has no members, so only its own links are known.
+  // The overview of an embedded replica has no members, so only the replica's own links are known.
   const origins = offlineWriters ?? status.partners.filter(({ connected }) => !connected).map(({ origin }) => origin);
   const offline = origins.map((origin) => siteName(origin));
   return (

@@ -5,7 +5,7 @@ import { useData } from "../data/data-context.js";
 
 const RECENT_TRANSACTIONS = 200;
 
-/** Suggests the actors that have matches, such as `app ann`, after a search for `ann` has found nothing. */
+/** Suggests similar actor names when a search finds nothing, such as `app ann` for `ann`. */
 export const SimilarActors = ({ route, by }: { readonly route: HistoryRoute; readonly by: string }) => {
   const { api } = useData();
   const { entry, since, isDeleted } = route;

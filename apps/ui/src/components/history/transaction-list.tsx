@@ -58,7 +58,7 @@ export const TransactionList = ({ route }: { readonly route: HistoryRoute }) => 
 
 export interface TransactionTableProps {
   readonly transactions: readonly RecordedTransactionJson[];
-  /** Whether each transaction lists only its change to one and the same entry. */
+  /** Whether the list is the history of a single entry. Each transaction then shows only its change to that entry. */
   readonly isOfEntry: boolean;
 }
 
@@ -68,7 +68,7 @@ export const TransactionTable = ({ transactions, isOfEntry }: TransactionTablePr
   const uuids = changes.map(({ uuid }) => uuid);
   const targets = useNamedEntries(api, uuids, transactions[0]?.id ?? "");
   const nameOf = (uuid: string): string => {
-    // A deleted entry is named by the values in its deletion or its creation.
+    // A deleted entry's label comes from the values that were recorded when it was deleted or created.
     const whole = changes.find((change) => change.uuid === uuid && change.action !== "changed");
     return labelOf(targets.get(uuid) ?? { uuid, attributes: { ...whole?.before, ...whole?.after } }, schema);
   };

@@ -21,7 +21,8 @@ export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => 
   if (imports.length === 0) return null;
   const undo = async ({ id, file }: ImportSummary): Promise<void> => {
     const { removed, restored, left } = await undoImport(id);
-    // This undo cannot be undone, so Ctrl+Z must not go on to an earlier action.
+    // Undoing an import is irreversible. Clear the undo history, so that Ctrl+Z does not undo an earlier action
+    // instead.
     acts.dismiss();
     const counts = `deleted ${formatEntries(removed)} and restored values in ${formatCount(restored)}`;
     const rest = left === 0 ? "" : ` Some values in ${formatEntries(left)} were kept, because they have changed since.`;
@@ -50,7 +51,7 @@ export const ImportList = ({ onUndone }: { readonly onUndone: (text: string) => 
             run={() => undo(one)}
           >
             <p>
-              This deletes the entries that the import created, and gives the other entries their previous values again.
+              This deletes the entries that the import created, and restores the previous values of the other entries.
               Changes that were made after the import are kept.
             </p>
           </ActionButton>

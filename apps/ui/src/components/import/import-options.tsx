@@ -7,16 +7,17 @@ import { CheckField, SelectField, TextField } from "../form-field.js";
 
 export interface ImportOptionsProps {
   readonly choices: ImportChoices;
-  /** How the file was read for the latest plan. */
+  /** The file format that was used for the latest import preview. */
   readonly format: UploadFormat | undefined;
   readonly onChoices: (choices: ImportChoices) => void;
 }
 
-/** Renders the options of an import. Each names its flag, because the messages of a rejection use those names. */
+/** Renders the import options. Each option shows its command-line flag, because error messages refer to the flags. */
 export const ImportOptions = ({ choices, format: latest, onChoices }: ImportOptionsProps) => {
   const { areas } = useData();
   const id = useId();
-  // A half-typed option can make the file unreadable for a moment, which must not replace the controls.
+  // A half-typed option can make the file unreadable for a moment. Keep the last known format, so that the controls do
+  // not change.
   const known = useRef(latest);
   known.current = latest ?? known.current;
   const format = known.current;

@@ -26,7 +26,7 @@ export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
   useEffect(() => {
     if (result && document.activeElement === document.body) told.current?.focus();
   }, [result]);
-  // After Ctrl+Z, the result of the import is no longer true.
+  // After Ctrl+Z has undone the import, the displayed result is out of date.
   useEffect(() => {
     if (acts.note !== undefined) setResult(undefined);
   }, [acts.note]);
@@ -118,10 +118,13 @@ const PLAN_OUTDATED =
 
 const rejectionOf = ({ message }: Error): UploadReport => ({ rejection: { message, remedy: undefined } });
 
-/** The delay before a new plan, because the user may still be typing an option. */
+/** The delay before a new import plan is requested, because the user may still be typing an option. */
 const TYPING_MS = 250;
 
-/** Requests a plan whenever the file or an option changes. The previous plan of the same file stays until then. */
+/**
+ * Requests a plan whenever the file or an option changes. The previous plan for the same file stays visible until the
+ * new plan arrives.
+ */
 const usePlan = (upload: Upload | undefined, choices: ImportChoices) => {
   const [planned, setPlanned] = useState<{ upload: Upload; choices: ImportChoices; report: UploadReport }>();
   useEffect(() => {
@@ -146,7 +149,7 @@ interface FileChooserProps {
   readonly onFile: (file: File) => void;
 }
 
-/** Renders the file input. It covers the whole area, so that the browser also accepts a file that is dropped there. */
+/** Renders the file input. The input covers the whole drop zone, so that drag and drop works too. */
 const FileChooser = ({ upload, isDisabled, onFile }: FileChooserProps) => (
   <div class={upload ? "file-chooser chosen" : "file-chooser"}>
     <span class="empty-icon">
@@ -165,7 +168,7 @@ const FileChooser = ({ upload, isDisabled, onFile }: FileChooserProps) => (
       onChange={({ currentTarget }) => {
         const [file] = currentTarget.files ?? [];
         if (file) onFile(file);
-        // The browser then also reports a corrected file that has the same name.
+        // Reset the input, so that choosing a corrected file with the same name fires another change event.
         currentTarget.value = "";
       }}
     />

@@ -28,7 +28,7 @@ export interface ImportPlanProps {
   readonly file: string;
   readonly choices: ImportChoices;
   readonly report: UploadReport | undefined;
-  /** Whether the report was made with other options than the current ones. */
+  /** Whether the report was made with options that have since changed. */
   readonly isStale: boolean;
   readonly isRunning: boolean;
   readonly onChoices: (choices: ImportChoices) => void;
@@ -40,7 +40,7 @@ export const ImportPlan = ({ file, choices, report, isStale, isRunning, onChoice
   const { command } = useData();
   const id = useId();
   const heading = useRef<HTMLHeadingElement>(null);
-  // The button of a remedy disappears with its rejection.
+  // A remedy's button is removed once the error is fixed, so move the lost focus to the heading.
   useEffect(() => {
     if (document.activeElement === document.body) heading.current?.focus();
   }, [report]);

@@ -38,7 +38,7 @@ interface ApprovalProps {
   readonly name: string;
   readonly state: string;
   readonly canApprove: boolean;
-  /** The consequence of the approval. */
+  /** The text that explains what the approval will do. */
   readonly children: string;
 }
 

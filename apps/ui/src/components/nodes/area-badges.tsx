@@ -6,7 +6,7 @@ export interface AreaBadgesProps {
   readonly areas: readonly string[];
   /** The areas to mark as writable. */
   readonly writes?: readonly string[];
-  /** The number of areas to name. The others are only counted. */
+  /** The maximum number of areas to show by name. The remaining areas are shown as a count. */
   readonly max?: number;
 }
 

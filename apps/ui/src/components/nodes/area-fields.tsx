@@ -35,7 +35,7 @@ export const AreaFields = ({ texts, onChange }: AreaFieldsProps) => {
               icon={Plus}
               aria-label={`Add the area ${area}`}
               onClick={({ currentTarget }) => {
-                // The button disappears, so the focus moves to the field that it has changed.
+                // The button disappears, so move focus to the field that the button has just changed.
                 currentTarget.parentElement?.previousElementSibling?.querySelector("input")?.focus();
                 onChange({ reads: withArea(texts.reads, area) });
               }}
@@ -65,7 +65,10 @@ export const AreaFields = ({ texts, onChange }: AreaFieldsProps) => {
   );
 };
 
-/** Returns the areas that sites hold. The areas that only entries have are added once the node has listed them. */
+/**
+ * Returns the areas that sites hold. Areas that occur only in entries are added when the node's list of areas has
+ * loaded.
+ */
 const useKnownAreas = (): readonly string[] => {
   const { daemon, overview } = useShell();
   const [listed, setListed] = useState<readonly string[]>([]);

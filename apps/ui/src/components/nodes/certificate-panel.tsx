@@ -14,7 +14,7 @@ import { useUnchanged } from "../use-unchanged.js";
 
 interface Certificate {
   readonly notAfter: string;
-  /** Absent for a node that is not a partner, which reports only the expiry. */
+  /** Absent if the node is not a partner, because such a node reports only its certificate's expiry date. */
   readonly fingerprintSha256?: string;
 }
 

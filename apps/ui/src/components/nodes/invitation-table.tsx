@@ -12,10 +12,10 @@ import { useShell } from "../shell-context.js";
 import type { Column } from "../table.js";
 import { AreaBadges } from "./area-badges.js";
 
-/** Lists the invitations of this node that can still admit a node. */
+/** Lists this node's invitations that can still be used. */
 export const InvitationTable = ({ invitations }: { readonly invitations: readonly InvitationJson[] }) => {
   const { can } = useShell();
-  // The dialog belongs to the table, because its row disappears when a node uses the invitation.
+  // The table owns the dialog, because an invitation's row disappears when a node uses the invitation.
   const [revoking, setRevoking] = useState<InvitationJson | undefined>();
   const columns = can.operate ? [...COLUMNS, revokeColumn(setRevoking)] : COLUMNS;
   return (

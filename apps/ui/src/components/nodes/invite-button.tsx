@@ -51,11 +51,11 @@ const InviteDialog = ({ rows, onClose }: InviteDialogProps) => {
   const ownArea = typed.name?.trim().toLowerCase() ?? "";
   const holdsAll = sites.length === 0 || sites.some(({ reads }) => reads.includes("all"));
   const form: InvitationForm = {
-    // A site is the type that receives the least, so a hasty Enter gives nothing away.
+    // Default to a site, which receives the least data, so that pressing Enter too early does not grant full access.
     type: "site",
     isOutboundOnly: false,
     name: "",
-    // The areas follow the name until the user edits them.
+    // The areas are derived from the node's name until the user edits them.
     reads: [holdsAll && "all", ownArea].filter(Boolean).join(", "),
     writes: ownArea,
     gives: "",

@@ -27,7 +27,7 @@ export interface LinkPanelProps {
   readonly refresh: RefreshControl;
 }
 
-/** Renders the state of a link in words. */
+/** Renders a link's state as text. */
 export const LinkState = ({ state }: { readonly state: string }) => (
   <ToneText tone={toneOfState(state)}>{state === "away" ? "Not connected" : headingOf(state)}</ToneText>
 );

@@ -23,9 +23,9 @@ const COLUMNS: readonly Column<Link>[] = [
   },
 ];
 
-/** Lists the links of a node. Those of another node come from its latest report. */
+/** Lists a node's replication links. For another node, the links come from that node's latest report. */
 export const LinkTable = ({ row, rows }: { readonly row: NodeRow; readonly rows: readonly NodeRow[] }) => {
-  // A site reports too rarely for the state of its one link to be current.
+  // Sites report rarely, so the link state in a site's report would be stale.
   const report = row.isSelf || row.role === "site" ? undefined : row.member?.report;
   const links = row.isSelf ? ownLinks(rows) : (report?.pullsFrom ?? []);
   if (links.length === 0) return null;

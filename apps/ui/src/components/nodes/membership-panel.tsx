@@ -13,7 +13,7 @@ import { Panel } from "../panel.js";
 import { useShell } from "../shell-context.js";
 import { useSameMember } from "./use-same-member.js";
 
-/** Renders the changes to a node's membership that this node may make. */
+/** Renders the membership actions that this node is allowed to perform on a member. */
 export const MembershipPanel = ({ row, actions }: { readonly row: NodeRow; readonly actions: NodeActions }) => {
   const { rename, promote, changeSite, remove } = actions;
   if (!rename && !promote && !changeSite && !remove) return null;
@@ -36,11 +36,11 @@ export const MembershipPanel = ({ row, actions }: { readonly row: NodeRow; reado
         {changeSite && (
           <Item
             title="Retire the site"
-            text="For a site that closes. It hands in its writes, erases its data and leaves."
+            text="For a site that is closing. It sends its pending writes, erases its data and leaves."
           >
             <ChangeButton act="retire" row={row} verb="Retire" action="Retire and erase" title={`Retire ${label}?`}>
               <p>
-                The site will stop accepting writes, hand in the writes that it has, erase its data and leave the
+                The site will stop accepting writes, send its pending writes, erase its data and leave the
                 cluster.
               </p>
               {!isOnline && (
@@ -91,7 +91,7 @@ interface ChangeButtonProps {
   readonly act: MemberAct;
   readonly row: NodeRow;
   readonly verb: string;
-  /** The label of the confirming button, if it says more than the verb. */
+  /** The label of the confirmation button, if the verb alone is not enough. */
   readonly action?: string;
   readonly title: string;
   readonly children: ComponentChildren;

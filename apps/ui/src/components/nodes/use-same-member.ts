@@ -3,8 +3,8 @@ import { labelOf, type NodeRow, nodeRows } from "../../model/node-rows.js";
 import { useShell } from "../shell-context.js";
 
 /**
- * Returns a function that reads a member again just before a dialog acts on it. That function throws if the name no
- * longer belongs to the member for which the dialog was opened, because requests address members by name.
+ * Returns a function that fetches a member again just before a dialog runs its action. That function throws if the name
+ * no longer belongs to the member for which the dialog was opened, because requests address members by name.
  */
 export const useSameMember = (row: NodeRow): (() => Promise<NodeRow>) => {
   const { daemon } = useShell();

@@ -8,7 +8,7 @@ import { Panel } from "../panel.js";
 import { useShell } from "../shell-context.js";
 import { TimeChart } from "../time-chart.js";
 
-/** Renders what this node has exchanged with its partners. */
+/** Renders this node's replication activity. */
 export const ActivityPanel = ({ activity }: { readonly activity: Activity }) => {
   const { overview } = useShell();
   const { partners, startedAt } = overview.status;

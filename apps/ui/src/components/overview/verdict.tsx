@@ -4,7 +4,10 @@ import { ToneMark } from "../tone-mark.js";
 
 export interface VerdictProps {
   readonly status: NodeStatus;
-  /** Whether any node is offline. That is no alarm, but it does not deserve a green tick either. */
+  /**
+   * Whether any node is offline. An offline node does not raise an alarm, but the summary then shows no green check
+   * mark.
+   */
   readonly hasOfflineNodes: boolean;
 }
 

@@ -18,7 +18,7 @@ import { useShell } from "../shell-context.js";
 import { useUnchanged } from "../use-unchanged.js";
 
 export interface AttributeDialogProps {
-  /** The attribute to edit. Without it, the dialog adds an attribute. */
+  /** The attribute to edit. If it is omitted, the dialog adds a new attribute. */
   readonly rule?: RuleJson;
   /** The kinds that the schema already has. An empty string stands for every kind. */
   readonly kinds: readonly string[];
@@ -55,7 +55,10 @@ const PARENTS: Choices = [
   { value: "cascade", label: "Yes, and delete with it" },
 ];
 
-/** Renders the form for the settings of one attribute. It asks again before saving settings that entries violate. */
+/**
+ * Renders the form for the settings of one attribute. It asks for confirmation before saving settings that existing
+ * entries violate.
+ */
 export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) => {
   const { daemon, overview, suffix } = useShell();
   const [before] = useState(settingsOf(rule?.rules ?? []));
@@ -168,7 +171,7 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
           {overview.status.history && (
             <CheckField
               label="No history"
-              hint="Former values are not recorded."
+              hint="Previous values are not recorded."
               value={settings.history === "false"}
               onValue={(isSet) => field("history").onValue(isSet ? "false" : "")}
             />
@@ -189,7 +192,10 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
 
 const ADVANCED = ["uniqueWith", "indexWith", "initial", "belongs", "history"];
 
-/** Drops the settings that only a kind can have, whose fields are hidden for an attribute of every kind. */
+/**
+ * Drops the settings that apply only within one kind. The form hides their fields if the attribute applies to all
+ * kinds.
+ */
 const withoutKindSettings = (settings: Settings): Settings => ({
   ...settings,
   default: "",

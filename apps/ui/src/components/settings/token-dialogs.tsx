@@ -119,7 +119,7 @@ interface NodesProps {
   readonly children: string;
 }
 
-/** Warns about the nodes that do not know of a change yet, if there are any. */
+/** Warns about the nodes that have not received a token change yet, if there are any. */
 const Nodes = ({ names = [], children }: NodesProps) =>
   names.length > 0 && (
     <Callout tone="warning">

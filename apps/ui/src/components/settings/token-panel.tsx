@@ -16,7 +16,7 @@ import type { Column } from "../table.js";
 import { OlderDaemon } from "./older-daemon.js";
 import { CreateTokenDialog, RevokeTokenDialog } from "./token-dialogs.js";
 
-/** Renders the tokens with which applications use the HTTP API. */
+/** Renders the tokens that applications use to access the HTTP API. */
 export const TokenPanel = () => {
   const { daemon, can } = useShell();
   const [{ answer, failure, isUnsupported }, reload] = usePolled(daemon.tokens);

@@ -19,12 +19,12 @@ const shop = (gives?: readonly string[]): Areas => ({
 const NO_SCHEMA = { attributes: {} };
 const INITIAL_ALL = { attributes: { area: { merge: "register", initial: "all" } } };
 
-it("knows no areas in a cluster without sites", () => {
+it("returns no areas for a cluster without sites", () => {
   expect(headquarters()).toBeUndefined();
   expect([mayWrite(undefined, {}), mayCreate(undefined, INITIAL_ALL)]).toEqual([true, true]);
 });
 
-it("names each site that holds an area once, and warns if there is none", () => {
+it("lists the sites that hold an area without duplicates, and warns if no site holds it", () => {
   const areas = headquarters("bern", "basel") as Areas;
   expect(["all", "bern", "bren", undefined].map((area) => reachOf(areas, area))).toEqual([
     { text: "Held by 2 sites: basel and bern.", isWarning: false },

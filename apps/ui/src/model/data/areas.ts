@@ -17,7 +17,10 @@ export interface Areas {
 export interface SiteRights {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** The other areas that the site may move entries to. A trailing `*` matches any ending. Absent means any area. */
+  /**
+   * The other areas that the site may move entries to. A trailing `*` matches any suffix. If this is undefined, any
+   * area is allowed.
+   */
   readonly gives?: readonly string[] | undefined;
 }
 
@@ -38,7 +41,7 @@ export const areasOf = ({ status, members }: Pick<Overview, "status" | "members"
   return { attribute: first.attribute ?? "area", holders, own: undefined };
 };
 
-/** Returns the name of a site without the scheme that its origin may have. */
+/** Returns a site's name, which is its origin without the URL scheme. */
 export const siteName = (origin: string): string => origin.replace(/^\w+:\/\//, "");
 
 export const areaIn = ({ attribute }: Areas, attributes: JsonObject): string | undefined => {
@@ -50,14 +53,14 @@ export const areaIn = ({ attribute }: Areas, attributes: JsonObject): string | u
 export const mayWrite = (areas: Areas | undefined, attributes: JsonObject): boolean =>
   areas?.own === undefined || areas.own.writes.some((area) => area === areaIn(areas, attributes));
 
-/** Returns whether this node may create entries with the schema of one kind. */
+/** Returns whether this node may create entries of the kind that has this schema. */
 export const mayCreate = (areas: Areas | undefined, schema: SchemaJson): boolean => {
   if (areas?.own === undefined) return true;
   const initial = rulesOf(schema, areas.attribute)?.initial;
   return areas.own.writes.some((area) => area === (initial ?? area));
 };
 
-/** Returns the reference attribute that decides the area of the entries of one kind, if the schema declares one. */
+/** Returns the reference attribute that determines the area of a kind's entries, if the schema declares one. */
 export const parentAttribute = ({ attributes }: SchemaJson): string | undefined =>
   Object.keys(attributes).find((name) => attributes[name]?.belongs);
 
@@ -85,7 +88,7 @@ const sorted = (names: Iterable<string>): readonly string[] => [...new Set(names
 
 /**
  * Returns the area to propose for a new entry: the schema's initial area, or else the area that all `examples` of its
- * kind share. A site proposes only an area that it writes.
+ * kind share. A site proposes only an area that it may write to.
  */
 export const proposedArea = (
   areas: Areas,
@@ -101,7 +104,7 @@ export const proposedArea = (
 /** A description of where the entries of an area are stored. */
 export interface Reach {
   readonly text: string;
-  /** Whether the user probably does not expect this. */
+  /** Whether to show the description as a warning, because the user probably does not expect it. */
   readonly isWarning: boolean;
 }
 

@@ -1,6 +1,6 @@
 /** The node accepts at most this many operations in a transaction. */
 const OPERATIONS_MAX = 10_000;
-/** The node accepts 16 MiB, and a character takes up to three bytes. */
+/** The node accepts requests of up to 16 MiB, and a character takes up to three bytes. */
 const CHARACTERS_MAX = 5_000_000;
 
 /** Splits operations into as few transactions as the node's limits allow. */

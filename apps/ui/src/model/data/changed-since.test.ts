@@ -32,11 +32,11 @@ it.each<[string, JsonObject | undefined, JsonObject, string[]]>([
   ["a deletion after an increment", undefined, { stock: 6 }, ["stock"]],
   ["a deletion after an addition", undefined, { note: "b" }, ["note"]],
   ["a deletion of a set that is only in another order", undefined, { tags: ["a", "b"] }, []],
-])("finds what a write would overwrite: %s", (_, ours, theirs, overwritten) => {
+])("detects the attributes that a write would overwrite: %s", (_, ours, theirs, overwritten) => {
   expect(overwrittenBy(changeOf(ours), seenWith(theirs), schema)).toEqual(overwritten);
 });
 
-it("guards changed maps and filtered attributes, and every visible value of an entry that is deleted", () => {
+it("makes an update conditional on changed maps and filtered attributes, and a deletion on all visible values", () => {
   const guarded = guardedValues(changeOf({ price: 2, sizes: {} }), seenWith({}), schema, ["kind", "note", "stock"]);
   expect(guarded).toEqual({ sizes: SEEN.sizes, kind: "tea", note: null });
   const { tags: _, ...visible } = SEEN;

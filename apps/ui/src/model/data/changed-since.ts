@@ -6,8 +6,9 @@ import { changedNames, type EntryChange, type EntryContent, storedValue } from "
 import { changedKeys, isEqual, isObject, ownValue } from "./value.js";
 
 /**
- * Returns the attributes in which a change would destroy a value that its author has not seen, if the entry is now
- * `now`. Increments and set elements merge, and so do different keys of a map. A deletion destroys every attribute.
+ * Returns the attributes in which a change would overwrite a value that the user has not seen. `now` is the entry's
+ * current content. Increments and set elements merge, and so do different keys of a map. A deletion overwrites every
+ * attribute.
  */
 export const overwrittenBy = (change: EntryChange, now: EntryContent, schema: SchemaJson): readonly string[] => {
   const { before, after } = change;
@@ -24,7 +25,10 @@ export const overwrittenBy = (change: EntryChange, now: EntryContent, schema: Sc
   });
 };
 
-/** The node returns a set in an order of its own, and does not store a merged value to which nothing was added. */
+/**
+ * Compares two values of a merge type. The node may reorder a set's elements, and does not store an empty set, map or
+ * counter.
+ */
 const isSameAs = (merge: string | undefined, one: Json | undefined, other: Json | undefined): boolean => {
   if (merge === "counter") return isEqual(one ?? 0, other ?? 0);
   if (merge === "map") return isEqual(one ?? {}, other ?? {});
@@ -53,7 +57,7 @@ export const guardedValues = (
       ? [...Object.keys(now.attributes), ...Object.keys(own.attributes), ...filtered]
       : [
           ...changedNames(change).filter((name) => mergeOf(name) === "map"),
-          // A counter that is incremented all the time would otherwise fail every attempt.
+          // A counter that is incremented all the time would otherwise make every attempt fail.
           ...filtered.filter((name) => mergeOf(name) !== "counter"),
         ];
   // A transaction sees hidden values as part of the attribute, so they cannot be compared with what a read returns.
@@ -70,7 +74,7 @@ export interface SkippedChange {
 const REASONS = { deleted: "deleted", unmatched: "no longer in this list" } as const;
 const ENTRIES_NAMED = 3;
 
-/** Says which entries an action has left alone, and why. */
+/** Describes which entries an action skipped, and why. */
 export const skippedText = (skipped: readonly SkippedChange[], schema: SchemaJson): string => {
   const names = skipped.slice(0, ENTRIES_NAMED).map(({ change: { uuid, before }, reason }) => {
     const label = labelOf({ attributes: {}, ...before, uuid }, schema);

@@ -43,7 +43,7 @@ export const comparisonsFor = (type: FieldType): readonly Comparison[] =>
 export const takesOperand = (operator: string): boolean => operator !== "pr" && operator !== "missing";
 
 /**
- * Returns the condition in filter syntax, or the problem with the typed value. A local time and the name of a
+ * Returns the condition in filter syntax, or a validation error for the user's input. A local time and the name of a
  * referenced entry stay as they were typed, for `meantFilter` to translate.
  */
 export const columnCondition = (field: Pick<Field, "name" | "type" | "text">, operator: string): Reading => {

@@ -66,7 +66,8 @@ export const columnsFor = (
   const declared = Object.keys((kind === undefined ? schema : own).attributes);
   const columns = columnsOf(own, [...entries, { attributes: Object.fromEntries(declared.map((name) => [name, ""])) }]);
   if (kind === undefined) return columns;
-  // An attribute of every kind is often meant for only some kinds, so it comes last until one of the entries uses it.
+  // An attribute that is declared for all kinds is often meant for only some of them, so its column comes last until an
+  // entry uses it.
   const ofKind = schemaFor({ ...schema, attributes: {} }, kind);
   const isUnused = ({ name }: Column): boolean => !rulesOf(ofKind, name) && exampleIn(entries, name) === undefined;
   return columns.toSorted((one, other) => Number(isUnused(one)) - Number(isUnused(other)));
@@ -77,8 +78,8 @@ export const exampleIn = (entries: readonly Pick<EntryJson, "attributes">[], nam
   entries.map(({ attributes }) => ownValue(attributes, name)).find((value) => value !== undefined);
 
 /**
- * Orders the attributes of one entry for its page and its form: the declared order, with the kind last. An undeclared
- * name comes first.
+ * Sorts an entry's attributes for its page and its form. They keep their declared order, with the kind last. If the
+ * attribute that holds the entry's name is not declared, it comes first.
  */
 export const nameFirst = (columns: readonly Column[]): readonly Column[] => {
   const naming = NAME_ATTRIBUTES.find((name) => columns.some((column) => column.name === name));
@@ -88,7 +89,7 @@ export const nameFirst = (columns: readonly Column[]): readonly Column[] => {
 
 /**
  * Returns a display name for an entry: its name, its title or another text attribute. Falls back to the start of its
- * UUID. A duplicate of a unique value is hidden, but still names its entry.
+ * UUID. A duplicate of a unique value is hidden, but is still used as its entry's label.
  */
 export const labelOf = (
   { uuid, attributes, hiddenValues }: Pick<EntryJson, "uuid" | "attributes" | "hiddenValues">,
@@ -105,7 +106,7 @@ export const shortUuid = (uuid: string): string => uuid.slice(0, 8);
 export const labelNameOf = (attributes: JsonObject, schema?: SchemaJson): string | undefined =>
   nameAttributeOf(attributes, schema && schemaFor(schema, kindIn(attributes)).attributes);
 
-/** Returns the attribute that names the entries of one kind, as far as the kind's schema tells. */
+/** Returns the attribute that provides the label for a kind's entries, based on the kind's schema alone. */
 export const declaredNameOf = ({ attributes }: SchemaJson): string | undefined => {
   const samples = Object.entries(attributes).flatMap<readonly [string, Json]>(
     ([name, { merge, type, format, reference }]) => {

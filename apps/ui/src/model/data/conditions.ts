@@ -34,13 +34,19 @@ export const isFilter = (typed: string, attributes: readonly string[]): boolean 
   return parsed !== undefined && pathsIn(parsed).every((path) => attributes.some((name) => isIn(path, name)));
 };
 
-/** Returns the attributes that a filter reads. A path with dots may be an attribute, or lead into one. */
+/**
+ * Returns the attributes that a filter reads. A dotted path may be an attribute's name, or may refer to a value nested
+ * in an attribute.
+ */
 export const filteredAttributes = (filter: string | undefined): readonly string[] =>
   conditionsOf(filter)
     .flatMap((condition) => (condition.filter ? pathsIn(condition.filter) : []))
     .flatMap((path) => path.split(".").map((_, at, parts) => parts.slice(0, at + 1).join(".")));
 
-/** Returns whether a filter has a condition on referenced entries, so that a change to one of those can end a match. */
+/**
+ * Returns whether a filter has a condition on referenced entries. If it does, an entry can stop matching when an entry
+ * that it refers to changes.
+ */
 export const followsReferences = (filter: string | undefined): boolean => {
   const follows = (one: Filter): boolean =>
     "filters" in one ? one.filters.some(follows) : one.kind === "not" ? follows(one.filter) : one.kind === "reference";

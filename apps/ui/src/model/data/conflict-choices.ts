@@ -11,9 +11,9 @@ export interface Choice extends Outcome {
 }
 
 interface Outcome {
-  /** Names the result, as in "Keep 14.9" or "Use 13.5". */
+  /** A label that describes the result, such as "Keep 14.9" or "Use 13.5". */
   readonly label: string;
-  /** Says what is lost or replaced. */
+  /** A description of the data that this choice discards or replaces. */
   readonly meaning: string;
 }
 
@@ -48,7 +48,7 @@ interface Situation {
   readonly loser: number;
 }
 
-/** Describes the outcome of each action for one type of conflict. An action that it omits is not offered. */
+/** Describes the outcome of each action for one type of conflict. Actions without an outcome are not offered. */
 type Outcomes = (situation: Situation) => Readonly<Record<string, Outcome | undefined>>;
 
 /** Longer values are not quoted in a label, because the card shows them in full. */

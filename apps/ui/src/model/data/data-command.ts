@@ -1,7 +1,7 @@
 import type { Json, JsonObject } from "@concordat/http-api/json";
 import { shellWord } from "../command-twin.js";
 
-/** An operation of the web UI on entries: a write, a listing or an export. */
+/** An operation that the web UI performs on entries: a write, a listing or an export. */
 export type DataAct =
   | { readonly act: "create"; readonly attributes: JsonObject }
   /** `attributes` is a merge patch. `values` holds the complete new values, which the library call needs. */

@@ -4,8 +4,8 @@ import { shownValue } from "./value.js";
 const DECIMALS_MAX = 4;
 
 /**
- * Returns the number of decimals that aligns the values, or `undefined` unless they are all numbers. A number with very
- * many decimals does not count, and is shown as it is.
+ * Returns the number of decimal places needed to align the values, or `undefined` if any value is not a number. Numbers
+ * with very many decimal places are ignored, and are shown unchanged.
  */
 export const decimalsOf = (values: readonly (Json | undefined)[]): number | undefined => {
   const shown = values.filter((value) => value !== undefined).map((value) => shownValue(value));
@@ -20,7 +20,7 @@ export const withDecimals = (text: string, decimals = 0): string => {
   return whole === undefined || fraction.length >= decimals ? text : `${whole}.${fraction.padEnd(decimals, "0")}`;
 };
 
-/** Returns the number of characters of the longest number among the values, once their decimals are aligned. */
+/** Returns the length in characters of the longest number among the values, once their decimals are aligned. */
 export const numberWidthOf = (values: readonly (Json | undefined)[]): number => {
   const decimals = decimalsOf(values);
   const numbers = values.map((value) => shownValue(value ?? "")).filter(({ type }) => type === "number");

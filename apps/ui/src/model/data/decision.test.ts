@@ -100,7 +100,7 @@ it("offers no choices if a conflict has no known resolution", () => {
   expect(choices(conflict({ resolutions: ["of-a-later-version"] }))).toEqual([]);
 });
 
-it("names a deleted entry by the values that it had", () => {
+it("labels a deleted entry using its last values", () => {
   const losers = [{ ...side, attributes: { name: "Assam" } }];
   expect(labels(conflict({ kind: "deletion", winner: { ...side, deleted: true }, losers }))).toEqual([
     "Keep Assam deleted",
@@ -108,7 +108,7 @@ it("names a deleted entry by the values that it had", () => {
   ]);
 });
 
-it("names removals and long values without quoting them", () => {
+it("describes removals and long values without quoting them", () => {
   const attribute = "note";
   expect(labels(conflict({ attribute, losers: [{ ...side, removed: true }] }))[1]).toBe("Remove note");
   expect(labels(conflict({ attribute, winner: { ...side, removed: true } }))[0]).toBe("Keep note removed");

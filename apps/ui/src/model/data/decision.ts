@@ -27,7 +27,8 @@ export const decisionsOf = (conflicts: readonly ConflictJson[]): readonly Decisi
 };
 
 /**
- * Returns whether resolving the conflicts in `now` would decide on anything that `shown` did not include.
+ * Returns whether resolving the conflicts in `now` would affect any conflict or value that the user did not see in
+ * `shown`.
  *
  * @param isPartial whether the card said that it shows only some of the conflicts with its cause
  */
@@ -36,7 +37,7 @@ export const hasUnseen = (shown: Decision, now: readonly ConflictJson[], isParti
   return now.some((one) => (seen.has(one.id) ? seen.get(one.id) !== JSON.stringify(sidesOf(one)) : !isPartial));
 };
 
-/** The entries that have been loaded so far, by UUID, and the schema by which they are named. */
+/** The entries that have been loaded so far, by UUID, and the schema that determines their labels. */
 export type Entries = ReadonlyMap<string, Pick<EntryJson, "attributes" | "hidden" | "hiddenValues"> | undefined> & {
   readonly schema?: SchemaJson;
 };
@@ -46,17 +47,23 @@ export const sidesOf = ({ winner, losers }: ConflictJson): readonly ConflictSide
   ...losers,
 ];
 
-/** Returns the UUIDs of the entries that a group of conflicts is about. A duplicate value is about all that have it. */
+/**
+ * Returns the UUIDs of the entries that a group of conflicts is about. For a duplicate value, these are all the entries
+ * that have the value.
+ */
 export const uuidsOf = ({ conflicts }: Decision): readonly string[] => [
   ...new Set(conflicts.flatMap((one) => (one.kind === "unique" ? sidesOf(one).map(({ uuid }) => uuid) : one.uuid))),
 ];
 
-/** Returns the attributes of an entry in a conflict. Those of a deleted entry come from the conflict itself. */
+/** Returns the attributes of an entry in a conflict. A deleted entry's attributes come from the conflict itself. */
 export const attributesIn = ({ conflicts }: Decision, uuid: string, entries: Entries): JsonObject | undefined =>
   entries.get(uuid)?.attributes ??
   conflicts.flatMap(sidesOf).find((side) => side.uuid === uuid && side.attributes)?.attributes;
 
-/** Returns the name of an entry in a conflict. Entries that share a unique value and a name are told apart. */
+/**
+ * Returns the name of an entry in a conflict. If entries with a duplicate unique value also have the same name, the
+ * names are disambiguated.
+ */
 export const nameIn = (decision: Decision, uuid: string, entries: Entries): string => {
   const { schema } = entries;
   const valuesOf = (one: string) => ({ ...entries.get(one)?.hiddenValues, ...attributesIn(decision, one, entries) });
@@ -84,7 +91,10 @@ const TITLES: Readonly<Record<string, string>> = {
 /** Returns the name of a type of conflict. A type from a later version keeps its technical name. */
 export const conflictTitle = ({ kind }: ConflictJson): string => TITLES[kind] ?? kind;
 
-/** Returns the name of the site that sent a waiting write, which the conflict has only in its message. */
+/**
+ * Returns the name of the site that sent a write that is waiting for a decision. The name is available only in the
+ * conflict's message.
+ */
 export const senderOf = ({ message }: ConflictJson): string => {
   const [, origin] = /^The site (\S+) sent/.exec(message) ?? [];
   return origin === undefined ? "a site" : siteName(origin);

@@ -5,11 +5,14 @@ import type { EntryChange } from "./entry-change.js";
 export interface DoneAct {
   /** A description of the action for the user. */
   readonly words: string;
-  /** Says what the action has left alone. */
+  /** A warning about the entries that the action skipped. */
   readonly warning?: string | undefined;
   /** The equivalent command, if a single command can do the same. */
   readonly command?: string | undefined;
-  /** The changes, as far as this page knows them. They update the displayed entries before those are read again. */
+  /**
+   * The changes, as far as this page knows them. They are used to update the displayed entries until those entries are
+   * reloaded.
+   */
   readonly changes: readonly EntryChange[];
   readonly undoing: Revert | ImportUndo | WriteBack;
 }
@@ -20,7 +23,7 @@ export interface Revert {
   readonly transactions: readonly string[];
 }
 
-/** Undoes an import, of which the node keeps a record even if the history is off. */
+/** Undoes an import. The node keeps a record of imports even if history is off. */
 export interface ImportUndo {
   readonly kind: "import";
   readonly id: string;
@@ -31,11 +34,13 @@ export interface WriteBack {
   readonly kind: "write-back";
   /** Returns whether an entry still has the values that the action wrote. */
   readonly holds: (change: EntryChange, now: EntryJson | undefined) => boolean;
-  /** Resolves to the number of entries that someone else has changed since. Rejects if that is all of them. */
+  /**
+   * Resolves to the number of entries that someone else has changed since. Rejects if all of the entries have changed.
+   */
   readonly write: () => Promise<number>;
 }
 
-/** The error of an action that needed several transactions and failed after some of them. */
+/** The error thrown when an action that spans several transactions fails after some of them have committed. */
 export class PartlyDone extends Error {
   constructor(
     message: string,
@@ -57,7 +62,7 @@ export type DoneActs = readonly DoneAct[];
 
 /**
  * Returns the undo history after a write. A write that cannot be undone clears the history, because Ctrl+Z would
- * otherwise undo an earlier action in its place.
+ * otherwise undo an earlier action instead.
  */
 export const withAct = (acts: DoneActs, act: DoneAct | undefined): DoneActs =>
   act === undefined ? [] : [...acts, act].slice(-KEPT_MAX);

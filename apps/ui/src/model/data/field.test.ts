@@ -109,7 +109,7 @@ describe("the field of a map", () => {
       expect(readRows(small, wrong)).toHaveProperty("problem");
   });
 
-  it("keeps the user's keys, and adopts the other keys, after someone else's change", () => {
+  it("after a concurrent change to a map, keeps the keys that the user edited and updates the other keys", () => {
     const typed = fieldOf("sizes", { s: 9, l: 3 }, { merge: "map" });
     const field = rebasedField(typed, { s: 1, m: 2, l: 3 }, { s: 5, m: 2, l: 4, xl: 6 });
     expect(readField(field)).toEqual({ value: { s: 9, l: 4, xl: 6 } });

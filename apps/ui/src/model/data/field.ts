@@ -138,8 +138,8 @@ const readMap = (rows: readonly MapRow[]): Reading => {
 };
 
 /**
- * Returns a field that the user has edited, after someone else has changed its value from `before` to `now`. A map
- * adopts the other person's keys, except those that the user has changed.
+ * Rebases a field that the user has edited, after someone else has changed the stored value from `before` to `now`. A
+ * map adopts the other person's keys, except those that the user has changed.
  */
 export const rebasedField = (field: Field, before: Json | undefined, now: Json | undefined): Field => {
   const reading = readField(field);

@@ -15,7 +15,10 @@ export interface FilterWords {
   readonly attributes: readonly string[];
   /** Returns sample values of an attribute, most useful first. */
   readonly valuesOf: (attribute: string) => readonly Json[];
-  /** Returns the words of the entries that an attribute refers to, or `undefined` if it is not a reference. */
+  /**
+   * Returns the completion words for the entries that an attribute refers to, or `undefined` if the attribute is not a
+   * reference.
+   */
   readonly referredBy?: (attribute: string) => FilterWords | undefined;
 }
 
@@ -38,14 +41,14 @@ const OPTIONS_MAX = 12;
 
 const TOKEN = /"(?:[^"\\]|\\.)*"?|[()[\]]|[^\s()[\]"]+/g;
 
-/** The names that a filter has for an entry's metadata, with their hints. */
+/** The metadata fields that a filter can use, with their hints. */
 const METADATA: Readonly<Record<string, string>> = {
   "@createdAt": "when the entry was created",
   "@modifiedAt": "when the entry was last changed",
   "@uuid": "the UUID of the entry",
 };
 
-/** The operators that metadata does not have. */
+/** The operators that cannot be used on metadata fields. */
 const OF_STRINGS = ["co", "sw", "ew", "pr"];
 
 /** Returns the completions for `before`, which is the input up to the caret. */
@@ -70,11 +73,11 @@ const startsWith = (text: string, typed: string): boolean => {
 
 interface Position {
   readonly place: Place;
-  /** The last name, as it was typed. */
+  /** The most recent attribute name in the input, as it was typed. */
   readonly name: string;
-  /** The words of the entry that the filter is about at this point. */
+  /** The attribute names and sample values that can be suggested at this position in the filter. */
   readonly words: FilterWords;
-  /** The position of the reference whose brackets are open. */
+  /** The position of the enclosing reference condition, if its brackets are still open. */
   readonly outer?: Position | undefined;
 }
 

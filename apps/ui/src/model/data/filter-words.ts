@@ -30,7 +30,10 @@ export const observedDisplay =
     return { as: "name", attribute, isNumber: typeof target.attributes[attribute] === "number" };
   };
 
-/** Returns the words for completing a filter on a kind: its declared and its loaded attributes, and sample values. */
+/**
+ * Returns the words for completing a filter on a kind: the declared attributes, the attributes of the loaded entries,
+ * and sample values.
+ */
 export const filterWords = (schema: SchemaJson, kind: string | undefined, loaded: Loaded): FilterWords => {
   const own = schemaFor(schema, kind);
   const { rows } = loaded;
@@ -43,7 +46,7 @@ export const filterWords = (schema: SchemaJson, kind: string | undefined, loaded
       if (name === "@modifiedAt") return rows.map(({ modifiedAt }) => modifiedAt);
       const display = observedDisplay(schema, kind, loaded)(name);
       if (display?.as === "name") return valuesIn(targetsOf(loaded, name), display.attribute);
-      // The day of a time is more useful than the instant.
+      // For a timestamp, the date is a more useful suggestion than the exact instant.
       return valuesIn(rows, name).map((value) => (display ? shownValue(value).text.slice(0, 10) : value));
     },
     referredBy: (name) => {

@@ -15,7 +15,7 @@ const product = {
 const schema: SchemaJson = { attributes: { note: text }, kinds: { product, order: { number: text } } };
 const namesOf = (fields: readonly { readonly name: string }[]) => fields.map(({ name }) => name).join(" ");
 
-it("offers every declared attribute in the declared order, and writes none that is left empty", () => {
+it("offers every declared attribute in the declared order, and does not write empty fields", () => {
   const attributes = { kind: "product", name: "", colour: "red" };
   const fields = formFields(schema, attributes);
   expect(namesOf(fields)).toBe("sku name state stock supplier colour note kind");
@@ -32,7 +32,7 @@ it("adds an attribute that is declared while the form is open", () => {
   expect(namesOf(withDeclared(fields, schema))).toBe("total number note kind");
 });
 
-it("keeps the user's input and adopts the other values after someone else's change", () => {
+it("keeps the user's input and updates the other fields after a concurrent change", () => {
   const base = { kind: "product", name: "Tea", stock: 5 };
   const typed: Readonly<Record<string, string>> = { name: "Green tea", stock: "7" };
   const fields = formFields(schema, base).map((field) => ({ ...field, text: typed[field.name] ?? field.text }));
@@ -43,7 +43,7 @@ it("keeps the user's input and adopts the other values after someone else's chan
   });
 });
 
-it("names an entry by its kind's schema, even if its name is a hidden duplicate", () => {
+it("labels an entry according to its kind's schema, even if its name is a hidden duplicate", () => {
   expect(labelOf({ uuid: "u", attributes: { kind: "product", colour: "red", sku: "T-1" } }, schema)).toBe("T-1");
   expect(labelOf({ uuid: "u", attributes: { colour: "red" }, hiddenValues: { name: "Tea" } })).toBe("Tea");
 });

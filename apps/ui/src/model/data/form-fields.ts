@@ -15,7 +15,7 @@ export const formFields = (schema: SchemaJson, attributes: JsonObject, examples:
     fieldOf(name, ownValue(attributes, name), rules, exampleIn(examples, name)),
   );
 
-/** Returns the values with which the form of a new entry starts. Sets, maps and counters always start empty. */
+/** Returns the initial values for a new entry's form. Sets, maps and counters always start empty. */
 export const startingValues = (schema: SchemaJson, kind: string | undefined): JsonObject => {
   const declared = Object.entries((kind === undefined ? schema : schemaFor(schema, kind)).attributes);
   const values = declared.flatMap(([name, rules]) => {
@@ -25,7 +25,9 @@ export const startingValues = (schema: SchemaJson, kind: string | undefined): Js
   return { ...Object.fromEntries(values), ...(kind !== undefined && { [KIND]: kind }) };
 };
 
-/** Adds the declared attributes that a form lacks, because the schema or its kind has changed since it opened. */
+/**
+ * Adds the declared attributes that a form lacks, because the schema or its kind has changed since the form was opened.
+ */
 export const withDeclared = (fields: readonly Field[], schema: SchemaJson): readonly Field[] => {
   const kind = fields.find(({ name }) => name === KIND)?.text;
   const added = columnsFor(schema, kind, [])
@@ -37,13 +39,13 @@ export const withDeclared = (fields: readonly Field[], schema: SchemaJson): read
 /** Returns whether a field gives its attribute a value. An emptied text field holds an empty string. */
 export const hasValue = ({ type, text, isUnset }: Field): boolean => text !== "" || (type === "text" && !isUnset);
 
-/** A form, with the values to which the user's input refers. */
+/** A form, together with the entry values that the user's edits are based on. */
 export interface EditedForm {
   readonly base: JsonObject;
   readonly fields: readonly Field[];
 }
 
-/** Moves a form onto the latest values of its entry. The fields that the user has edited keep their input. */
+/** Rebases a form onto its entry's latest values. The fields that the user has edited keep their input. */
 export const rebasedForm = (schema: SchemaJson, { base, fields }: EditedForm, latest: JsonObject): EditedForm => {
   const [old, now] = [formFields(schema, base), formFields(schema, latest)];
   const find = (among: readonly Field[], name: string) => among.find((field) => field.name === name);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { importAction, importCommand, remediesIn, withChoice, withRemedy } from "./import-choices.js";
 
-it("turns the lines of a remedy that end with flags into choices", () => {
+it("converts remedy lines that end with flags into import options", () => {
   const remedy = [
     'To create the new entries like the others:  --kind product --area "all shops"',
     "To create them as they are in the file:  --no-kind --no-area",
@@ -21,12 +21,12 @@ it("turns the lines of a remedy that end with flags into choices", () => {
   ]);
 });
 
-it("removes the flags that a new choice excludes", () => {
+it("removes the flags that conflict with a newly chosen flag", () => {
   expect(withChoice([["no-key", "true"]], "key", "sku")).toEqual([["key", "sku"]]);
   expect(withChoice([["restart", "true"]], "key", "")).toEqual([]);
 });
 
-it("says in the button's label that an import replaces values", () => {
+it("the button's label warns when an import replaces values", () => {
   expect([0, 2].flatMap((created) => [0, 1].map((updated) => importAction({ created, updated })))).toEqual([
     undefined,
     "Replace values in 1 entry",

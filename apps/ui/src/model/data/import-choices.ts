@@ -7,7 +7,7 @@ export type ImportChoices = readonly (readonly [flag: string, value: string])[];
 
 const SWITCHES = ["no-key", "no-kind", "no-area", "restart", "replace", "bare"];
 
-/** The groups of flags that exclude each other. */
+/** The groups of mutually exclusive flags. */
 const ALTERNATIVES = [
   ["key", "no-key", "restart"],
   ["kind", "no-kind"],
@@ -17,14 +17,14 @@ const ALTERNATIVES = [
 export const choiceOf = (choices: ImportChoices, flag: string): string | undefined =>
   choices.find(([one]) => one === flag)?.[1];
 
-/** Sets a flag, and removes the flags that it excludes. Without values, it only removes them. */
+/** Sets a flag, and removes the flags that conflict with it. If no values are given, flags are only removed. */
 export const withChoice = (choices: ImportChoices, flag: string, ...values: readonly string[]): ImportChoices => {
   const replaced = ALTERNATIVES.find((group) => group.includes(flag)) ?? [flag];
   const added = values.filter((value) => value !== "").map((value) => [flag, value] as const);
   return [...choices.filter(([one]) => !replaced.includes(one)), ...added];
 };
 
-/** Returns the choices without the spaces and the empty names that a half-typed list of columns has. */
+/** Returns the choices with spaces and empty names removed from a partly typed column list. */
 export const givenChoices = (choices: ImportChoices): ImportChoices =>
   choices
     .map(([flag, value]) => [flag, flag === "separator" ? value : value.trim()] as const)
@@ -38,7 +38,7 @@ export const importCommand = (file: string, choices: ImportChoices, suffix: stri
   return `concordat import ${[file, ...flags].map(shellWord).join(" ")}${suffix}`;
 };
 
-/** A way to get past a rejection. If it has `choices`, a button can apply it. */
+/** A way to fix a rejected import. If it has `choices`, a button can apply it. */
 export interface ImportRemedy {
   readonly words: string;
   readonly choices?: ImportChoices;
@@ -46,7 +46,10 @@ export interface ImportRemedy {
 
 const FLAG = /--([a-z-]+)(?: ("(?:[^"\\]|\\.)*"|(?!--)\S+))?/g;
 
-/** Splits the remedy of a rejection into its lines. A line such as `To update the entries:  --key sku` gets choices. */
+/**
+ * Splits the remedy for a rejected import into lines. A line such as `To update the entries: --key sku` also yields the
+ * `choices` that apply its flags.
+ */
 export const remediesIn = (remedy: string | undefined): readonly ImportRemedy[] =>
   (remedy?.split("\n") ?? []).map((line) => {
     const [, words, flags] = /^(?:.*\. )?To ([^.]*): {2}(--.*)$/.exec(line) ?? [];
@@ -79,7 +82,7 @@ export const isSamePlan = (one: UploadOutcome | undefined, other: UploadOutcome 
   return one !== undefined && other !== undefined && effectOf(one) === effectOf(other);
 };
 
-/** Explains the numbers of a plan, with one sentence or two per topic. */
+/** Explains the counts in an import plan, with one or two sentences per topic. */
 export const outcomeNotes = (outcome: UploadOutcome): readonly string[] => {
   const { key, created, updated, unchanged, skipped, missing } = outcome;
   const were = (count: number): string => `${formatEntries(count)} ${count === 1 ? "was" : "were"}`;

@@ -1,6 +1,6 @@
 import { formatCount, formatEntries } from "../quantity.js";
 
-/** How far the page of a list has been read. */
+/** The loading progress of one page of a list. */
 export interface ListProgress {
   readonly shown: number;
   /** The number of entries that have been checked against the filter. */

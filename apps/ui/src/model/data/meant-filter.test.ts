@@ -33,7 +33,7 @@ it.each([
   ['customer co "Ann"', 'customer[name co "Ann"]'],
   ['customer ne "Ann"', 'not (customer[name eq "Ann"])'],
   ['invoice co "7001"', "invoice[number eq 7001]"],
-])("translates %s", (typed, meant) => {
+])("translates the filter %s", (typed, meant) => {
   vi.stubEnv("TZ", "Europe/Zurich");
   expect(meantFilter(typed, declaredDisplay(schema, "order"))).toBe(meant);
   expect(mistakeIn(meant)).toBeUndefined();
@@ -46,6 +46,6 @@ it.each([
   'customer eq "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b" or customer eq null',
   'customer[town eq "Bern"] and @createdAt ge "2026-03-29T00:00:00Z"',
   "at eq",
-])("leaves %s as it is", (typed) => {
+])("leaves the filter %s unchanged", (typed) => {
   expect(meantFilter(typed, declaredDisplay(schema, "order"))).toBe(typed);
 });

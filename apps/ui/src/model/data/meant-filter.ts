@@ -13,7 +13,7 @@ export type Display =
 
 export type DisplayOf = (path: string) => Display | undefined;
 
-/** Returns how the attributes of a kind are displayed, as far as the schema tells. */
+/** Returns how the attributes of a kind are displayed, based on the schema alone. */
 export const declaredDisplay =
   (schema: SchemaJson, kind: string | undefined): DisplayOf =>
   (path) => {
@@ -26,7 +26,7 @@ export const declaredDisplay =
   };
 
 /**
- * Translates a filter on what the table displays into a filter on what the node stores. A local day, minute or second
+ * Translates a filter on displayed values into a filter on stored values. A local day, minute or second
  * stands for that whole period, and a reference is compared by the name of its target.
  */
 export const meantFilter = (filter: string | undefined, displayOf: DisplayOf): string | undefined => {
@@ -74,7 +74,7 @@ const byName = (filter: Comparing, { attribute, isNumber }: Extract<Display, { r
   if (operator === "ne")
     return { kind: "not", filter: byName({ ...filter, operator: "eq" }, { as: "name", attribute, isNumber }) };
   const isDigits = isNumber && typeof operand === "string" && /^-?\d{1,15}$/.test(operand);
-  // A number has no parts, so "contains" looks for the whole number.
+  // Substring operators do not apply to numbers, so "contains" becomes an equality test.
   const ofNumber =
     isDigits &&
     ({ operand: Number(operand), operator: ["co", "sw", "ew"].includes(operator) ? "eq" : operator } as const);

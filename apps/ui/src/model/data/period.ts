@@ -9,8 +9,8 @@ export interface Period {
 const LOCAL_TIME = /^(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d)(:\d\d)?)?$/;
 
 /**
- * Returns the day, the minute or the second that a time such as `2026-03-05` or `2026-03-05 09:15` names in the
- * browser's time zone. Returns `undefined` for any other string, and for a day that does not exist.
+ * Parses a time such as `2026-03-05` or `2026-03-05 09:15` in the browser's time zone, and returns the whole day,
+ * minute or second that it denotes. Returns `undefined` for any other string, and for a day that does not exist.
  */
 export const periodOf = (text: string): Period | undefined => {
   const [, day, minute, second] = LOCAL_TIME.exec(text) ?? [];

@@ -1,4 +1,4 @@
-/** A view of the sections Data, Conflicts and History, as encoded in the URL fragment. */
+/** A view in the Data, Conflicts or History section, as encoded in the URL fragment. */
 export type Route =
   | ({ readonly view: "history" } & HistoryRoute)
   | { readonly view: "import"; readonly kind?: string | undefined }
@@ -14,7 +14,7 @@ export interface HistoryRoute {
   readonly transaction?: string | undefined;
   /** The UUID of the entry whose transactions to list. */
   readonly entry?: string | undefined;
-  /** The first words of the actor. */
+  /** The first words of the actor's name, to filter by. */
   readonly by?: string | undefined;
   /** The earliest time, in ISO 8601. */
   readonly since?: string | undefined;
