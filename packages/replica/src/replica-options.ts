@@ -20,7 +20,10 @@ import { systemClock, systemHash, systemRandom } from "./runtime/system-ports.js
 /** The options of `openReplica`. */
 export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | undefined = Kinds | undefined>
   extends LiveChanges {
-  /** Where the data is stored, such as `lmdbStorage(folder)` or `memoryStorage()`. Closing the replica closes it. */
+  /**
+   * Where the data is stored, such as `lmdbStorage(folder)` or `memoryStorage()`. Closing the replica also closes the
+   * storage.
+   */
   readonly storage: Storage;
   /** The rules for attributes, which apply to entries of every kind. */
   readonly attributes?: S & KnownRules<S>;
@@ -44,8 +47,8 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly uniqueConflict?: UniquePolicy | undefined;
   /**
    * Turns the history on or off for the whole cluster. An object turns it on with those settings. The option takes
-   * effect when it differs from the last start, so it does not undo a later `setHistory`. Without it, and on a site,
-   * the replica follows the cluster. History is off until some node turns it on.
+   * effect only if it has changed since the last startup, so it does not undo a later `setHistory`. If the option is
+   * omitted, or if the replica is a site, the cluster's setting applies. History is off until some node turns it on.
    */
   readonly history?: boolean | HistorySettingsChange | undefined;
   /** The nodes to replicate with. `Replica.setPartners` changes them later. */
@@ -56,8 +59,8 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly limits?: ProtocolLimits | undefined;
   /**
    * The number of new writer UUIDs that this node may take in a week. The default is 200. A node that restarts more
-   * often without a boot marker keeps its writer UUID, and a rollback or a copy of its disk can then lose writes. With
-   * `false`, every such start adds a permanent row to the version vector of every node instead.
+   * often without a boot marker keeps its writer UUID, and a rollback or a copy of its disk can then lose writes. Pass
+   * `false` to remove the limit. Every such restart then adds a permanent row to every node's version vector.
    */
   readonly writerBudget?: number | false | undefined;
   /** The size of the chunks in which changes are sent to partners. The default is 512 entries or 256 KiB. */

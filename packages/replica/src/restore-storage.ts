@@ -10,7 +10,10 @@ import { StagingDatabases } from "./replacement/staging-databases.js";
 import { DEFAULTS, type ReplicaOptions, settingsOf } from "./replica-options.js";
 import { Mutex } from "./runtime/mutex.js";
 
-/** The options of `restoreStorage`: those of `Replica.restore`, and the relevant ones of `openReplica`. */
+/**
+ * The options for `restoreStorage`, which combine the `Replica.restore` options with the relevant `openReplica`
+ * options.
+ */
 export interface RestoreStorageOptions
   extends RestoreOptions,
     Pick<
@@ -59,8 +62,8 @@ export const restoreStorage = async (options: RestoreStorageOptions): Promise<Re
       storedLimits: entryLimits,
       live: () => settings,
       replaced: () => (isUnreadable ? undefined : current),
-      // Unreadable databases must be set aside before the swap. After it, the storage could delete them as old
-      // databases.
+      // Unreadable databases must be set aside before the swap. After the swap, the storage could mistake them for
+      // obsolete databases and delete them.
       prepare: async (restored: Database) => {
         kept.push(restored.name);
         for (const one of unreadable) {
@@ -78,8 +81,8 @@ export const restoreStorage = async (options: RestoreStorageOptions): Promise<Re
 };
 
 /**
- * Returns the databases whose contents may be lost without anyone knowing. That is the current one, or every candidate
- * if the current one is missing.
+ * Returns the databases to set aside so that their contents are not silently lost. That is the current database, or
+ * every candidate if the current database is missing.
  */
 const unreadableIn = async (storage: Storage, current: string, limits: EntryLimits): Promise<string[]> => {
   const names = await storage.names();

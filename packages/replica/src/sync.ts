@@ -1,4 +1,4 @@
-// What the server of offline clients needs beyond the public API. This entry point is internal, and is for
+// The non-public APIs that the sync server for offline clients needs. This entry point is internal, and is only for
 // @concordat/sync.
 
 /** @internal */

@@ -1,5 +1,5 @@
-// Small functions for messages. This entry point loads nothing else, so that commands that need only these start
-// quickly.
+// Helper functions for formatting messages. This entry point loads nothing else, so that commands that need only these
+// start quickly.
 export { misspelt } from "./api/misspelt.js";
 export { durationText } from "./runtime/duration-text.js";
 export { localTimeText } from "./runtime/local-time.js";

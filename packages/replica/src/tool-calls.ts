@@ -26,7 +26,7 @@ export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
   sortValue(entry: Entry, orderBy: string): Value | undefined;
 }
 
-/** One page of the UUIDs of a declared kind's entries. */
+/** One page of entry UUIDs from a declared kind. */
 export interface DeclaredKindPage {
   readonly uuids: readonly Uuid[];
   /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
@@ -40,7 +40,7 @@ export const domainRules = (replica: Replica): DomainRules => (replica as Replic
 
 const kindsOf = (replica: Replica): KindCalls[] => Object.values((replica as Partial<ReplicaHandle>).kinds ?? {});
 
-/** Returns the kinds that are in force for `replica`. */
+/** Returns the kinds in the replica's current schema. */
 export const declaredKinds = (replica: Replica): readonly DeclaredKind[] => kindsOf(replica).map(declaredKind);
 
 /**
@@ -56,8 +56,8 @@ export const inDeclaredOrder = (
 ): readonly string[] => (replica as Partial<ReplicaHandle>).inDeclaredOrder?.(kind, names) ?? names;
 
 /**
- * Returns a function that gives the attributes of an entry for filters that span all kinds. It adds the defaults of the
- * entry's kind, and the values under their declared names.
+ * Returns a function that prepares an entry's attributes for filters that span all kinds. The function fills in the
+ * kind's defaults, and also exposes each value under its declared name.
  */
 export const attributesByKind = (replica: Replica): ((entry: Entry) => Attributes) => {
   const calls = kindsOf(replica);

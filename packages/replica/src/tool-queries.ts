@@ -11,7 +11,7 @@ import { nextOf } from "./query/order-position.js";
 import type { ReplicaHandle } from "./replica-handle.js";
 
 /**
- * A query of a tool that does not know the application's schema.
+ * The query options for a tool that does not know the application's schema.
  *
  * @internal
  */
@@ -61,8 +61,8 @@ export const explainEntries = (replica: Replica, options: EntryListOptions): Pro
   runFilter(queriesOf(replica), options, (query, constraints, of) => query.explain(pagingOf(options, constraints, of)));
 
 /**
- * Checks a condition, and returns a function that compiles it to a test for entries of any kind. That function finds
- * the targets of references.
+ * Validates a condition, and returns a function that compiles it to a predicate for entries of any kind. The returned
+ * function also looks up the targets of references.
  *
  * @throws ReplicaError `invalid_argument`.
  * @internal

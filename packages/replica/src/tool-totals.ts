@@ -38,11 +38,12 @@ export interface EntryTotalsOptions {
 }
 
 /**
- * Computes totals for tools that do not know the application's schema. Names mean the same as in a filter. It reads one
- * snapshot in one pass, and uses indexes where they give the same result. The groups are sorted by their values.
+ * Computes totals for tools that do not know the application's schema. Attribute names are interpreted as they are in a
+ * filter. It reads one snapshot in one pass, and uses indexes where they give the same result. The groups are sorted by
+ * their values.
  *
- * @throws ReplicaError `invalid_argument` for too many groups, an unknown time zone, a period of a value that is not a
- * date, or a sum of integers that is too large to be exact.
+ * @throws ReplicaError `invalid_argument` for too many groups, an unknown time zone, grouping a non-date value by a
+ * time period, or a sum of integers that is too large to be exact.
  * @internal
  */
 export const totalsOfEntries = async (replica: Replica, options: EntryTotalsOptions): Promise<readonly Group[]> => {
@@ -64,7 +65,7 @@ export const totalsOfEntries = async (replica: Replica, options: EntryTotalsOpti
   });
 };
 
-/** Gives `totals` the value of each name as if it were an attribute. */
+/** Resolves each name, including nested names, and passes its value to `totals` as if it were a top-level attribute. */
 const withNestedNames = (totals: GroupTotals, names: readonly string[]): MatchSink => ({
   add: (attributes) => {
     const values = names.map((name) => [name, valueNamed(attributes, name)] as const);

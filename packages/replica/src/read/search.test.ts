@@ -7,6 +7,6 @@ test.each([
   ["O’Brien", "O'Brien"],
   ["D'Souza", "d’souza"],
   ["Oʼahu", "o’ahu"],
-])("%s is found by %s", (name, search) => {
+])("the name %s matches the search term %s", (name, search) => {
   expect(searchTest(search)({ name })).toBe(true);
 });

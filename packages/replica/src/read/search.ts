@@ -10,8 +10,9 @@ import { actualValue } from "../view/kind-view.js";
 import { inOneBuffer } from "./one-buffer.js";
 
 /**
- * Returns a test for whether attributes contain every word of `search`, ignoring case, accents and the form of
- * apostrophes. It searches strings, numbers, dates and the keys of maps, but not UUIDs, booleans or the kind's name.
+ * Returns a predicate that checks whether an entry's attributes contain every word in `search`, ignoring case, accents
+ * and apostrophe style. It searches strings, numbers, dates and the keys of maps, but not UUIDs, booleans or the kind's
+ * name.
  *
  * @throws ReplicaError `invalid_argument` if `search` is too long.
  * @example
@@ -30,8 +31,9 @@ export const searchTest = (search: string): ((attributes: Attributes) => boolean
 };
 
 /**
- * Returns a test for whether the stored row of an entry certainly lacks a word of `search`. It compares bytes without
- * decoding them, which is several times faster than building the entry, and returns false whenever it is in doubt.
+ * Returns a predicate that is true if an entry's stored row definitely does not match `search`. It compares bytes
+ * without decoding them, which is several times faster than building the entry, and returns false whenever it is in
+ * doubt.
  */
 export const searchRejection = (search: string, { attributes }: EntryKind): ((row: Uint8Array) => boolean) => {
   const defaults = searchedText([...attributes.values()].map((attribute) => attribute.default));
@@ -40,7 +42,8 @@ export const searchRejection = (search: string, { attributes }: EntryKind): ((ro
     spellings.map((one) => ({ bytes: encodeText(one), isNumeric: /^[-+.\de]+$/.test(one) })),
   );
   const mayBeDate = sought.flat().some((one) => /^[-:.\dtz]*$/.test(one));
-  // A kind shows only values of the declared type, and these make up much of a typical entry. Maps also have keys.
+  // Skip UUID attributes, and date attributes unless a word could match a date. They make up much of a typical entry,
+  // and reads return only values of the declared type. Maps are never skipped, because their keys are searched.
   const searched = [...attributes.values()].filter(
     ({ rules: { merge, type } }) => merge !== undefined || !(type === "uuid" || (type === "date" && !mayBeDate)),
   );
@@ -83,7 +86,7 @@ const mayContain = (row: Uint8Array, start: number, end: number, word: Uint8Arra
 
 const lowerCase = (byte: number): number => (byte >= 0x41 && byte <= 0x5a ? byte | 0x20 : byte);
 
-/** Returns the spellings of each word. */
+/** Splits the search into words, and returns the alternative spellings of each word. */
 const wordsOf = (search: string): readonly (readonly string[])[] => {
   const { searchCharactersMax, searchWordsMax } = REPLICA_LIMITS;
   const words = search.length > searchCharactersMax ? undefined : new Set(search.match(/\S+/g));
@@ -125,7 +128,7 @@ const LETTERS: Readonly<Record<string, string>> = { ø: "o", ł: "l", đ: "d", �
 /** In other scripts, such as Devanagari, marks are vowels and distinguish words. */
 const ACCENTED = /([\p{Script=Latin}\p{Script=Greek}])\p{M}+/gu;
 
-/** The characters that keyboards and word processors write for an apostrophe. */
+/** The apostrophe variants that keyboards and word processors produce. */
 const APOSTROPHES = /[‘’‛ʼ´′]/g;
 
 const folded = (text: string): string => {

@@ -50,7 +50,7 @@ afterEach(async () => {
   await closeAll([near, far]);
 });
 
-/** Returns a change ID that is earlier than every write of the nodes. */
+/** Returns a change ID that is earlier than all writes by the test nodes. */
 const at = (offset: number, server = LIAR): ChangeId => ({ ts: 1_600_000_000_000_000 + offset, server });
 const version = (changeId: ChangeId, value: Value | undefined, over?: RegisterState): RegisterState =>
   writtenRegister(over, changeId, value === undefined ? undefined : encodeValue(value));
@@ -188,7 +188,7 @@ describe("resolving a conflict in an entry with an unknown merge type", () => {
     return conflicts[0]?.id ?? "";
   };
 
-  test("a conflict resolution restores a single unreadable version unchanged", async () => {
+  test("resolving a conflict restores a single unreadable version unchanged", async () => {
     const id = await lost(version(at(2), { a: [1, 2.5] }));
     expect((await near.replica.conflict(id))?.losers).toMatchObject([
       { attributes: { title: "x" }, unread: { high: { merge: MAX, versions: [{ a: [1, 2.5] }] } } },
@@ -200,7 +200,7 @@ describe("resolving a conflict in an entry with an unknown merge type", () => {
     });
   });
 
-  test("a conflict resolution restores concurrent versions of an unknown merge type without joining them", async () => {
+  test("resolving a conflict restores concurrent versions of an unknown merge type without merging them", async () => {
     const id = await lost(mergeRegisters(version(at(2), 1), version(at(3, OTHER), 2)));
     const { result } = await near.replica.resolveConflict(id, { action: "restore" });
     expect(await shown(near, result)).toEqual({

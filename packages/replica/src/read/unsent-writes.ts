@@ -39,14 +39,15 @@ export const countUnsent = async (database: Database): Promise<UnsentWrites> => 
 };
 
 /**
- * Resolves when a full node has acknowledged the local writes that `token` covers, or all that were made so far. It
- * also resolves when the wait times out or is aborted.
+ * Resolves when a full node has acknowledged the local writes that `token` covers, or all local writes so far if there
+ * is no token. It also resolves when the wait times out or is aborted.
  */
 export const waitUntilSent = async (
   { clock, closing, database }: ReplicaContext,
   { token, timeoutMs = TIMEOUT_DEFAULT_MS, signal }: WaitUntilSentOptions,
 ): Promise<SentOutcome> => {
-  // The rows are chosen once. After a refresh, the new database would not recognize the former writers as its own.
+  // Select the version vector rows only once, because after a refresh the new database would not recognize this node's
+  // previous writer UUIDs as its own.
   const awaited = unsentRows(database(), token === undefined ? undefined : decodeToken(token));
   const isSent = (): boolean => {
     const current = database();
@@ -67,7 +68,7 @@ export const waitUntilSent = async (
   return { kind: "timeout" };
 };
 
-/** Returns those of `rows` that cover unsent local changes. The default is the database's version vector. */
+/** Returns the rows that cover unsent local changes. `rows` defaults to the database's version vector. */
 const unsentRows = (database: Database, rows?: readonly TokenRow[]): TokenRow[] => {
   const own = ownChangesOf(database);
   const all = rows ?? Array.from(own.ruv, ([server, { seen }]) => ({ server, seen }));

@@ -22,8 +22,8 @@ import { appliedOperations, reinterpretedAttributes, VIEWS, viewSchemaOf } from 
  * different are moved to the end of the change feed. This reads every entry if the schema has changed or has
  * validators.
  *
- * The caller must hold the write lock, unless the database is not served yet. If `signal` aborts, it rejects with the
- * reason.
+ * The caller must hold the write lock, unless the database is not in use yet. Rejects with the abort reason if `signal`
+ * is aborted.
  */
 export const applySchema = async (database: Database, signal?: AbortSignal): Promise<void> => {
   const { store, index, state } = database;
@@ -64,10 +64,9 @@ const moveEntriesWith = async (database: Database, attributes: ReadonlySet<strin
 };
 
 /**
- * Rebuilds all rows that are derived from the entries and the schema. The caller marks them as incomplete before and as
- * complete afterwards, so that the work restarts after a crash. The caller must hold the write lock.
- *
- * If `signal` aborts, it rejects with the reason.
+ * Rebuilds all rows that are derived from the entries and the schema. The caller marks the rows as incomplete before
+ * the rebuild and as complete after it, so that the work restarts after a crash. The caller must hold the write lock.
+ * Rejects with the abort reason if `signal` is aborted.
  */
 const makeRows = async (database: Database, signal?: AbortSignal): Promise<void> => {
   const { index, store } = database;
@@ -84,8 +83,8 @@ const makeRows = async (database: Database, signal?: AbortSignal): Promise<void>
 };
 
 /**
- * Checks that there is enough disk space for new indexes before the old ones are removed, whose space can be reused.
- * The size is estimated from the first page of entries.
+ * Checks that there is enough disk space for the new indexes, before the old ones are removed. The space that the old
+ * indexes occupy counts as available. The size is estimated from the first page of entries.
  */
 export const expectSpaceForRows = async (database: Database, index = database.index): Promise<void> => {
   const { state, store } = database;
@@ -132,8 +131,8 @@ const removeRows = async (store: Store, ranges: readonly KeyRange[]): Promise<vo
 };
 
 /**
- * Rewrites the later creations of each UUID, which rebuilds their combined entry as any write would. Copies from
- * partners and databases from older versions lack those combined entries.
+ * Rebuilds the combined entry of every UUID that was created more than once, by rewriting its later creations. Combined
+ * entries are missing from databases that were copied from a partner or written by an older version.
  */
 const joinCreations = async (database: Database, signal: AbortSignal | undefined): Promise<void> => {
   const later: Uuid[] = [];
@@ -147,7 +146,7 @@ const joinCreations = async (database: Database, signal: AbortSignal | undefined
     }
   }
   if (later.length === 0) return;
-  // Readers of the change feed know these creations as separate entries, so they have to start over.
+  // Change feed readers have seen these creations as separate entries, so they must restart from the beginning.
   if (hasLive && !database.hasCombined && database.state.head.sequence > 0)
     await new CommitBuilder(database).endFeed().commit();
   for (let start = 0; start < later.length; start += REPLICA_LIMITS.entriesReadMax) {

@@ -21,7 +21,8 @@ export class BulkRows {
   readonly #plain: PlainRows | undefined;
   readonly #writer = new RunWriter();
   /**
-   * Whether any UUID has several creations. The rows of such an entry depend on all of them, and cannot be built here.
+   * Whether any UUID was created more than once. The index rows for such a UUID depend on all of its creations, so this
+   * class cannot build them.
    */
   #hasLater = false;
 
@@ -53,8 +54,8 @@ export class BulkRows {
    */
   async flushIfFull(store: Store): Promise<void> {
     if (this.#run.byteLength < this.#runBytesMax) return;
-    // Double the run size, because each run rewrites the pages of earlier ones. It is capped because the last run
-    // delays the end.
+    // Double the run size, because each run rewrites the pages of earlier ones. The size is capped because the build
+    // cannot finish until the last run is written.
     this.#runBytesMax = Math.min(2 * this.#runBytesMax, REPLICA_LIMITS.indexRunBytesMax);
     await this.#commitRun(store);
   }
@@ -64,8 +65,8 @@ export class BulkRows {
   }
 
   /**
-   * Commits the remaining rows of a copy, and marks them as complete if they are. If `signal` aborts, it rejects with
-   * the reason.
+   * Commits the remaining index rows of a database copy, and marks the indexes as complete if no rows are missing.
+   * Rejects with the abort reason if `signal` is aborted.
    */
   async finishCopy(store: Store, signal: AbortSignal): Promise<void> {
     await this.finish(store, this.#hasLater ? [] : appliedOperations(this.index.constraints), signal);

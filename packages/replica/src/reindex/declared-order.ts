@@ -1,5 +1,6 @@
 // The rule list is a map with sorted keys, so it does not keep the order of the declarations. That order is only for
-// display. It travels in the fourth element of a statement, which released nodes store and forward without reading it.
+// display. The order is replicated in the fourth element of a rule statement, which older versions store and forward
+// without reading.
 import { KIND, type StoredSchema } from "../api/entry-kinds.js";
 import { isRecord } from "../api/is-record.js";
 import { nameOfRule, type RuleList, type Statement } from "../database/rule-list.js";
@@ -8,7 +9,7 @@ import { nameOfRule, type RuleList, type Statement } from "../database/rule-list
  * Sorts the stored names of a kind's attributes. The attributes that an application has listed come first, and the
  * others follow in the order in which they were first declared. The `kind` "" stands for entries of every kind.
  *
- * @param own the attributes that this node declares itself. They replace the list of the application.
+ * @param own the attributes that this node declares itself. They are used instead of the application's list.
  */
 export const sortedAsDeclared = (
   list: RuleList,
@@ -25,7 +26,10 @@ export const sortedAsDeclared = (
   return [...listed, ...[...rest].sort((one, other) => sinceOf(one) - sinceOf(other))];
 };
 
-/** Returns `next` with the position that its attribute has had so far. An attribute that was removed has none. */
+/**
+ * Returns `next` with the attribute's display position copied from `previous`. A removed attribute has no position to
+ * copy.
+ */
 export const keepingOrder = (previous: Statement | undefined, next: Statement): Statement => {
   const [atMicros, server, rules] = next;
   const order = listedIn(previous);
@@ -37,7 +41,7 @@ export const keepingOrder = (previous: Statement | undefined, next: Statement): 
 /**
  * Adds the order in which `schema` declares its attributes to `list`. Returns `list` itself if nothing changes.
  *
- * @param published the list before this start. The statements that `list` has in addition have not been sent yet.
+ * @param published the rule list before this startup. Statements that are only in `list` have not been replicated yet.
  */
 export const withOrderOf = (schema: StoredSchema, list: RuleList, published: RuleList, server: string): RuleList => {
   const ofEvery = Object.keys(schema.attributes).flatMap((name, position): [string, Statement][] => {
@@ -51,11 +55,12 @@ export const withOrderOf = (schema: StoredSchema, list: RuleList, published: Rul
     const ruleName = nameOfRule(kind, KIND);
     const statement = list[ruleName];
     const order = Object.entries(own).map(([name, { stored = name }]) => stored);
-    // An earlier version of the application lacks some attributes, which is no reason to publish its order.
+    // An older version of the application declares fewer attributes. That alone must not count as a change of order.
     const listed = listedIn(statement).filter((name) => order.includes(name));
     if (statement === undefined || order.every((name, position) => name === listed[position])) return [];
     const [atMicros, , rules] = statement;
-    // One microsecond replaces the published statement, but no change of its rules that is still on its way here.
+    // Add only one microsecond. That supersedes the published statement, but not a rule change that has yet to reach
+    // this node.
     return [[ruleName, [statement === published[ruleName] ? atMicros + 1 : atMicros, server, rules, { order }]]];
   });
   const changed = [...ofEvery, ...ofKinds];

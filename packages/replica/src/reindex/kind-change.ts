@@ -21,7 +21,7 @@ import { VIEWS, viewSchemaOf } from "./view-schema.js";
 
 /**
  * Plans an online index change. It returns the kinds that the stored rows were built for, so that `changeNextRows` can
- * convert them between writes. Validators of kinds count as changed at every start.
+ * convert them between writes. A kind's validators are assumed to have changed on every startup.
  *
  * Returns `undefined` if there is nothing to do, or if the change needs a full rebuild.
  */
@@ -46,7 +46,8 @@ export const formerKindsOf = async (database: Database, constraints: Constraints
     });
   } catch (error) {
     if (database.index !== NO_INDEX || !(error instanceof StorageError && error.code === "store_full")) throw error;
-    // The database opens although the disk is full. Writes must maintain the stored rows until the change can start.
+    // Open the database even though the disk is full. Writes must maintain the existing index rows until the index
+    // change can start.
     return changing(entryKinds, { kinds: next, next, description: present, reached: undefined });
   }
   return change;
@@ -67,8 +68,8 @@ const kindsIn = (description: Uint8Array): EntryKinds => {
 };
 
 /**
- * Extracts the rules that affect what readers see from a stored schema description. Rules that only need columns are
- * omitted.
+ * Parses a stored schema description, and returns the rules that affect what readers see. Rules that only need index
+ * columns are omitted.
  */
 const attributesIn = (description: Uint8Array): Uint8Array => {
   const { attributes, rows } = describedBy(description);

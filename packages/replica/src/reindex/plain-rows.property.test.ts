@@ -63,7 +63,7 @@ const rowsIn = (run: RowRun): string[] => {
   return rows.map(({ start, keyEnd, end }) => `${bytes.subarray(start, keyEnd)} ${bytes.subarray(keyEnd, end)}`);
 };
 
-test("plain records produce the same index rows with and without being decoded", () => {
+test("plain records produce the same index rows whether or not they are decoded first", () => {
   let added = 0;
   fc.assert(
     fc.property(schema, fc.array(entry, { minLength: 2, maxLength: 4 }), (schema, states) => {

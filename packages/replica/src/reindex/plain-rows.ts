@@ -12,7 +12,7 @@ import { NUMBER_BYTES, SPACES, writeNumber } from "../database/key-space.js";
 import { remembered } from "../runtime/remembered.js";
 import type { RowRun } from "./row-run.js";
 
-/** The schema's rules for one attribute, in the form that building rows needs. */
+/** The schema's rules for one attribute, in the form that is needed to build index rows. */
 interface AttributeRules {
   /** Whether the attribute is a set, map or counter, whose value can only be read from the decoded state. */
   readonly isMerged: boolean;
@@ -36,7 +36,10 @@ export class PlainRows {
   readonly #bytesOf = remembered((server) => uuidToBytes(server as ServerUuid));
   readonly #number = new Uint8Array(NUMBER_BYTES);
 
-  /** `undefined` for a schema with references, composite keys, validators or kinds, which need the whole state. */
+  /**
+   * Returns `undefined` for a schema with references, composite keys, validators or kinds, because these need the fully
+   * decoded entry.
+   */
   static of(index: RowRules): PlainRows | undefined {
     const { entryKinds, referring, schema } = index.constraints;
     const hasKeys = Object.values(schema).some(({ uniqueWith }) => uniqueWith);
@@ -119,8 +122,8 @@ export class PlainRows {
 }
 
 /**
- * Whether the first byte of an encoded value proves its type, which avoids most decoding. docs/internals/protocol.md,
- * "Values".
+ * Whether the first byte of an encoded value is enough to confirm its type, which avoids most decoding. See "Values" in
+ * docs/internals/protocol.md.
  */
 const provesType = (first: number, type: ValueTypeName): boolean => {
   if (type === "string") return (first & 0xe0) === 0xa0 || (first >= 0xd9 && first <= 0xdb);

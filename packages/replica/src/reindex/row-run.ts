@@ -81,8 +81,8 @@ export class RowRun {
 }
 
 /**
- * The offsets of a row in the buffer. The value after `keyEnd` belongs to one entry, and `more` has the values of
- * further entries in UUID order.
+ * The offsets of a row in the buffer. The bytes after `keyEnd` are the first entry's value. `more` holds the values of
+ * any other entries with the same key, in UUID order.
  */
 interface AddedRow {
   readonly start: number;
@@ -108,7 +108,10 @@ export class RunWriter {
   /** A Bloom filter of the keys that earlier runs have stored, so that other keys need not be read. */
   #stored: Uint8Array | undefined;
 
-  /** Commits a run. `last` marks the final run, and has the operations to add to its last commit. */
+  /**
+   * Commits a run. `last` is passed only for the final run, and contains the operations to add to that run's last
+   * commit.
+   */
   async commit(store: Store, run: RowRun, last?: readonly Operation[], signal?: AbortSignal): Promise<void> {
     const { bytes, rows } = run.sorted();
     let committing = Promise.resolve();

@@ -37,11 +37,14 @@ export interface SchemaContext extends ReplicaContext {
   readonly uniquePolicy: UniquePolicy;
   /** The kinds that the application declares. */
   readonly entryKinds: EntryKinds | undefined;
-  /** Whether only the replica's `own` rules apply, or also those of the `domain` where it has none of its own. */
+  /**
+   * With `own`, only this replica's rules apply. With `domain`, the shared schema also applies wherever this replica
+   * has no rules of its own.
+   */
   readonly rules: "own" | "domain";
-  /** The option `history` of this node. */
+  /** This node's `history` option. */
   readonly history: boolean | HistorySettingsChange | undefined;
-  /** Called when the rows of the current schema are complete. */
+  /** Called when the index rows for the current schema have been built. */
   readonly onRowsMade: () => void;
 }
 
@@ -57,7 +60,7 @@ export class SchemaInForce {
   /** Whether the rules with which this node was opened have been published. */
   #isDeclared = false;
 
-  /** Why the indexes could not be built, while they are missing. */
+  /** The reason why the indexes could not be built. It is set only while they are missing. */
   #problem: string | undefined;
 
   constructor(
@@ -99,7 +102,8 @@ export class SchemaInForce {
    * Replaces this node's own schema.
    *
    * @throws ReplicaError `invalid_schema`, in which case nothing is changed.
-   * @throws StorageError if the indexes could not be built. That is retried, and queries fail until it succeeds.
+   * @throws StorageError if the indexes could not be built. The index build is retried, and queries fail until it
+   * succeeds.
    */
   async replace(schema: Schema): Promise<void> {
     checkSchema(schema);
@@ -110,8 +114,8 @@ export class SchemaInForce {
   }
 
   /**
-   * Adopts the newer rules that a supplier in the same domain has sent. A site adopts the whole list, so the supplier
-   * must be the full node that it follows. It never rejects.
+   * Adopts the newer rules that a supplier in the same domain has sent. A site adopts the whole rule list, so the
+   * supplier must be the site's hub. It never rejects.
    */
   async hear({ domainRules, domainUuid }: Pick<Hello, "domainRules" | "domainUuid">): Promise<void> {
     const { database: served, log } = this.context;
@@ -132,8 +136,8 @@ export class SchemaInForce {
   }
 
   /**
-   * The attributes for which this node's own schema differs from the rules of the domain, if those apply here. Indexes
-   * do not count, because they do not affect which writes are accepted.
+   * The attributes for which this node's own schema differs from the shared schema, if this node uses the shared
+   * schema. Indexes do not count, because they do not affect which writes are accepted.
    */
   get ownAttributes(): readonly string[] {
     const { database, rules } = this.context;
@@ -155,10 +159,13 @@ export class SchemaInForce {
     });
   }
 
-  /** Sorts the stored names of attributes as they were declared. Without a `kind`, they apply to every kind. */
+  /**
+   * Sorts stored attribute names in declaration order. If `kind` is undefined, the attributes are those that apply to
+   * every kind.
+   */
   inDeclaredOrder(kind: string | undefined, names: readonly string[]): readonly string[] {
     const { database, rules } = this.context;
-    // An application's own declarations have never lost their order.
+    // An application's own attributes are already in declaration order.
     if (rules === "own") return names;
     return sortedAsDeclared(
       database().rules,
@@ -212,7 +219,7 @@ export class SchemaInForce {
     });
   }
 
-  /** Publishes to the domain that its version vector may grow beyond the limit of version 0.5. */
+  /** Publishes a rule that allows the cluster's version vector to grow beyond the limit in version 0.5. */
   stateRaisedServerLimit(): Promise<void> {
     return this.#change(async (database) => {
       if (isServerLimitRaised(database.rules)) return;
@@ -224,7 +231,7 @@ export class SchemaInForce {
     return this.#withStatement(database, HISTORY_RULE, { ...database.rules[HISTORY_RULE]?.[2], ...change });
   }
 
-  /** Returns the rule list with a new statement of this node, which replaces the one at `ruleName`. */
+  /** Returns the rule list with the statement at `ruleName` replaced by a new statement from this node. */
   #withStatement(database: Database, ruleName: string, rules: Declared[string]): RuleList {
     return { ...database.rules, [ruleName]: this.#statement(database, ruleName, rules) };
   }
@@ -234,8 +241,8 @@ export class SchemaInForce {
   }
 
   /**
-   * Publishes the option `history` if it has changed since the last start on this disk. An unchanged option does not
-   * undo what an operator has set since.
+   * Publishes the `history` option if it has changed since the last startup on this disk. An unchanged option does not
+   * override settings that an operator has changed in the meantime.
    */
   async #declareHistory(database: Database): Promise<void> {
     const { history, live } = this.context;
@@ -278,7 +285,7 @@ export class SchemaInForce {
   async #declare(database: Database): Promise<void> {
     const { clock, entryKinds, live, rules } = this.context;
     const isDaemon = rules === "domain";
-    // The list of a site never replicates, and the attributes of its own schema apply anyway.
+    // A site's rule list is never replicated, and the site's own schema applies locally even if it is not published.
     if (live().readOnly || (isDaemon ? database.site : entryKinds === undefined)) return;
     const row = isDaemon ? DECLARED.attributes : DECLARED.kinds;
     const schema = isDaemon ? storedSchemaOf(this.#own, undefined) : storedSchemaOf({}, entryKinds);
@@ -296,8 +303,8 @@ export class SchemaInForce {
   }
 
   /**
-   * Applies the schema at startup. If the disk is too full to publish the schema or to build the indexes, that is done
-   * when space is available.
+   * Applies the schema at startup. If the disk is too full to publish the schema or to build the indexes, those steps
+   * are deferred until space is available.
    */
   async start(): Promise<void> {
     const { database: served, entryKinds, log } = this.context;
@@ -322,7 +329,7 @@ export class SchemaInForce {
 
   /**
    * Applies the current schema to `database` if needed. The caller must hold the write lock, unless the database is not
-   * served yet. If `signal` aborts, it rejects with the reason.
+   * in use yet. Rejects with the abort reason if `signal` is aborted.
    */
   async holdTo(database: Database, signal?: AbortSignal): Promise<void> {
     const index = { constraints: this.#constraintsOf(database), createHash: this.context.createHash };
@@ -378,7 +385,7 @@ export class SchemaInForce {
     }
   }
 
-  /** Does one step of building the indexes, and returns whether they are complete. */
+  /** Runs one step of the index build, and returns whether the indexes are complete. */
   async #makeSomeRows(database: Database): Promise<boolean> {
     const wasDeclared = this.#isDeclared;
     if (!wasDeclared) await this.#declareAll(database);

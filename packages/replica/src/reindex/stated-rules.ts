@@ -30,8 +30,8 @@ import { shownStates } from "./apply-schema.js";
 import { keepingOrder } from "./declared-order.js";
 
 /**
- * Converts a schema to the format of the rule list. Each kind gets a rule for its attribute `kind`, which has a default
- * if entries without that attribute belong to the kind.
+ * Converts a schema to the format of the rule list. Each kind gets a rule for the `kind` attribute. That rule has a
+ * default value if entries without a `kind` attribute belong to the kind.
  */
 export const declaredBy = ({ attributes, kinds = {}, unnamed }: StoredSchema): Declared => {
   const ofEvery = Object.entries(attributes).filter(([, rules]) => Object.keys(rules).length > 0);
@@ -49,8 +49,9 @@ export const declaredBy = ({ attributes, kinds = {}, unnamed }: StoredSchema): D
 };
 
 /**
- * Returns the rule list after a node's start. It adds the rules in `now` that differ from `before`, which the node
- * declared at its last start, and those that the list lacks. Returns `list` itself if nothing changes.
+ * Returns the rule list, updated with the rules that a node declares at startup (`now`). A rule is added if it is
+ * missing from the list, or if it has changed since the previous startup (`before`). Returns `list` itself if nothing
+ * changes.
  */
 export const withStatements = (
   list: RuleList,
@@ -98,7 +99,8 @@ const keyPartsOf = (rules: KeyLists): Record<string, Record<string, never>> =>
 
 /**
  * Makes the attributes of one kind consistent with each other, since different nodes may have stated their rules.
- * Adds the parts of keys that have no rules, and drops an invalid key and every parent but the first.
+ * Adds any attribute that is part of a key but has no rules. Drops invalid keys, and keeps only the first parent
+ * reference.
  */
 const reconciled = (stated: Readonly<Record<string, KindAttribute>>): Record<string, KindAttribute> => {
   const names = new Map(Object.entries(stated).map(([name, { stored = name }]) => [stored, name]));
@@ -161,7 +163,7 @@ export const schemaOfRules = (list: RuleList): StoredSchema => {
   return { attributes, kinds, ...(unnamed && { unnamed: unnamed[1] }) };
 };
 
-/** The default of each attribute of a kind. */
+/** The default value of each attribute in a kind. */
 export type KindDefaults = Readonly<Record<string, Value>>;
 
 /**

@@ -16,7 +16,10 @@ export interface ViewSchema {
 /** Stores the schema under which readers of the change feed have seen the entries. */
 export const VIEWS = jsonRow<ViewSchema>("shown-by");
 
-/** Returns the operations that record that both the index rows and the readers' view now follow `constraints`. */
+/**
+ * Returns the operations that mark `constraints` as applied, both to the index rows and to the entries that readers
+ * see.
+ */
 export const appliedOperations = (constraints: Constraints): Operation[] => [
   ROWS_DESCRIPTION.write(constraints.description),
   VIEWS.write(viewSchemaOf(constraints)),

@@ -96,7 +96,7 @@ test("a primary that returns with a different database does not overwrite the se
   await successor.replica.close();
 });
 
-test("a secondary that is lost before its first pull and returns with a different database does not overwrite the primary", async () => {
+test("the primary is not overwritten by a secondary that loses its database before the primary's first pull", async () => {
   const disk = memoryStorage();
   const power = faultyStorage(disk, () => undefined);
   const first = await testNode("a", { storage: power });
@@ -153,7 +153,7 @@ test("a refresh discards nothing if `onDiscard` fails", async () => {
   await cautious.replica.close();
 });
 
-test("a primary without automatic refresh reports the problem, and never refreshes", async () => {
+test("a primary without automatic refresh reports that a refresh is needed, but never starts one", async () => {
   const digest = await primary.replica.digest();
   await createEntries(secondary, 2, "b's");
   follow(primary, secondary, false);
@@ -166,7 +166,7 @@ test("a primary without automatic refresh reports the problem, and never refresh
   await expectSound([primary]);
 });
 
-test("an empty primary does not empty the secondary", async () => {
+test("an empty primary does not erase the secondary's data", async () => {
   const empty = await testNode("a");
   await createEntries(secondary, 2, "b's");
   follow(secondary, empty, true);

@@ -5,9 +5,10 @@ import type { ReadAhead } from "./read-ahead.js";
 
 /**
  * Appends `rows` to the server table and the version vector of a copy, in commits of at most `rowsMax` rows. Returns
- * the builder of the last commit, which the caller must make. The copy must be marked as unfinished.
+ * the builder for the last commit, which the caller must commit. The copy must be marked as unfinished.
  *
- * @param stream the entries that follow the rows. Storing millions of rows takes longer than the supplier would wait.
+ * @param stream the entries that follow the rows. The stream is read ahead, because the supplier would otherwise time
+ * out while millions of rows are stored.
  */
 export const appendRows = async (
   first: CommitBuilder,
@@ -37,7 +38,8 @@ export const stageFinalRows = (builder: CommitBuilder, ruv: PartedRuv): void => 
 
 /**
  * Returns whether an interrupted copy can continue with a new stream. Its server table must be a prefix of the
- * supplier's. The supplier must also have purged nothing since, because the stream would not say what to remove.
+ * supplier's. The supplier also must not have purged anything in the meantime, because the stream would not include
+ * those deletions.
  */
 export const canResume = (
   copy: { readonly table: ServerList; readonly ruv: PartedRuv },

@@ -14,15 +14,16 @@ import { ownWritersAfter, writersToInherit } from "../lineage/own-writers.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 
 /**
- * Keeps the local changes that a refresh has merged into the copy this node's own. It copies the record of their
- * commits, and returns the operation for the copy's last commit. See section 1 of the data model.
+ * Preserves this node's ownership of the local changes that a refresh has merged into the copy. It copies their commit
+ * records, and returns the operation for the copy's last commit. See section 1 of the data model.
  *
  * @param theirs what the supplier of the copy has seen.
  */
 export const inheritCommits = async (from: Database, into: Database, theirs: Seen): Promise<Operation> => {
   const own = ownWritersAfter(from, 0);
   const kept = new Set<ServerUuid>();
-  // Changes that came back from a partner after a rollback are shared, although their writer is this node.
+  // Changes that were recovered from a partner after a rollback count as already replicated, even though this node
+  // wrote them.
   for (const writer of own)
     if (!from.withdrawnServers.has(writer) && (await endsWithOwnCommit(from, writer))) kept.add(writer);
   const inherited = writersToInherit(from, (writer) => kept.has(writer), Math.max(0, ...own.map(theirs)));
@@ -34,7 +35,8 @@ export const inheritCommits = async (from: Database, into: Database, theirs: See
 const copyCommits = async (from: Database, into: Database, writer: ServerUuid, sharedMicros: number): Promise<void> => {
   const index = into.table.indexOf(writer);
   const first = await ownCommitBefore(from, writer, sharedMicros + 1);
-  // Without this row, the changes of the commits that the copy lacks would count as unsent, and be republished.
+  // Without this row, changes whose commit records are missing from the copy would be treated as unsent and
+  // republished.
   const sinceMicros = Math.max(first?.sinceMicros ?? 0, await historySince(from, writer));
   let operations: Operation[] = sinceMicros > 0 ? [historySinceOperation(index, sinceMicros)] : [];
   for await (const commit of commitsAfter(from, writer, first ? first.lineage.at - 1 : sharedMicros)) {

@@ -29,9 +29,9 @@ export const keptWithdrawals = async (current: Database, copy: Database, claimed
 };
 
 /**
- * Returns the rows of a copy that have to be lowered to exclude this node's own withdrawn history.
+ * Returns the rows in a copy's version vector that have to be lowered to exclude this node's own withdrawn history.
  *
- * A disk and its clone may each withdraw one history, and each pull the other's. The one that is then refreshed must
+ * A disk and its clone may each withdraw one history, and each pull the other's. Whichever node is then refreshed must
  * keep rejecting its own withdrawn history, because no other node can recognize it.
  */
 export const rowsWithoutWithdrawn = async (current: Database, rows: Ruv): Promise<[ServerUuid, RuvRow][]> => {
@@ -43,7 +43,9 @@ export const rowsWithoutWithdrawn = async (current: Database, rows: Ruv): Promis
   });
 };
 
-/** Returns the lineages after `after` that this node has withdrawn itself, and the one that a partner has rejected. */
+/**
+ * Returns the lineages later than `after` that this node has withdrawn, plus the lineage that a partner has rejected.
+ */
 const withdrawnBeyond = async (database: Database, server: ServerUuid, after: number): Promise<Lineage[]> => {
   const known: Lineage[] = [];
   for await (const { lineage } of database.withdrawn.has(server) ? commitsAfter(database, server, after) : []) {

@@ -29,7 +29,8 @@ export interface Replacing {
 }
 
 /**
- * Finds the entries of `from` with changes that the replacement lacks although its version vector covers them.
+ * Finds the entries in `from` with changes that are missing from the new database, even though the new database's
+ * version vector covers them.
  *
  * Such changes result from a fork that nobody detected. Comparing version vectors cannot reveal them, so this function
  * reads every entry of `from` once. Call it before local changes are merged into the replacement.
@@ -45,7 +46,7 @@ export const findMissingChanges = async (
   const seen = seenIn(theirs);
   const isExpected = (change: ChangeId): boolean => change.ts > purgedMicros && !isUnseen(change, seen);
   // A site's copy also lacks the entries that have left its areas. An absent entry therefore counts as missing only if
-  // a fork of its creator has been reported.
+  // the server that created it is known to have forked.
   const isEntryExpected = ({ createdAt, kind }: EntryState): boolean =>
     kind === "live" && isExpected(createdAt) && (!isPartial || from.withdrawnServers.has(createdAt.server));
   for await (const rows of pagesIn(from.store, ALL_ENTRIES)) {
@@ -91,7 +92,7 @@ const lacksAny = (held: EntryState, expected: EntryState | undefined): boolean =
   try {
     return expected !== undefined && mergeEntry(held, expected) !== held;
   } catch (error) {
-    // The other history has used the same change ID for another value.
+    // The other branch of the fork has used the same change ID for a different value.
     if (error instanceof DuplicateChangeError) return true;
     throw error;
   }

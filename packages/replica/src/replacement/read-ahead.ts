@@ -1,14 +1,14 @@
 import type { StreamStep } from "@concordat/protocol";
 import type { Clock } from "../api/ports.js";
 
-/** Work that ends within this time reads nothing ahead. */
+/** Nothing is read ahead if the consumer's work finishes within this time. */
 const PAUSE_MS_MAX = 1_000;
 /** At this rate, several megabytes of socket buffers are emptied well within the supplier's timeout for one frame. */
 const BYTES_PER_MS = 256;
 
 /**
  * The steps of a stream, which can be read ahead into memory. A supplier gives up if a frame is not read within its
- * timeout, so a consumer that has long work to do before it can process the stream must keep reading meanwhile.
+ * timeout, so a consumer must keep reading while it does any slow work that precedes processing the stream.
  */
 export class ReadAhead {
   readonly #steps: StreamStep[] = [];

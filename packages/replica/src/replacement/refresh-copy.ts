@@ -72,7 +72,7 @@ export class RefreshCopy {
   #last: Uint8Array;
   /** Whether any record has changes beyond the supplier's version vector. This is assumed for a resumed copy. */
   #hasEarly: boolean;
-  /** The commit that collects operations while another commit is running. */
+  /** The next commit, which collects operations while the current commit is in progress. */
   #next: CommitBuilder | undefined;
   #chunks = 0;
   #committing: Promise<void> | undefined;
@@ -186,12 +186,13 @@ export class RefreshCopy {
     this.#hasEarly ||= headers.some(({ isEarly }) => isEarly);
     if (!this.#isBeyondStored(records)) return this.#merge(records, cursor);
     if (this.#chunks >= chunksMax(this.#pause)) await this.#committing;
-    // Reopening reads the version vector again, which must not take longer than copying the entries in between.
+    // Reopening reloads the version vector, so reopen rarely enough that reloading takes no longer than copying the
+    // entries.
     const rowBytes = this.database.state.ruv.size * PACKED_ROW_BYTES;
     if (this.#bytes >= Math.max(REPLICA_LIMITS.copiedBytesOpenMax, rowBytes)) await this.#reopen();
     const derived = this.#derivedOf(records, headers);
-    // Nothing may await or throw until the cursor is staged, because a finishing commit starts the next one with
-    // whatever is staged.
+    // Do not await or throw until the cursor is staged. When the running commit finishes, it starts the next commit
+    // with whatever has been staged so far.
     this.#next ??= new CommitBuilder(this.database);
     for (const [index, { kind, newestMicros, isEarly }] of headers.entries()) {
       const record = records.at(index);
@@ -245,8 +246,8 @@ export class RefreshCopy {
     batch.builder.addOperations([ROWS_DESCRIPTION.write(undefined)]);
     batch.builder.setCursor(cursor);
     await batch.commit();
-    // A creation may have moved to a derived UUID that is still ahead. A record for that UUID must then be merged, not
-    // appended.
+    // A creation may have moved to a derived UUID that the stream has not reached yet. A record for that UUID must then
+    // be merged, not appended.
     for (const { uuid } of states.flatMap((one) => batch.creationsOf(one.conflictOf ?? one.uuid)))
       if (compareKeys(uuidToBytes(uuid), this.#last) > 0) this.#last = uuidToBytes(uuid);
   }

@@ -55,7 +55,7 @@ const databases = async ({ options }: TestNode): Promise<number> => (await optio
 
 describe("an interrupted refresh resumes where it stopped", () => {
   for (let frames = 2; frames < FRAMES; frames += 1) {
-    test(`a refresh resumes after being interrupted at ${frames} frames`, async () => {
+    test(`a refresh resumes after an interruption at frame ${frames}`, async () => {
       const before = await b.replica.digest();
       await refreshCutAfter(frames);
       expect(await b.replica.digest()).toEqual(before);
@@ -112,7 +112,7 @@ test("a partial copy from one supplier is deleted when the node refreshes from a
   const c = await testNode("c");
   await createEntries(c, 1, "c's");
   await refreshFrom(b, c);
-  // The two databases are the copy of C and B's previous one.
+  // B now has two databases: the copy from C, and its own previous database.
   expect(await databases(b)).toBe(2);
   await expectConverged([b, c]);
   await c.replica.close();
@@ -126,7 +126,7 @@ test("an interruption before the first chunk does not block the next refresh", a
 });
 
 describe("cancelling a refresh", () => {
-  test("an aborted refresh changes nothing, and the next one resumes it", async () => {
+  test("an aborted refresh changes nothing, and the next refresh continues where it stopped", async () => {
     const before = await b.replica.digest();
     const cancel = new AbortController();
     const gate = new Gate();
@@ -213,7 +213,7 @@ describe("cancelling a refresh", () => {
   });
 });
 
-test("the index of a resumed, already complete copy includes the later changes", async () => {
+test("resuming a copy that was already complete adds the supplier's later changes to the index", async () => {
   const attributes = { title: { index: true } };
   await closeAll([a, b]);
   a = await testNode("a", { attributes });

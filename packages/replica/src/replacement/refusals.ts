@@ -12,8 +12,8 @@ export const refusedByPartner = (origin: string, reason: string): RefusedRefresh
 });
 
 /**
- * Creates the refusal for a partner that has lost its database, or has an unrelated one. A site holds only a part of
- * the data, so its partner cannot be refreshed from it.
+ * Returns the rejection outcome for a partner that has lost its database, or has an unrelated one. A site holds only a
+ * part of the data, so its partner cannot be refreshed from it.
  */
 export const otherDatabase = (origin: string, remedies: Remedies, isSite = false): RefusedRefresh => ({
   kind: "refused",
@@ -25,8 +25,8 @@ export const otherDatabase = (origin: string, remedies: Remedies, isSite = false
 });
 
 /**
- * Creates the refusal for a node whose server UUID changed during the refresh. The changes merged into the copy now
- * have other IDs.
+ * Returns the rejection outcome for a node whose server UUID changed during the refresh. The changes merged into the
+ * copy now have different change IDs.
  */
 export const renamedMeanwhile = (origin: string): RefusedRefresh => ({
   kind: "refused",
@@ -42,7 +42,7 @@ export const notHealed = (origin: string): RefusedRefresh => ({
   remedy: "Run the refresh again, or discard the local changes. Discarding loses the changes that only this node has.",
 });
 
-/** Creates the refusal for a refresh that would discard changes although the application has not set `onDiscard`. */
+/** Returns the rejection outcome for a refresh that would discard changes when `onDiscard` is not set. */
 export const nothingKeeps = (origin: string, entries: number): RefusedRefresh => ({
   kind: "refused",
   origin,
@@ -52,8 +52,8 @@ export const nothingKeeps = (origin: string, entries: number): RefusedRefresh =>
 });
 
 /**
- * Creates the refusal for merging a site with another domain. Its entries would be outside its areas, or have change
- * IDs that no full node accepts from it.
+ * Returns the rejection outcome for an attempt to merge a site into another domain. The site's entries would be outside
+ * its areas, or have change IDs that no full node accepts from the site.
  */
 export const siteBringsNothing = (origin: string): RefusedRefresh => ({
   kind: "refused",

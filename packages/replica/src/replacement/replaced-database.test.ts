@@ -68,7 +68,7 @@ test("a restart deletes the replaced database if keepReplacedDatabase is false",
   await expectConverged([a, b]);
 });
 
-test("three refreshes in a row leave two databases", async () => {
+test("only two databases remain after three consecutive refreshes", async () => {
   for (let round = 0; round < 3; round += 1) {
     await createEntries(a, 1, `round ${round}`);
     expect(await refreshFrom(b, a)).toMatchObject({ kind: "refreshed", entries: 6 + round });

@@ -35,8 +35,8 @@ export class ReplacementLock {
   }
 
   /**
-   * Runs `replace` with a signal that aborts when `given` aborts or the replica closes. Returns `undefined` if another
-   * replacement is running.
+   * Runs `replace` with a signal that is aborted when `given` is aborted or the replica closes. Returns `undefined` if
+   * another replacement is running.
    */
   run<T>(given: AbortSignal | undefined, replace: (signal: AbortSignal) => Promise<T>): Promise<T> | undefined {
     if (this.#running) return undefined;

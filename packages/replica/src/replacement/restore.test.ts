@@ -49,7 +49,7 @@ test("a restore returns to the state of the backup under a new server UUID, and 
   await expectConverged([a, b]);
 });
 
-test("a database that was empty when it was restored records the schema by which its entries are indexed", async () => {
+test("a database restored from an empty backup records the schema that its indexes are built for", async () => {
   const empty = await testNode("empty");
   const backup = await backupOf(empty);
   await empty.replica.setSchema({ name: { index: true } });
@@ -100,7 +100,7 @@ test("a restore detects writes that are made while it runs, and passes discarded
   expect(await a.options.storage.names()).toHaveLength(2);
 });
 
-test("a restore needs a decision about deletions that were purged after the backup, and passes them to onDiscard", async () => {
+test("a restore asks before undoing deletions that were purged after the backup, and passes them to onDiscard", async () => {
   const lost: { uuid: string; isDeletion: boolean }[] = [];
   await restart(a, {
     onDiscard: async (entries) => {
@@ -212,7 +212,7 @@ test.each([false, true])(
   },
 );
 
-test("a restore into a storage with an unreadable database keeps that database", async () => {
+test("a restore does not delete an unreadable database in the target storage", async () => {
   const backup = await backupOf(a);
   const inner = memoryStorage();
   const damaged = new StorageError("store_corrupt", "its file is damaged");

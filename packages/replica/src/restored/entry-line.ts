@@ -15,17 +15,23 @@ import {
 import { type CreationKey, creationKeyOf } from "../database/creation-key.js";
 import { isCopy, lineNoteOf, type MemberName } from "./line-note.js";
 
-/** A creation and its copies. A creation that has never been restored is a line of its own. */
+/**
+ * A line is an entry's original creation plus the copies that were made to restore it after a deletion. These are the
+ * line's members. A creation that has never been restored forms a line with one member.
+ */
 export interface Line {
-  /** The members that this node has, earliest first. */
+  /** The creations in this line that this node stores, earliest first. */
   readonly members: readonly [EntryState, ...EntryState[]];
-  /** All members that the line has had, including purged ones, earliest first. */
+  /** The names of all creations that have ever been in this line, including purged ones, earliest first. */
   readonly names: readonly MemberName[];
-  /** The members that have been copied. */
+  /** The creations in this line from which a copy has been made. */
   readonly sources: ReadonlySet<CreationKey>;
 }
 
-/** Groups the creations of a UUID into lines. A creation that is hidden or kept apart stays on its own. */
+/**
+ * Groups a UUID's creations into lines, each consisting of an original and its restored copies. A creation that is
+ * hidden or marked as separate forms its own line.
+ */
 export const linesOf = (creations: readonly EntryState[]): Line[] => {
   const sorted = creations.toSorted(earliestFirst);
   const groups = new Set<Group>();
@@ -49,7 +55,7 @@ export const linesOf = (creations: readonly EntryState[]): Line[] => {
   return [...groups].map(lineOfGroup);
 };
 
-/** Returns the one line that several lines form when they are restored together. */
+/** Combines several lines into one, for creations that are restored together. */
 export const joinedLine = (lines: readonly Line[]): Line => ({
   members: lines.flatMap(({ members }) => members).sort(earliestFirst) as [EntryState, ...EntryState[]],
   names: lines.flatMap(({ names }) => names).sort(earliestFirst),
@@ -58,15 +64,16 @@ export const joinedLine = (lines: readonly Line[]): Line => ({
 
 export const isRestored = ({ sources }: Line): boolean => sources.size > 0;
 
-/** Returns the change ID of the first creation of a line. */
+/** Returns the change ID of the line's original creation. */
 export const rootOf = ({ names }: Line): ChangeId => (names[0] as MemberName).createdAt;
 
 export const isSource = (member: EntryState, { sources }: Line): boolean =>
   sources.has(creationKeyOf(member.createdAt));
 
 /**
- * Returns what a member adds to its line. A member that has been copied adds only what has arrived since, because the
- * removals of its older values may have been purged from the copy.
+ * Returns the attributes that one creation contributes to a restored entry. A creation that has been copied contributes
+ * only the changes that arrived after the copy was made, because the copy may have removed older values and purged
+ * those removals.
  */
 export const contributionOf = (member: EntryState, line: Line): EntryState["attributes"] => {
   if (member.kind === "live" || !isSource(member, line)) return member.attributes;
@@ -79,7 +86,7 @@ export const contributionOf = (member: EntryState, line: Line): EntryState["attr
   return news;
 };
 
-/** Returns the changes of a source that have been copied. Each copy says that by deleting its sources again. */
+/** Returns which changes in `source` have already been copied. Each copy records this by deleting its sources again. */
 export const copiedFrom = (source: Tombstone, { members }: Line): Seen => {
   const all = versionsOf(source.deletion);
   const copies = members.filter((one) => one.createdAt.ts > source.createdAt.ts && isCopy(one));

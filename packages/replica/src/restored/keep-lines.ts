@@ -27,15 +27,19 @@ import { contributionsByAttribute, stateOfLine } from "./line-state.js";
 import { isOutdated, valuesOf } from "./outdated-line.js";
 
 export interface LineScope {
-  /** The area attribute, if the cluster has sites. Members in different areas are left to an operator. */
+  /**
+   * The area attribute, if the cluster has sites. If an entry's copies are in different areas, an operator has to
+   * resolve that.
+   */
   readonly attribute: string | undefined;
   /** Returns the latest timestamp that is not in the future, in microseconds. */
   readonly allowedMicros: () => number | undefined;
 }
 
 /**
- * Adds the writes with which a full node brings the restored entries of `batch` up to date. Nothing is written where
- * readers already see the merge of a line, so nodes do not answer each other. See section 11 of the data model.
+ * On a full node, adds the writes that bring the restored entries in `batch` up to date. Nothing is written if readers
+ * already see the merged result of all copies, so nodes do not trigger each other's writes in a loop. See section 11 of
+ * the data model.
  */
 export const keepLines = async (batch: WriteBatch, { attribute, allowedMicros }: LineScope): Promise<void> => {
   const { database } = batch;
@@ -70,14 +74,14 @@ const mergeLateWrites = async (batch: WriteBatch, line: Line, changeId: ChangeId
   const { copy, copied } = copyOfLines([line], { changeId, role: "merge", merges });
   await batch.load([asConflict(copy).uuid]);
   batch.add(copy);
-  // The batch leaves out a copy that is too large, and the members must then stay.
+  // The batch drops the copy if it is too large, in which case the source creations must not be deleted.
   if (batch.held(copy)) for (const member of copied) batch.stage(member);
 };
 
 /**
- * Adds late increments to the first live member, and returns the members that change, with the live one first. Another
- * copy would make the next increment of a busy site late again. Returns nothing if anything else has arrived late,
- * because only another copy can hold that with its change ID.
+ * Adds counter increments that arrived after a restore to the first live creation, and returns the changed creations
+ * with the live one first. This avoids making a new copy, which a busy site's next increment would miss again. Returns
+ * an empty array if any other kind of write arrived late, because only a new copy can preserve that write's change ID.
  */
 const withLateCounts = (line: Line, changeId: ChangeId): EntryState[] => {
   const live = line.members.find(({ kind }) => kind === "live");
@@ -104,8 +108,9 @@ const hasOnlyIncrements = (part: MemberState, line: Line): boolean => {
 };
 
 /**
- * Repeats the deletion of a line in its live members. If they have values that the deleting node lacked, the new
- * deletion claims to have seen only what the original had, so that it is listed as a conflict.
+ * Applies a restored entry's deletion to the creations that are still live. If a creation has values that the deleting
+ * node had not seen, the new deletion reuses the original deletion's causal context, so that those values are listed as
+ * a conflict.
  */
 const repeatDeletion = (
   batch: WriteBatch,
@@ -128,7 +133,8 @@ const repeatDeletion = (
     }
     // A deletion by this node would imply that it has seen this node's own writes.
     const hasOwnWrites = newestChangesByServer(member).has(batch.database.writerUuid);
-    // A future timestamp of another server could never be corrected. A partner repeats the deletion later.
+    // A future timestamp under another server UUID could never be corrected, so skip this creation. A partner applies
+    // the deletion later.
     if (hasOwnWrites && isAhead) continue;
     const changeId = hasOwnWrites ? anonymousChangeIn(batch, member) : ownChange();
     const context = contextOver(versionsOf(merged.deletion), changeId.server);

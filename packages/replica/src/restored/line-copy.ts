@@ -17,7 +17,10 @@ import { joinedStates, mergedStates } from "./merged-members.js";
 
 export interface LineCopy {
   readonly copy: LiveEntry;
-  /** The members, deleted by the change that copies them. Those that add nothing to an earlier copy are left out. */
+  /**
+   * The source creations, as tombstones written by the change that copies them. Sources with no changes since an
+   * earlier copy are omitted.
+   */
   readonly copied: readonly Tombstone[];
 }
 
@@ -28,8 +31,9 @@ export interface CopyWrite {
 }
 
 /**
- * Copies everything that the members of a line hold into one live creation. Several lines are the creations of a UUID
- * that were made independently and deleted together. They are combined as readers saw them, and become one line.
+ * Copies the data from all creations in a line into one new live creation. Several lines are passed if a UUID was
+ * created independently more than once, and those creations were deleted together. The lines are then combined the way
+ * readers saw them, and become one line.
  */
 export const copyOfLines = (lines: readonly Line[], { changeId, role, merges }: CopyWrite): LineCopy => {
   const line = joinedLine(lines);

@@ -22,13 +22,13 @@ import { visibleValue } from "../merge-type/visible-value.js";
 import { isCopy } from "./line-note.js";
 import { mergedVersions } from "./merged-members.js";
 
-/** The state that one member of a line has for an attribute. */
+/** The state of an attribute in one of a restored entry's creations. */
 export interface MemberState {
   readonly member: EntryState;
   readonly state: AttributeState;
 }
 
-/** A counter of a line. Its value is the sum of `rows`. */
+/** A counter that is merged across all creations of a restored entry. Its value is the sum of `rows`. */
 export interface LineCounter {
   readonly rows: Rows;
   readonly assigned: RegisterState | undefined;
@@ -40,13 +40,13 @@ export const isCounterIn = (parts: readonly MemberState[]): boolean =>
 /**
  * Merges a counter.
  *
- * @param joined the states of independent creations that become one line, whose combined value must stay.
+ * @param joined the states of independent creations that become one line, whose combined value must be preserved.
  */
 export const mergedCounter = (parts: readonly MemberState[], joined?: readonly MemberState[]): LineCounter => {
   const rows = rowsOf(parts);
   const numbers = parts.flatMap((part) => assignedNumberOf(part) ?? []);
   const [newest] = numbers.sort((left, right) => compareChangeIds(right, left));
-  // A number is written to all copies that its writer has, and replaces the increments in those.
+  // Assigning a number writes it to every copy that the writer has, and replaces the increments in those copies.
   const isWritten = ({ state }: MemberState): boolean =>
     newest !== undefined && state.register !== undefined && compareChangeIds(state.register.changeId, newest) === 0;
   const step = Math.max(newest?.ts ?? 0, rows.get(NUMBER_ROW)?.[0] ?? 0);
@@ -56,8 +56,8 @@ export const mergedCounter = (parts: readonly MemberState[], joined?: readonly M
 };
 
 /**
- * Turns each server's total in each member into a row of `COUNTED`, where the highest step wins. An increment therefore
- * counts once, however many copies have it.
+ * Converts the counter totals into `COUNTED` rows, one per creation and server. The row with the highest step wins, so
+ * an increment is counted once no matter how many copies contain it.
  */
 export const rowsOf = (parts: readonly MemberState[]): Rows => {
   const rows: Rows = new Map();
@@ -66,9 +66,9 @@ export const rowsOf = (parts: readonly MemberState[]): Rows => {
     for (const [server, { ts, increments, decrements }] of state.counter?.totals ?? [])
       if (increments + decrements > 0) putRow(rows, memberRowKey(self, server), ts, increments - decrements);
     for (const [key, [step, amount]] of countedRowsOf(state)) {
-      // These rows only cancel the others within one member.
+      // Skip the offset rows, which exist only to cancel out the other rows in the same creation.
       if (key === "" || key.startsWith(COPY_ROW)) continue;
-      // A server has a separate sum for clients in each member.
+      // Each creation stores its own sum of client increments for each server.
       const isServerSum = key.startsWith("-") && !key.includes(COPY_ROW);
       putRow(rows, isServerSum ? `${key}${COPY_ROW}=${self}` : key, step, amount);
     }
@@ -76,13 +76,16 @@ export const rowsOf = (parts: readonly MemberState[]): Rows => {
   return rows;
 };
 
-/** Returns the change that set a member's counter to a plain number. The starting number of a copy does not count. */
+/**
+ * Returns the change that assigned a plain number to the counter in one creation. A copy's initial value does not count
+ * as an assignment.
+ */
 export const assignedNumberOf = ({ member, state: { register } }: MemberState): ChangeId | undefined => {
   const isStart = register && isCopy(member) && compareChangeIds(member.createdAt, register.changeId) === 0;
   return isStart ? undefined : register?.changeId;
 };
 
-/** Returns the counter as the history reads it, with the time of each server's last change. It is never stored. */
+/** Returns a view of the counter for history reads, with the time of each server's last change. It is never stored. */
 export const counterView = (counter: LineCounter, root: ChangeId): AttributeState => {
   const totals = new Map<ServerUuid, CounterTotal>([[root.server, countedTotal(undefined, 0, root.ts)]]);
   for (const [key, [step]] of counter.rows) {
@@ -94,8 +97,9 @@ export const counterView = (counter: LineCounter, root: ChangeId): AttributeStat
 };
 
 /**
- * Returns the counter of a new copy. It starts from a plain number, so that every version counts it once if there are
- * several copies. Two rows cancel the others. Like the number, they come from the newest copy.
+ * Returns the counter state for a new copy. The counter starts from a plain number, so that every Concordat version
+ * counts the value only once even if there are several copies. Two offset rows cancel out the copied rows. When copies
+ * are merged, both the number and the offset rows come from the newest copy.
  */
 export const copiedCounter = (counter: LineCounter, changeId: ChangeId): AttributeState => {
   const { server, ts } = changeId;

@@ -15,15 +15,15 @@ import {
 import { encodeValue, readValue } from "@concordat/protocol";
 
 /*
- * A copy has the hidden note `LINE`, in an attribute of the same name:
+ * A restored copy of an entry stores hidden metadata, the `LINE` note, in an attribute of the same name:
  *
  *     note  [role, is deleted, [[time, server, role], ...]]
  *
- * A removal with the same change ID hides the attribute in every version. Sites write these notes too, so a malformed
- * note is ignored.
+ * A removal with the same change ID hides the attribute from readers in every Concordat version. Sites write these
+ * notes too, so a malformed note is ignored.
  */
 
-/** How a member came to be: as an ordinary creation, by restoring a deleted entry, or by merging late writes. */
+/** How a creation originated: as an ordinary creation, by restoring a deleted entry, or by merging late writes. */
 export type MemberRole = "original" | "restore" | "merge";
 
 const ROLES: readonly MemberRole[] = ["original", "restore", "merge"];
@@ -35,13 +35,15 @@ export interface MemberName {
 
 export interface LineNote {
   readonly role: MemberRole;
-  /** Whether a transaction has deleted the copy. The deletions that replication writes on its own never set it. */
+  /**
+   * Whether a transaction has deleted the copy. Deletions that replication writes automatically never set this flag.
+   */
   readonly isDeleted: boolean;
-  /** The members that the copy was made from, directly or through other copies. At least one is an original. */
+  /** The creations that the copy was made from, directly or through other copies. At least one is an original. */
   readonly sources: readonly MemberName[];
 }
 
-/** Returns the note of a copy, or `undefined` for any other creation. */
+/** Returns a restored copy's `LINE` metadata, or `undefined` if the creation is not a copy. */
 export const lineNoteOf = ({ attributes }: EntryState): LineNote | undefined =>
   versionsIn(attributes.get(LINE))
     .map(parseNote)
@@ -50,11 +52,11 @@ export const lineNoteOf = ({ attributes }: EntryState): LineNote | undefined =>
 export const isCopy = (creation: EntryState): boolean =>
   creation.attributes.has(LINE) && lineNoteOf(creation) !== undefined;
 
-/** Returns whether the change `changeId` has made `creation` as a copy. */
+/** Returns whether `creation` is a copy that was made by the change `changeId`. */
 export const isNewCopy = (creation: EntryState, changeId: ChangeId): boolean =>
   isCopy(creation) && compareChangeIds(creation.createdAt, changeId) === 0;
 
-/** Returns the versions of a note that say that a transaction has deleted the entry. */
+/** Returns the versions of the `LINE` note that mark the entry as deleted by a transaction. */
 export const deletionMarksIn = (state: AttributeState | undefined): Version[] =>
   versionsIn(state).filter((version) => parseNote(version)?.isDeleted);
 
@@ -72,7 +74,7 @@ export const writtenLineNote = (
   };
 };
 
-/** Notes in a copy that a transaction has deleted it, so that the deletion reaches the other copies of its line. */
+/** Marks a copy as deleted by a transaction, so that the deletion propagates to the entry's other copies. */
 export const markedDeleted = (copy: Tombstone, note: LineNote): Tombstone => {
   const marked = writtenLineNote(copy.attributes.get(LINE), { ...note, isDeleted: true }, copy.deletion.changeId);
   return { ...copy, attributes: new Map(copy.attributes).set(LINE, marked) };

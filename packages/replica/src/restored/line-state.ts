@@ -13,11 +13,11 @@ import { counterView, isCounterIn, type MemberState, mergedCounter } from "./lin
 import { deletionMarksIn, isCopy } from "./line-note.js";
 import { mergedStates, mergedVersions } from "./merged-members.js";
 
-/** Returns the creations of a UUID, with one for each line. */
+/** Returns a UUID's creations, after merging each original with its restored copies. */
 export const statesOfLines = (creations: readonly EntryState[]): readonly EntryState[] =>
   creations.some(isCopy) ? linesOf(creations).map(stateOfLine) : creations;
 
-/** Returns a line as the one creation that it stands for. The result is never stored. */
+/** Merges an original creation and its restored copies into a single entry state. The result is never stored. */
 export const stateOfLine = (line: Line): EntryState => {
   const [first] = line.members;
   if (!isRestored(line)) return first;
@@ -41,7 +41,10 @@ export const contributionsByAttribute = (line: Line): Map<string, MemberState[]>
   return byName;
 };
 
-/** Returns the deletion of a line, or `undefined` if the line is live. `marks` are the deletions by transactions. */
+/**
+ * Returns the deletion of a line, or `undefined` if the line is live. `marks` lists the deletions that transactions
+ * have made.
+ */
 const deletionOf = (line: Line, marks: readonly Version[]): RegisterState | undefined => {
   const { members } = line;
   if (marks.length === 0 && members.some(({ kind }) => kind === "live")) return undefined;
@@ -49,7 +52,7 @@ const deletionOf = (line: Line, marks: readonly Version[]): RegisterState | unde
   const marked = marks.map(
     (mark) => all.find(({ changeId }) => compareChangeIds(changeId, mark.changeId) === 0) ?? mark,
   );
-  // A released version deletes a copy without marking it.
+  // Older versions delete a copy without setting the deletion flag in its note.
   const last = deletionsOf(members.filter((member) => !isSource(member, line)));
   const deletions = [marked, last].find((some) => some.length > 0) ?? all;
   return mergedVersions(deletions.map((one) => registerOf([{ ...one, value: undefined }])));

@@ -13,11 +13,11 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 
-/** Merges the states that one attribute has in several members of a line. */
+/** Merges one attribute's states from several creations of a restored entry. */
 export const mergedStates = (states: readonly AttributeState[]): AttributeState => mergedWith(states, (all) => all);
 
 /**
- * Merges the states that one attribute has in creations that were made independently. As in their combined entry, a
+ * Merges one attribute's states from creations that were made independently. As in their combined entry, a
  * removal does not hide the value of another creation, and a default loses to any other write.
  */
 export const joinedStates = (states: readonly AttributeState[]): AttributeState =>
@@ -47,7 +47,7 @@ export const mergedVersions = (registers: readonly RegisterState[]): RegisterSta
   return newest && registerOf([newest, ...others]);
 };
 
-/** Chooses the states of one field that take part in the merge. */
+/** Selects which of a field's states are included in the merge. */
 type Choose = <T extends Pick<Version, "changeId">>(all: readonly T[], hasValue: (one: T) => boolean) => readonly T[];
 
 const mergedWith = (states: readonly AttributeState[], choose: Choose): AttributeState => {

@@ -14,7 +14,10 @@ import { visibleValue } from "../merge-type/visible-value.js";
 import { isRestored, type Line } from "./entry-line.js";
 import { stateOfLine } from "./line-state.js";
 
-/** Returns whether readers see something else in the live members of a line than the merge of all its members. */
+/**
+ * Returns whether the values that readers see in a restored entry differ from the result of merging all of its
+ * creations.
+ */
 export const isOutdated = (line: Line, merges: DeclaredMerges): boolean => {
   const live = line.members.filter(({ kind }) => kind === "live");
   if (!isRestored(line) || live.length === 0 || line.members.length === 1) return false;
@@ -27,11 +30,11 @@ export const isOutdated = (line: Line, merges: DeclaredMerges): boolean => {
     return values.size === wanted.size && [...values].every((value) => wanted.has(value));
   };
   if (isCurrent(visibleEntry(live, merges) as EntryState)) return false;
-  // Two nodes that copy a line at once make equal copies. Another round of copies could not improve on those.
+  // Two nodes that copy an entry concurrently make identical copies, so copying it again would not help.
   return !live.every((member) => isFreshCopy(member) && isCurrent(member));
 };
 
-/** Describes each visible or losing value of an entry by a string. Removals are left out. */
+/** Returns a string for each of an entry's values, both visible values and conflict losers. Removals are omitted. */
 export const valuesOf = ({ attributes }: EntryState, merges: DeclaredMerges): Set<string> => {
   const values = new Set<string>();
   for (const [name, state] of attributes)

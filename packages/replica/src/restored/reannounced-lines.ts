@@ -15,7 +15,7 @@ import { isCopy } from "./line-note.js";
 /** Describes the changes that have moved to a new server UUID, after a fork or a timestamp correction. */
 export interface MovedChanges {
   readonly writers: readonly ServerUuid[];
-  /** The time after which the changes of `writers` have moved, in microseconds. */
+  /** The cutoff time, in microseconds. All later changes by `writers` have moved. */
   readonly after: number;
   readonly to: ServerUuid;
   /** Returns the new ID of a change, which may be unchanged. */
@@ -23,8 +23,8 @@ export interface MovedChanges {
 }
 
 /**
- * Makes the counters of copies refer to the moved members and totals. Otherwise a member would no longer be recognized,
- * and its increments would count twice. Returns the copies that change.
+ * Updates the counters in restored copies to refer to the new IDs of the moved creations and totals. Otherwise a moved
+ * creation would no longer be recognized, and its increments would count twice. Returns the copies that change.
  *
  * @param creations all creations of a UUID, whose changes have already moved.
  */
@@ -51,12 +51,12 @@ const withMovedNames = (rows: Rows, { writers, changeOf }: MovedChanges): Rows =
     const server = writers.find((writer) => creationKeyOf({ ts, server: writer }) === key);
     return server ? creationKeyOf(changeOf({ ts, server })) : key;
   };
-  // The name of a client can be any string.
+  // Leave client keys unchanged, because a client name can be any string.
   const keyOf = (key: string): string => (key.startsWith("+") ? key : key.replace(/(?<=[=~])\d{16}[0-9a-f]+/, renamed));
   return new Map([...rows].map(([key, row]) => [keyOf(key), row]));
 };
 
-/** Splits the row of each moved total as the total itself was split. The sum of the rows stays the same. */
+/** Splits each moved total's row in the same way as the total itself was split. The sum of the rows stays the same. */
 const withMovedTotals = (
   rows: Rows,
   attribute: string,

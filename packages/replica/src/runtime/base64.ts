@@ -1,4 +1,4 @@
-/** Browsers have no `Buffer`. In Node.js, it is many times faster than `btoa` and `atob`. */
+/** Browsers have no `Buffer`. In Node.js, `Buffer` is many times faster than `btoa` and `atob`. */
 const { Buffer: NodeBuffer } = globalThis as Partial<Pick<typeof globalThis, "Buffer">>;
 
 /** Encodes bytes in base64. The URL-safe form has no padding. */

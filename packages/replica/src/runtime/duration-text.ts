@@ -5,7 +5,10 @@ const UNITS = [
   ["second", 1],
 ] as const;
 
-/** Formats a duration in the largest unit of which it has at least two, rounded, such as `90 minutes` or `30 days`. */
+/**
+ * Formats a duration as a rounded number, such as `90 minutes` or `30 days`. It uses the largest unit that gives a
+ * value of at least two.
+ */
 export const durationText = (micros: number): string => {
   const seconds = Math.round(Math.abs(micros) / 1_000_000);
   const [name, size] = UNITS.find(([, unitSeconds]) => seconds >= 2 * unitSeconds) ?? (["second", 1] as const);

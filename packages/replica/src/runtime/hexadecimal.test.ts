@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { hexadecimal, hexadecimalBytes } from "./hexadecimal.js";
 
-it("hexadecimal writes each byte as two digits, and round-trips", () => {
+it("hex encoding uses two digits per byte, and round-trips", () => {
   const bytes = Uint8Array.from({ length: 256 }, (_, byte) => byte);
   const text = hexadecimal(bytes);
   expect(text).toBe(Buffer.from(bytes).toString("hex"));

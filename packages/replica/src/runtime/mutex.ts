@@ -6,8 +6,8 @@ export class Mutex {
   #last: Promise<unknown> = Promise.resolve();
 
   /**
-   * Runs `work` after all earlier calls have finished. An error reaches only this call's caller. It rejects immediately
-   * if waiting would deadlock.
+   * Runs `work` after all earlier calls have finished. An error in `work` does not affect other callers. The call
+   * rejects immediately if waiting would deadlock.
    */
   run<T>(work: () => Promise<T>): Promise<T> {
     const deadlock = this.deadlock();

@@ -1,11 +1,11 @@
 import { CommitSignal } from "./commit-signal.js";
 
 /**
- * Tracks whether a site needs to hear about changes outside its areas. Such changes only advance its version vector,
- * which matters while somebody waits for a token.
+ * Tracks whether a site needs to be notified of changes outside its areas. Such changes only advance the site's version
+ * vector, which matters while a caller is waiting for a consistency token.
  */
 export class NewsDemand {
-  /** Notifies when the demand begins. */
+  /** Fires when the site starts to need notifications for all changes. */
   readonly raised = new CommitSignal();
   #waiters = 0;
   #isAskedOnce = false;
@@ -14,7 +14,7 @@ export class NewsDemand {
     return this.#waiters > 0 || this.#isAskedOnce;
   }
 
-  /** Demands news until the returned function is called. */
+  /** Requests notifications for all changes until the returned function is called. */
   hold(): () => void {
     this.#waiters += 1;
     this.raised.notify();
@@ -23,13 +23,13 @@ export class NewsDemand {
     };
   }
 
-  /** Demands news for the pending request and for the next one. */
+  /** Enables notifications for all changes, for the pending request and the next request only. */
   askOnce(): void {
     this.#isAskedOnce = true;
     this.raised.notify();
   }
 
-  /** Returns whether the request that is about to be sent has to ask for all news. */
+  /** Returns whether the request that is about to be sent must ask to be notified of all changes. */
   take(): boolean {
     const { isRaised } = this;
     this.#isAskedOnce = false;

@@ -1,4 +1,7 @@
-/** All callbacks of a signal share one listener, because Node.js warns of a leak when a signal has more than ten. */
+/**
+ * All callbacks for a signal share one listener, because Node.js warns of a leak when a signal has more than ten
+ * listeners.
+ */
 const followers = new WeakMap<AbortSignal, { readonly callbacks: Set<() => void>; readonly listener: () => void }>();
 
 /**

@@ -9,7 +9,7 @@ interface RetryContext {
 
 /**
  * Returns an exponential backoff delay, capped at the poll interval. Random jitter between 50 and 100 percent keeps
- * partners from retrying in step.
+ * partners from retrying at the same time.
  */
 export const retryDelayMs = (failures: number, { live, random }: RetryContext): number => {
   const doubledMs = REPLICA_LIMITS.retryBaseMs * 2 ** Math.min(failures - 1, 30);

@@ -1,6 +1,6 @@
 import { onAbort } from "./on-abort.js";
 
-/** A first-in, first-out semaphore whose callers can give up. */
+/** A first-in, first-out semaphore with cancellable waits. */
 export class Turns {
   readonly #waiting = new Set<() => void>();
   #free: number;
@@ -9,7 +9,7 @@ export class Turns {
     this.#free = countMax;
   }
 
-  /** Waits for a turn, and returns the function that ends it. Returns `undefined` if `signal` aborts first. */
+  /** Acquires a permit, and returns a function that releases it. Returns `undefined` if `signal` aborts first. */
   async take(signal: AbortSignal): Promise<(() => void) | undefined> {
     if (this.#free > 0) this.#free -= 1;
     else if (!(await this.#handedOver(signal))) return undefined;

@@ -54,7 +54,7 @@ describe("changing settings at run time", () => {
     await eventually(async () => expect(await b.replica.get(uuid as NonNullable<typeof uuid>)).toBeUndefined());
   });
 
-  test("adjust keeps the settings that are omitted", () => {
+  test("adjust leaves omitted settings unchanged", () => {
     const before = a.clock.sleepsMs;
     expect(before).toContain(3_600_000);
     a.replica.adjust({});
@@ -63,7 +63,7 @@ describe("changing settings at run time", () => {
   });
 });
 
-/** Returns the retry delays, excluding the hourly timer of the purge. */
+/** Returns the retry delays, excluding the hourly purge timer. */
 const retrySleepsMs = ({ clock }: TestNode): readonly number[] => clock.sleepsMs.filter((ms) => ms !== 3_600_000);
 
 const longestSleepMs = (node: TestNode): number => Math.max(0, ...retrySleepsMs(node));

@@ -10,7 +10,7 @@ const open = async (storage = memoryStorage()) => {
   return db;
 };
 
-test("a day stays a day, and belongs to its own month in every time zone", async () => {
+test("a calendar day is returned unchanged, and is grouped into the same month in every time zone", async () => {
   const { invoice } = (await open()).kinds;
   await invoice.create({ issued: "2026-02-01", net: 200 });
   const by = { attribute: "issued", per: "month", timeZone: "America/New_York" } as const;
@@ -20,12 +20,12 @@ test("a day stays a day, and belongs to its own month in every time zone", async
   await expect(invoice.count(where)).rejects.toMatchObject({ code: "invalid_argument" });
 });
 
-test.each(["2026-02-30", "2026-2-1", "01.02.2026", "2026-02-01T00:00:00.000Z"])("%s is not a day", async (issued) => {
+test.each(["2026-02-30", "2026-2-1", "01.02.2026", "2026-02-01T00:00:00.000Z"])("rejects %s as a calendar day", async (issued) => {
   const { invoice } = (await open()).kinds;
   await expect(invoice.create({ issued })).rejects.toThrow("must be a day");
 });
 
-test("a string that a node without the format has written is listed as a conflict", async () => {
+test("an invalid day written by a node that lacks the format rule is listed as a conflict", async () => {
   const db = await open();
   const other = await openReplica({ storage: memoryStorage() });
   onTestFinished(() => other.close());
@@ -36,7 +36,7 @@ test("a string that a node without the format has written is listed as a conflic
   expect((await db.kinds.invoice.get(uuid))?.attributes.issued).toBe("soon");
 });
 
-test("the stored schema keeps the format", async () => {
+test("the stored schema includes an attribute's day format", async () => {
   const storage = memoryStorage();
   await (await open(storage)).close();
   expect((await storedSchema(storage))?.kinds).toEqual(kinds);
@@ -47,7 +47,7 @@ test.each([
   { format: "day" },
   { type: "string", format: "week" },
   { type: "string", format: "day", default: "today" },
-])("the rules %j are rejected", (issued) => {
+])("rejects the invalid format declaration %j", (issued) => {
   expect(() => defineKinds({ invoice: { issued } } as never)).toThrow(
     expect.objectContaining({ code: "invalid_schema" }),
   );

@@ -37,7 +37,7 @@ const meet = async (left: Replica, right: Replica): Promise<void> => {
 
 /** Each node creates the entry itself, like a web client that cannot know whether the first node received it. */
 test.each([1, 3])(
-  "client totals count once, however often and wherever they are delivered (%i creations)",
+  "a client's total is counted once, even if it is delivered repeatedly or to several nodes (%i creations)",
   async (creations) => {
     await fc.assert(
       fc.asyncProperty(steps, async (all) => {

@@ -78,7 +78,8 @@ test("after temporary clock errors, every write reaches all nodes, counts once, 
       for (const [number, one] of steps.entries()) await play(history, one, number);
       for (const at of nodes.keys()) setClock(history, at, 0);
       for (let round = 0; round < 2; round += 1) await meetAll(nodes);
-      // Future timestamps that several nodes share are not corrected, so those changes apply once their time has come.
+      // Future timestamps that several nodes share are not corrected, so those changes are applied only when the clocks
+      // catch up with them.
       const newestMicros = Math.max(
         ...nodes.flatMap(({ replica }) => [...replica.ruv().values()].map(({ seen }) => seen)),
       );
@@ -115,7 +116,7 @@ const play = async (history: History, one: Step, number: number): Promise<void> 
     case "add":
     case "remove": {
       await replica.modify(shared, { tags: { [one.kind]: ["x"] } });
-      // The last write had seen all others.
+      // The last write was made after its node had received all other writes.
       const { tags } = (await replica.get(shared))?.attributes ?? {};
       expect(tags ?? []).toEqual(one.kind === "add" ? ["x"] : []);
       return;

@@ -48,7 +48,7 @@ const expectRising = (changes: readonly ChangeId[]): void => {
   for (const [index, { ts }] of changes.slice(1).entries()) expect(ts).toBeGreaterThan(changes[index]?.ts ?? 0);
 };
 
-describe("a clock that stands still", () => {
+describe("a frozen clock", () => {
   test("with a frozen clock, each write still gets a later timestamp, and the last one wins on every node", async () => {
     const changes: ChangeId[] = [];
     for (let round = 0; round < 20; round += 1) changes.push(await write(a, { title: round }));
@@ -69,7 +69,7 @@ describe("a clock that stands still", () => {
 });
 
 describe("a clock that jumps back by an hour", () => {
-  test("a clock that jumps back reuses no change ID, and a new write replaces an earlier one", async () => {
+  test("no change ID is reused after the clock jumps back, and a new write still replaces an earlier one", async () => {
     const changes = [await write(a, { title: "before" })];
     a.clock.micros -= HOUR_MICROS;
     changes.push(await write(a, { title: "after" }));
@@ -79,7 +79,7 @@ describe("a clock that jumps back by an hour", () => {
     a.clock.micros += HOUR_MICROS;
   });
 
-  test("a clock that jumps back while the node is stopped reuses no change ID either", async () => {
+  test("no change ID is reused if the clock jumps back while the node is stopped", async () => {
     const changes = [await write(a, { title: "before" })];
     a.clock.micros -= HOUR_MICROS;
     await restart(a);
@@ -90,7 +90,7 @@ describe("a clock that jumps back by an hour", () => {
     a.clock.micros += HOUR_MICROS;
   });
 
-  test("both nodes report a clock that is behind, its writes are applied, and changes too far ahead of it wait", async () => {
+  test("a node whose clock is behind can send writes but defers newer ones, and both nodes report the skew", async () => {
     await write(b, { note: "of B" });
     a.clock.micros -= HOUR_MICROS;
     const [early, late] = [a.clock.micros, b.clock.micros];
@@ -138,7 +138,7 @@ describe("a clock that jumps ahead by a month and returns", () => {
       expect((await write(node, { note: node.name })).ts).toBeLessThan(a.clock.micros + 1_000);
   });
 
-  test("timestamps from before a clock jump are kept, even if the node has forgotten those commits", async () => {
+  test("timestamps from before a clock jump are kept, even if the node no longer has records of those commits", async () => {
     const earlier = await write(a, { title: "before the jump" });
     await heal([a, b, c]);
     for (const { clock } of [a, b, c]) clock.advance(MONTH_MICROS / 1_000);

@@ -1,4 +1,4 @@
-// Unique keys of several attributes (`uniqueWith`), and the uuids that `save` derives from keys.
+// These tests cover composite unique keys (`uniqueWith`), and the UUIDs that `save` derives from keys.
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, describe, expect, test } from "vitest";
 import { defineKinds, domainRules, type Kinds, openReplica } from "../index.js";

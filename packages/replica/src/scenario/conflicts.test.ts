@@ -49,7 +49,7 @@ const shared = async (attributes: Record<string, string>): Promise<Uuid> => {
   return uuid;
 };
 
-/** Runs each piece of work on its node at successive times, without replication in between. */
+/** Runs each callback on its node, one after another, without replicating in between. */
 const apart = async (...work: readonly [TestNode, (node: TestNode) => Promise<unknown>][]): Promise<void> => {
   for (const [index, [node, run]] of work.entries()) {
     node.clock.micros += 1_000 * (index + 1);
@@ -124,7 +124,7 @@ describe("a register that two nodes write concurrently", () => {
     }
   });
 
-  test("three concurrent writes give two losers, and either can be kept", async () => {
+  test("three concurrent writes produce two losing values, and either one can be chosen as the resolution", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")], [c, titled(uuid, "by c")]);
     await heal(nodes);
@@ -281,7 +281,7 @@ describe("an entry that one node deletes while another modifies it", () => {
     }
   });
 
-  test.each(["keep-loser", "restore"] as const)("%s brings back the complete entry", async (action) => {
+  test.each(["keep-loser", "restore"] as const)("resolving with %s restores the complete deleted entry", async (action) => {
     const uuid = await a.replica.create({ title: "first", tags: ["x"], settings: { colour: "red" }, hits: 7 });
     await heal(nodes);
     await apart([a, ({ replica }) => replica.delete(uuid)], [b, titled(uuid, "changed")]);
@@ -311,7 +311,7 @@ describe("an entry that one node deletes while another modifies it", () => {
 });
 
 describe("the list of conflicts", () => {
-  test("the conflict list can be paginated, and has each conflict once", async () => {
+  test("the conflict list can be paginated, and contains each conflict exactly once", async () => {
     const uuids: Uuid[] = [];
     for (let index = 0; index < 5; index += 1) uuids.push(await shared({ title: "first", note: "first" }));
     const both = (text: string) => async (node: TestNode) => {

@@ -1,7 +1,7 @@
 /*
- * These tests cover entries that violate a required attribute or a validator. A local write that does so is rejected.
- * If a merge or a node with another schema causes the violation, the entry stays visible and is listed as a conflict,
- * and replication continues. See section 3 of the data model.
+ * These tests cover entries that violate a required attribute or a validator. A local write that causes such a
+ * violation is rejected. If a merge or a node with another schema causes the violation, the entry stays visible and is
+ * listed as a conflict, and replication continues. See section 3 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -238,7 +238,7 @@ describe.each<readonly [name: string, validate: StandardSchema]>([
   });
 });
 
-describe("a validator that gives no result", () => {
+describe("a validator that returns no result", () => {
   test.each<readonly [name: string, message: string, validate: StandardSchema]>([
     [
       "throws",
@@ -265,7 +265,7 @@ describe("a validator that gives no result", () => {
 });
 
 describe("nodes whose schemas differ", () => {
-  test("nodes with different merge types converge, and each returns what its own type can hold", async () => {
+  test("nodes with different merge types converge, and each returns the values that its own merge type supports", async () => {
     await a.replica.setSchema({ tags: { merge: "set" } });
     await b.replica.setSchema({});
     await c.replica.setSchema({ tags: { merge: "counter" } });
@@ -280,7 +280,7 @@ describe("nodes whose schemas differ", () => {
     await c.replica.modify(uuid, { tags: { increment: 3 } });
     await heal(nodes);
     expect(await shownTags()).toEqual([["y", "text"], 3, 3]);
-    // A complete value replaces everything that its writer had seen, of any merge type.
+    // Writing a complete value replaces everything that the writer had seen, regardless of merge type.
     for (const { clock } of nodes) clock.micros = c.clock.micros + 10_000;
     await a.replica.modify(uuid, { tags: ["z"] });
     await heal(nodes);

@@ -128,7 +128,7 @@ const play = async (
   }
 };
 
-/** Expects each write that the version vector covers, or a later one, to be present. */
+/** Expects every write that the version vector covers to be present, unless a later write has replaced it. */
 const expectClaimsHeld = async (
   { name: nodeName, replica }: TestNode,
   writes: readonly Acknowledged[],

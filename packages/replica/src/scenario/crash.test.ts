@@ -11,7 +11,7 @@ import {
   testNode,
 } from "../testing/test-topology.js";
 
-/** An action of a node, and the titles of its live entries afterwards. */
+/** An action that a node performs, and the titles of the node's live entries afterwards. */
 interface Step {
   readonly name: string;
   readonly run: (node: TestNode, other: TestNode) => Promise<unknown>;
@@ -118,7 +118,7 @@ const titlesOf = async ({ replica }: TestNode): Promise<string[]> => {
   return titles.sort();
 };
 
-/** Expects every finished step to be durable, and the interrupted step to be either applied or not. */
+/** Expects every finished step to be durable, and allows the interrupted step to be either applied or lost. */
 const expectPromisesKept = async (node: TestNode, { step }: Remains): Promise<void> => {
   const before = (history[step - 1]?.after ?? []).toSorted();
   const current = history[step];

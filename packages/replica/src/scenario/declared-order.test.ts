@@ -14,7 +14,7 @@ const daemon = (name: string, attributes = {}): Promise<TestNode> => testNode(na
 const orderOn = ({ replica }: TestNode, kind: string | undefined, names: string): string =>
   inDeclaredOrder(replica, kind, names.split(" ").sort()).join(" ");
 
-test("a daemon follows the order of an application through upgrades and an operator's changes", async () => {
+test("a daemon keeps an application's attribute order across upgrades and an operator's schema changes", async () => {
   const [shop, node] = [await program("shop", product("sku", "name", "colour")), await daemon("daemon")];
   await refreshFrom(node, shop);
   const expectOrder = async (names: string): Promise<void> => {
@@ -28,7 +28,7 @@ test("a daemon follows the order of an application through upgrades and an opera
   await domainRules(node.replica).state({ kind: "product", attribute: "sku", rules: { index: true } });
   await expectOrder("sku title name colour brand");
 
-  // A new order alone publishes no rules, so the operator's index stays.
+  // Reordering attributes does not publish any rules, so the operator's index is kept.
   const { stated } = domainRules(node.replica);
   await restart(shop, { kinds: product("colour", "sku", "title", "name") });
   await expectOrder("colour sku title name brand");
@@ -61,7 +61,7 @@ const RELEASED: RuleList = {
   "product\0sku": [10, "old", text],
 };
 
-test("the order is added to a released schema once, and leaves its rules as they are", () => {
+test("the attribute order is added once to a schema from an older version, without changing its rules", () => {
   const declare = (list: RuleList, kinds: Kinds) => withOrderOf({ attributes: {}, kinds }, list, list, "new");
   const list = declare(RELEASED, product("sku", "name"));
   expect(decodeValue(RULES.encode(list))).toEqual({
@@ -72,7 +72,7 @@ test("the order is added to a released schema once, and leaves its rules as they
   expect(declare(list, product("name"))).toBe(list);
 });
 
-test.each([null, 7, "text", { order: 7, since: "now" }, { order: [null] }])("ignores the order %j of a peer", (bad) => {
+test.each([null, 7, "text", { order: 7, since: "now" }, { order: [null] }])("ignores the malformed attribute order %j from a peer", (bad) => {
   const list = Object.fromEntries(Object.entries(RELEASED).map(([name, one]) => [name, [...one, bad]]));
   expect(sortedAsDeclared(list as unknown as RuleList, "product", ["name", "sku"])).toEqual(["name", "sku"]);
 });

@@ -1,5 +1,5 @@
-// A revert is exact, or names what it has left alone: where records are missing, and where entries depend on each
-// other.
+// A revert either undoes everything, or reports what it skipped. It skips changes when history records are missing, and
+// when entries depend on each other.
 
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, it, vi } from "vitest";
@@ -27,14 +27,14 @@ const open = (options = {}) => openShops({ attributes: SCHEMA, history: true, ..
 
 const shown = async ({ replica }: TestNode, uuid: Uuid) => (await replica.get(uuid))?.attributes;
 
-/** Lets a second pass on the clocks of `nodes`, and returns the time in the middle of it. */
+/** Advances the clocks of `nodes` by one second, and returns the midpoint of that second. */
 const pause = (...nodes: TestNode[]): { ts: number } => {
   for (const { clock } of nodes) clock.micros += 1_000_000;
   return { ts: (nodes[0] as TestNode).clock.micros - 500_000 };
 };
 
 describe("a counter that was corrected by hand", () => {
-  it("is left alone by a site, which has the correction but not its record", async () => {
+  it("a revert on a site skips a counter whose manual correction has no history record there", async () => {
     const { hq, north, sync } = await open();
     const stock = await north.replica.create({ hits: 10 });
     await writeAs(north, "job", (tx) => tx.modify(stock, { hits: { increment: 100 } }));
@@ -65,7 +65,7 @@ describe("a counter that was corrected by hand", () => {
     ["revert", {}, { increment: 100 }],
     ["revert", { again: true }, { increment: 100 }],
     ["revert", {}, { by: "till", step: 1, total: 100 }],
-  ] as const)("lists a concurrent revert as a conflict (%s first, %j, %j)", async (first, options, amount) => {
+  ] as const)("a manual counter correction and a concurrent revert are listed as a conflict (%s first, %j, %j)", async (first, options, amount) => {
     const [a, b] = await correctTwice(first, options, amount);
     const { conflicts } = await b.replica.conflicts();
     expect(conflicts).toMatchObject([{ attribute: "hits", winner: { value: -90 }, losers: [{ value: 10 }] }]);
@@ -74,13 +74,13 @@ describe("a counter that was corrected by hand", () => {
     expect([await shown(a, FIXED), (await a.replica.conflicts()).conflicts]).toEqual([{ hits: 10 }, []]);
   });
 
-  it("is repaired by a second run if the correction came first", async () => {
+  it("repeating a revert repairs a counter that was concurrently corrected just before the first revert", async () => {
     const [a] = await correctTwice("correction", {}, { increment: 100 });
     for (let run = 0; run < 2; run += 1) await a.replica.revert(JOB);
     expect([await shown(a, FIXED), (await a.replica.conflicts()).conflicts]).toEqual([{ hits: 10 }, []]);
   });
 
-  it("has no conflict with the revert of an increment that the correction had not seen", async () => {
+  it("reverting an increment does not conflict with a counter correction that had not seen the increment", async () => {
     const [a, b] = await historyNodes(2);
     const stock = await a.replica.create({ hits: 10 });
     await heal([a, b]);
@@ -96,8 +96,8 @@ describe("a counter that was corrected by hand", () => {
   });
 });
 
-describe("a write that its record leaves out", () => {
-  it("is named if a site made it while it gave the entry away", async () => {
+describe("a write that is missing from the history", () => {
+  it("a revert reports a write as unrecorded if a site made it while moving the entry to another area", async () => {
     const { hq, north, sync } = await open();
     const order = await north.replica.create({ status: "open" });
     const at = pause(north, hq);
@@ -108,7 +108,7 @@ describe("a write that its record leaves out", () => {
     expect(outcome).toMatchObject({ changed: 1, skippedEntries: [{ reason: "unrecorded", attributes: ["status"] }] });
   });
 
-  it("is named if its attribute has no history", async () => {
+  it("a revert reports a write as unrecorded if history is disabled for the attribute", async () => {
     const [a] = await historyNodes(1, { attributes: { password: { history: false } } });
     const user = await a.replica.create({ name: "Pat", password: "old" });
     await writeAs(a, "job", (tx) => tx.modify(user, { name: "Sam", password: "new" }));
@@ -116,7 +116,7 @@ describe("a write that its record leaves out", () => {
     expect(outcome).toMatchObject({ changed: 1, skippedEntries: [{ reason: "unrecorded", attributes: ["password"] }] });
   });
 
-  it("makes an earlier read incomplete if a re-creation had not seen it", async () => {
+  it("a point-in-time read is incomplete if the entry was recreated concurrently with another node's write", async () => {
     const [a, b] = await historyNodes(2);
     const stock = await a.replica.create({ hits: 10 });
     await heal([a, b]);
@@ -129,7 +129,7 @@ describe("a write that its record leaves out", () => {
     expect(await a.replica.get(stock, { at })).toMatchObject({ isComplete: false });
   });
 
-  it("does not keep a set element from returning if it has only added and removed that element", async () => {
+  it("a revert restores a set element even if a later transaction added it and removed it again", async () => {
     const [a] = await historyNodes(1);
     const user = await a.replica.create({ tags: ["staff"] });
     await writeAs(a, "job", (tx) => tx.modify(user, { tags: ["guest"] }));
@@ -143,7 +143,7 @@ describe("a write that its record leaves out", () => {
 });
 
 describe("an entry that has moved", () => {
-  it("keeps the history that a site wrote, even as a child that has only followed its parent", async () => {
+  it("a site's writes can be reverted after the entry changes area, even if it only moved with its parent", async () => {
     const { hq, north, sync } = await open({ attributes: {}, kinds: FAMILY });
     const order = await north.replica.create({ kind: "order", status: "open" });
     const line = await north.replica.create({ kind: "line", order, quantity: 1 });
@@ -157,7 +157,7 @@ describe("an entry that has moved", () => {
     expect(await shown(hq, line)).toMatchObject({ area: "south", quantity: 1 });
   });
 
-  it("does not get the history of a site that joined after the move", async () => {
+  it("a full node ignores a site's history for an entry that changed area before the site joined", async () => {
     const rights = (site: TestNode) => ({ ...rightsOf(site), sinceMs: site.clock.micros / 1_000 + DAY_MS });
     const { hq, north, sync } = await open({ rights });
     const order = await north.replica.create({ quantity: 1 });
@@ -167,7 +167,7 @@ describe("an entry that has moved", () => {
     expect(await hq.replica.revert(JOB)).toMatchObject({ changed: 0, skippedEntries: [{ reason: "unrecorded" }] });
   });
 
-  it("moves back if two nodes had created its UUID", async () => {
+  it("a revert moves an entry back to its previous area, even if two nodes had created its UUID", async () => {
     const { hq, hq2, sync } = await open();
     for (const { replica } of [hq, hq2]) await replica.create({ area: "north" }, { uuid: FIXED });
     await sync();
@@ -177,7 +177,7 @@ describe("an entry that has moved", () => {
   });
 });
 
-describe("a selection that reaches further back than the records", () => {
+describe("a revert that reaches further back than the history", () => {
   const SMALL: Partial<ReplicaOptions> = { history: { bytesMax: 8_000 } };
 
   /** Writes until the oldest records are trimmed. The last transaction also changes a new entry. */
@@ -202,7 +202,7 @@ describe("a selection that reaches further back than the records", () => {
     return { since, declined: [counted, priced].map((uuid) => ({ uuid, reason: "unrecorded" })) };
   };
 
-  it("is reported, and only the entries that may have unrecorded writes are declined", async () => {
+  it("a revert reports trimmed history, and skips only the entries that may have unrecorded writes", async () => {
     const [a] = await historyNodes(1, SMALL);
     const { since, declined } = await runLongJob(a);
     const plan = await a.replica.revert({ ...JOB, since }, { dryRun: true });
@@ -215,14 +215,14 @@ describe("a selection that reaches further back than the records", () => {
     expect([later.recordsSince, later.changed, later.skipped]).toEqual([undefined, 2, 0]);
   });
 
-  it("is reported by a node that was refreshed afterwards", async () => {
+  it("a revert reports trimmed history on a node that was refreshed after the trimming", async () => {
     const [a, b] = await historyNodes(2, SMALL);
     const { since, declined } = await runLongJob(a, b);
     await refreshFrom(b, a);
     expect(await b.replica.revert({ ...JOB, since })).toMatchObject({ skippedEntries: declined, recordsSince: {} });
   });
 
-  it("is reported by a site that has trimmed its records while offline, and by its full node", async () => {
+  it("both a site and its full node report history that the site trimmed while offline", async () => {
     const { hq, north, sync } = await open(SMALL);
     await hq.replica.create({ area: "all" });
     await sync();
@@ -237,7 +237,7 @@ describe("a selection that reaches further back than the records", () => {
     }
   });
 
-  it("is reported if records have expired, or if history was off", async () => {
+  it("a revert reports missing history if records have expired, or if history was turned off", async () => {
     const [a] = await historyNodes(1);
     const tea = await a.replica.create({ price: 480 });
     const recordsSince = async (since: { ts: number }) =>
@@ -252,7 +252,7 @@ describe("a selection that reaches further back than the records", () => {
     expect([await recordsSince(whileOn), await recordsSince(pause(a))]).toEqual([expect.anything(), undefined]);
   });
 
-  it("does not exist on a cluster that has recorded everything, even on a node that has joined it", async () => {
+  it("a revert reports no missing history if the cluster has recorded everything, even on a new node", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ price: 480, hits: 10 });
     await writeAs(a, "job", (tx) => tx.modify(tea, { price: 0, hits: { increment: 5 } }));
@@ -278,14 +278,14 @@ describe("a parent and its children", () => {
     return { a, order: result[0], line: result[1] };
   };
 
-  it("both stay if somebody has written to the parent", async () => {
+  it("reverting the creation of a parent and its child keeps both if the parent has been modified since", async () => {
     const { a, order, line } = await openFamily("job");
     await a.replica.modify(order, { status: "paid" });
     const skippedEntries = [{ reason: "changed-since" }, { uuid: line, reason: "family" }];
     expect(await a.replica.revert(JOB)).toMatchObject({ deleted: 0, skippedEntries });
   });
 
-  it("both stay deleted if the parent is rejected", async () => {
+  it("a revert leaves both parent and child deleted if restoring the parent violates a constraint", async () => {
     const { a, order, line } = await openFamily("clerk");
     await writeAs(a, "job", (tx) => tx.delete(order));
     await a.replica.create({ kind: "order", number: 1 });
@@ -293,7 +293,7 @@ describe("a parent and its children", () => {
     expect(await a.replica.revert(JOB)).toMatchObject({ returned: 0, skippedEntries });
   });
 
-  it("are separated if only a child is rejected, which is named", async () => {
+  it("a revert restores a parent without a child that would violate a constraint, and reports the child", async () => {
     const { a, order, line } = await openFamily("clerk");
     await writeAs(a, "job", (tx) => tx.delete(order));
     await a.replica.create({ kind: "line", order: await a.replica.create({ kind: "order" }), sku: "tea" });
@@ -303,7 +303,7 @@ describe("a parent and its children", () => {
     });
   });
 
-  it("are separated if the children have no history, and the parent is named", async () => {
+  it("a revert restores a parent without its children if they have no history, and reports the parent", async () => {
     const { a, order } = await openFamily("clerk", { excludedKinds: ["line"] });
     const childless = await a.replica.create({ kind: "order" });
     await writeAs(a, "job", (tx) => Promise.all([tx.delete(order), tx.delete(childless)]));
@@ -314,13 +314,13 @@ describe("a parent and its children", () => {
   });
 });
 
-describe("unique positions in more than one step", () => {
+describe("a revert of unique values that takes several steps", () => {
   const COUNT = 520;
 
   it.each([
     ["reversed", (position: number) => COUNT - 1 - position],
     ["shifted", (position: number) => position + 1],
-  ])("return after they were %s, and each entry is validated only a few times", async (_, moved) => {
+  ])("a revert restores unique positions that were %s, and validates each entry only a few times", async (_, moved) => {
     const [a] = await historyNodes(1, { attributes: { position: { unique: true } } });
     const positions = Array.from({ length: COUNT }, (_, position) => position);
     const created = await a.replica.transact((tx) => Promise.all(positions.map((position) => tx.create({ position }))));

@@ -100,7 +100,7 @@ test("a unique value is not written as a default, so the entry that had it first
   expect(await shown(c, SETTINGS)).toEqual({});
 });
 
-test("a default is reported as written when its entry was created", async () => {
+test("a default's write time is reported as its entry's creation time", async () => {
   await start(a);
   const found = await a.replica.lookup(SETTINGS);
   const { createdAt, written } = found.kind === "live" ? found.entry : {};

@@ -142,7 +142,7 @@ test("an operator can count the entries that would violate a rule, add the rule,
   await closeAll([shop, node]);
 });
 
-test("a set that absorbs a string from an earlier version is not a conflict, in the application or in a daemon", async () => {
+test("a string that an older application version writes to a set causes no conflict, even on a daemon", async () => {
   const patient = (merge?: "set"): Kinds => ({ patient: { allergies: { type: "string", ...(merge && { merge }) } } });
   const [north, south] = [await program("north", patient()), await program("south", patient())];
   await refreshFrom(south, north);

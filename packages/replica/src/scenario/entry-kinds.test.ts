@@ -223,7 +223,7 @@ describe("kinds of entries", () => {
     await Promise.all([left.close(), right.close()]);
   });
 
-  test("an unreadable required value is returned as an empty value, and survives a write", async () => {
+  test("an unreadable required value is returned as an empty value, and is not overwritten by other writes", async () => {
     const program = await openReplica({ storage: memoryStorage() });
     connect(shop, program);
     await program.waitFor(shop.token());
@@ -297,7 +297,7 @@ describe("kinds of entries", () => {
     expect((await order.get(first))?.attributes).toMatchObject({ product: result, customer: early });
   });
 
-  test("undefined removes a value even if its validator would convert it", async () => {
+  test("writing undefined removes a value, even if its validator would convert undefined to a value", async () => {
     const users = defineKinds({ user: { name: { type: z.coerce.string() } } });
     const replica = await openReplica({ storage: memoryStorage(), kinds: users });
     const { user } = replica.kinds;
@@ -373,7 +373,7 @@ describe("kinds of entries", () => {
     await expect(shop.query({ where: { state: "open" } })).rejects.toThrow("Query one kind");
   });
 
-  test("a query matches a map as a whole", async () => {
+  test("a query condition on a map compares the whole map", async () => {
     const days = { merge: "map", type: "date" } as const;
     const replica = await openReplica({ storage: memoryStorage(), kinds: defineKinds({ plan: { days } }) });
     const { plan } = replica.kinds;

@@ -1,4 +1,5 @@
-// Children that follow their parent (`belongs`), and initial values (`initial`). See section 10 of the data model.
+// These tests cover child entries that move with their parent (`belongs`), and initial values (`initial`). See section
+// 10 of the data model.
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { defineKinds, type Kinds, type KindTransaction } from "../index.js";
@@ -44,7 +45,7 @@ const openAlone = async (declared: Kinds): Promise<TestNode> => {
 };
 
 describe("a child", () => {
-  test("a child that was written while the clock was ahead follows the next move of its parent", async () => {
+  test("a child that was written while the clock was ahead still follows its parent's next move", async () => {
     const { hq, hq2 } = await openShops({ kinds });
     const aheadMicros = 86_400_000_000;
     const patient = await at(hq2).patient.create({ area: "north" });
@@ -62,7 +63,7 @@ describe("a child", () => {
     for (const node of [hq, hq2]) expect(await areasAt(node, [patient, visit])).toEqual(["south", "south"]);
   });
 
-  test("a child is created in its parent's area, and follows the parent with its own children in one commit", async () => {
+  test("a child is created in its parent's area, and moves with the parent and its own children in one commit", async () => {
     const { hq, north, south, sync } = await openShops({ kinds });
     const patient = await at(hq).patient.create({ area: "north" });
     const visit = await at(hq).visit.create({ patient });
@@ -117,7 +118,7 @@ describe("a child", () => {
   });
 
   test.each(["create", "put", "modify"] as const)(
-    "a child reads the same within %s as after the commit",
+    "a child written by %s has the same area inside the transaction as after the commit",
     async (call) => {
       const { hq } = await openShops({ kinds });
       const [first, patient] = [
@@ -136,7 +137,7 @@ describe("a child", () => {
     },
   );
 
-  test("a child cannot be put into another area than its parent, but can move together with its ancestors", async () => {
+  test("a child cannot be put in a different area from its parent, but can move together with its ancestors", async () => {
     const { hq } = await openShops({ kinds });
     const patient = await at(hq).patient.create({ area: "north" });
     const visit = await at(hq).visit.create({ patient });
@@ -172,7 +173,7 @@ describe("existing children move to their parent", () => {
   const expectTogether = (node: TestNode, family: readonly Uuid[]): Promise<void> =>
     eventually(async () => expect(await areasAt(node, family)).toEqual(["south", "south", "south"]));
 
-  test("existing children move to their parent when `belongs` is first declared", async () => {
+  test("existing children move to their parent's area when `belongs` is first declared", async () => {
     const { hq, north } = await openShops({ kinds: withoutBelongs });
     const family = await scatter(hq);
     await restart(hq, { kinds });
@@ -180,14 +181,14 @@ describe("existing children move to their parent", () => {
     await expectTogether(hq, family);
   });
 
-  test("existing children move to their parent when the first site joins", async () => {
+  test("existing children move to their parent's area when the first site joins", async () => {
     const [node, site] = [await openAlone(kinds), await openAlone(kinds)];
     const family = await scatter(node);
     admit(node, [site]);
     await expectTogether(node, family);
   });
 
-  test("children that were written before the node knew its sites again move to their parent", async () => {
+  test("children written after a restart move to their parent's area once the node's sites are configured", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     await sync();
     await restart(hq);
@@ -196,7 +197,7 @@ describe("existing children move to their parent", () => {
     await expectTogether(hq, family);
   });
 
-  test("children move to their parent after a refresh from a node that does not move them", async () => {
+  test("children move to their parent's area after a refresh from a node that does not move them", async () => {
     const source = await openAlone(kinds);
     const family = await scatter(source);
     const node = await testNode("hq", { attributes: {}, area: "area", ...{ kinds } });
@@ -228,7 +229,7 @@ describe("cascade", () => {
     expect(await at(node).visit.count()).toBe(1);
   });
 
-  test("a cascading deletion keeps a child that the deleting node did not know, and lists it as a conflict", async () => {
+  test("a cascading deletion keeps a child that the deleting node had not seen, and lists it as a conflict", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     const visit = await at(north).visit.create({});
     await sync();
@@ -261,7 +262,7 @@ test.each<[object, string]>([
   [{ a: { initial: 1 } }, "non-empty string"],
   [{ a: { type: "integer", initial: "all" } }, "holds a string"],
   [{ a: { initial: "all", default: "all" } }, "cannot be combined"],
-])("the declaration %j is rejected", (item, message) => {
+])("rejects the invalid declaration %j", (item, message) => {
   expect(() => defineKinds({ item } as never)).toThrow(message);
 });
 
@@ -292,7 +293,7 @@ describe("the unique key of a child that follows its parent", () => {
   };
   const VIOLATION = { code: "unique_violation" };
 
-  test("rejects a move of an ancestor, or a new parent, that would duplicate the key", async () => {
+  test("rejects moving an ancestor or changing a parent if that would duplicate a child's unique key", async () => {
     const { line, node, north, order, south } = await openOrders();
     await expect(order.modify(south.order, { area: "north" })).rejects.toMatchObject({
       ...VIOLATION,
@@ -302,7 +303,7 @@ describe("the unique key of a child that follows its parent", () => {
     expect(await areasAt(node, Object.values(south))).toEqual(["south", "south", "south"]);
   });
 
-  test("is checked at the end of the transaction, so two families can swap their areas", async () => {
+  test("a child's unique key is checked at the end of the transaction, so two parents can swap areas", async () => {
     const { node, north, south, write } = await openOrders();
     await write(async ({ order }) => {
       await order.modify(south.order, { area: "north" });
@@ -316,7 +317,7 @@ describe("the unique key of a child that follows its parent", () => {
     expect(await areasAt(node, [north.part, south.part])).toEqual(["south", "south"]);
   });
 
-  test("holds between transactions that share a commit", async () => {
+  test("a child's unique key is enforced across transactions that share a commit", async () => {
     const { north, order, south } = await openOrders();
     const moves = [north, south].map((family) => order.modify(family.order, { area: "west" }));
     expect(await Promise.allSettled(moves)).toMatchObject([{ status: "fulfilled" }, { reason: VIOLATION }]);

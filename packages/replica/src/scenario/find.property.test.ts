@@ -14,7 +14,7 @@ import {
   testNode,
 } from "../testing/test-topology.js";
 
-/** This is more than one index row can list, so that histories cross that limit in both directions. */
+/** Use more UUIDs than fit in one index row, so that the random histories cross that limit in both directions. */
 const UUIDS: readonly Uuid[] = Array.from({ length: 40 }, (_, index) =>
   randomUuid<Uuid>(new Uint8Array(16).fill(index * 5 + 1)),
 );

@@ -13,7 +13,7 @@ type Step =
   | { readonly kind: "photograph" | "go-back"; readonly at: number };
 
 const NODES = 3;
-/** This is more than the first change ID after a start can be ahead of the clock. */
+/** This exceeds the maximum amount by which the first change ID after startup can be ahead of the clock. */
 const LEAP_MS = Math.ceil(REPLICA_LIMITS.startLeapMicrosMax / 1_000);
 const node = fc.nat(NODES - 1);
 const kinds = <K extends Step["kind"]>(...all: K[]) => fc.record({ kind: fc.constantFrom(...all), at: node });
@@ -40,7 +40,7 @@ interface Photograph {
 interface Fork {
   readonly server: ServerUuid;
   readonly sinceMicros: number;
-  /** The lineages of the lost changes that other nodes know. */
+  /** The lineages of the lost changes that other nodes have received. */
   readonly lost: ReadonlySet<bigint>;
 }
 
@@ -58,7 +58,7 @@ class History {
     return this.nodes[index] as TestNode;
   }
 
-  /** Records what the node at `index` lost with its previous disk, as far as other nodes know it. */
+  /** Records the changes that the node at `index` lost in its rollback, if other nodes have received them. */
   noteFork(index: number): void {
     const { replica } = this.at(index);
     const server = replica.serverUuid;
@@ -83,8 +83,8 @@ class History {
   }
 
   /**
-   * Returns whether `node` was rolled back and has not yet met a node that could reveal it. A refresh would now erase
-   * the evidence. See section 6 of the data model.
+   * Returns whether `node` was rolled back and has not yet contacted a node that could reveal the rollback. A refresh
+   * would now erase the evidence. See section 6 of the data model.
    */
   isNotFoundOut({ replica }: TestNode): boolean {
     return this.#openForks.some(({ server }) => server === replica.serverUuid);
@@ -93,7 +93,7 @@ class History {
   /**
    * Returns whether the data model guarantees nothing for this pull (see section 6). That is the case if two other
    * nodes know different histories of a server whose fork is undetected. It is also the case if the consumer would
-   * detect the fork, but the server cannot ask it for the fork point.
+   * detect the fork, but the forked server cannot ask the consumer for the fork point.
    */
   isBeyondPromise(consumer: TestNode, supplier: TestNode): boolean {
     return this.#openForks.some((fork) => {
@@ -112,7 +112,7 @@ const historyOf = ({ replica }: TestNode, { server, sinceMicros, lost }: Fork): 
   return lost.has(lineage.hash) ? "lost" : "written-again";
 };
 
-/** A founder that is rolled back has only its own history in common with the witness. */
+/** The founding node is rolled back, and shares nothing but its own changes with the partner that reveals the fork. */
 const NOTHING_ELSE_IN_COMMON: Step[] = [
   { kind: "create", at: 2 },
   { kind: "pull", at: 0, from: 2 },
@@ -147,7 +147,7 @@ const REFRESHED_BEFORE_IT_IS_FOUND_OUT: Step[] = [
   { kind: "create", at: 0 },
 ];
 
-/** A partner still covers changes that the healed server has withdrawn. */
+/** A partner's version vector still covers changes that the healed server has withdrawn. */
 const CLAIMED_AFTER_ITS_WITHDRAWAL: Step[] = [
   { kind: "create", at: 2 },
   { kind: "pull", at: 0, from: 2 },
@@ -235,8 +235,8 @@ const photographOf = async (node: TestNode): Promise<Photograph> => ({
 /**
  * Pulls as a link does: it retries after a fork is detected, and refreshes if that is required.
  *
- * @returns whether the pair is stuck, because the consumer must meet another node first or the supplier cannot ask it
- * for the fork point.
+ * @returns whether the pair is stuck, either because the consumer must sync with another node first, or because the
+ * supplier cannot ask the consumer for the fork point.
  */
 const meet = async (history: History, at: number, from: number): Promise<boolean> => {
   const [consumer, supplier] = [history.at(at), history.at(from)];

@@ -47,7 +47,7 @@ beforeEach(async () => {
   [a, b, c] = (await topology(["a", "b", "c"])) as [TestNode, TestNode, TestNode];
   shared = await a.replica.create({ title: "shared", tags: ["old"], settings: { k: 0 }, hits: 5 });
   await heal([a, b, c]);
-  // A consumer acknowledges a pull with its next request.
+  // Sync again, because a consumer acknowledges a pull only with its next request.
   await heal([a, b, c]);
   photograph = await photographDisk(a);
   former = a.replica.serverUuid;
@@ -96,7 +96,7 @@ describe("a disk that was rolled back", () => {
     await expectConverged([a, b]);
   });
 
-  test("a rolled-back node keeps both its lost writes and those that it made before meeting a partner", async () => {
+  test("a rolled-back node recovers its lost writes, and keeps the writes that it made before reconnecting", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 2, "forgotten");
@@ -119,14 +119,15 @@ describe("a disk that was rolled back", () => {
     }
   });
 
-  test("healing leaves a creation of the other history in place, so that its deletion reaches the witness", async () => {
+  test("fork recovery does not move an entry created in the lost history, so that its deletion still replicates", async () => {
     let forgotten!: Uuid;
     await forgetAfter(async () => {
       forgotten = await a.replica.create({ title: "forgotten" });
     });
     await a.replica.create({ title: "written again" });
     await pullOnce(c, a);
-    // The update carries the creation from the witness through C to A, whose vector already covers that time.
+    // This update makes the entry replicate from B through C to A, whose version vector already covers the entry's
+    // creation time.
     await b.replica.modify(forgotten, { note: "updated" });
     await pullOnce(c, b);
     await c.replica.delete(forgotten);
@@ -199,7 +200,7 @@ describe("a disk that was rolled back", () => {
     }
   });
 
-  test("both a lost deletion and its repetition after the rollback are kept", async () => {
+  test("if a deletion is lost in a rollback and then repeated, both deletions are kept", async () => {
     const [one, two] = (await createEntries(a, 2, "to go")) as [Uuid, Uuid];
     await heal([a, b, c]);
     await heal([a, b, c]);
@@ -225,7 +226,7 @@ describe("a disk that was rolled back", () => {
     expect(await b.replica.getMany(again)).not.toContain(undefined);
   });
 
-  test("a rolled-back node without own writes still relays other nodes' writes, even if it cannot connect to its consumer", async () => {
+  test("a rolled-back node with no new writes still relays other nodes' writes, even if it cannot connect to its consumer", async () => {
     const server = a.replica.serverUuid;
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await createEntries(c, 1, "of C");
@@ -236,16 +237,16 @@ describe("a disk that was rolled back", () => {
     await eventually(() => expect(a.replica.serverUuid).not.toBe(server));
     b.replica.setPartners([partner(b, a)]);
     await becomes(b, a, "in-sync");
-    // A pulls the changes again that its version vector no longer covers.
+    // Node A again pulls the changes that its version vector no longer covers.
     await pullOnce(a, c);
     await eventually(async () => expect(await shown(b, shared)).toMatchObject({ note: "of C" }));
     b.replica.setPartners([]);
   });
 
-  test("if no partner knows the fork point, the node does not cover other nodes' changes that it lacks", async () => {
+  test("if no partner knows the fork point, the healed node's version vector does not cover changes that it lacks", async () => {
     // The order of the old and the new server UUID decides which creation is first, so try several random UUIDs.
     for (let draw = 0; draw < 12; draw += 1) {
-      // At the time of the copy, D only knew that the others had seen its founding change.
+      // When its disk was copied, D only knew that the other nodes had seen the cluster's initial change.
       const [d, e, f] = (await topology(["d", "e", "f"])) as [TestNode, TestNode, TestNode];
       const old = await d.replica.create({ title: "old" });
       for (const each of [e, f]) await pullOnce(each, d);
@@ -399,7 +400,7 @@ describe("a disk that was rolled back", () => {
     await d.replica.close();
   });
 
-  test("a healed node does not adopt a partner's version vector row for a history that neither of them has", async () => {
+  test("after fork recovery, a node ignores a partner's version vector row for a history that neither node has", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 2, "forgotten");
@@ -416,7 +417,7 @@ describe("a disk that was rolled back", () => {
     for (const node of [b, c]) await pullOnce(node, a);
   });
 
-  test("withdrawn changes that a partner returns are relayed, even to a consumer that was in sync", async () => {
+  test("withdrawn changes that a partner sends back are relayed, even to a consumer that was in sync", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await createEntries(a, 1, "again");
     await pullOnce(c, a);
@@ -456,7 +457,7 @@ describe("a disk that was rolled back", () => {
     await closeAll([d, back, f]);
   });
 
-  test("a lost change is recovered completely after a partner has returned only part of it", async () => {
+  test("a lost change is recovered completely after a partner has sent back only part of it", async () => {
     const ofC = await createEntries(c, 2, "of C");
     await pullOnce(a, c);
     await a.replica.transact(async (transaction) => {
@@ -476,8 +477,8 @@ describe("a disk that was rolled back", () => {
 
   test("a rolled-back node with a slow clock does not reuse the IDs of lost changes", async () => {
     const leaping = (fraction: number) => ({ random: { ...seededRandom(nextSeed()), fraction: () => fraction } });
-    // The smaller jump comes first, because IDs below the lost ones are a known limitation (see
-    // docs/internals/guarantees.md).
+    // Use the smaller clock jump first, because new change IDs that are lower than the lost IDs are a known limitation
+    // (see docs/internals/guarantees.md).
     await restart(a, leaping(0.1));
     pass(-60_000);
     const forgotten = await createEntries(a, 3, "forgotten");
@@ -492,7 +493,7 @@ describe("a disk that was rolled back", () => {
     for (const node of [a, b, c]) expect(await node.replica.getMany([...forgotten, ...again])).not.toContain(undefined);
   });
 
-  test("a withdrawn deletion that a partner returns is purged together with its republished copy", async () => {
+  test("a withdrawn deletion that a partner sends back is purged together with its republished copy", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await a.replica.delete(shared);
     await pullOnce(c, a);
@@ -507,7 +508,7 @@ describe("a disk that was rolled back", () => {
     for (const { replica } of [a, b, c]) expect((await replica.lookup(shared)).kind).toBe("absent");
   });
 
-  test("a rolled-back node without own writes still supplies everything to an earlier consumer", async () => {
+  test("a rolled-back node with no new writes still supplies everything to an earlier consumer", async () => {
     const [d, e, f, g] = (await topology(["d", "e", "f", "g"])) as [TestNode, TestNode, TestNode, TestNode];
     const before = await photographDisk(e);
     await createEntries(f, 2, "of F");
@@ -584,7 +585,7 @@ describe("a disk that was rolled back", () => {
   });
 
   test("a rollback does not revive an idle node's last entry after the others have deleted and purged it", async () => {
-    // As in a snapshot of a running machine, the disk lacks what closing the replica would write.
+    // As in a snapshot of a running machine, the disk does not have the data that is written when the replica closes.
     let isClosing = false;
     const storage = faultyStorage(a.options.storage, ({ operation }) =>
       isClosing && operation === "commit" ? { kind: "error", code: "store_io" } : undefined,
@@ -608,8 +609,8 @@ describe("a disk that was rolled back", () => {
 
   // A and B have the same information in both cases, so an entry that B has deleted and purged comes back.
   test.each([
-    ["only it had", false],
-    ["a partner had, unknown to its disk", true],
+    ["only the rolled-back node had", false],
+    ["a partner had pulled without the snapshot recording it", true],
   ])("fork recovery keeps an entry that %s, even if the partner has purged a later deletion", async (_, isShared) => {
     pass(1_000);
     const [entry] = (await createEntries(a, 1, "unconfirmed")) as [Uuid];
@@ -643,7 +644,7 @@ describe("a disk that was rolled back", () => {
     for (const node of [a, b, c]) expect(await shown(node, uuid)).toEqual({ title: "of A", hits: 5 });
   });
 
-  test("an entry that was republished because the fork point was unknown is deleted again if it was deleted elsewhere", async () => {
+  test("an entry that is republished after a fork with an unknown fork point stays deleted if a partner deleted it", async () => {
     const entry = await a.replica.create({ title: "deleted", note: "known" });
     for (const node of [b, c]) await pullOnce(node, a);
     photograph = await photographDisk(a);
@@ -677,7 +678,7 @@ describe("a disk that was rolled back", () => {
       expect(await shown(node, entry), node.name).toEqual({ note: "unknown to C", tags: ["y"], settings: { l: 2 } });
   });
 
-  test("a node accepts a partner's additions, but not its own withdrawn changes", async () => {
+  test("a node accepts a partner's new changes, but ignores its own withdrawn changes when they are sent back", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     const [counted, deleted] = [await a.replica.create({ hits: 3 }), await a.replica.create({ title: "deleted" })];
     await a.replica.modify(shared, { hits: { increment: 10 } });
@@ -694,7 +695,7 @@ describe("a disk that was rolled back", () => {
     }
   });
 
-  test("a refresh is required if the partner has purged beyond the fork point, and it keeps the local changes", async () => {
+  test("a refresh is required if the partner has purged beyond the fork point, but local changes are kept", async () => {
     await forgetAfter(() => a.replica.delete(shared));
     await pullOnce(c, b);
     pass(8 * DAY_MS);
@@ -822,7 +823,7 @@ describe("a disk that was cloned", () => {
     ["new", 0],
     ["older than the recorded commits", 8 * DAY_MS],
   ])(
-    "replicas keep the founding change in common when a founder that never wrote is cloned: %s",
+    "replicas keep the founding change in common when the founding node is cloned before any write: %s",
     async (_, laterMs) => {
       const [d, e] = (await topology(["d", "e"])) as [TestNode, TestNode];
       for (const { clock } of [d, e]) clock.advance(laterMs);

@@ -1,4 +1,4 @@
-// The memory that a read of the history needs does not grow with the versions that an entry has had.
+// The memory used by a history read does not grow with the number of versions that an entry has had.
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { ChangeId, Uuid } from "@concordat/crdt";
@@ -33,7 +33,7 @@ describe("an entry with many large versions", () => {
   const [VERSIONS, VALUE_BYTES] = [200, 50_000];
   const photoOf = (version: number): string => `${version} `.padEnd(VALUE_BYTES, "x");
 
-  it("is read and listed without holding those versions in memory", async () => {
+  it("history reads do not hold all of an entry's large versions in memory", async () => {
     lowerLimits({ historyCacheBytesMax: 10 * VALUE_BYTES });
     const meter = { isOn: false, readBytes: 0, peakBytes: 0 };
     const storage = observedStorage((rows) => {
@@ -63,14 +63,14 @@ describe("an entry with many large versions", () => {
       const idleBytes = bufferBytes();
       Object.assign(meter, { isOn: true, readBytes: 0, peakBytes: idleBytes });
       results.push(await read());
-      // Each record has two values, so the records take twice as much as the versions.
+      // Each record has two values, so the records take twice as much space as the versions.
       expect.soft(meter.peakBytes - idleBytes, name).toBeLessThan((VERSIONS * VALUE_BYTES) / 2);
     }
     expect(results).toEqual([{ photo: photoOf(7) }, { photo: photoOf(0) }, { photo: photoOf(VERSIONS) }, VERSIONS + 2]);
   });
 });
 
-it("large values are read as of every time, even if a set or a map began as a plain value", async () => {
+it("point-in-time reads return large values correctly, even if a set or a map began as a plain value", async () => {
   const [a] = await historyNodes(1, { attributes: {} });
   const b = await testNode("b", { history: true });
   onTestFinished(() => b.replica.close());
@@ -96,7 +96,7 @@ it.each<[string, (version: number) => AnyChanges]>([
   ["many changes", () => ({ hits: { increment: 1 } })],
   ["large set elements", (version) => ({ tags: { add: [`${version}`.padEnd(5_000)] } })],
 ])(
-  "a read as of a time is rejected if it would hold %s beyond its limit, but pages still work",
+  "a point-in-time read is rejected if %s exceed its memory limit, but history pages still work",
   async (_, changeOf) => {
     const [{ replica }] = await historyNodes(1);
     const uuid = await replica.create({ title: "Busy" });

@@ -1,4 +1,5 @@
-// Reading the history is as safe as any other read: pages are bounded, and tombstones stay private without a record.
+// Reading the history is as safe as any other read. Page sizes are bounded, and a deleted entry's values are not
+// exposed unless the deletion has a history record.
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { HistoryOptions, HistoryPage, RecordedTransaction } from "../index.js";
 import { historyNodes, writeAs } from "../testing/history-nodes.js";
@@ -10,7 +11,7 @@ const BYTES_MAX = 25_000;
 const sizeOf = (page: unknown): number => JSON.stringify(page).length;
 
 describe("bytesMax", () => {
-  it("ends pages of transactions and of deleted entries early, and loses nothing", async () => {
+  it("bytesMax shortens pages of transactions and of deleted entries without skipping any", async () => {
     const [a] = await historyNodes(1);
     const uuids = [];
     for (let count = 0; count < 9; count += 1) uuids.push(await a.replica.create({ photo: PHOTO }));
@@ -31,7 +32,7 @@ describe("bytesMax", () => {
     expect([...first.entries, ...rest.entries].map(({ uuid }) => uuid)).toEqual(uuids.toReversed());
   });
 
-  it("continues the entries of one large transaction on further pages", async () => {
+  it("a transaction that exceeds bytesMax has its entries split across several pages", async () => {
     const [a] = await historyNodes(1);
     const id = await writeAs(a, "job", async (tx) => {
       for (let count = 0; count < 8; count += 1) await tx.create({ photo: PHOTO });
@@ -50,7 +51,7 @@ describe("bytesMax", () => {
     expect(lists.flat()).toEqual((await a.replica.history({ transactions: [id] })).transactions[0]?.entries);
   });
 
-  it("limits each followed transaction, and yields all of them, whether stored or new", async () => {
+  it("followHistory applies bytesMax to each transaction, and still yields every past and new transaction", async () => {
     const [a] = await historyNodes(1);
     const write = () =>
       writeAs(a, "job", async (tx) => {
@@ -64,7 +65,7 @@ describe("bytesMax", () => {
     expect(followed.map(({ id, entriesNext }) => [id, entriesNext])).toEqual(ids.map((id) => [id, 2]));
   });
 
-  it("ends the list of a revert early, which still counts and reverts everything", async () => {
+  it("bytesMax truncates a revert's list of entries, but all entries are still counted and reverted", async () => {
     const [a] = await historyNodes(1);
     await writeAs(a, "job", async (tx) => {
       for (let count = 0; count < 8; count += 1) await tx.create({ photo: PHOTO });
@@ -73,7 +74,7 @@ describe("bytesMax", () => {
     expect([entries.length, deleted, await a.replica.count()]).toEqual([3, 8, 0]);
   });
 
-  it("ends a page of conflicts early", async () => {
+  it("bytesMax shortens a page of conflicts", async () => {
     const [a, b] = await historyNodes(2);
     const uuids = [await a.replica.create({}), await a.replica.create({}), await a.replica.create({})];
     await heal([a, b]);
@@ -85,11 +86,11 @@ describe("bytesMax", () => {
   });
 });
 
-describe("a read as of an earlier time", () => {
+describe("a point-in-time read", () => {
   it.each([
     ["history is off", { enabled: false }],
     ["its kind is excluded", { excludedKinds: ["customer"] }],
-  ])("does not return an entry that was deleted while %s", async (_, settings) => {
+  ])("a point-in-time read does not return an entry that was deleted while %s", async (_, settings) => {
     const [a] = await historyNodes(1);
     const uuid = await a.replica.create({ kind: "customer", iban: "XX00" });
     await a.replica.setHistory(settings);
@@ -98,7 +99,7 @@ describe("a read as of an earlier time", () => {
     expect(await a.replica.lookup(uuid, { at })).toEqual({ kind: "absent", isComplete: false });
   });
 
-  it("returns an entry whose deletion was recorded, but not the values of a later unrecorded life", async () => {
+  it("a point-in-time read returns a deleted entry, but not if it was recreated and deleted with history off", async () => {
     const [a] = await historyNodes(1);
     const uuid = await a.replica.create({ iban: "XX00" });
     const [{ changeId: at }] = (await a.replica.history()).transactions as [RecordedTransaction];
@@ -112,7 +113,7 @@ describe("a read as of an earlier time", () => {
   });
 });
 
-it("a page names the first 100 transactions of a large revert, and selecting the revert names all", async () => {
+it("a history page lists only the first 100 transactions that a revert undid, unless it is selected by ID", async () => {
   const [a] = await historyNodes(1);
   await Promise.all(Array.from({ length: 130 }, () => writeAs(a, "job", (tx) => tx.create({}))));
   const id = (await a.replica.revert({ by: "app job" })).revert?.id as string;
@@ -135,7 +136,7 @@ it.each([
   ["app price", ["app price-job"]],
   ["app prise-job", ["app price-job"]],
   ["backup", undefined],
-])("a selection by %j matches nothing, and names the similar actors %j", async (by, similar) => {
+])("filtering by the actor %j matches nothing, and suggests the similar actors %j", async (by, similar) => {
   const [a] = await historyNodes(1);
   for (const actor of ["ann", "price-job nightly", "price-job weekly"]) await writeAs(a, actor, (tx) => tx.create({}));
   const { transactions, similarActors } = await a.replica.history({ by });
@@ -165,7 +166,7 @@ describe("an entry that was deleted and created again many times", () => {
     return { replica, uuid, rows: counter.rows, changes: transactions.flatMap(({ entries }) => entries) };
   };
 
-  it.each([4, 12])("is listed with the values of each of its %i lives", async (lives) => {
+  it.each([4, 12])("the history of an entry that was recreated %i times shows the values from each creation", async (lives) => {
     const { replica, uuid, changes } = await afterLives(lives);
     const day = lives - 3;
     expect(changes.slice(-3)).toMatchObject([
@@ -178,7 +179,7 @@ describe("an entry that was deleted and created again many times", () => {
     expect(transactions.flatMap(({ entries }) => entries).slice(-9)).toEqual(changes.toReversed());
   });
 
-  it("costs a page the same number of reads, however many lives it has had", async () => {
+  it("a history page takes the same number of reads, no matter how often the entry was recreated", async () => {
     const { rows } = await afterLives(12);
     expect(rows).toBeGreaterThan(0);
     expect((await afterLives(40)).rows).toBe(rows);
@@ -217,7 +218,7 @@ describe("an entry that was restored many times", () => {
     return b;
   };
 
-  it.each([false, true])("is listed with the values that it had then (late write: %s)", async (hasLateWrite) => {
+  it.each([false, true])("the history of a repeatedly restored entry shows the values that it had at each point (late write: %s)", async (hasLateWrite) => {
     const { replica, uuid, pageOf } = await afterRestores(10, hasLateWrite);
     const { transactions } = await pageOf({ entry: uuid });
     expect(transactions).toEqual((await pageOf({})).transactions.filter(({ entries }) => entries.length > 0));
@@ -233,9 +234,10 @@ describe("an entry that was restored many times", () => {
 
   it.each([
     ["restores", false, 9],
-    // The late write makes a copy that has no record. The page ends before the copies that the write concerns.
+    // The late write creates a copy of the entry that has no history record. The page ends before the copies that the
+    // write affects.
     ["restores and a late write", true, 2],
-  ])("costs a page the same number of reads after any number of %s", async (_, hasLateWrite, limit) => {
+  ])("a history page takes the same number of reads after any number of %s", async (_, hasLateWrite, limit) => {
     const rowsAfter = async (restores: number) => {
       const { uuid, pageOf } = await afterRestores(restores, hasLateWrite);
       return [(await pageOf({ limit })).rows, (await pageOf({ limit, entry: uuid })).rows];

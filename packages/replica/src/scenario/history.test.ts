@@ -9,7 +9,7 @@ import { exposedStorage, rawRows } from "../testing/raw-rows.js";
 import { createEntries, heal, refreshFrom, restart, testNode } from "../testing/test-topology.js";
 
 describe("the history setting", () => {
-  it("is off by default, and a write then stores nothing more", async () => {
+  it("history is off by default, and writes then store no history records", async () => {
     const [a] = await historyNodes(1, { history: undefined });
     const committed = await a.replica.transact((tx) => tx.create({ title: "Tea" }), { by: "ann" });
     expect(committed).not.toHaveProperty("transactionId");
@@ -18,7 +18,7 @@ describe("the history setting", () => {
     await expect(a.replica.revert({ by: "app" })).rejects.toMatchObject({ code: "history_off" });
   });
 
-  it("reaches the other nodes with their next pull", async () => {
+  it("the history setting replicates to other nodes on their next pull", async () => {
     const [a, b] = await historyNodes(2, { history: undefined });
     await a.replica.setHistory({ enabled: true, bytesMax: 5_000_000 });
     await heal([a, b]);
@@ -30,7 +30,7 @@ describe("the history setting", () => {
     expect(a.replica.status().history).toMatchObject({ enabled: false, bytesMax: 5_000_000, records: 1 });
   });
 
-  it("keeps an operator's decision when a node restarts with an unchanged option", async () => {
+  it("an operator's history setting is kept when a node restarts with an unchanged `history` option", async () => {
     const [a] = await historyNodes(1);
     await a.replica.setHistory({ enabled: false });
     await restart(a);
@@ -39,7 +39,7 @@ describe("the history setting", () => {
     expect(a.replica.status().history).toMatchObject({ enabled: true, bytesMax: 1_000_000 });
   });
 
-  it("is taken from the cluster that a node joins", async () => {
+  it("a node adopts the history setting of the cluster that it joins", async () => {
     const [recording] = await historyNodes(1);
     const [plain] = await historyNodes(1, { history: undefined });
     const [joining] = await historyNodes(1, { history: undefined });
@@ -50,7 +50,7 @@ describe("the history setting", () => {
     expect(joining.replica.status().history?.enabled).toBe(true);
   });
 
-  it("rejects invalid settings", async () => {
+  it("rejects invalid history settings", async () => {
     const [a] = await historyNodes(1);
     for (const settings of [{ enabled: "no" }, { bytesMax: 0 }, { excludedKinds: "reading" }, { on: true }, true])
       await expect(a.replica.setHistory(settings as never)).rejects.toMatchObject({ code: "invalid_argument" });
@@ -59,7 +59,7 @@ describe("the history setting", () => {
 });
 
 describe("the list of transactions", () => {
-  it("shows on every node who changed what, with the values before and after", async () => {
+  it("every node's history shows who changed what, with the values before and after", async () => {
     const [a, b] = await historyNodes(2);
     const first = { price: 480, tags: ["new", "tea"], settings: { size: "s", colour: "red" }, hits: 3 };
     const tea = await a.replica.create(first);
@@ -94,7 +94,7 @@ describe("the list of transactions", () => {
     expect((await b.replica.history()).transactions).toEqual(transactions.toReversed());
   });
 
-  it("filters by whole words of the actor, by time and by ID, and pages in both directions", async () => {
+  it("the history can be filtered by whole words in the actor, by time and by ID, and paged in both directions", async () => {
     const [a] = await historyNodes(1);
     const tea = await a.replica.create({ price: 0 });
     const ids: string[] = [];
@@ -123,7 +123,7 @@ describe("the list of transactions", () => {
     }
   });
 
-  it("rejects invalid filters, and a short ID that two transactions share", async () => {
+  it("rejects invalid history filters, and an abbreviated ID that matches two transactions", async () => {
     const [a] = await historyNodes(1);
     for (const options of [
       { since: 5 },
@@ -148,7 +148,7 @@ describe("the list of transactions", () => {
     );
   });
 
-  it("lets a caller append to an actor, but not replace it", async () => {
+  it("a caller can append to a transaction's actor name, but cannot replace it", async () => {
     const [a] = await historyNodes(1);
     const token = actingAs(a.replica, "token shop");
     await token.create({ title: "Tea" });
@@ -158,7 +158,7 @@ describe("the list of transactions", () => {
     await expect(token.transact(() => 0, { by: "ann\nbob" })).rejects.toMatchObject({ code: "invalid_argument" });
   });
 
-  it("lists a large transaction once, and finds each of its entries", async () => {
+  it("the history lists a large transaction once, and finds it by any of its entries", async () => {
     const [a] = await historyNodes(1, { limits: { ...DEFAULT_LIMITS, entryBytesMax: 2_048 } });
     const uuids = await createEntries(a, 200);
     const { transactions } = await a.replica.history({ entriesMax: 3 });
@@ -167,7 +167,7 @@ describe("the list of transactions", () => {
     for (const entry of uuids) expect((await a.replica.history({ entry })).transactions).toHaveLength(1);
   });
 
-  it("records and replicates values that are too large for one record", async () => {
+  it("the history stores and replicates values that are too large for one record", async () => {
     const [a, b] = await historyNodes(2, { limits: { ...DEFAULT_LIMITS, entryBytesMax: 8_192 } });
     const [before, after] = ["a".repeat(8_000), "b".repeat(8_000)];
     const page = await a.replica.create({ text: before });
@@ -178,7 +178,7 @@ describe("the list of transactions", () => {
     expect((await a.replica.get(page))?.attributes).toEqual({ text: before });
   });
 
-  it("follows local and replicated transactions, also across a refresh", async () => {
+  it("followHistory yields local and replicated transactions, even across a refresh", async () => {
     const [a, b] = await historyNodes(2);
     await writeAs(a, "earlier", (tx) => tx.create({}));
     const following = a.replica.followHistory({ since: new Date(0) })[Symbol.asyncIterator]();
@@ -199,7 +199,7 @@ describe("the list of transactions", () => {
     expect((await waiting).done).toBe(true);
   });
 
-  it("lists the entries that are still deleted, with their last values", async () => {
+  it("deletedEntries lists the entries that are still deleted, with their last values", async () => {
     const [a] = await historyNodes(1);
     const uuids = await createEntries(a, 4);
     await writeAs(a, "job", (tx) => Promise.all(uuids.map((uuid) => tx.delete(uuid))));
@@ -212,7 +212,7 @@ describe("the list of transactions", () => {
     expect(second.next).toBeUndefined();
   });
 
-  it("records the resolution of a conflict, which can be reverted", async () => {
+  it("a conflict resolution is recorded in the history, and can be reverted", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ price: 480 });
     await heal([a, b]);
@@ -239,8 +239,8 @@ describe("the list of transactions", () => {
   });
 });
 
-describe("a read as of an earlier time", () => {
-  it("returns the values then, and nothing before the creation or after the deletion", async () => {
+describe("a point-in-time read", () => {
+  it("a point-in-time read returns the values at that time, and nothing before creation or after deletion", async () => {
     const [a] = await historyNodes(1);
     const moment = () => {
       a.clock.advance(1_000);
@@ -264,7 +264,7 @@ describe("a read as of an earlier time", () => {
     expect(await a.replica.get(tea, moment())).toBeUndefined();
   });
 
-  it("says so if a later change has no record", async () => {
+  it("a point-in-time read is marked as incomplete if a later change has no history record", async () => {
     const [a] = await historyNodes(1, { history: undefined });
     const { result: tea, changeId: created = { ts: 0 } } = await a.replica.transact((tx) => tx.create({ price: 1 }));
     const { changeId: unrecorded = { ts: 0 } } = await a.replica.transact((tx) => tx.modify(tea, { price: 2 }));
@@ -286,7 +286,7 @@ describe("kinds", () => {
     reading: { value: { type: "number" } },
   });
 
-  it("give typed history under the declared names", async () => {
+  it("a kind's history is typed, and uses the declared attribute names", async () => {
     const db = await openReplica({ storage: memoryStorage(), kinds, history: true });
     const { user, reading } = actingAs(db, "ui ann").kinds;
     const ada = await user.create({ name: "Ada", born: new Date(5) });
@@ -304,7 +304,7 @@ describe("kinds", () => {
     await db.close();
   });
 
-  it("leave out secrets and excluded kinds, also on a node that does not declare them", async () => {
+  it("the history omits secrets and excluded kinds, even on a node that does not declare them", async () => {
     const [a] = await historyNodes(1, { attributes: {}, kinds, history: { excludedKinds: ["reading"] } });
     const storage = exposedStorage();
     const b = await testNode("b", { storage, attributes: {} });
@@ -326,7 +326,7 @@ describe("kinds", () => {
 });
 
 describe("records", () => {
-  it("appear in no list, count, change feed or number of unsent entries", async () => {
+  it("history records are excluded from lists, counts, the change feed and the unsent count", async () => {
     const [a] = await historyNodes(1);
     const feed = a.replica.changes()[Symbol.asyncIterator]();
     const last = "ffffffff-ffff-ffff-ffff-ffffffffffff" as Uuid;
@@ -338,7 +338,7 @@ describe("records", () => {
     expect((await a.replica.unsent()).entries).toBe(2);
   });
 
-  it("do not hide an entry whose UUID lies among theirs", async () => {
+  it("an entry is still visible if its UUID falls in the range that history records use", async () => {
     const [a] = await historyNodes(1);
     const uuid = await a.replica.create({ title: "Tea" }, { uuid: "ffffffff-0010-4000-8000-000000000001" as Uuid });
     await a.replica.modify(uuid, { title: "Coffee" });
@@ -346,7 +346,7 @@ describe("records", () => {
     expect((await a.replica.history()).transactions).toHaveLength(2);
   });
 
-  it("expire without making a partner lag or a reader of the change feed start over", async () => {
+  it("history records expire without making a partner lag or resetting change feed readers", async () => {
     const [a] = await historyNodes(1);
     const tea = await a.replica.create({ price: 1 });
     await a.replica.modify(tea, { price: 2 });
@@ -360,7 +360,7 @@ describe("records", () => {
     expect([a.replica.status().history?.records, (await feed.next()).value.kind]).toEqual([0, "put"]);
   });
 
-  it("keep no value of an erased person once the deletion is purged", async () => {
+  it("history records keep none of a deleted person's data once the deletion is purged", async () => {
     const storage = exposedStorage();
     const [a] = await historyNodes(1, { storage });
     const erika = await a.replica.create({ name: "Erika Mustermann", tags: ["Erika's tag"] });
@@ -372,7 +372,7 @@ describe("records", () => {
     expect([rows.e, rows.m.filter(({ key }) => key[1] === "~".charCodeAt(0))]).toEqual([[], []]);
   });
 
-  it("expire together with the deletions that a partner has purged, even after a refresh has undone a deletion", async () => {
+  it("history records expire along with deletions that a partner has purged, even if a refresh undid a deletion", async () => {
     const [a, b] = await historyNodes(2);
     const [erika, other] = (await createEntries(a, 2)) as [Uuid, Uuid];
     await heal([a, b]);
@@ -388,7 +388,7 @@ describe("records", () => {
     expect([await actorsAt(a), await actorsAt(b)]).toEqual([["app later"], ["app later"]]);
   });
 
-  it("are trimmed to their size limit, oldest first, without waiting for the purge", async () => {
+  it("history records are trimmed to their size limit, oldest first, without waiting for the purge", async () => {
     const [a] = await historyNodes(1, { history: { bytesMax: 2_000 } });
     const tea = await a.replica.create({ price: 0 });
     for (let price = 1; price <= 100; price += 1) await a.replica.modify(tea, { price });
@@ -400,7 +400,7 @@ describe("records", () => {
     expect(prices).toEqual(Array.from({ length: records }, (_, at) => 100 - at));
   });
 
-  it("survive a refresh, a restore and a compaction, and are not reported as discarded entries", async () => {
+  it("history records survive a refresh, a restore and a compaction, and are not reported as discarded", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ price: 480 });
     await writeAs(a, "job", (tx) => tx.modify(tea, { price: 0 }));
@@ -415,7 +415,7 @@ describe("records", () => {
     for (const node of [a, b]) expect(await actorsAt(node, { entry: tea })).toEqual(["app", "app job"]);
   });
 
-  it("are read for one entry without reading the records of other entries", async () => {
+  it("reading one entry's history does not read the records of other entries", async () => {
     const storage = exposedStorage();
     const [a] = await historyNodes(1, { storage });
     const [tea, other] = (await createEntries(a, 2)) as [Uuid, Uuid];
@@ -449,7 +449,7 @@ describe("records", () => {
     expect([await rowsRead(reads[0] as never), await rowsRead(reads[1] as never)]).toEqual(amongFew);
   });
 
-  it("get their index back when another version has written to the database, and verify notices a missing row", async () => {
+  it("the history index is rebuilt after another version writes to the database, and verify finds a missing row", async () => {
     const storage = exposedStorage();
     const [a] = await historyNodes(1, { storage });
     const tea = await a.replica.create({ price: 480 });

@@ -49,14 +49,14 @@ describe.each([{}, { index: true }, { ordered: true }])("a placeholder for a mis
     return { voucher: office.kinds.voucher, expired, old };
   };
 
-  test("a placeholder is displayed, but matches no condition of a bulk write", async () => {
+  test("a placeholder for a missing value is returned by reads, but matches no condition in a bulk write", async () => {
     const { voucher, old } = await officeWithOldVoucher();
     expect(await voucher.modifyAll({ uses: 0 }, { amount: 0 })).toBe(0);
     expect(await voucher.deleteAll({ expiresAt: { lt: new Date("2021-01-01") } })).toBe(1);
     expect((await voucher.get(old))?.attributes).toMatchObject({ amount: 50, uses: 0, expiresAt: new Date(0) });
   });
 
-  test("a placeholder is not found, counted or summed, unlike a declared default", async () => {
+  test("a placeholder for a missing value is not matched, counted or summed, unlike a declared default", async () => {
     const { voucher, expired } = await officeWithOldVoucher();
     expect((await voucher.query({ where: { uses: { lt: 5 } } })).entries.map(({ uuid }) => uuid)).toEqual([expired]);
     expect((await voucher.query({ search: "1970" })).entries).toEqual([]);

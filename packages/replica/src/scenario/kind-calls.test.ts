@@ -42,7 +42,7 @@ test("save updates the entry with the same unique value, or creates it", async (
   await product.save({ name: "Green tea", code: "T1" }, { by: "name" });
   const green = await product.save({ name: "Matcha", code: "T1" }, { by: "code" });
   expect((await product.get(green))?.attributes.name).toBe("Matcha");
-  // The entry's first name is free again, but the UUID derived from that name is not.
+  // The entry's original name is available again, but the UUID derived from that name is not.
   expect(await product.save({ name: "Green tea" })).not.toBe(green);
   await product.delete(tea);
   expect(await product.save({ name: "Tea" })).not.toBe(tea);
@@ -66,7 +66,7 @@ test("concurrent saves on two nodes create one entry", async () => {
   await other.close();
 });
 
-test("aggregates match a plain loop, with and without grouping, and inside a transaction", async () => {
+test("aggregates equal the results of a plain loop, with and without grouping, and inside a transaction", async () => {
   const orders = fc.array(
     fc.record(
       {

@@ -138,7 +138,7 @@ describe("a database that is opened by another version of the application", () =
   const reopened = async <const K extends Kinds>(storage: ReturnType<typeof exposedStorage>, kinds: K) =>
     openReplica({ storage, kinds });
 
-  test("only the indexes of changed rules are rebuilt, while writes continue", async () => {
+  test("only the indexes whose rules changed are rebuilt, and writes continue meanwhile", async () => {
     const storage = exposedStorage();
     const before = await reopened(storage, first);
     const uuids = await fill(before, 1_000);
@@ -207,7 +207,7 @@ describe("a database that is opened by another version of the application", () =
     await after.close();
   });
 
-  test("opening logs which dropped attributes earlier versions still require", async () => {
+  test("opening a database logs the dropped attributes that earlier application versions still require", async () => {
     const storage = exposedStorage();
     await (await reopened(storage, first)).close();
     const warned: unknown[] = [];

@@ -1,8 +1,8 @@
 /*
- * These tests cover what a node may forget. Three nodes delete entries and values, a week passes, and some of them
- * purge. A purge waits for a partner's clock, for changes that an interrupted pull has left uncovered, and for open
- * conflicts. A node that has missed purged deletions pulls a full copy, and other nodes continue normally. Nothing that
- * was deleted may come back. See section 7 of the data model.
+ * These tests cover which tombstones a node may purge. Three nodes delete entries and values, a week passes, and some
+ * of them purge. A purge waits for a partner to confirm the clock, for changes that an interrupted pull has left
+ * uncovered, and for open conflicts. A node that has missed purged deletions pulls a full copy, and other nodes
+ * continue normally. Nothing that was deleted may come back. See section 7 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -142,7 +142,7 @@ describe("a purge", () => {
     expect(c.replica.status().totals.tombstones).toBe(0);
   });
 
-  test("a purge keeps the deletion of an uncovered entry, so that no partner can bring the entry back", async () => {
+  test("a purge keeps the tombstone of an entry that the version vector does not cover, so it cannot reappear", async () => {
     const uuids = await createEntries(a, 5);
     expect(await pullOnce(c, a, { afterFrames: 5 })).toBe("cut");
     const [early] = (await c.replica.list()).entries;
@@ -159,7 +159,7 @@ describe("a purge", () => {
     expect(await kindAt(c, early.uuid)).toBe("absent");
   });
 
-  test("a purge keeps a removal until everything that it removed is covered, so that nothing comes back", async () => {
+  test("a purge keeps a removal until the version vector covers all removed values, so they cannot reappear", async () => {
     const uuids = await createEntries(a, 5);
     expect(await pullOnce(c, a, { afterFrames: 5 })).toBe("cut");
     const [early] = (await c.replica.list()).entries;
@@ -175,7 +175,7 @@ describe("a purge", () => {
     expect((await a.replica.get(early.uuid))?.attributes).toEqual({ note: "new" });
   });
 
-  test("a purge keeps a deletion that no partner has until it reaches twice the retention period", async () => {
+  test("a purge keeps an unreplicated deletion for twice the retention period", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await both(a, b);
     await a.replica.delete(uuid);
@@ -251,7 +251,7 @@ describe("a purge when clocks differ", () => {
     expect(await kindAt(a, uuid)).toBe("absent");
   });
 
-  test("a node without partners purges by its own clock", async () => {
+  test("a node without partners purges according to its own clock", async () => {
     const alone = await testNode("alone");
     const [uuid] = (await createEntries(alone, 1)) as [Uuid];
     await alone.replica.delete(uuid);
@@ -292,7 +292,7 @@ describe("a node that was offline for longer than the retention period", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("a node that was offline too long supplies only after it has caught up, and its partner waits for that", async () => {
+  test("a node that was offline too long sends changes only after it has caught up, and its partner waits", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await without(() => a.replica.delete(uuid));
@@ -413,7 +413,8 @@ describe("a node that was offline for less than the retention period", () => {
     await b.replica.delete(uuid);
     await heal([a, b, c]);
     pass(WEEK_MS - apartMs + 1);
-    // Each node has now purged a deletion by A that is later than the one that waits for B's deletion.
+    // Each node now purges a later deletion by A, while A's earlier deletion has to be kept until B's concurrent
+    // deletion can be purged too.
     for (const node of [a, b, c]) await purged(node);
     for (const node of [a, b, c]) expect(await kindAt(node, other)).toBe("absent");
     pass(apartMs);

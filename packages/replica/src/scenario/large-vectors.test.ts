@@ -47,7 +47,7 @@ const copyOf = async (supplier: TestNode, name: string): Promise<TestNode> => {
   return node;
 };
 
-/** Opens a node of a cluster that has raised its limit, and has had `ROWS` writers over half a year. */
+/** Opens a node in a cluster that has raised its server limit, and has had `ROWS` writers over half a year. */
 const oldNode = async (options: Partial<ReplicaOptions> = {}): Promise<TestNode> => {
   const node = await open("a", options);
   await node.replica.raiseServerLimit();
@@ -58,12 +58,12 @@ const oldNode = async (options: Partial<ReplicaOptions> = {}): Promise<TestNode>
 
 const bytesOf = ({ traffic }: Channel): number => traffic.bytesSent + traffic.bytesReceived;
 
-/** Opens a connection whose hellos both have only the features of version 0.5. */
+/** Opens a connection on which both sides announce only the features of version 0.5. */
 const dialAsReleased = (consumer: TestNode, supplier: TestNode): Channel =>
   withoutFeatures(withoutFeatures(dial(consumer, supplier), "vector-pages"), "server-names");
 
 describe("a version vector that needs several messages", () => {
-  test("reaches a new node, which then replicates and compares with its supplier", async () => {
+  test("a new node receives a multi-message version vector, and can then replicate and compare with its supplier", async () => {
     const a = await oldNode();
     const b = await copyOf(a, "b");
     expect(new Map(b.replica.ruv())).toEqual(new Map(a.replica.ruv()));
@@ -76,7 +76,7 @@ describe("a version vector that needs several messages", () => {
     await expectConverged([a, b]);
   });
 
-  test.each(["full node", "site"])("does not keep the supplier waiting while a slow %s stores it", async (role) => {
+  test.each(["full node", "site"])("a slow %s does not keep the supplier waiting while it stores a large version vector", async (role) => {
     const [a, b] = [await oldNode(), await open("s1")];
     for (let count = 0; count < 12; count += 1) await a.replica.create({ area: "all", text: "x".repeat(500_000) });
     if (role === "site") admit(a, [b]);
@@ -102,7 +102,7 @@ describe("a version vector that needs several messages", () => {
     await expectSound([b]);
   });
 
-  test("costs a reconnection only its new rows, and a long stream only the servers that it names", async () => {
+  test("a reconnection sends only new version vector rows, and a long stream sends only the servers that it uses", async () => {
     const a = await oldNode();
     const b = await copyOf(a, "b");
     await addGoneServers(a, 100);
@@ -114,7 +114,7 @@ describe("a version vector that needs several messages", () => {
     await expectConverged([a, b]);
   });
 
-  test("is not downloaded again by a site that changes its full node", async () => {
+  test("a site that switches hubs does not download a large version vector again", async () => {
     const a = await oldNode();
     const [b, site] = [await copyOf(a, "b"), await open("s1")];
     // The two full nodes get different indexes for the writers of the entries.
@@ -135,7 +135,7 @@ describe("a version vector that needs several messages", () => {
     await expectSound([site]);
   });
 
-  test("lets a node rejoin after it has missed a purged deletion", async () => {
+  test("a node with a large version vector can rejoin after it has missed a purged deletion", async () => {
     const a = await oldNode({ changelogMaxAgeMs: 1_000 });
     const [deleted] = await createEntries(a, 1);
     const b = await copyOf(a, "b");
@@ -151,7 +151,7 @@ describe("a version vector that needs several messages", () => {
     await expectConverged([a, b]);
   });
 
-  test("is summarized in the header of a backup, whose restore still notices what it would discard", async () => {
+  test("a backup header only summarizes a large version vector, but a restore still detects changes it would lose", async () => {
     const a = await oldNode();
     const before = a.replica.ruv();
     const pieces: Uint8Array[] = [];
@@ -179,7 +179,7 @@ describe("the server limit", () => {
   const releasedPartner = (from: TestNode, to: TestNode): PartnerOptions =>
     partner(from, to, { connect: async () => dialAsReleased(from, to) });
 
-  test("holds until it is raised, and its warning says how to raise it", async () => {
+  test("the server limit is enforced until it is raised, and the warning explains how to raise it", async () => {
     const a = await open("a", { remedies: "commands" });
     await addGoneServers(a, 900);
     const b = await copyOf(a, "b");
@@ -200,7 +200,7 @@ describe("the server limit", () => {
     ]);
   });
 
-  test("is not raised while a partner has never connected, or on a site", async () => {
+  test("the server limit cannot be raised on a site, or while a partner has never connected", async () => {
     const [a, site] = [await open("a"), await open("s1")];
     admit(a, [site]);
     await expect(a.replica.raiseServerLimit()).rejects.toMatchObject({
@@ -212,7 +212,7 @@ describe("the server limit", () => {
     await a.replica.raiseServerLimit();
   });
 
-  test("is not raised while an older node is behind a ring of partners, and is raised after its upgrade", async () => {
+  test("the server limit cannot be raised until an older node that is only indirectly connected is upgraded", async () => {
     const a = await open("a");
     await addGoneServers(a, 300);
     const [b, c, old] = [await copyOf(a, "b"), await copyOf(a, "c"), await copyOf(a, "old")];
@@ -231,13 +231,13 @@ describe("the server limit", () => {
     await expectRemedy("Upgrade Concordat on repl://old.");
     await expect(a.replica.raiseServerLimit()).rejects.toThrow("repl://old");
 
-    // The first hello still comes from a node that took `c` for the older one.
+    // Exchange hellos twice, because in the first exchange the partner still treats `c` as the older node.
     for (let hello = 0; hello < 2; hello += 1) await pullOnce(c, old);
     await expectRemedy("To allow");
     await a.replica.raiseServerLimit();
   });
 
-  test("rejects an older node once the vector has outgrown it, and takes its writes after its upgrade", async () => {
+  test("an older node is rejected once the version vector exceeds its limit, and is accepted after an upgrade", async () => {
     const a = await open("a");
     await addGoneServers(a, 100);
     const old = await copyOf(a, "old");

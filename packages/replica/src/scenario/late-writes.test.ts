@@ -23,7 +23,7 @@ afterEach(async () => {
 
 const shown = async (): Promise<unknown> => (await replica.get(uuid))?.attributes;
 
-test("a late write changes only what its client had changed", async () => {
+test("a delayed write from an offline client updates only the values that the client changed", async () => {
   await replica.modify(uuid, {
     owner: "Bob",
     tags: { add: ["d"] },
@@ -94,7 +94,7 @@ describe("late writes through a kind", () => {
     ["tags", ["urgent"]],
     ["notes", { a: 1 }],
     ["votes", 1],
-  ] as const)("the first change of the default of %s is applied", async ([name, value]) => {
+  ] as const)("a late write can change %s from its default value", async ([name, value]) => {
     const task = await openTasks();
     const id = await task.create({ title: "Call back" });
     const seen = (await task.get(id))?.attributes;
@@ -102,7 +102,7 @@ describe("late writes through a kind", () => {
     expect((await task.get(id))?.attributes).toEqual({ ...seen, [name]: value });
   });
 
-  test("a change of a default is rejected if another writer has changed it first", async () => {
+  test("a late write to an attribute with a default is rejected if another writer has changed it first", async () => {
     const task = await openTasks();
     const id = await task.create({});
     const seen = (await task.get(id))?.attributes;
@@ -110,7 +110,7 @@ describe("late writes through a kind", () => {
     await expect(task.modify(id, { status: "done" }, { seen })).rejects.toMatchObject({ code: "version_mismatch" });
   });
 
-  test("operations on sets, maps and counters are applied as operations", async () => {
+  test("a late write applies set, map and counter operations directly, without comparing them with `seen`", async () => {
     const task = await openTasks();
     const id = await task.create({ tags: ["a"], notes: { a: 1, b: 2 }, votes: 1 });
     const seen = (await task.get(id))?.attributes;

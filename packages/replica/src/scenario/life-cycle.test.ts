@@ -39,7 +39,7 @@ const expectDeleted = async (uuid: Uuid): Promise<void> => {
 };
 
 describe("replication in one direction", () => {
-  test("an entry arrives on B byte for byte", async () => {
+  test("an entry that replicates to B is identical byte for byte", async () => {
     const uuid = await a.replica.create({ title: "one", tags: ["x", "y"], settings: { colour: "red" }, hits: 3 });
     await pullOnce(b, a);
     await expectShown(uuid, { title: "one", tags: ["x", "y"], settings: { colour: "red" }, hits: 3 });

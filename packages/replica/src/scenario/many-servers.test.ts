@@ -88,7 +88,7 @@ describe("a domain that has had thousands of servers", () => {
   });
 });
 
-test("a token stays short, however many servers the domain has had", async () => {
+test("a consistency token stays short, no matter how many servers the domain has had", async () => {
   await createEntries(a, 1);
   const { length } = a.replica.token();
   await addGoneServers(a, GONE);

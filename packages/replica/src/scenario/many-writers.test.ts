@@ -1,4 +1,4 @@
-// Tokens and entries in a cluster that has had very many writers.
+// These tests cover consistency tokens and entries in a cluster that has had a very large number of writers.
 import type { EntryState, LiveEntry, Uuid } from "@concordat/crdt";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { expect, onTestFinished, test } from "vitest";
@@ -17,7 +17,7 @@ const twoNodes = async (log: Log = SILENT_LOG): Promise<[TestNode, TestNode]> =>
   return nodes as [TestNode, TestNode];
 };
 
-test("the token of a write fits into a header with 2,000 nodes, even if the write changes nothing", async () => {
+test("a write's token fits in an HTTP header in a 2,000-node cluster, even if the write changes nothing", async () => {
   const [a, b] = await twoNodes();
   const uuid = await a.replica.create({ title: "Tea" });
   await heal([a, b]);
@@ -36,7 +36,7 @@ test("the token of a write fits into a header with 2,000 nodes, even if the writ
   expect(a.replica.token()).toBe(token);
 });
 
-/** Stores an increment by each of `count` former writers in an entry. */
+/** Adds one increment from each of `count` former writers to an entry. */
 const crowd = async (node: TestNode, uuid: Uuid, count: number): Promise<EntryState> => {
   await addGoneServers(node, count);
   const rows = [...node.replica.ruv()].filter(([server]) => server !== node.replica.serverUuid);

@@ -107,7 +107,7 @@ describe("a stream of many chunks", () => {
     await expectConverged([a, b]);
   });
 
-  test("a small change to a large entry counts as large, because merging reads the whole entry", async () => {
+  test("a small change to a large entry counts at the entry's full size, because merging reads the whole entry", async () => {
     const large = await testNode("large", { chunk: { entriesMax: 2_000, bytesMax: 1 << 20 } });
     const text = "x".repeat(200_000);
     const uuids = await Promise.all(Array.from({ length: 12 }, () => large.replica.create({ text })));

@@ -59,8 +59,8 @@ const NEXT: Schema = {
 };
 
 /**
- * The expected values, which are the writes with the new merge types applied to the previous value. The newest write of
- * an element or key wins.
+ * Computes the expected values, by applying the writes made under the new merge types to the previous value. The newest
+ * write of an element or key wins.
  */
 class Expected {
   hits = 41;

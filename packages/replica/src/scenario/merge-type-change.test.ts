@@ -16,7 +16,7 @@ const next: Schema = { tags: { merge: "set" }, settings: { merge: "map" }, hits:
 
 /**
  * The nodes pull only on request, and `old` keeps the first schema. After each test, all nodes must have the same
- * states, and nodes with the same schema the same views.
+ * states, and nodes with the same schema must return the same values.
  */
 let a: TestNode;
 let b: TestNode;
@@ -320,7 +320,7 @@ describe("sequential writes to an attribute with a new merge type", () => {
   });
 });
 
-test("a custom merge type joins the previous value, and omits one that it rejects", async () => {
+test("a newly declared custom merge type includes the attribute's previous value, unless it rejects that value", async () => {
   const uuid = await before("best", 41);
   await old.replica.modify(uuid, { title: "text" });
   await heal(nodes);

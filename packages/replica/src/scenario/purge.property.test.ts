@@ -269,7 +269,7 @@ const write = async (
   if (found.kind === "absent" && item.entry % NODES !== item.at) return;
   const born = found.kind === "live" ? Number(found.entry.attributes.born) : value;
   const changes = item.kind === "write" ? all[item.change % all.length]?.(value) : undefined;
-  // A node that does not know the merge type would create the attribute with a different one.
+  // A node that does not know the custom merge type would create the attribute with a different merge type.
   if (changes?.words !== undefined && replica.schema !== KNOWN) return;
   const replaced = await titlesInFront(replica, found);
   const { changeId } = await replica

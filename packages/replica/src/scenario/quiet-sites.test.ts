@@ -1,4 +1,4 @@
-// A site costs its full node nothing unless something in its areas changes. See section 13.9 of the protocol.
+// A site puts no load on its full node unless something in its areas changes. See section 13.9 of the protocol.
 import { PACKED_ROW_BYTES, type Uuid } from "@concordat/crdt";
 import {
   type Channel,
@@ -59,7 +59,7 @@ const linkedShops = async (wrap = (channel: Channel): Channel => channel) => {
 const arrives = (uuid: Uuid, at: TestNode): Promise<void> =>
   eventually(async () => expect(await at.replica.get(uuid)).toBeDefined());
 
-test("writes in other areas cause no message, and the site is not reported as lagging", async () => {
+test("writes in other areas cause no messages to a site, and the site is not reported as lagging", async () => {
   const { hq, north, south, messages, pass, streams } = await linkedShops();
   for (let count = 0; count < 10; count += 1) {
     await hq.replica.create({ area: "south" });
@@ -74,7 +74,7 @@ test("writes in other areas cause no message, and the site is not reported as la
   expect(streams()).toBe(1);
 });
 
-test("a site does not lag because its full node has shown it changes in other areas", async () => {
+test("a site reports no lag when its full node's version vector includes changes in other areas", async () => {
   const { hq, north, pass } = await linkedShops();
   await hq.replica.create({ area: "south" });
   // Only the connection on which the full node pulls is new, and its first request has the whole version vector.
@@ -100,7 +100,7 @@ test("heartbeats carry no version vector rows, and keep both links current", asy
   await arrives(await hq.replica.create({ area: "north" }), north);
 });
 
-test("an offline site is behind by the writes in its areas only", async () => {
+test("an offline site's lag counts only the writes in its own areas", async () => {
   const { hq, north, pass } = await linkedShops();
   north.replica.setPartners([]);
   await hq.replica.create({ area: "south" });
@@ -131,14 +131,14 @@ test("waitFor resolves for a token from another area, even if the write reaches 
   expect(messages).toEqual([]);
 });
 
-test("pullNow brings a resting site's version vector up to date", async () => {
+test("pullNow brings an idle site's version vector up to date", async () => {
   const { hq, north } = await linkedShops();
   const { server, ts } = await hq.replica.announce();
   north.replica.pullNow();
   await eventually(() => expect(north.replica.ruv().get(server)?.seen).toBe(ts));
 });
 
-test("a site without the quiet feature is told about other areas once a second", async () => {
+test("a site without the quiet feature is notified of changes in other areas once a second", async () => {
   const { hq, north, pass, streams } = await linkedShops((channel) => withoutFeatures(channel, "quiet"));
   for (let second = 0; second < 3; second += 1) {
     for (let count = 0; count < 5; count += 1) await hq.replica.create({ area: "south" });
@@ -148,7 +148,7 @@ test("a site without the quiet feature is told about other areas once a second",
   expect(streams()).toBeLessThanOrEqual(4);
 });
 
-test("a resting site is told that the full node covers a change that touches no area", async () => {
+test("an idle site is notified when its full node has received the site's own change that affects no area", async () => {
   const { hq, north, pass, streams } = await linkedShops();
   await north.replica.announce();
   await pass(REPLICA_LIMITS.siteQuietMs);
@@ -156,14 +156,14 @@ test("a resting site is told that the full node covers a change that touches no 
   expect(streams()).toBe(2);
 });
 
-test("a resting site receives a change of the schema at once", async () => {
+test("an idle site receives a schema change immediately", async () => {
   const { hq, north } = await linkedShops();
   await domainRules(hq.replica).state({ attribute: "price", rules: { type: "integer" } });
   await eventually(() => expect(domainRules(north.replica).stated).toEqual(domainRules(hq.replica).stated));
   expect(domainRules(north.replica).stated).not.toEqual([]);
 });
 
-test("a resting site catches up long before the purge would overtake it", async () => {
+test("an idle site's version vector is updated long before it would fall behind the purge", async () => {
   const { hq, north, pass, streams } = await linkedShops();
   const { siteRestFractionMax, subscribeHeartbeatMs } = REPLICA_LIMITS;
   hq.replica.adjust({ changelogMaxAgeMs: (3 * subscribeHeartbeatMs) / siteRestFractionMax });
@@ -174,7 +174,7 @@ test("a resting site catches up long before the purge would overtake it", async 
   expect(north.replica.ruv()).toEqual(hq.replica.ruv());
 });
 
-test("a resting site needs no new copy when a late deletion in another area is purged at once", async () => {
+test("an idle site needs no new copy when a delayed deletion in another area is purged immediately", async () => {
   const { hq, north, south, pass } = await linkedShops();
   const cancelled = await south.replica.create({});
   await give(south, hq);
@@ -221,7 +221,7 @@ const busyShops = async () => {
   return { ...shops, rowsSent, sell };
 };
 
-test("a shared change and a sale carry no rows of the writers in other areas", async () => {
+test("changes to shared entries and a site's own writes carry no version vector rows for other areas' writers", async () => {
   const { hq, north, messages, pass, rowsSent, sell } = await busyShops();
   await arrives(await hq.replica.create({ area: "all" }), north);
   await pass(REPLICA_LIMITS.subscribeHeartbeatMs);
@@ -238,7 +238,7 @@ test("a shared change and a sale carry no rows of the writers in other areas", a
   expect(await north.replica.waitFor(hq.replica.token())).toEqual({ kind: "seen" });
 });
 
-test("a site that gets changes all the time still gets the complete version vector when its rest ends", async () => {
+test("a site that receives changes continuously still gets the complete version vector periodically", async () => {
   const { hq, north, south, pass } = await linkedShops();
   const { siteRestFractionMax, subscribeHeartbeatMs } = REPLICA_LIMITS;
   hq.replica.adjust({ changelogMaxAgeMs: (3 * subscribeHeartbeatMs) / siteRestFractionMax });
@@ -253,7 +253,7 @@ test("a site that gets changes all the time still gets the complete version vect
   expect(hasRowOfSouth.at(-1)).toBe(true);
 });
 
-test("a site that rests and then misses a purged deletion in its own areas takes a new copy", async () => {
+test("an idle site that misses a purged deletion in its own areas fetches a new copy", async () => {
   const gate = new Gate();
   let isStalled = false;
   const { hq, north, pass } = await linkedShops((channel) =>
@@ -272,7 +272,7 @@ test("a site that rests and then misses a purged deletion in its own areas takes
   await eventually(async () => expect(await north.replica.get(tea)).toBeUndefined());
 });
 
-test("a site hears the membership digest once on each connection, and when it changes", async () => {
+test("a site receives the membership digest once per connection, and again whenever it changes", async () => {
   const { hq, north, pass } = await linkedShops();
   let digest = Uint8Array.of(1);
   const heard: (number | undefined)[] = [];

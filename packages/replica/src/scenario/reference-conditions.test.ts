@@ -1,4 +1,4 @@
-// Conditions through references, in queries, totals, transactions and live queries.
+// These tests cover conditions on referenced entries, in queries, totals, transactions and live queries.
 import { expect, onTestFinished, test } from "vitest";
 import { defineKinds, type KindWhere, openReplica } from "../index.js";
 import { countingStorage, readsOf } from "../testing/counted-reads.js";
@@ -22,7 +22,7 @@ const open = async () => {
 
 const IN_BERN = { customer: { where: { town: { where: { name: "Bern" } } } } };
 
-test("a condition through references uses the indexes on every side", async () => {
+test("a condition on referenced entries uses indexes on both the referring and the referenced kinds", async () => {
   const { db, bob, order } = await open();
   await db.transact(async (tx) => {
     for (let at = 0; at < 300; at += 1) {
@@ -41,7 +41,7 @@ test("a condition through references uses the indexes on every side", async () =
   });
 });
 
-test("sorted pages through a reference are complete, however many matches tie or lack a value", async () => {
+test("sorted pages filtered by a referenced entry are complete, even if many matches tie or lack a value", async () => {
   const { db, ann, bob, order } = await open();
   await db.transact(async (tx) => {
     for (let at = 0; at < 600; at += 1)
@@ -72,7 +72,7 @@ test("a transaction sees its own changes to the referenced entries", async () =>
   });
 });
 
-test("live queries and live totals follow the changes of referenced entries", async () => {
+test("live queries and live totals update when referenced entries change", async () => {
   const { bern, bob, customer, order, town } = await open();
   const results = order.live({ where: IN_BERN })[Symbol.asyncIterator]();
   const totals = order.liveTotals({ where: IN_BERN, of: "cents" })[Symbol.asyncIterator]();
@@ -87,7 +87,7 @@ test("live queries and live totals follow the changes of referenced entries", as
   await Promise.all([results.return?.(), totals.return?.()]);
 });
 
-test("a condition through a reference is checked against the kind of its target", async () => {
+test("a condition on a referenced entry is validated against that entry's kind", async () => {
   const { order } = await open();
   const invalid = { code: "invalid_argument" };
   // @ts-expect-error a customer has no cents

@@ -106,7 +106,7 @@ describe("a reference to an entry that another node deletes concurrently", () =>
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("the only resolution of a dangling reference removes it on every node", async () => {
+  test("a dangling reference offers a single resolution, which removes the reference on every node", async () => {
     const [target, referrer] = await collide();
     await heal(nodes);
     const id = `reference.${target}.${referrer}.parent`;

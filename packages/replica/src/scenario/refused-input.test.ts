@@ -92,7 +92,7 @@ test.each([
   [{ orderBy: [{ at: "desc" }] }, /attribute: "price", direction: "desc"/],
   [{ filter: { number: 7 } }, /where/],
   [{ include: ["customer"] }, /include/],
-])("rejects an unknown query option with advice: %j", async (options, message) => {
+])("rejects an unknown query option, and suggests a fix: %j", async (options, message) => {
   const { order } = shop.kinds;
   const given = options as object;
   for (const call of [() => order.query(given), () => order.first(given), () => order.explain(given)])

@@ -95,7 +95,7 @@ describe.each([
     ["a removed value", () => supplier.replica.modify(EDITED, { title: undefined })],
     ["a removed set element", () => supplier.replica.modify(EDITED, { tags: { remove: ["x"] } })],
     ["a removed map key", () => supplier.replica.modify(EDITED, { settings: { remove: ["k"] } })],
-  ])("does not revive %s", async (_, remove) => {
+  ])("pulling from an outdated partner during a rejoin does not revive %s", async (_, remove) => {
     await missRemoval(remove);
     const expected = await supplier.replica.getMany([DELETED, EDITED]);
     await pullFromOutdated();

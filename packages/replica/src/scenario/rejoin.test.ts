@@ -137,7 +137,7 @@ test("a recreated entry takes over its UUID on a node that still had the earlier
   await expectEqual();
 });
 
-test("nodes agree on the lost updates under a tombstone, wherever the deletion was purged before", async () => {
+test("nodes agree on which updates lost to a deletion, no matter which node had already purged that deletion", async () => {
   const [a, b, c] = await begin();
   const [uuid] = (await createEntries(a, 1)) as [Uuid];
   await a.replica.modify(uuid, { settings: { k: 1 } });
@@ -247,7 +247,7 @@ test("a deletion reaches a creation that an interrupted copy has moved to a deri
   await expectEqual();
 });
 
-test("a creation survives if it takes over its UUID from a later creation before the copy reaches it", async () => {
+test("a rejoin keeps a creation that takes over its UUID from a later creation while the copy is in progress", async () => {
   const [p, q, n] = await begin();
   const uuid = "ffffffff-0000-4000-8000-000000000000" as Uuid;
   const [deleted] = (await createEntries(p, 60)) as [Uuid];

@@ -37,7 +37,7 @@ describe("where", () => {
     return { person, names };
   };
 
-  test("where matches missing values, unequal values and alternatives", async () => {
+  test("`where` matches missing values, unequal values and alternatives", async () => {
     const { person, names } = await people();
     expect(await names({ mail: { present: false } })).toEqual(["Ben", "Cy"]);
     expect(await names({ mail: { ne: "ADA@example.org" } })).toEqual(["Ben", "Cy"]);
@@ -47,7 +47,7 @@ describe("where", () => {
     expect(await person.deleteAll({ name: { ne: "Ada" } })).toBe(2);
   });
 
-  test("rejects a malformed alternative", async () => {
+  test("rejects a malformed `or` branch", async () => {
     const { person } = await people();
     // @ts-expect-error there is no such attribute
     await expect(person.count({ or: [{ nmae: "Cy" }] })).rejects.toThrow('Did you mean "name"');
@@ -116,7 +116,7 @@ const ORDER = {
 
 const COMPOUND = { ...ORDER, shop: { ...ORDER.shop, indexWith: ["at", "cents"] } } as const;
 
-/** 600 orders in each of four shops, one an hour. */
+/** Creates 600 orders in each of four shops, one per hour. */
 const chain = async (order: typeof ORDER | typeof COMPOUND, storage?: Storage) => {
   const replica = await open({ order: order as typeof ORDER }, storage);
   await replica.transact(async (tx) => {
@@ -128,7 +128,7 @@ const chain = async (order: typeof ORDER | typeof COMPOUND, storage?: Storage) =
 const NEWEST = { where: { shop: "s1" }, orderBy: "at", reverse: true, limit: 20 } as const;
 
 describe("an aggregate", () => {
-  test("an aggregate reads each candidate of its narrowest condition once, and none if an index has the answer", async () => {
+  test("an aggregate reads each match of its most selective condition once, or no entries if an index suffices", async () => {
     const { order } = (await chain(ORDER)).kinds;
     const sum = (from: number) => () => order.sum("cents", { where: { shop: "s1", at: { gte: hour(from) } } });
     expect(await readsOf(sum(0))).toMatchObject({ entries: 600 });
@@ -246,7 +246,7 @@ test("a schema error names the path of the value", async () => {
 });
 
 test.each([false, true])(
-  "a search finds each match once across many pages, also in dates (history: %s)",
+  "a search finds each match once across many pages, including matches in dates (history: %s)",
   async (enabled) => {
     const kinds = defineKinds({ note: { text: { type: "string" }, at: { type: "date" }, owner: { type: "uuid" } } });
     const replica = await openReplica({ storage: memoryStorage(), kinds, history: { enabled } });

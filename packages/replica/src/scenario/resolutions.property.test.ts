@@ -76,7 +76,7 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 30);
 test.each([
   ["attributes", { attributes: schema }],
   ["kinds", { kinds }],
-])("resolving a conflict of %s affects only its own sides, even with concurrent resolutions", async (_, options) => {
+])("resolving a conflict of %s affects only the values in that conflict, even with concurrent resolutions", async (_, options) => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], options);
@@ -154,7 +154,7 @@ const settle = async (node: TestNode, [which = 0, how = 0, whom = 0]: readonly n
   return conflict;
 };
 
-/** An entry that has permanently lost a value falls back to the next value that was written there, if there is one. */
+/** An entry that has permanently lost a value falls back to the attribute's next remaining value, if there is one. */
 const expectSameShown = (
   before: readonly Entry[],
   after: readonly Entry[],
@@ -164,7 +164,8 @@ const expectSameShown = (
   const expected = before.map(({ uuid, attributes }) => {
     const now = after.find((one) => one.uuid === uuid)?.attributes;
     const isLoser = (kind === "unique" || kind === "reference") && losers.some((side) => side.uuid === uuid);
-    // In a kind, all entries return the contested value until the conflict is resolved against them.
+    // When read through a kind, each entry returns the contested value until the conflict is resolved in favor of
+    // another entry.
     const lost = losers.find((side) => kind === "unique" && side.uuid === uuid)?.value;
     if (lost && [attributes[attribute]].flat().includes(lost)) {
       expect([now?.[attribute]].flat()).not.toContain(lost);

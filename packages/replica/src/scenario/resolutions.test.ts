@@ -35,7 +35,7 @@ const conflictOf = async (node: TestNode, kind: string) =>
   only((await conflictsOf(node)).filter((conflict) => conflict.kind === kind));
 
 describe("a value that a resolution keeps", () => {
-  test.each(["a", "b", "c"])("a unique value that %s confirms keeps its priority over a later claim", async (name) => {
+  test.each(["a", "b", "c"])("a unique value that a resolution on node %s confirms keeps its priority over a later claim", async (name) => {
     await begin({ attributes: { login: { unique: true } } });
     const [first, second] = (await shared({ note: "first" }, { note: "second" })) as [Uuid, Uuid];
     await apart(
@@ -57,7 +57,7 @@ describe("a value that a resolution keeps", () => {
     expect(after.entry.written).toEqual(before.entry.written);
   });
 
-  test("a confirmed unique value keeps its priority over an entry that was not known yet", async () => {
+  test("a confirmed unique value keeps its priority over a claim that the resolving node had not seen yet", async () => {
     await begin({ attributes: { aliases: { merge: "set", unique: true } } });
     const [first, second, third] = (await shared({}, {}, {})) as [Uuid, Uuid, Uuid];
     const taking = (uuid: Uuid) => modified(uuid, { aliases: { add: ["x"] } });
@@ -78,7 +78,7 @@ describe("an entry that several nodes have created", () => {
   const ONE = "00000000-0000-4000-8000-000000000001" as Uuid;
   const creating = (name: string) => (node: TestNode) => node.replica.create({ name }, { uuid: ONE });
 
-  test("an entry with several creations keeps its unique value when that is confirmed", async () => {
+  test("an entry with several creations keeps its unique value when a resolution confirms that value", async () => {
     await begin({ attributes: { name: { unique: true } } });
     await apart([b, creating("anna")], [a, creating("ann")], [b, ({ replica }) => replica.create({ name: "ann" })]);
     await heal(nodes);
@@ -87,7 +87,7 @@ describe("an entry that several nodes have created", () => {
     expect(await shown(b, ONE)).toEqual({ name: "ann" });
   });
 
-  test("an entry with several creations keeps the values that had lost to a removed one", async () => {
+  test("when a resolution removes an entry's winning value, the values from its other creations are kept", async () => {
     await begin({ attributes: { name: { unique: true } } });
     await apart(
       [a, ({ replica }) => replica.create({ name: "printer" })],
@@ -105,7 +105,7 @@ describe("an entry that several nodes have created", () => {
 
 describe("a value that a resolution removes", () => {
   test.each(["a", "b", "c"])(
-    "removing a value keeps the other values that had lost to it, when %s decides",
+    "a resolution on node %s that removes a value keeps the values that had lost to it",
     async (name) => {
       await begin({ attributes: { name: { unique: true } } });
       const [device, other] = (await shared({ name: "device 1" }, { name: "device 2" })) as [Uuid, Uuid];
@@ -125,7 +125,7 @@ describe("a value that a resolution removes", () => {
     },
   );
 
-  test("removing a value reveals one that another entry now has, which becomes a conflict", async () => {
+  test("choosing a losing value that another entry has since claimed creates a unique conflict", async () => {
     await begin({ attributes: { name: { unique: true } } });
     const [device, other] = (await shared({}, { name: "printer" })) as [Uuid, Uuid];
     await apart([a, modified(device, { name: "scanner" })], [b, modified(device, { name: "copier" })]);
@@ -211,7 +211,7 @@ describe("an entry that was deleted while another node modified it", () => {
 });
 
 describe("opposite decisions", () => {
-  test("the later of two opposite decisions about a set element wins", async () => {
+  test("the later of two opposite conflict resolutions for a set element wins", async () => {
     await begin({ attributes: { aliases: { merge: "set", unique: true } } });
     const uuids = (await apart([a, created({ aliases: ["x"] })], [b, created({ aliases: ["x"] })])) as Uuid[];
     await heal(nodes);
@@ -251,7 +251,7 @@ describe("conflicts with the same cause", () => {
     expect((await a.replica.list()).entries.map(({ attributes }) => attributes)).toEqual(before);
   });
 
-  test("the values that one transaction overwrote share a cause", async () => {
+  test("conflicts over values that one transaction overwrote are reported with the same cause", async () => {
     await begin({});
     const uuids = await shared({ price: "1" }, { price: "1" }, { price: "1" });
     const priced = (price: string) => (node: TestNode) =>

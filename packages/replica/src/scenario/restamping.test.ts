@@ -1,7 +1,8 @@
 /*
  * A node writes while its clock is a year ahead, so no partner accepts its changes. Once the clock is correct and a
- * partner confirms that, the node gives those changes the current time under a new server UUID. It must not do so if
- * another node already has them, or if its current clock is the wrong one. See section 1 of the data model.
+ * partner confirms that, the node restamps those changes with the current time under a new server UUID. The node must
+ * not restamp if another node already has the changes, or if its clock is wrong now rather than earlier. See section 1
+ * of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -93,7 +94,7 @@ describe("writes from a clock that was a year ahead", () => {
     }
   });
 
-  test("restamped increments count once, even if a partner has a total that it has not acknowledged", async () => {
+  test("restamped increments are counted once, even if a partner has pulled an earlier total without acknowledging it", async () => {
     const uuid = await a.replica.create({ hits: 1 });
     await heal([a, b, c]);
     await a.replica.modify(uuid, { hits: { increment: 2 } });
@@ -149,7 +150,7 @@ describe("writes from a clock that was a year ahead", () => {
     expect(await shown(b, uuid)).toEqual({ title: "of next year", hits: 2 });
   });
 
-  test("future timestamps are corrected when the node pulls, even if its partner never does", async () => {
+  test("future timestamps are corrected when the node pulls, even if its partner never pulls", async () => {
     const server = a.replica.serverUuid;
     await whileAhead(a, () => createEntries(a, 2));
     await pullOnce(a, b);
@@ -202,7 +203,7 @@ describe("writes from a clock that was a year ahead", () => {
   });
 });
 
-test("a power failure during restamping undoes it completely, and the next pull restamps again", async () => {
+test("restamping is rolled back completely after a power failure, and the next pull restamps again", async () => {
   const uuid = await whileAhead(a, () => a.replica.create({ hits: 1 }));
   const server = a.replica.serverUuid;
   const photograph = await photographDisk(a);
@@ -215,7 +216,7 @@ test("a power failure during restamping undoes it completely, and the next pull 
 });
 
 test.each(["the copy", "the original"])(
-  "a disk that is copied with future increments counts each of them once, if %s corrects them first",
+  "increments with future timestamps on a cloned disk are counted once, if %s corrects them first",
   async (first) => {
     const own = await a.replica.create({ hits: 100 });
     for (const { clock } of [a, b, c]) clock.advance(1_000);
@@ -271,7 +272,7 @@ describe("two nodes whose clocks were both ahead", () => {
     for (const { clock } of [a, b, c]) clock.advance(YEAR_MS + 1_000);
   };
 
-  test("nodes that share future timestamps keep them, replicate with each other, and report until when others reject them", async () => {
+  test("nodes that share future timestamps keep them, stay in sync, and report how long others will reject them", async () => {
     const uuid = await together();
     const servers = [a, b].map(({ replica }) => replica.serverUuid);
     const untilMicros = Math.max(...[...a.replica.ruv().values()].map(({ seen }) => seen));
@@ -314,7 +315,7 @@ describe("two nodes whose clocks were both ahead", () => {
   });
 });
 
-test("a clock that a dead battery resets to 2020 causes no restamping, and the node reports the skew", async () => {
+test("a clock reset to 2020 by a dead battery causes no restamping, and the node reports the skew", async () => {
   const uuid = await a.replica.create({ title: "of today" });
   const server = a.replica.serverUuid;
   a.clock.micros -= 3 * YEAR_MICROS;
@@ -329,7 +330,7 @@ test("a clock that a dead battery resets to 2020 causes no restamping, and the n
 });
 
 describe("a partner that only pulls", () => {
-  test("a read-only partner does not confirm this node's clock while other partners could, and the status says so", async () => {
+  test("a read-only partner is not trusted to confirm the clock if there are other partners, as the status explains", async () => {
     const server = a.replica.serverUuid;
     const uuid = await whileAhead(a, () => a.replica.create({ title: "of next year" }));
     const away = partner(a, c, { connect: refused });
@@ -420,9 +421,9 @@ test("a detected fork is healed before timestamps are corrected, so that the nod
   for (const node of [a, b, c]) expect(await shown(node, forgotten)).toEqual({ title: "forgotten" });
 });
 
-test("a number that was set while the clock was ahead does not distort a later number of the same counter", async () => {
+test("a counter assignment made while the clock was ahead does not affect a later assignment", async () => {
   const uuid = await a.replica.create({ hits: 1 }, { again: true });
-  /** Sends one step of a client to two nodes, so that the next number has to cancel the duplicate. */
+  /** Sends the same client increment to two nodes, so that the next assignment has to cancel out the duplicate. */
   const countTwice = async (step: number): Promise<void> => {
     await heal([a, b, c]);
     for (const { replica } of [a, b]) await replica.modify(uuid, { hits: { by: "till", step, total: 5 * step } });
@@ -444,7 +445,7 @@ describe("a node that changes its server UUID while its clock is ahead", () => {
     "a restore": async () => a.replica.restore({ backup: inPieces(await backupOf(a)) }),
   };
 
-  test.each(Object.entries(renewals))("still corrects its timestamps after %s", async (_, renew) => {
+  test.each(Object.entries(renewals))("a node still corrects its future timestamps after %s has changed its server UUID", async (_, renew) => {
     const uuid = await a.replica.create({ title: "before", hits: 1 });
     await heal([a, b, c]);
     await a.replica.modify(uuid, { hits: { increment: 2 } });
@@ -462,7 +463,7 @@ describe("a node that changes its server UUID while its clock is ahead", () => {
     expect(await conflictsOf(b)).toEqual([]);
   });
 
-  test("does not correct timestamps that a partner has received before or after the change", async () => {
+  test("a node does not correct timestamps that a partner has received, even after its server UUID changes", async () => {
     b.clock.micros += YEAR_MICROS;
     const uuid = await whileAhead(a, async () => {
       const created = await a.replica.create({ title: "shared" });

@@ -1,4 +1,5 @@
-// A restored entry is the same entry, whichever nodes restore it and whenever its other writes arrive.
+// A deleted entry keeps its identity when it is restored, no matter which nodes restore it or when its other writes
+// arrive.
 
 import { LINE, type Uuid } from "@concordat/crdt";
 import { describe, expect, it } from "vitest";
@@ -22,7 +23,7 @@ const conflictsAt = async ({ replica }: TestNode) => (await replica.conflicts())
 const keepLoser = async (node: TestNode): Promise<unknown> =>
   node.replica.resolveConflict((await conflictsAt(node))[0]?.id ?? "", { action: "keep-loser" });
 
-/** Deletes an entry by mistake, and restores it on two nodes that have not heard of each other's restore. */
+/** Deletes an entry by mistake, and restores it on two nodes concurrently. */
 const restoreTwice = async (a: TestNode, b: TestNode, uuid: Uuid): Promise<void> => {
   await heal([a, b]);
   await writeAs(a, "job", (tx) => tx.delete(uuid));
@@ -31,7 +32,7 @@ const restoreTwice = async (a: TestNode, b: TestNode, uuid: Uuid): Promise<void>
 };
 
 describe("an entry that two nodes restore", () => {
-  it("does not get back what one of them removes afterwards", async () => {
+  it("values removed after two nodes have restored an entry do not reappear", async () => {
     const [a, b] = await historyNodes(2);
     const user = await a.replica.create({ phone: "555", tags: ["admin", "staff"], settings: { beta: true }, hits: 1 });
     await restoreTwice(a, b, user);
@@ -41,7 +42,7 @@ describe("an entry that two nodes restore", () => {
     await expectConverged([a, b]);
   });
 
-  it("does not get it back either if both nodes had created its UUID", async () => {
+  it("values removed after two nodes have restored an entry do not reappear, even if both had created it", async () => {
     const [a, b] = await historyNodes(2);
     await a.replica.create({ tags: ["admin", "staff"] }, { uuid: FIXED });
     await b.replica.create({ tags: ["admin", "night"] }, { uuid: FIXED });
@@ -56,7 +57,7 @@ describe("an entry that two nodes restore", () => {
     ["the repeating node", 1, 1],
     ["a third node", 2, 1],
     ["nobody", undefined, 0],
-  ])("stays deleted if one deletes it again, and lists an unseen write by %s", async (_, writer, conflicts) => {
+  ])("an entry restored on two nodes can be deleted again, and any concurrent write is a conflict (writer: %s)", async (_, writer, conflicts) => {
     const nodes = await historyNodes(3);
     const [a, b] = nodes;
     const user = await a.replica.create({ name: "Pat", hits: 3 });
@@ -72,7 +73,7 @@ describe("an entry that two nodes restore", () => {
     await expectConverged(nodes);
   });
 
-  it("does not keep a node whose clock was ahead from correcting its timestamps", async () => {
+  it("a node can correct its future timestamps in an entry that two nodes have restored", async () => {
     const [a, b] = await historyNodes(2);
     const user = await a.replica.create({ name: "Pat" });
     await restoreTwice(a, b, user);
@@ -85,7 +86,7 @@ describe("an entry that two nodes restore", () => {
     expect([await shown(b, user), await conflictsAt(b)]).toMatchObject([undefined, [{ kind: "deletion" }]]);
   });
 
-  it("lists two numbers that were set at once, even after another copy", async () => {
+  it("concurrent counter assignments are listed as a conflict in an entry that two nodes have restored", async () => {
     const [a, b] = await historyNodes(2);
     const item = await a.replica.create({ hits: 10, tags: ["x"] });
     await restoreTwice(a, b, item);
@@ -99,7 +100,7 @@ describe("an entry that two nodes restore", () => {
 });
 
 describe("a late write to a restored entry", () => {
-  it("arrives without a second run, and undoes no later edit", async () => {
+  it("a late write to a restored entry is applied without a second revert, and undoes no later edit", async () => {
     const [a, b] = await historyNodes(2);
     const user = await a.replica.create({ status: "open", tags: ["admin", "staff"], hits: 10 });
     await heal([a, b]);
@@ -111,7 +112,7 @@ describe("a late write to a restored entry", () => {
     expect([await shown(b, user), await conflictsAt(b)]).toEqual([{ status: "paid", tags: ["staff"], hits: 7 }, []]);
   });
 
-  it("arrives after the tombstone was purged, and keeps a removal that was purged too", async () => {
+  it("a late write to a restored entry is applied after a purge, and does not revive a removed value", async () => {
     const [a, b] = await historyNodes(2);
     const user = await a.replica.create({ tags: ["admin", "staff"], hits: 10 });
     await heal([a, b]);
@@ -126,7 +127,7 @@ describe("a late write to a restored entry", () => {
     await expectConverged([a, b]);
   });
 
-  it("needs no further copy if a site keeps selling while it catches up", async () => {
+  it("a restored entry is not copied again for each late increment from a site that is catching up", async () => {
     const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
     const stock = await north.replica.create({ hits: 100 }, { uuid: FIXED });
     await sync();
@@ -145,7 +146,7 @@ describe("a late write to a restored entry", () => {
     expect([(await shown(north, stock))?.hits, await conflictsAt(hq), creations.size]).toEqual([90, [], 1]);
   });
 
-  it("from another area waits for keep-loser, which applies only that write", async () => {
+  it("a late write from a restored entry's former area is held until keep-loser, which applies only that write", async () => {
     const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
     const order = await north.replica.create({ hits: 10, tags: ["urgent"] });
     await sync();
@@ -160,7 +161,7 @@ describe("a late write to a restored entry", () => {
     expect([await shown(hq, order), await shown(north, order)]).toEqual([{ area: "south", hits: 7 }, undefined]);
   });
 
-  it.each(["a timestamp correction", "a fork"])("counts once after %s", async (event) => {
+  it.each(["a timestamp correction", "a fork"])("each increment in a restored entry is counted once after %s", async (event) => {
     const nodes = await historyNodes(2);
     const [a, first] = nodes;
     const item = await a.replica.create({ hits: 10, tags: ["x"] });
@@ -192,14 +193,14 @@ describe("a late write to a restored entry", () => {
     expect(b.replica.serverUuid).not.toBe(serverUuid);
     expect([(await shown(a, item))?.hits, (await shown(a, created))?.hits]).toEqual([1_111, 5]);
     expect(await conflictsAt(a)).toEqual([]);
-    // The records of the restored entries still lead to their first creations.
+    // The history records still link the restored entries to their original creations.
     await a.replica.revert({ by: "app clerk" });
     expect([(await shown(a, item))?.hits, await shown(a, created)]).toEqual([1_011, undefined]);
   });
 });
 
 describe("a restore", () => {
-  it("returns an entry that lacks an attribute which has become required", async () => {
+  it("a deleted entry can be restored even if it lacks an attribute that has since become required", async () => {
     const [a] = await historyNodes(1, {
       attributes: {},
       kinds: defineKinds({ product: { name: { type: "string" } } }),
@@ -211,7 +212,7 @@ describe("a restore", () => {
     expect(await a.replica.revert(JOB)).toMatchObject({ returned: 1, skipped: 0 });
   });
 
-  it("can be undone and repeated by a site that lacks the record of an earlier restore", async () => {
+  it("a site can delete and restore an entry again without having the history record of an earlier restore", async () => {
     const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
     const order = await north.replica.create({ hits: 10 });
     await writeAs(north, "first", (tx) => tx.delete(order));
@@ -224,7 +225,7 @@ describe("a restore", () => {
   });
 
   it.each(["keep-loser", "bring-back"] as const)(
-    "by %s returns the children that the deletion took",
+    "restoring an entry with %s also restores the children that were deleted with it",
     async (action) => {
       const kinds = defineKinds({
         order: { status: { type: "string" } },
@@ -244,7 +245,7 @@ describe("a restore", () => {
     },
   );
 
-  it.each(["south", "a third area"])("by a site is not accepted for an entry that was deleted in %s", async (area) => {
+  it.each(["south", "a third area"])("a site cannot restore an entry that was deleted outside its areas (in %s)", async (area) => {
     const { hq, north, south, sync } = await openShops({ attributes: SCHEMA, history: true });
     await south.replica.create({ secret: "south's" }, { uuid: FIXED });
     const { createdAt } = (await south.replica.get(FIXED)) ?? expect.unreachable();

@@ -43,7 +43,7 @@ test("an entry that is brought back must satisfy the schema", async () => {
   expect(await a.replica.lookup(ONE)).toMatchObject({ kind: "tombstone" });
 });
 
-test("the latest of several deletions counts", async () => {
+test("an entry that was deleted several times reports the latest deletion", async () => {
   await a.replica.create({ name: "Anna" }, { uuid: ONE, again: true });
   const { changeId } = await a.replica.transact((transaction) => transaction.delete(ONE));
   await heal([a, b]);
@@ -64,7 +64,7 @@ test("one transaction can delete and recreate an entry without its old values", 
   expect(await shown(a, ONE)).toEqual({ name: "Anna", sales: 1 });
 });
 
-test("a counter that two nodes bring back with different values has the newer one, and a conflict", async () => {
+test("if two nodes recreate a counter with different values, the newer one wins and a conflict is listed", async () => {
   await heal([a, b]);
   await a.replica.create({ name: "Anna", sales: 3 }, { uuid: ONE, again: true });
   b.clock.advance(1);
@@ -79,7 +79,7 @@ test("a counter that two nodes bring back with different values has the newer on
   expect(await conflictsOf(a)).toEqual([]);
 });
 
-test("entries of a kind can be brought back too", async () => {
+test("a deleted entry can also be recreated through its kind", async () => {
   const kinds = defineKinds({
     settings: { theme: { type: "string", default: "light" }, language: { type: "string" } },
   });
@@ -95,11 +95,11 @@ test("entries of a kind can be brought back too", async () => {
   await replica.close();
 });
 
-test.each(["before", "after"])("an untyped read counts an increment %s a concurrent assignment", async (order) => {
+test.each(["before", "after"])("an untyped read includes an increment that was made %s a concurrent assignment", async (order) => {
   const kinds = defineKinds({ product: { stock: { merge: "counter" } } });
   const nodes = (await topology(["c", "d"], { kinds })) as [TestNode, TestNode];
   const [c, d] = nodes;
-  // The counter of an entry that has returned starts from a plain number, and so an assignment is stored as one.
+  // A recreated entry's counter starts from a plain number, so an assignment is also stored as a plain number.
   await c.replica.create({ kind: "product", stock: 10 }, { uuid: ONE, again: true });
   await heal(nodes);
   (order === "before" ? c : d).clock.advance(1_000);

@@ -1,5 +1,5 @@
-// Random writes and reverts on three full nodes and a site. After each round, all nodes must show what a plain model
-// gets by replaying the transactions that are in force. See section 11 of the data model.
+// Random writes and reverts on three full nodes and a site. After each round, all nodes must match a simple model that
+// replays the transactions that have not been reverted. See section 11 of the data model.
 import type { Uuid } from "@concordat/crdt";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -84,14 +84,17 @@ class World {
   readonly #model = new RevertModel();
   readonly #random: () => number;
   #micros = 1_700_000_000_000_000;
-  /** The entries that a revert could not write. They keep values that are undone. */
+  /** The entries that a revert could not write. They still have values from reverted transactions. */
   readonly #blocked = new Set<Uuid>();
   /**
-   * The entries that are no longer written, because the model cannot tell how much of their past outlives their
-   * records.
+   * The entries that the test no longer writes to, because the model cannot predict how much of their history remains
+   * after their records expire.
    */
   readonly #retired = new Set<Uuid>();
-  /** The entries that several nodes have brought back at once. Their past is marked as incomplete. */
+  /**
+   * The entries that several nodes have brought back at once. Point-in-time reads of these entries are marked as
+   * incomplete.
+   */
   readonly #returnedTwice = new Set<Uuid>();
   /** Only later transactions are reverted, because the earlier ones expire. */
   #revertibleAfter = 0;
@@ -101,7 +104,7 @@ class World {
     seed: number,
     private readonly nodes: FullNodes,
     private readonly site: TestNode,
-    /** Whether the last full node writes without records, as a released node does. */
+    /** Whether the last full node writes without history records, as older versions do. */
     private readonly hasGaps: boolean,
   ) {
     this.#random = seededRandom(Math.imul(seed, 0x9e3779b1)).fraction;
@@ -136,7 +139,9 @@ class World {
     return this.hasGaps ? this.nodes.slice(0, 2) : this.nodes;
   }
 
-  /** Advances all clocks by more than the leap that a restart adds, so that one order holds for all writes. */
+  /**
+   * Advances all clocks by more than the timestamp jump that a restart adds, so that all writes are totally ordered.
+   */
   #tick(ms = 100): number {
     this.#micros += ms * 1_000;
     for (const { clock } of [...this.nodes, this.site]) clock.micros = this.#micros;
@@ -194,7 +199,10 @@ class World {
     if (this.#below(3) === 0) await this.#undoAtSite();
   }
 
-  /** A write without a record may lose to a concurrent one and leave no trace, so it is never concurrent here. */
+  /**
+   * An unrecorded write could lose to a concurrent write and leave no trace, so this test never makes unrecorded writes
+   * concurrently.
+   */
   async #writeUnrecorded(node: TestNode): Promise<void> {
     await this.#settle();
     await node.replica.setHistory({ enabled: false });
@@ -287,7 +295,7 @@ class World {
         size: this.#pick([{ set: { [this.#pick(["s", "m"])]: this.#below(9) } }, { remove: [this.#pick(["s", "m"])] }]),
       },
       { stock: { increment: 1 + this.#below(9) } },
-      // Only one node sets counters, because two concurrent numbers do not add up in an entry that has returned.
+      // Only one node sets counters, because two concurrent assignments do not add up in a restored entry.
       { stock: node === this.nodes[0] ? this.#below(50) : { increment: -1 - this.#below(9) } },
     ]);
   }
@@ -362,7 +370,10 @@ class World {
     note("deleted entries", outcome?.deleted);
   }
 
-  /** Returns whether an entry would get a unique value that another one has, or would be deleted under a reference. */
+  /**
+   * Returns whether an entry would get a unique value that another entry has, or would be deleted while it is still
+   * referenced.
+   */
   #isHindered(uuid: Uuid, before: FlatEntry | undefined, { shown }: Intention): boolean {
     const others = this.#model.uuids.map((other): FlatEntry => (other !== uuid && this.#model.shown(other)) || {});
     if (shown === undefined) return before !== undefined && others.some(({ similar }) => similar === uuid);
@@ -379,7 +390,7 @@ class World {
     this.#moments.push([this.#tick(), expected]);
   }
 
-  /** Checks the list of transactions, and every answer as of an earlier time that claims to be complete. */
+  /** Checks the list of transactions, and every point-in-time read that is marked as complete. */
   async #checkPast(hasExpired: boolean): Promise<void> {
     const recorded = this.#model.transactions.filter(
       ({ id, micros }) => id && (!hasExpired || micros > this.#micros - 7 * DAY_MS * 1_000),
@@ -405,7 +416,7 @@ class World {
   }
 }
 
-test("reverts leave what a replay of the transactions in force gives, on every node", async () => {
+test("after random reverts, every node matches a replay of the transactions that were not reverted", async () => {
   const property = fc.asyncProperty(fc.noShrink(fc.integer()), fc.noShrink(fc.boolean()), async (seed, hasGaps) => {
     const options = { attributes: {}, kinds, history: true, chunk: undefined };
     const nodes = (await topology(["hub", "b", "c"], options)) as unknown as FullNodes;

@@ -26,7 +26,7 @@ const undo = (node: TestNode, { revert }: RevertOutcome): Promise<RevertOutcome>
   node.replica.revert({ transactions: [revert?.id ?? ""] });
 
 describe("a revert", () => {
-  it("repairs deletions and prices on two nodes at once, keeps later work, and can be reverted", async () => {
+  it("a revert run on two nodes at once undoes deletions and updates, keeps later writes, and can be reverted", async () => {
     const [a, b] = await historyNodes(2);
     const { result: uuids } = await a.replica.transact((tx) =>
       Promise.all(Array.from({ length: 600 }, (_, price) => tx.create({ price: price + 1, hits: 50, tags: ["t"] }))),
@@ -70,7 +70,7 @@ describe("a revert", () => {
     await expectConverged([a, b]);
   });
 
-  it("finishes when it is run again after an interruption, and does not select itself", async () => {
+  it("an interrupted revert finishes when it is run again, and does not revert its own writes", async () => {
     const [a] = await historyNodes(1);
     await createEntries(a, 600);
     const stop = new AbortController();
@@ -82,7 +82,7 @@ describe("a revert", () => {
     expect((await undo(a, rest)).returned).toBe(600);
   });
 
-  it("needs a condition, and may only be planned on a read-only node", async () => {
+  it("a revert requires a filter, and a read-only node allows only a dry run", async () => {
     const [a] = await historyNodes(1);
     await a.replica.create({});
     await expect(a.replica.revert({})).rejects.toMatchObject({ code: "invalid_argument" });
@@ -94,7 +94,7 @@ describe("a revert", () => {
     expect((await a.replica.revert({ by: "app" }, { dryRun: true })).deleted).toBe(1);
   });
 
-  it("undoes two mistakes in either order", async () => {
+  it("two transactions that wrote the same attribute can be reverted in either order", async () => {
     const [a] = await historyNodes(1);
     const tea = await a.replica.create({ price: 480 });
     const ids = [
@@ -105,7 +105,7 @@ describe("a revert", () => {
     expect(await shown(a, tea)).toEqual({ price: 480 });
   });
 
-  it("puts the write of a node that was offline in force when it is run again", async () => {
+  it("repeating a revert restores an offline node's write that the first run had overridden", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ price: 480 });
     await writeAs(a, "job", (tx) => tx.modify(tea, { price: 0 }));
@@ -119,7 +119,7 @@ describe("a revert", () => {
     expect([await shown(a, tea), await conflictsAt(a)]).toEqual([{ price: 500 }, 0]);
   });
 
-  it("never undoes a write or a deletion without a record", async () => {
+  it("a revert never undoes a write or a deletion that has no history record", async () => {
     const [a] = await historyNodes(1);
     const [tea, coffee] = (await createEntries(a, 2)) as [Uuid, Uuid];
     const milk = await a.replica.transact(
@@ -138,7 +138,7 @@ describe("a revert", () => {
     expect(await a.replica.revert(JOB)).toMatchObject({ returned: 0, changed: 0, deleted: 0, skipped: 3 });
   });
 
-  it("does not bring back a reverted value after the record of its transaction has expired", async () => {
+  it("a revert does not restore a previously reverted value after that value's history record has expired", async () => {
     const [a] = await historyNodes(1);
     const tea = await a.replica.create({ price: 480 });
     await writeAs(a, "job", (tx) => tx.modify(tea, { price: 1 }));
@@ -151,7 +151,7 @@ describe("a revert", () => {
     await expect(undo(a, outcome)).rejects.toMatchObject({ code: "transaction_not_found" });
   });
 
-  it("writes stored values without transforming them again, and names a custom merge type that it cannot undo", async () => {
+  it("a revert does not transform stored values again, and reports a custom merge type that it cannot undo", async () => {
     const cents = {
       "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: Number(value) * 100 }) },
     } as const;
@@ -174,7 +174,7 @@ describe("a revert", () => {
 });
 
 describe("an entry that was created more than once", () => {
-  it("does not get a write that lost to the deletion of its former creation", async () => {
+  it("a revert on a recreated entry does not restore a write that lost to the entry's earlier deletion", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "first", hits: 1 });
     await heal([a, b]);
@@ -191,7 +191,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "second", hits: 5 });
   });
 
-  it("returns if one node had deleted it, while another had replaced it in one transaction", async () => {
+  it("a revert restores an entry that one node had deleted while another node deleted and recreated it", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "first" });
     await heal([a, b]);
@@ -208,7 +208,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "second" });
   });
 
-  it("gets back the value that had won between two creations of the same microsecond", async () => {
+  it("a revert restores the winning value of an entry that two nodes created in the same microsecond", async () => {
     const [a, b] = await historyNodes(2);
     a.clock.advance(1);
     b.clock.micros = a.clock.micros;
@@ -223,7 +223,7 @@ describe("an entry that was created more than once", () => {
   });
 
   it.each([false, true])(
-    "returns although a transaction has created and deleted it since (live: %s)",
+    "a revert restores a deleted entry even if a later transaction recreated and deleted it (live: %s)",
     async (isLive) => {
       const [a] = await historyNodes(1);
       const page = await a.replica.create({ title: "first" });
@@ -238,7 +238,7 @@ describe("an entry that was created more than once", () => {
     },
   );
 
-  it("returns without the values of a creation that the deleting transaction made and deleted", async () => {
+  it("reverting a transaction that deleted, recreated and deleted an entry restores only the original values", async () => {
     const [a] = await historyNodes(1);
     const page = await a.replica.create({ title: "first", hits: 1 });
     await writeAs(a, "job", async (tx) => {
@@ -250,7 +250,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "first", hits: 1 });
   });
 
-  it("existed at an earlier time at which only its other creation had been deleted", async () => {
+  it("a point-in-time read finds an entry if only one of its two creations had been deleted by then", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });
     b.clock.advance(1);
@@ -267,7 +267,7 @@ describe("an entry that was created more than once", () => {
     expect((await a.replica.get(page, { at }))?.attributes).toEqual({ title: "of b" });
   });
 
-  it("is incomplete at an earlier time if a write went to a creation that had been deleted elsewhere", async () => {
+  it("a point-in-time read is incomplete if a write went to a creation that another node had deleted", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });
     b.clock.advance(5);
@@ -275,7 +275,7 @@ describe("an entry that was created more than once", () => {
     await pullOnce(b, a);
     a.clock.advance(1);
     await a.replica.delete(page);
-    // The value goes to the earlier creation, which b does not know to be deleted.
+    // The value is written to the earlier creation, because node b has not received that creation's deletion.
     await b.replica.modify(page, { title: "lost" });
     await heal([a, b]);
     expect(await shown(b, page)).toEqual({});
@@ -285,7 +285,7 @@ describe("an entry that was created more than once", () => {
     expect((await b.replica.get(page, { at }))?.isComplete).toBe(false);
   });
 
-  it("gets back the value of one creation that a removal in another did not hide", async () => {
+  it("a revert restores one creation's value even if the attribute was removed from the other creation", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });
     b.clock.advance(1);
@@ -301,7 +301,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "of a" });
   });
 
-  it("returns with the values that it showed, although an earlier deletion of one creation is in force", async () => {
+  it("reverting a deletion restores the last visible values, even if one creation had been deleted earlier", async () => {
     const [a, b, c] = await historyNodes(3);
     const page = await a.replica.create({ title: "of a" });
     for (const node of [b, c]) {
@@ -327,7 +327,7 @@ describe("an entry that was created more than once", () => {
     return { a, b, page };
   };
 
-  it("does not get a value of a creation that was deleted", async () => {
+  it("a revert does not restore values from a creation that was deleted separately", async () => {
     const { a, b, page } = await createdTwice({ title: "of a" }, { title: "of b" });
     await b.replica.modify(page, { title: "deleted", tags: { add: ["deleted"] } });
     await b.replica.delete(page);
@@ -338,7 +338,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "of a" });
   });
 
-  it("does not take back a count that went to a creation that was deleted", async () => {
+  it("a revert does not subtract an increment whose creation has since been deleted", async () => {
     const { a, b, page } = await createdTwice({ hits: 10 }, { hits: 1 });
     await writeAs(b, "job", (tx) => tx.modify(page, { hits: { increment: 5 } }));
     await b.replica.delete(page);
@@ -347,7 +347,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ hits: 10 });
   });
 
-  it("keeps the values of a live creation when another one was deleted and created again", async () => {
+  it("a revert restores a live creation's values even if another node deleted and recreated the same UUID", async () => {
     const { a, b, page } = await createdTwice({ title: "of a", tags: ["a"] }, {});
     await b.replica.delete(page);
     await b.replica.create({ tags: ["b"] }, { uuid: page, again: true });
@@ -357,7 +357,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "of a", tags: ["a", "b"] });
   });
 
-  it("gets back a value that had lost to a reverted write in another creation", async () => {
+  it("a revert restores a value that had lost to a reverted write in another creation of the entry", async () => {
     const { a, b, page } = await createdTwice({ title: "of a" }, { title: "of b" });
     await writeAs(a, "job", (tx) => tx.modify(page, { title: "wrong" }));
     await heal([a, b]);
@@ -368,7 +368,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "worse" });
   });
 
-  it("is named if the reverted deletion has removed only one of its creations", async () => {
+  it("a revert skips an entry as ambiguous if the deletion removed only one of its creations", async () => {
     const { a, b, page } = await createdTwice({ title: "of a" }, { tags: ["b"] });
     await writeAs(b, "job", (tx) => tx.delete(page));
     await heal([a, b]);
@@ -376,7 +376,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "of a" });
   });
 
-  it("is left alone if only one of two concurrent creations over its tombstone is reverted", async () => {
+  it("a revert skips an entry that two nodes recreated concurrently if it selects only one of those creations", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ hits: 1 });
     await a.replica.delete(page);
@@ -390,8 +390,8 @@ describe("an entry that was created more than once", () => {
   });
 });
 
-describe("a revert of counts", () => {
-  it("counts a client's step once, however many nodes have recorded and reverted it", async () => {
+describe("a revert of counter increments", () => {
+  it("a client's increment is undone only once, no matter how many nodes have recorded and reverted it", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ hits: 100 });
     await heal([a, b]);
@@ -408,7 +408,7 @@ describe("a revert of counts", () => {
     expect(await shown(a, tea)).toEqual({ hits: 100 });
   });
 
-  it("leaves a count alone if somebody has set the counter since, until that is reverted too", async () => {
+  it("a revert skips an increment if the counter has been set since, until that assignment is reverted too", async () => {
     const [a] = await historyNodes(1);
     const tea = await a.replica.create({ hits: 100 });
     await writeAs(a, "job", (tx) => tx.modify(tea, { hits: { increment: -30 } }));
@@ -421,7 +421,7 @@ describe("a revert of counts", () => {
     expect(await shown(a, tea)).toEqual({ hits: 100 });
   });
 
-  it("returns an entry with the update that lost to its deletion, and does not count a client's total again", async () => {
+  it("reverting a deletion also restores a concurrent update, without counting a client's total twice", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ hits: 9 });
     await heal([a, b]);
@@ -443,7 +443,7 @@ describe("a revert under constraints", () => {
   });
   const open = () => historyNodes(1, { attributes: {}, kinds });
 
-  it("names an entry whose unique value is taken, and reverts the others", async () => {
+  it("a revert skips and reports an entry whose unique value is taken, and reverts the other entries", async () => {
     const [a] = await open();
     const product = (name: string) => a.replica.create({ kind: "product", name });
     const [tea, coffee, milk] = [await product("Tea"), await product("Coffee"), await product("Milk")];
@@ -456,7 +456,7 @@ describe("a revert under constraints", () => {
     expect([(await shown(a, coffee))?.name, (await shown(a, milk))?.name]).toEqual(["Coffee", "Milk"]);
   });
 
-  it("deletes a new entry only if nothing that stays refers to it", async () => {
+  it("reverting a creation deletes the entry only if no remaining entry refers to it", async () => {
     const [a] = await open();
     const {
       result: [tea],
@@ -478,7 +478,7 @@ describe("a revert under constraints", () => {
     });
   });
 
-  it("retries the entries that a later step unblocks, in the plan as well", async () => {
+  it("a revert retries the entries that a later step unblocks, even in a dry run", async () => {
     const [a] = await open();
     const tea = await a.replica.create({ kind: "product", name: "Tea" });
     await writeAs(a, "job", async (tx) => {
@@ -496,14 +496,14 @@ describe("a revert under constraints", () => {
   });
 });
 
-describe("a revert after an accident", () => {
+describe("a revert after a failure or recovery", () => {
   const mistake = (node: TestNode, tea: Uuid) =>
     writeAs(node, "job", (tx) => tx.modify(tea, { price: 0, hits: { increment: -5 } }));
 
   it.each([
     ["a rolled-back disk", photographDiskAlone],
     ["a fork", photographDisk],
-  ])("works after %s, with the records of both histories", async (_, photograph) => {
+  ])("a revert works after %s, using the records from both histories", async (_, photograph) => {
     const nodes = await historyNodes(2);
     const [first, b] = nodes;
     const tea = await first.replica.create({ price: 480, hits: 10 });
@@ -530,7 +530,7 @@ describe("a revert after an accident", () => {
     await expectConverged(nodes);
   });
 
-  it("works on a node that was restored from an earlier backup", async () => {
+  it("a revert works on a node that was restored from an earlier backup", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ price: 480, hits: 10 });
     const backup = await backupOf(a);
@@ -542,7 +542,7 @@ describe("a revert after an accident", () => {
     expect(await shown(a, tea)).toEqual({ price: 480, hits: 10 });
   });
 
-  it("is not blocked by the record of a deletion that a refresh has undone", async () => {
+  it("a revert is not blocked by the record of a deletion that a refresh has undone", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ price: 480 });
     await heal([a, b]);
@@ -555,7 +555,7 @@ describe("a revert after an accident", () => {
     expect(await shown(a, tea)).toEqual({ price: 480 });
   });
 
-  it("works after timestamps from a clock that was ahead have been corrected", async () => {
+  it("a revert works after future timestamps have been corrected", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ price: 480, hits: 10 });
     await heal([a, b]);
@@ -586,7 +586,7 @@ describe("a revert after an accident", () => {
   it.each<[string, Schema]>([
     ["the writer's", {}],
     ["another", SCHEMA],
-  ])("undoes plain values that replaced a set, a map and a counter, under %s schema", async (_, attributes) => {
+  ])("a revert undoes plain values that replaced a set, a map and a counter, under %s schema", async (_, attributes) => {
     const [a, b] = await historyNodes(2);
     const before = { tags: ["x", "y"], settings: { size: "s" }, hits: 10 };
     const tea = await a.replica.create(before);

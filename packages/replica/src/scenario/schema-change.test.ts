@@ -100,7 +100,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     await a.replica.create({ email: "y" });
   });
 
-  test("moving `unique` to another attribute removes the claims of the first", async () => {
+  test("moving `unique` to another attribute releases the unique values of the original attribute", async () => {
     await mixture();
     await change(a, unique);
     await change(a, { title: { unique: true } });

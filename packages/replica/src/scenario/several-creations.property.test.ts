@@ -114,7 +114,7 @@ class History {
     this.#events.push(event);
   }
 
-  /** @param listed the values that conflicts have kept. */
+  /** @param listed the values that are listed in conflicts. */
   expectKept(entry: Entry | undefined, listed: readonly unknown[]): void {
     const deletions = this.#events.filter(({ place }) => place === "entry");
     const isKept = (event: Event): boolean => !deletions.some(({ known }) => known.has(event));

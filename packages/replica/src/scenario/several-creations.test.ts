@@ -88,7 +88,7 @@ describe("a UUID that two nodes create", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("the sets and maps of two creations are united, and their counters add up", async () => {
+  test("the sets and maps of two creations are merged, and their counters add up", async () => {
     await collide({ sales: 1, tags: ["x"], options: { size: "s" } }, { sales: 2, tags: ["y"], options: { font: "f" } });
     for (const { replica } of nodes) await replica.modify(ONE, { sales: { increment: 1 } });
     await everywhere(ONE, { sales: 6, tags: ["x", "y"], options: { size: "s", font: "f" } });
@@ -139,7 +139,7 @@ describe("a UUID that two nodes create", () => {
     expect((await c.replica.list()).entries.map(({ uuid }) => uuid)).toEqual([ONE]);
   });
 
-  test("a creation is stored identically where the earlier creation was purged and where it never arrived", async () => {
+  test("a later creation is stored identically whether the earlier creation was purged or never arrived", async () => {
     await apart([a, created({ title: "a" }, ONE)], [b, created({ title: "b" }, ONE)]);
     await a.replica.delete(ONE);
     await pullOnce(a, b);

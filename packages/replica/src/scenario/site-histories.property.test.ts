@@ -1,5 +1,6 @@
-// Random histories of two full nodes and three sites, judged by a ledger of every write. See section 10 of the data
-// model. A failure prints its shortest history. Add that to the last test to replay it.
+// These tests run random histories on two full nodes and three sites, and check the result against a log of every
+// write. See section 10 of the data model. A failure prints the shortest history that reproduces it. Add that history
+// to the last test to replay it.
 import fc from "fast-check";
 import { test } from "vitest";
 import { checkHistory } from "../testing/site-history/check-history.js";
@@ -20,7 +21,9 @@ const step = (weight: number, action: string, ...choices: readonly (readonly unk
     .map((words) => [action, ...words].join(" ")),
 });
 
-/** A site gets an entry, writes to it, and then switches to the full node that has not heard of the move. */
+/**
+ * A site gets an entry, writes to it, and then switches to the full node that has not yet received the entry's move.
+ */
 const lateWrite: Steps = {
   weight: 4,
   arbitrary: fc

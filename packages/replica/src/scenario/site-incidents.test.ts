@@ -1,6 +1,6 @@
 /*
  * Two full nodes and a site replicate over their links while disks fill up, clocks go wrong and a full node is rebuilt.
- * Nobody operates the site. See section 10 of the data model.
+ * The site is unattended. See section 10 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -81,7 +81,7 @@ const openCluster = async () => {
     ...{ a, b, site, tea, full, freeBytes, copies, grant, until, follows },
     sell: (): Promise<Uuid> => site.replica.create({ item: "bicycle" }),
     arrives: (uuid: Uuid, at: TestNode) => until(async () => expect(await at.replica.get(uuid)).toBeDefined()),
-    /** Lets the time pass in which a site would switch several times. */
+    /** Advances the clocks long enough for a site to switch hubs several times. */
     wait: async (): Promise<void> => {
       for (let ms = 0; ms < 5 * SWITCH_AFTER_MS; ms += STEP_MS) await step();
     },
@@ -96,7 +96,7 @@ const openCluster = async () => {
 const MORE_AREAS = { reads: ["all", "north", "offers"], writes: ["north"] };
 
 describe("a site whose clock was ahead", () => {
-  test("corrects its timestamps after several new copies and a restart", async () => {
+  test("a site corrects its future timestamps after several new copies and a restart", async () => {
     const { a, arrives, copies, grant, sell, site, until } = await openCluster();
     const counter = await site.replica.create({ hits: 1 });
     await arrives(counter, a);
@@ -114,7 +114,7 @@ describe("a site whose clock was ahead", () => {
     expect((await a.replica.get(counter))?.attributes.hits).toBe(2);
   });
 
-  test("leaves the changes that it has sent alone, even if it has forgotten their commits", async () => {
+  test("a site does not restamp changes that it has already sent, even if it no longer has their commit records", async () => {
     const { a, arrives, b, copies, grant, sell, site, until } = await openCluster();
     const cancelled = await sell();
     await arrives(cancelled, a);
@@ -130,7 +130,7 @@ describe("a site whose clock was ahead", () => {
     expect(await a.replica.get(cancelled)).toBeUndefined();
   });
 
-  test("corrects its timestamps after its full node was rebuilt from an earlier backup", async () => {
+  test("a site corrects its future timestamps after its full node was rebuilt from an earlier backup", async () => {
     const { a, arrives, b, copies, disconnect, grant, sell, site, until } = await openCluster();
     disconnect(b);
     const backup = await backupOf(a);
@@ -146,7 +146,7 @@ describe("a site whose clock was ahead", () => {
     for (const sale of sales) await arrives(sale, a);
   });
 
-  test("still leaves a full node that is offline", async () => {
+  test("a site whose clock was ahead still switches away from an offline hub", async () => {
     const { a, arrives, b, copies, disconnect, grant, sell, site, until } = await openCluster();
     site.clock.micros += MONTH_MICROS;
     grant(MORE_AREAS);
@@ -157,8 +157,8 @@ describe("a site whose clock was ahead", () => {
   });
 });
 
-describe("a site leaves a full node", () => {
-  test("that cannot store the site's writes", async () => {
+describe("switching hubs", () => {
+  test("a site switches away from a hub that cannot store the site's writes", async () => {
     const { arrives, b, copies, full, sell, wait } = await openCluster();
     full.add("a");
     await arrives(await sell(), b);
@@ -166,13 +166,13 @@ describe("a site leaves a full node", () => {
     expect(copies).toHaveLength(1);
   });
 
-  test("that cannot store the writes of other nodes, even if the site itself writes nothing", async () => {
+  test("a site switches away from a hub that cannot store other nodes' writes, even if the site is idle", async () => {
     const { arrives, b, full, site } = await openCluster();
     full.add("a");
     await arrives(await b.replica.create({ area: "all" }), site);
   });
 
-  test.each([MONTH_MICROS, -MONTH_MICROS])("whose clock is off by %d microseconds", async (micros) => {
+  test.each([MONTH_MICROS, -MONTH_MICROS])("a site switches away from a hub whose clock is off by %d microseconds", async (micros) => {
     const { a, arrives, b, follows, sell, until } = await openCluster();
     a.clock.micros += micros;
     await a.replica.create({ area: "all" });
@@ -181,8 +181,8 @@ describe("a site leaves a full node", () => {
   });
 });
 
-describe("a site stays with its full node", () => {
-  test("if that node has disk space again in time", async () => {
+describe("staying with a hub", () => {
+  test("a site stays with its hub if disk space is freed on the hub before the switchover delay ends", async () => {
     const { a, arrives, copies, full, sell, site, until, wait } = await openCluster();
     full.add("a");
     const sale = await sell();
@@ -193,7 +193,7 @@ describe("a site stays with its full node", () => {
     expect(copies).toEqual([]);
   });
 
-  test("if the other node cannot store changes either, and moves once it can", async () => {
+  test("a site stays with a hub whose disk is full until the alternative hub can store changes", async () => {
     const { a, arrives, b, copies, full, sell, wait } = await openCluster();
     full.add("b");
     await a.replica.create({ area: "all" });
@@ -205,7 +205,7 @@ describe("a site stays with its full node", () => {
     await arrives(sale, b);
   });
 
-  test("if its own disk is full", async () => {
+  test("a site stays with its hub if the site's own disk is full", async () => {
     const { a, arrives, b, copies, full, site, wait } = await openCluster();
     full.add("north");
     const offer = await a.replica.create({ area: "all" });
@@ -216,7 +216,7 @@ describe("a site stays with its full node", () => {
     expect(copies).toEqual([]);
   });
 
-  test.each([MONTH_MICROS, -MONTH_MICROS])("if its own clock is off by %d microseconds", async (micros) => {
+  test.each([MONTH_MICROS, -MONTH_MICROS])("a site stays with its hub if the site's own clock is off by %d microseconds", async (micros) => {
     const { a, b, copies, sell, site, wait } = await openCluster();
     site.clock.micros += micros;
     await sell();
@@ -228,7 +228,7 @@ describe("a site stays with its full node", () => {
 });
 
 describe("a site whose disk is full", () => {
-  test("sends its writes although the copy for its new areas does not fit", async () => {
+  test("a site with a full disk sends its writes even though a copy of its new areas does not fit", async () => {
     const { a, arrives, full, grant, sell, site } = await openCluster();
     a.replica.setPartners([]);
     const sale = await sell();
@@ -238,7 +238,7 @@ describe("a site whose disk is full", () => {
     expect(site.replica.status().site?.reads).toEqual(["all", "north"]);
   });
 
-  test("does not begin a copy that is larger than the free space", async () => {
+  test("a site does not start a copy that is larger than its free disk space", async () => {
     const { a, freeBytes, grant, site, until } = await openCluster();
     for (let count = 0; count < 4; count += 1) await a.replica.create({ area: "offers", text: "x".repeat(500_000) });
     freeBytes.set("north", 2.5 * 2 ** 20);
@@ -248,7 +248,7 @@ describe("a site whose disk is full", () => {
     await until(() => expect(site.replica.status().site?.reads).toContain("offers"));
   });
 
-  test("sends its writes to another full node while its own is offline", async () => {
+  test("a site with a full disk sends its writes to another full node while its hub is offline", async () => {
     const { a, arrives, b, disconnect, full, sell } = await openCluster();
     disconnect(a);
     const sale = await sell();
@@ -256,7 +256,7 @@ describe("a site whose disk is full", () => {
     await arrives(sale, b);
   });
 
-  test("starts with a new version of its application, and publishes the kinds once there is space", async () => {
+  test("a site with a full disk can start a new application version, and publishes its kinds once there is space", async () => {
     const { full, site, tea, until } = await openCluster();
     full.add("north");
     await restart(site, { rules: "own", ...{ kinds: defineKinds({ sale: { item: { type: "string" } } }) } });
@@ -270,7 +270,7 @@ describe("the schema of a site", () => {
   const UNIQUE = { attribute: "number", rules: { unique: true } };
   const rulesAt = ({ replica }: TestNode): string[] => domainRules(replica).stated.map(({ attribute }) => attribute);
 
-  test("loses the rules that its full node has lost", async () => {
+  test("a site drops the schema rules that its hub has lost in a restore", async () => {
     const { a, b, disconnect, site, until } = await openCluster();
     disconnect(b);
     const backup = await backupOf(a);
@@ -280,7 +280,7 @@ describe("the schema of a site", () => {
     await until(() => expect(rulesAt(site)).toEqual([]));
   });
 
-  test("does not change while the link is paused, and neither does that of a full node", async () => {
+  test("schema changes are not replicated to sites or full nodes over a paused link", async () => {
     const { a, b, site, until, wait } = await openCluster();
     await domainRules(a.replica).state({ ...UNIQUE, attribute: "code" });
     await until(() => expect([site, b].map(rulesAt)).toEqual([["code"], ["code"]]));
@@ -292,7 +292,7 @@ describe("the schema of a site", () => {
     await until(() => expect(rulesAt(site)).toEqual(["code", "number"]));
   });
 
-  test("is reported if the site's own attributes differ from it", async () => {
+  test("a site's status reports the attributes in which its own schema differs from the shared schema", async () => {
     const { a, site, until } = await openCluster();
     await site.replica.setSchema({ number: { unique: true } });
     expect(site.replica.status().site?.differingAttributes).toEqual(["number"]);
@@ -301,7 +301,7 @@ describe("the schema of a site", () => {
   });
 });
 
-test("a site that is retired hands in the changes that a rebuilt full node has lost, and then erases them", async () => {
+test("a retired site sends back the changes that a rebuilt full node has lost, and then erases them", async () => {
   const { a, arrives, b, disconnect, grant, sell, site, until } = await openCluster();
   disconnect(b);
   const backup = await backupOf(a);

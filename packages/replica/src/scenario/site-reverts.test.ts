@@ -1,4 +1,5 @@
-// The history of sites, and reverts of what sites have written. See section 11 of the data model.
+// These tests cover the history on sites, and reverting the writes that sites have made. See section 11 of the data
+// model.
 
 import type { Uuid } from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
@@ -24,7 +25,7 @@ const open = (options = {}) => openShops({ attributes: SCHEMA, history: true, ..
 const shown = async ({ replica }: TestNode, uuid: Uuid) => (await replica.get(uuid))?.attributes;
 
 describe("a site", () => {
-  it("has only the records that sites wrote in its areas, and cannot change the settings", async () => {
+  it("a site has only the history records that sites wrote in its areas, and cannot change history settings", async () => {
     const { hq, north, south, sync } = await open();
     await writeAs(hq, "hq", (tx) => tx.create({ area: "all" }));
     for (const site of [north, south]) await writeAs(site, site.name, (tx) => tx.create({}));
@@ -34,7 +35,7 @@ describe("a site", () => {
     await expect(north.replica.setHistory({ enabled: false })).rejects.toMatchObject({ code: "read_only" });
   });
 
-  it("records one transaction in each of its areas, and no values of an entry that it moves away", async () => {
+  it("a site records a transaction separately per area, and omits the values of an entry that leaves the area", async () => {
     const rights = ({ name }: TestNode) =>
       name === "north" ? { reads: ["all", name], writes: [name, "all"] } : { reads: ["all", name], writes: [name] };
     const { hq, north, south, sync } = await open({ rights });
@@ -50,7 +51,7 @@ describe("a site", () => {
     expect((await shown(hq, offer))?.area).toBe("all");
   });
 
-  it("and its full node take a count back once if both revert it", async () => {
+  it("an increment is undone only once if both a site and its full node revert it", async () => {
     const { hq, north, sync } = await open();
     const order = await north.replica.create({ quantity: 1, hits: 5 });
     await writeAs(north, "job", (tx) => tx.modify(order, { quantity: 9, hits: { increment: 2 } }));
@@ -60,7 +61,7 @@ describe("a site", () => {
     expect(await shown(north, order)).toEqual({ area: "north", quantity: 1, hits: 5 });
   });
 
-  it("purges its own records, which no purge of its full node announces", async () => {
+  it("a site purges its own history records without waiting for a purge on its full node", async () => {
     const { hq, north, sync } = await open();
     await north.replica.modify(await north.replica.create({ name: "Erika" }), { name: "?" });
     await sync();
@@ -71,7 +72,7 @@ describe("a site", () => {
     expect(north.replica.status().history?.records).toBe(0);
   });
 
-  it("keeps the history of an entry that a full node has moved away", async () => {
+  it("a site's write can still be reverted after a full node has moved the entry to another area", async () => {
     const { hq, north, sync } = await open();
     const order = await north.replica.create({ quantity: 1 });
     await writeAs(north, "job", (tx) => tx.modify(order, { quantity: 9 }));
@@ -82,7 +83,7 @@ describe("a site", () => {
   });
 });
 
-describe("a record that a modified site makes up", () => {
+describe("a history record that a compromised site has forged", () => {
   /** Writes a record with any content in the area of `north`, and returns the ID of its transaction. */
   const forge = async (north: TestNode, changes: [Uuid, EntryDiff][], marks: RevertMark[] = []): Promise<string> => {
     const { result } = await north.replica.transact(async (tx) => {
@@ -123,7 +124,7 @@ describe("a record that a modified site makes up", () => {
     counts: [],
   });
 
-  it("does not count for an entry outside its area", async () => {
+  it("a site's forged history record is ignored for an entry outside the record's area", async () => {
     const { hq, north, sync } = await open();
     const tea = await hq.replica.create({ area: "all", price: 480 });
     await sync();
@@ -134,7 +135,7 @@ describe("a record that a modified site makes up", () => {
     expect((await shown(hq, tea))?.price).toBe(480);
   });
 
-  it("cannot mark the transaction of a full node", async () => {
+  it("a site's forged history record cannot mark a full node's transaction as reverted", async () => {
     const { hq, north, sync } = await open();
     const tea = await hq.replica.create({ area: "all", price: 480 });
     const id = (await writeAs(hq, "ann", (tx) => tx.modify(tea, { price: 500 }))) as Uuid;
@@ -147,7 +148,7 @@ describe("a record that a modified site makes up", () => {
     expect((await shown(hq, tea))?.price).toBe(500);
   });
 
-  it("is ignored if its values, names or details are malformed", async () => {
+  it("a site's forged history record is ignored if its values, names or details are malformed", async () => {
     const { hq, north, sync } = await open();
     const order = await north.replica.create({ price: 480 });
     await forge(north, [[order, priceWas(Uint8Array.of(0xc1))]]);
@@ -198,7 +199,7 @@ describe("a waiting write", () => {
     return { ...shops, uuid, id: conflict?.id as string };
   };
 
-  it("counts only once it has been accepted", async () => {
+  it("a site's waiting write appears in the history and can be reverted only after it is accepted", async () => {
     const { hq, uuid, id } = await afterLostMove();
     expect(await actorsAt(hq, { entry: uuid })).toEqual(["app"]);
     expect((await hq.replica.revert(JOB, { dryRun: true })).changed).toBe(0);
@@ -208,7 +209,7 @@ describe("a waiting write", () => {
     expect((await shown(hq, uuid))?.hits).toBe(1);
   });
 
-  it("is not undone a second time after it was rejected", async () => {
+  it("a revert does not undo a site's waiting write that has already been rejected", async () => {
     const { hq, north, uuid, id } = await afterLostMove();
     await hq.replica.resolveConflict(id, { action: "keep-winner" });
     await give(north, hq);
@@ -230,7 +231,7 @@ describe("creations of one UUID in two areas", () => {
     return { ...shops, owners };
   };
 
-  it("stay apart when a site reverts its creation, and when it reverts that again", async () => {
+  it("creations of one UUID in two areas stay separate when a site reverts its creation and then undoes that", async () => {
     const { north, sync, owners } = await createTwice();
     const { revert } = await north.replica.revert({ by: "app" });
     await sync();
@@ -240,7 +241,7 @@ describe("creations of one UUID in two areas", () => {
     expect(await owners()).toEqual(["nobody", "nobody"]);
   });
 
-  it("do not get each other's values when a full node reverts", async () => {
+  it("a revert on a full node does not mix the values of one UUID's creations in two areas", async () => {
     const { hq, sync, owners } = await createTwice();
     expect((await hq.replica.revert({ by: "app south" })).skipped).toBe(1);
     await hq.replica.revert({ by: "app north" });
@@ -266,7 +267,7 @@ describe("parents and children", () => {
     return { ...shops, ...result };
   };
 
-  it("move back together when the move of the parent is reverted", async () => {
+  it("reverting a parent's move also moves its children back", async () => {
     const { hq, north, sync, order, line } = await family();
     await writeAs(hq, "job", (tx) => tx.modify(order, { area: "south" }));
     expect(await actorsAt(hq, { entry: line })).toEqual(["app import"]);
@@ -276,7 +277,7 @@ describe("parents and children", () => {
     expect(await hq.replica.revert({ by: "app import" })).toMatchObject({ deleted: 2, skipped: 0 });
   });
 
-  it("stay if the parent would be deleted under a child that somebody else has added", async () => {
+  it("reverting a parent's creation keeps the parent and its children if another transaction has added a child", async () => {
     const { hq, order } = await family();
     const added = await hq.replica.create({ kind: "line", order });
     const outcome = await hq.replica.revert({ by: "app import" });
@@ -287,7 +288,7 @@ describe("parents and children", () => {
     expect(await shown(hq, added)).toBeDefined();
   });
 
-  it("return together after a cascading deletion", async () => {
+  it("reverting a cascading deletion restores both the parent and its children", async () => {
     const { hq, hq2, north, sync, order, line } = await family();
     await writeAs(hq, "job", (tx) => tx.delete(order));
     await heal([hq, hq2]);
@@ -296,7 +297,7 @@ describe("parents and children", () => {
     expect(await shown(north, line)).toEqual({ kind: "line", area: "north", order });
   });
 
-  it("meet in the current area of the parent when a child gets its former parent back", async () => {
+  it("reverting a change of parent puts the child in the original parent's current area", async () => {
     const { hq, order, line } = await family();
     const other = await hq.replica.create({ kind: "order", area: "south" });
     await writeAs(hq, "job", (tx) => tx.modify(line, { order: other }));

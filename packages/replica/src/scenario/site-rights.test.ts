@@ -1,5 +1,5 @@
-// What a site may write, which writes wait for a decision, and which backups a node accepts. See section 10 of the data
-// model.
+// These tests cover what a site may write, which writes are held for an operator's decision (waiting writes), and which
+// backups a node accepts. See section 10 of the data model.
 import type { Uuid } from "@concordat/crdt";
 import { describe, expect, test } from "vitest";
 import { defineKinds, defineMergeKind, type KindTransaction, type SiteOptions } from "../index.js";
@@ -173,7 +173,7 @@ describe("a waiting write", () => {
     expect((await attributesAt(hq, uuid))?.record).toBe(3);
   });
 
-  test("accepting a waiting write brings back a lost entry that only a reading site still has", async () => {
+  test("accepting a waiting write brings back a lost entry that only a site with read-only access still has", async () => {
     const { hq, north } = await openShops();
     const backup = await backupOf(hq);
     const product = await hq.replica.create({ area: "all", price: 3 });
@@ -232,8 +232,8 @@ describe("gives", () => {
   });
 });
 
-describe("a site cannot draw foreign entries into its area", () => {
-  test("a site cannot pull back an entry that has left its areas by giving it another parent", async () => {
+describe("a site cannot move entries from other areas into its own", () => {
+  test("a site cannot reclaim an entry that has left its areas by changing the entry's parent", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     const [left, own] = [await at(north).folder.create({}), await at(north).folder.create({})];
     await sync();
@@ -244,7 +244,7 @@ describe("a site cannot draw foreign entries into its area", () => {
     expect(Buffer.from(await backupOf(north)).includes("for south")).toBe(false);
   });
 
-  test("a site cannot pull in foreign entries by creating their missing parent", async () => {
+  test("a site cannot gain entries from other areas by creating their missing parent", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     const parent = "00000000-0000-4000-8000-000000000001" as Uuid;
     const orphan = await at(hq).folder.create({ area: "south", parent });
@@ -267,7 +267,7 @@ describe("a restore", () => {
     expect([await attributesAt(hq, salary), await shownAt(north)]).toEqual([{ salary: 4_200 }, {}]);
   });
 
-  test("a site can restore its own backup only while it reads all areas in the backup", async () => {
+  test("a site can restore its own backup only if it can still read all areas in the backup", async () => {
     const { hq, north } = await openShops();
     const backup = await backupOf(north);
     expect(await restore(north, backup)).toMatchObject({ kind: "restored" });

@@ -85,7 +85,7 @@ describe.each(Object.entries(FILLING))("an entry that merging makes too large by
     ["this version", false],
     ["the released version, which keeps one record of each entry", true],
   ])(
-    "an oversized merged entry reaches a new node of %s, and a further node from there",
+    "an oversized merged entry replicates to a third node through a new node that runs %s",
     async (_version, isReleased) => {
       const [c, d] = [await testNode("c", OPTIONS), await testNode("d", OPTIONS)];
       const line = (consumer: TestNode, supplier: TestNode) =>
@@ -129,7 +129,7 @@ test("an older node receives changes from before its supplier's last purge", asy
   await closeAll([c]);
 });
 
-test("a multi-part entry is never visible partially, wherever the pull breaks, and is complete after the next pull", async () => {
+test("a multi-part entry is never partially visible after an interrupted pull, and the next pull completes it", async () => {
   const c = await testNode("c", OPTIONS);
   await refreshFrom(c, a);
   await a.replica.modify(entry, { tags: { add: names(a) } });
@@ -177,7 +177,7 @@ describe("the tombstones of removed values", () => {
     await expectConverged([a, b]);
   });
 
-  test("an entry that is full of removed values rejects writes with that reason until the purge", async () => {
+  test("writes to an entry that is full of removed values are rejected with an explanation until the next purge", async () => {
     const write = async (): Promise<void> => {
       for (let number = 0; number < 200; number += 1) {
         await a.replica.modify(entry, { tags: { add: [text(`${number}`)] } });

@@ -1,4 +1,5 @@
-// Sorting by several keys and by metadata, entries without a value, and the total next to a page.
+// These tests cover sorting by several keys and by metadata, entries that lack a sort value, and the total count that
+// is returned with a page.
 import { memoryStorage } from "@concordat/storage";
 import { expect, expectTypeOf, onTestFinished, test } from "vitest";
 import { connect, defineKinds, openReplica, type Uuid } from "../index.js";
@@ -21,7 +22,7 @@ const open = async () => {
 
 const INVALID = { code: "invalid_argument" };
 
-test("a page sorted by two attributes reads only its own entries, however many share the first value", async () => {
+test("a page sorted by two attributes reads only the entries on that page, even if many tie on the first", async () => {
   const db = await open();
   await db.transact(async (tx) => {
     for (let at = 0; at < 1_200; at += 1) await tx.kinds.order.create({ shop: `shop ${at % 2}`, cents: at });
@@ -37,7 +38,7 @@ test("a page sorted by two attributes reads only its own entries, however many s
   await expect(db.kinds.order.query({ orderBy: ["shop", "cents"], after: first.next })).rejects.toMatchObject(INVALID);
 });
 
-test("the creation time is not confused with an attribute of the same name, also in a live query", async () => {
+test("the creation time is not confused with an attribute of the same name, even in a live query", async () => {
   const { order } = (await open()).kinds;
   const older = await order.create({ cents: 1, createdAt: "z" });
   const newer = await order.create({ cents: 2, createdAt: "a" });
@@ -92,7 +93,7 @@ test("getMany and a condition on the UUID return only entries of the kind", asyn
   expect(await order.count({ $meta: { createdAt: { gte: new Date(0) }, uuid: { ne: one } } })).toBe(1);
 });
 
-test("a sum of integers is exact or an error, and the minimum and the maximum are still available", async () => {
+test("an integer sum throws if it cannot be exact, but the minimum and maximum are still available", async () => {
   const { order } = (await open()).kinds;
   for (const cents of [Number.MAX_SAFE_INTEGER, 2]) await order.create({ shop: "a", cents });
   await expect(order.sum("cents")).rejects.toMatchObject(INVALID);

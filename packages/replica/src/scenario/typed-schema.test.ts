@@ -106,7 +106,7 @@ describe("a schema with types", () => {
     expect((await replica.get(id))?.attributes.titel).toBeUndefined();
   });
 
-  test("rejects values of the wrong type, and changes for another merge type", async () => {
+  test("rejects values of the wrong type, and operations that belong to a different merge type", async () => {
     const wrong = [
       // @ts-expect-error
       () => replica.create({ tags: [] }),
@@ -297,7 +297,7 @@ describe("a JSON document", () => {
   });
 });
 
-test("values from another JavaScript realm are accepted, as test runners create them", async () => {
+test("values from another JavaScript realm, such as a test runner's sandbox, are accepted", async () => {
   const foreign = runInNewContext(
     "({ title: 'Emma', due: new Date(Date.UTC(2026, 11, 20)), cover: Uint8Array.of(1, 2), tags: ['a'], extra: { at: [new Date(0)] } })",
   );
@@ -354,7 +354,7 @@ test("a schema without types accepts any attribute", async () => {
 });
 
 describe("a misspelled option", () => {
-  test("rejects a misspelled option of a schema or a replica", async () => {
+  test("rejects a misspelled schema or replica option", async () => {
     const storage = memoryStorage();
     const wrong = [
       // @ts-expect-error
@@ -372,7 +372,7 @@ describe("a misspelled option", () => {
       await expect(call()).rejects.toMatchObject({ code: expect.stringMatching(/invalid_(argument|schema)/) });
   });
 
-  test("rejects a misspelled option of a method, and an unknown option of a query", async () => {
+  test("rejects a misspelled method option, and an unknown query option", async () => {
     const calls = [
       // @ts-expect-error
       () => replica.list({ limt: 5 }),

@@ -1,8 +1,9 @@
 /*
- * Two full nodes and two sites write, delete and revert, and replicate only now and then, so that reverts start on
- * unequal nodes. Once all nodes have met, every revert is run again on a full node. The oracle has one rule: each entry
- * equals a plain replay of the transactions in force, or the outcome or a conflict names it. In addition, a read as of
- * an earlier time is right if it is marked complete, and the nodes come to rest.
+ * Two full nodes and two sites write, delete and revert, and replicate only occasionally, so that reverts start on
+ * nodes that are out of sync. Once all nodes have synced, every revert is run again on a full node. The oracle has one
+ * rule: each entry must match a simple replay of the unreverted transactions, unless it is reported as skipped or in a
+ * conflict. In addition, a point-in-time read must be correct if it is marked complete, and the nodes must eventually
+ * stop writing.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -16,7 +17,7 @@ interface Step {
   readonly node: TestNode;
   readonly uuid: Uuid;
   readonly choice: number;
-  /** A number that no other step has. */
+  /** A number that is unique to this step. */
   readonly turn: number;
 }
 
@@ -42,7 +43,8 @@ const ACTIONS: Readonly<Record<string, readonly [weight: number, run: (step: Ste
       cluster.modify(node, { tags: { add: [`t${turn}`] } }, { uuid, added: [`t${turn}`] }),
   ],
   removeTag: [6, ({ cluster, node, uuid, choice }) => cluster.removeTag(node, uuid, choice)],
-  // An increment that an assignment has not seen is added to it, which no replay does. Later reverts may be unseen.
+  // Sync before assigning, because a concurrent increment would be added to the assigned value, which the replay does
+  // not model. Later reverts may still be concurrent.
   assign: [
     2,
     async ({ cluster, node, uuid, turn }) => {
@@ -76,10 +78,10 @@ const anyStep = fc.record({
   choice: fc.nat(255),
 });
 
-/** A revert that declined everything would satisfy the oracle, so the share of such entries is limited. */
+/** A revert that skipped every entry would satisfy the oracle, so the fraction of skipped entries is limited. */
 const DECLINED_SHARE_MAX = 0.2;
 
-it("each entry equals a replay of the transactions in force, or is named", async () => {
+it("each entry matches a replay of the unreverted transactions, or is reported as skipped or in conflict", async () => {
   const verdicts: Verdicts = { exact: 0, declined: 0, reverts: 0, restores: 0, completeReads: 0 };
   const history = fc.noBias(fc.array(anyStep, { minLength: 30, maxLength: 80, size: "max" }));
   await fc.assert(

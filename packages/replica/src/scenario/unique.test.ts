@@ -105,7 +105,7 @@ describe("a unique value that two entries claim", () => {
       expect(view.map((entry) => entry?.attributes)).toEqual([{ title: "first", email: "x@y.z" }, { title: "second" }]);
   });
 
-  test("a duplicate unique value causes no writes, so nodes do not react to each other", async () => {
+  test("a duplicate unique value triggers no automatic writes, so nodes cannot get into a write loop", async () => {
     await collide();
     await heal(nodes);
     const before = nodes.map(({ replica }) => replica.ruv());

@@ -110,7 +110,7 @@ describe("unsent writes", () => {
 });
 
 describe("waitUntilSent", () => {
-  it("waitUntilSent resolves when a partner has the token's write, even if later writes are unsent", async () => {
+  it("waitUntilSent resolves when a partner has the write that the token identifies, even if later writes are unsent", async () => {
     const [office, laptop] = await pair();
     await laptop.replica.create({ visit: 1 });
     const token = laptop.replica.token();

@@ -1,4 +1,4 @@
-// A node that restarts too often without a marker keeps its writer, unless there is a sign of a rollback.
+// A node that restarts too often without a boot marker keeps its writer UUID, unless there is a sign of a rollback.
 import type { Uuid } from "@concordat/crdt";
 import { memoryStorage } from "@concordat/storage";
 import { expect, onTestFinished, test } from "vitest";
@@ -19,7 +19,7 @@ const BUDGET = 6;
 
 const writerOf = ({ replica }: TestNode) => replica.status().writerUuid;
 
-/** Starts the job without a marker, and lets it count once, a second later each time. */
+/** Reboots the job's node `times` times, one second apart, and increments the counter after each reboot. */
 const runJob = async (job: TestNode, uuid: Uuid, times = 1): Promise<void> => {
   for (let start = 0; start < times; start += 1) {
     job.clock.advance(1_000);
@@ -42,14 +42,14 @@ const jobAndHub = async (options: Partial<ReplicaOptions> = { writerBudget: BUDG
   return { job, hub, nodes, uuid, warnings };
 };
 
-/** Returns a job that has used up its budget, and the writer that it keeps. */
+/** Returns a node that has exhausted its writer budget, and the writer UUID that it now reuses. */
 const overBudget = async () => {
   const cluster = await jobAndHub();
   await runJob(cluster.job, cluster.uuid, BUDGET);
   return { ...cluster, kept: writerOf(cluster.job) };
 };
 
-test("a restart loop adds 200 rows, every write counts, and other nodes stay protected", async () => {
+test("a restart loop adds only 200 version vector rows, loses no writes, and leaves other nodes protected", async () => {
   const { job, hub, uuid } = await jobAndHub({});
   await runJob(job, uuid, 230);
   await pullOnce(hub, job);
@@ -60,13 +60,13 @@ test("a restart loop adds 200 rows, every write counts, and other nodes stay pro
   expect(writerOf(hub)).not.toBe(writer);
 });
 
-test("without a budget, every start takes a new writer, and the node does not warn", async () => {
+test("without a writer budget, every startup generates a new writer UUID, and no warning is logged", async () => {
   const { job, uuid } = await jobAndHub({ writerBudget: false });
   await runJob(job, uuid, 205);
   expect([job.replica.ruv().size, job.replica.status().writerWarnings]).toEqual([206, undefined]);
 });
 
-test.each([0, -1, 1.5, true, "false"])("rejects the budget %o", async (writerBudget) => {
+test.each([0, -1, 1.5, true, "false"])("rejects the invalid writer budget %o", async (writerBudget) => {
   const opening = openReplica({ storage: memoryStorage(), writerBudget: writerBudget as number });
   await expect(opening).rejects.toMatchObject({ code: "invalid_argument" });
 });
@@ -75,14 +75,14 @@ test.each([
   { hours: 5, isKept: true },
   { hours: 7, isKept: false },
   { hours: -7, isKept: false },
-])("keeps the writer only if its last change is within six hours of the clock (%o)", async ({ hours, isKept }) => {
+])("a node reuses its writer UUID only if its last change is within six hours of the current time (%o)", async ({ hours, isKept }) => {
   const { job, kept } = await overBudget();
   job.clock.micros += hours * HOUR_MS * 1_000;
   await reboot(job);
   expect(writerOf(job) === kept).toBe(isKept);
 });
 
-test("a marker that contradicts the disk forces a new writer, even if the machine reboots before a write", async () => {
+test("a boot marker that does not match the disk forces a new writer UUID, even if the machine reboots before a write", async () => {
   const { job, kept, nodes, uuid } = await overBudget();
   const snapshot = await photographDisk(job);
   await job.replica.modify(uuid, { hits: { increment: 1 } });
@@ -93,7 +93,7 @@ test("a marker that contradicts the disk forces a new writer, even if the machin
   expect(writerOf(nodes[0])).not.toBe(kept);
 });
 
-test("a failover of the storage forces a new writer, and no write is lost", async () => {
+test("a storage failover forces a new writer UUID, and no write is lost", async () => {
   const { job, hub, kept, nodes, uuid } = await overBudget();
   const standby = await photographDiskAlone(job);
   await runJob(job, uuid);
@@ -110,7 +110,7 @@ test("a failover of the storage forces a new writer, and no write is lost", asyn
   expect((await hub.replica.get(uuid))?.attributes.hits).toBe(BUDGET + 4);
 });
 
-test("the node warns at half of its budget and when it is used up, and the warning ends after a week", async () => {
+test("a node warns when its writer budget is half used and when it is exhausted, and stops warning after a week", async () => {
   const { job, uuid, warnings } = await jobAndHub();
   await runJob(job, uuid);
   expect([job.replica.status().writerWarnings, warnings]).toEqual([undefined, []]);
@@ -123,7 +123,7 @@ test("the node warns at half of its budget and when it is used up, and the warni
   expect(job.replica.status().writerWarnings).toBeUndefined();
 });
 
-test("a hub names a partner that has used up the budget, also after a restart of the hub", async () => {
+test("a hub reports a partner that has exhausted its writer budget, even after the hub restarts", async () => {
   const { job, hub, warnings } = await overBudget();
   for (let start = 1; start <= 2; start += 1) {
     await pullOnce(hub, job);

@@ -89,7 +89,7 @@ describe("a hidden value", () => {
     expect(await shown(a, group)).toEqual({ owner: other });
   });
 
-  test("hiddenValues carries hidden values to another node, whichever entry holds the unique values there", async () => {
+  test("hiddenValues copies hidden values to another node, no matter which entry owns those unique values there", async () => {
     const other = await b.replica.create({ email: "x" });
     await put(b, late, { title: "copy", aliases: ["own"] }, { email: "x", aliases: ["y"], owner: other });
     expect(await shown(b, late)).toEqual({ title: "copy", aliases: ["y", "own"], owner: other });

@@ -8,7 +8,7 @@ type Nodes<N extends number, All extends TestNode[] = []> = All["length"] extend
   ? All
   : Nodes<N, [...All, TestNode]>;
 
-/** Opens a cluster with history. Its nodes are verified and closed when the test ends. */
+/** Opens a cluster with history enabled. Its nodes are verified and closed when the test ends. */
 export const historyNodes = async <N extends 1 | 2 | 3>(
   count: N,
   options: Partial<ReplicaOptions> = {},

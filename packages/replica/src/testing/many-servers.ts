@@ -5,7 +5,10 @@ import { ruvRowBytes } from "../database/rows.js";
 import { rawRows } from "./raw-rows.js";
 import { restart, type TestNode } from "./test-topology.js";
 
-/** Adds `count` former servers to a database's version vector, without any entries. They wrote `everyMicros` apart. */
+/**
+ * Adds `count` former servers to a database's version vector, without any entries. Their timestamps are `everyMicros`
+ * apart.
+ */
 export const addGoneServers = async (node: TestNode, count: number, everyMicros = 1): Promise<void> => {
   await node.replica.close();
   await writeRows(

@@ -1,5 +1,5 @@
 /**
- * The first seed of a property test's case. It is above the seeds of any nodes that the test creates before the
+ * The first seed for each property test case. It is higher than the seeds of any nodes that the test creates before the
  * property.
  */
 const SEEDS_OF_CASE = 1_000;

@@ -1,6 +1,6 @@
 import { memoryStorage, type Storage } from "@concordat/storage";
 
-/** Returns a storage in memory that passes the result of each lookup in a snapshot to `observe`. */
+/** Returns an in-memory storage that calls `observe` with the result of each snapshot lookup. */
 export const observedStorage = (observe: (rows: readonly (Uint8Array | undefined)[]) => void): Storage => {
   const storage = memoryStorage();
   const openStore = storage.openStore.bind(storage);

@@ -6,7 +6,7 @@ export interface Effect {
   /** Whether the entry exists afterwards, if the transaction created, deleted or restored it. */
   readonly exists?: boolean;
   readonly registers?: Readonly<Record<string, unknown>>;
-  /** Values that a conflict resolution has kept. It writes them again only if they had a rival. */
+  /** Values that a conflict resolution has kept. The resolution rewrites them only if there was a competing value. */
   readonly confirmed?: Readonly<Record<string, unknown>>;
   readonly added?: readonly string[];
   readonly removed?: readonly string[];
@@ -38,7 +38,10 @@ export const replay = (uuid: Uuid, effects: readonly Effect[]): Replayed | undef
   return exists ? { registers, tags: [...tags].sort(), stock } : undefined;
 };
 
-/** Returns the attributes in which an entry differs from its replay. The name "" stands for its existence. */
+/**
+ * Returns the attributes in which an entry differs from its replay. An empty name means that the entry exists on only
+ * one side.
+ */
 export const differences = (
   actual: Readonly<Record<string, unknown>> | undefined,
   wanted: Replayed | undefined,

@@ -12,19 +12,19 @@ export const flatEntry = ({ kind: _, tags = [], size = {}, stock = 0, ...others 
 });
 
 export interface ModelTransaction {
-  /** It is `undefined` for a transaction without a record. */
+  /** The transaction ID, or `undefined` if the transaction has no history record. */
   readonly id: string | undefined;
   readonly actor: string;
   readonly micros: number;
   isUndone: boolean;
-  /** For a revert, whether it left each of its transactions undone. */
+  /** Set only for a revert. It maps each affected transaction to whether that transaction is now undone. */
   readonly turns?: ReadonlyMap<ModelTransaction, boolean>;
 }
 
 export interface ModelWrite {
   readonly uuid: Uuid;
   readonly action: "created" | "changed" | "deleted";
-  /** The places that the write changed. `undefined` is a removal. */
+  /** The fields that the write changed. A value of `undefined` means that the field was removed. */
   readonly values: FlatEntry;
   readonly amount: number;
   readonly isAssignment: boolean;
@@ -44,7 +44,7 @@ interface ModelEntry {
   readonly births: number[];
 }
 
-/** What an entry is to become in a revert. */
+/** The state that an entry should have after a revert. */
 export interface Intention {
   readonly shown: FlatEntry | undefined;
   apply(): void;
@@ -52,7 +52,7 @@ export interface Intention {
 
 /**
  * A plain model of a database with history. It knows every write, applies them in the order of one clock, and reverts
- * by replaying the writes that are in force. It has no records, no nodes and no merges.
+ * by replaying the writes that have not been undone. It has no records, no nodes and no merges.
  */
 export class RevertModel {
   readonly transactions: ModelTransaction[] = [];
@@ -73,7 +73,10 @@ export class RevertModel {
     return entry ? withStock(entry.values, entry.stock) : { stock: 0 };
   }
 
-  /** Returns whether an entry is live because its last creation is in force, and not only because of later work. */
+  /**
+   * Returns whether an entry is live because its last creation has not been reverted, rather than only because of later
+   * writes.
+   */
   isLiveInForce(uuid: Uuid): boolean {
     const entry = this.#entries.get(uuid);
     return entry?.isLive === true && lastEventOf(entry)?.action === "created";
@@ -92,7 +95,10 @@ export class RevertModel {
     }
   }
 
-  /** Marks the selected transactions, and returns their new states with what each of their entries is to become. */
+  /**
+   * Reverts the selected transactions in the model, and returns their new states with the intended state of each
+   * affected entry.
+   */
   revert(selected: readonly ModelTransaction[], micros: number) {
     const turns = new Map<ModelTransaction, boolean>();
     for (const one of selected.toReversed())
@@ -143,7 +149,10 @@ const intentionFor = (entry: ModelEntry, meant: readonly AppliedWrite[], micros:
   };
 };
 
-/** An entry is needed if its last creation is in force, or if it has later work that is. */
+/**
+ * An entry must exist if its last creation has not been reverted, or if it has later writes that have not been
+ * reverted.
+ */
 const existsAfter = (entry: ModelEntry, meant: readonly AppliedWrite[]): boolean => {
   const last = lastEventOf(entry);
   const birth = entry.births.find((micros) => micros > (last?.of.micros ?? 0)) ?? Number.POSITIVE_INFINITY;

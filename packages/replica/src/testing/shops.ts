@@ -5,7 +5,10 @@ import { closeAll, expectSound, heal, type TestNode, testNode, topology } from "
 
 export interface ShopsOptions extends Partial<Omit<ReplicaOptions, "storage">> {
   readonly kinds?: Kinds;
-  /** The rights of each site. By default, a site reads `all` and the area with its name, and writes the latter. */
+  /**
+   * The rights of each site. By default, a site reads `all` and the area with its name, and can write only to the area
+   * with its name.
+   */
   readonly rights?: (site: TestNode) => SiteOptions;
 }
 

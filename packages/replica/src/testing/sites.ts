@@ -7,7 +7,7 @@ import { type Cut, cutAfter } from "./wire.js";
 /** Returns the default rights of a site. For example, the site `s1` reads `all` and `s1`, and writes `s1`. */
 export const rightsOf = ({ name }: TestNode): SiteOptions => ({ reads: ["all", name], writes: [name] });
 
-/** Registers `sites` as partners of a full node. They connect only when the test makes them. */
+/** Registers `sites` as partners of a full node. They connect only when the test tells them to. */
 export const admit = (whole: TestNode, sites: readonly TestNode[], rights = rightsOf): void =>
   whole.replica.setPartners(
     sites.map(

@@ -36,7 +36,10 @@ const KINDS = defineKinds({
 const TAGS = ["a", "b", "c"];
 
 interface Done {
-  /** The transaction's own actor, which still selects it after its ID has changed. */
+  /**
+   * An actor name that is unique to this transaction, so that the transaction can be selected even after its ID has
+   * changed.
+   */
   readonly by: string;
   readonly micros: number;
   readonly effects: readonly Effect[];
@@ -61,9 +64,9 @@ export class UnequalCluster {
   readonly log: string[] = [];
   readonly #lines = new Set<Uuid>();
   readonly #done: Done[] = [];
-  /** The attributes that an outcome has named, by entry. The name "" stands for the whole entry. */
+  /** The attributes that were reported as skipped or in conflict, by entry. The name "" stands for the whole entry. */
   readonly #named = new Map<Uuid, Set<string>>();
-  /** The time of the first write whose values a plain replay up to that time cannot tell. */
+  /** The time of the first write whose result cannot be predicted by replaying the transactions up to that time. */
   #firstRepairMicros = Number.POSITIVE_INFINITY;
   #expiredMicros = 0;
   #photograph: Storage | undefined;
@@ -109,7 +112,7 @@ export class UnequalCluster {
     for (let round = 0; round < rounds; round += 1) for (const link of [0, 1, 4, 5, 4, 2, 3]) await this.pull(link);
   }
 
-  /** Saves the same new order on both full nodes before either has heard of it. */
+  /** Saves the same new order on both full nodes before either has received it from the other. */
   async saveTwice(): Promise<void> {
     const registers = { code: `saved ${this.#done.length}`, area: "north", status: "new" };
     const uuids = new Set<Uuid>();
@@ -183,7 +186,7 @@ export class UnequalCluster {
     this.log.push(`  reverts ${target.by}: ${returned} returned, ${this.#describe(skippedEntries)}`);
   }
 
-  /** Keeps the loser of a conflict over a deletion or a status. */
+  /** Resolves a deletion conflict or a conflict on `status` by keeping the losing value. */
   async keepLoser(node: TestNode, choice: number): Promise<void> {
     const { conflicts } = await node.replica.conflicts();
     const some = conflicts.filter(({ kind, attribute }) => kind === "deletion" || attribute === "status");
@@ -216,7 +219,7 @@ export class UnequalCluster {
   /** Runs `work` while the clock of the second full node is a year ahead, and lets the node correct its timestamps. */
   async whileAhead(work: (node: TestNode) => Promise<void>): Promise<void> {
     const [hq, hq2] = this.nodes;
-    // The corrected timestamps are only in the right order, so no earlier read can aim at them.
+    // Corrected timestamps preserve only the order of the writes, so a point-in-time read cannot target them.
     this.#firstRepairMicros = Math.min(this.#firstRepairMicros, hq.clock.micros);
     hq2.clock.micros += 365 * DAY_MS * 1_000;
     await work(hq2).finally(() => {
@@ -251,7 +254,8 @@ export class UnequalCluster {
     const skipped = transactions.length > 0 ? (await hq.replica.revert({ transactions })).skippedEntries : [];
     this.log.push(`hq runs every revert again: ${this.#describe(skipped)}`);
     await this.#expectAtRest();
-    // That the later value of an attribute stays is no excuse, because the replay expects just that.
+    // Do not exempt an attribute that was skipped because it has changed since. The replay also expects the later value
+    // to be kept.
     for (const { uuid, reason, attributes } of skipped)
       if (reason !== "changed-since" || attributes.length === 0) this.#name(uuid, attributes);
     for (const { uuid, attribute } of (await hq.replica.conflicts()).conflicts)
@@ -283,7 +287,7 @@ export class UnequalCluster {
     }
   }
 
-  /** Expects that the nodes are equal once they have met, and that further pulls write nothing. */
+  /** Expects that the nodes are equal once they have synced, and that further pulls write nothing. */
   async #expectAtRest(): Promise<void> {
     const [hq, hq2, ...sites] = this.nodes;
     await this.meet();

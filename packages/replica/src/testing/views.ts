@@ -35,7 +35,7 @@ export const only = (conflicts: readonly Conflict[]): Conflict => {
 };
 
 /**
- * Runs each piece of work on its node at successive times, without replication in between, so that the writes are
+ * Runs each callback on its node, one after another, without replicating in between, so that the writes are
  * concurrent.
  */
 export const apart = async <T = unknown>(

@@ -29,7 +29,7 @@ const write = async ({ replica }: TestNode): Promise<ChangeId> => {
   return changeId;
 };
 
-test("change IDs follow the wall clock while it advances", async () => {
+test("change IDs use the wall clock's time as long as that clock advances", async () => {
   node.clock.micros += 5_000;
   expect((await write(node)).ts).toBe(node.clock.micros);
 });

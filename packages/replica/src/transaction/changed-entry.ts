@@ -46,7 +46,10 @@ export interface Modification {
   readonly limits: Pick<ProtocolLimits, "attributeNameBytesMax">;
   /** The hidden values, which are kept when the change removes the values that it does not mention. */
   readonly hidden: Mask;
-  /** Whether the entry is new and no other node can create it with counters that add to these. */
+  /**
+   * Whether the entry is new and cannot also be created by another node, whose counter values would be added to this
+   * entry's.
+   */
   readonly isExclusive?: boolean | undefined;
   readonly hasHistory: boolean;
 }
@@ -100,8 +103,8 @@ const schemaFor = ({ attributes }: LiveEntry, { changes, constraints, rules }: M
 
 /**
  * Returns the changes that make an entry equal to `attributes`. Attributes that the caller could not have named are
- * kept: unreadable ones, and those outside its schema. The area is kept too, so that an entry only moves if the write
- * names its area.
+ * kept: unreadable ones, and those outside its schema. The area is kept too, so that an entry moves only if the write
+ * sets its area explicitly.
  */
 export const replacing = (
   entry: LiveEntry,
@@ -135,7 +138,7 @@ const writeBySchema = (
   const { merge, unique } = rulesOf(schema, name) ?? {};
   if (merge === "counter" && !isRecord(change) && !isExclusive)
     return withAssignment(before ?? {}, after, changeId, hasHistory);
-  // After a change of merge type, a value that stays is stored again in the new form.
+  // After the merge type changes, a value that is kept is rewritten in the new format.
   const isConverted = unique && before && !isAlone(after, undefined);
   return isConverted ? withStandings(entry, name, after, { changeId, merges: constraints.merges }) : after;
 };
@@ -195,7 +198,7 @@ const expectNamed = (name: string, schema: Schema, state: AttributeState | undef
   throw new ReplicaError("invalid_change", `The schema does not declare this attribute. ${remedy}`);
 };
 
-/** Rejects a write that would cover up a value of an unknown merge type. */
+/** Rejects a write that would hide an existing value of an unknown merge type. */
 const expectKnown = (name: string, state: AttributeState | undefined, kind: MergeKind | DefinedKind): void => {
   const unread = state && shownNamed(state);
   if (unread === undefined || (isDefinedKind(kind) && kind.name === unread.kind)) return;

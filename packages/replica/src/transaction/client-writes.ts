@@ -12,7 +12,7 @@ import { contentView, liveView } from "../view/entry-view.js";
 import { type EntryTransaction, ownTransaction } from "./entry-transaction.js";
 import { completeFamilies, currentIn } from "./family-writes.js";
 
-/** The proof that a node has applied one transaction of an offline client. */
+/** The proof that a node has applied one transaction from an offline client. */
 export interface Receipt {
   readonly nonce: number;
   readonly changeId: ChangeId;
@@ -24,7 +24,7 @@ export interface EntryEffect {
   readonly after: Entry | undefined;
 }
 
-/** Reads the receipts with this UUID. There are several if several nodes have applied the transaction. */
+/** Reads the receipts with this UUID. There is more than one receipt if several nodes have applied the transaction. */
 export const readReceipts = async (transaction: Transaction, uuid: Uuid): Promise<Receipt[]> => {
   const own = ownTransaction(transaction);
   if ((await own.stateOf(uuid)) === undefined) return [];

@@ -40,7 +40,7 @@ const write = ({ replica }: TestNode, uuid: Uuid, changes: Record<string, Value 
   replica.transact((tx) => tx.modify(uuid, changes));
 
 describe("an attribute with a custom merge type", () => {
-  test("a custom merge type returns the join of all writes, whichever nodes made or relayed them", async () => {
+  test("a custom merge type returns the merged result of all writes, whichever nodes made or relayed them", async () => {
     const uuid = await near.replica.create({ high: 5, text: "a" });
     await pullOnce(unknowing, near);
     await pullOnce(far, unknowing);
@@ -52,7 +52,7 @@ describe("an attribute with a custom merge type", () => {
     expect((await near.replica.conflicts()).conflicts).toEqual([]);
   });
 
-  test("concurrent versions collapse into one with the next write that adds something", async () => {
+  test("concurrent versions of a custom merge type collapse into one on the next write that adds data", async () => {
     const uuid = await near.replica.create({ title: "x" });
     await heal([near, far]);
     await write(near, uuid, { text: "a" });
@@ -114,7 +114,7 @@ describe("an attribute with a custom merge type", () => {
     });
   });
 
-  test("an attribute is unread if the schema declares its merge type only for another attribute", async () => {
+  test("an attribute is returned as unread if the schema declares its merge type only for another attribute", async () => {
     await unknowing.replica.setSchema({ other: { merge: max } });
     const uuid = await near.replica.create({ high: 5 });
     await pullOnce(unknowing, near);
@@ -181,7 +181,7 @@ describe("a value that its merge type cannot decode", () => {
 });
 
 describe("a schema with a custom merge type", () => {
-  test("a validator checks the joined value of a custom merge type", async () => {
+  test("a validator checks the merged value of a custom merge type", async () => {
     const validate = v.pipe(v.number(), v.maxValue(8));
     await near.replica.setSchema({ high: { merge: max, required: true, validate } });
     const uuid = await near.replica.create({ high: 5 });

@@ -43,7 +43,7 @@ export const sizeProblem = (
   return `would be ${recordBytes} bytes, but the limit is ${storedBytesMax} bytes. Removed values take up ${recordBytes - heldBytes} bytes until they are purged. Write to another entry until then, or keep deletions for a shorter time (changelog_max_age, or changelogMaxAgeMs in the library).`;
 };
 
-/** The minimum size of an attribute in a record, for its merge type and change ID. */
+/** The minimum overhead of an attribute in a record, which holds the attribute's merge type and change ID. */
 const FRAME_BYTES_MIN = 16;
 
 /**

@@ -60,13 +60,16 @@ export interface TransactionContext {
   readonly area: () => string | undefined;
 }
 
-/** What the records of one step of a revert say in addition to its changes. */
+/** The metadata that the history stores for one step of a revert, in addition to the step's changes. */
 export interface RevertStep {
-  /** The ID of the revert, which is that of its first step. */
+  /** The revert's ID, which is the ID of its first step. */
   readonly id: Uuid;
-  /** The marks to write. On a site, each has the area of the record that it belongs in. */
+  /**
+   * The markers to write, which flag transactions as undone or redone. On a site, each marker includes the area of the
+   * history record that stores it.
+   */
   readonly marks: readonly (RevertMark & { readonly area: string | undefined })[];
-  /** For each entry, when the value that each field gets was originally written, by `fieldKey`. */
+  /** The time at which each restored value was originally written, keyed by entry and then by `fieldKey`. */
   readonly origins: ReadonlyMap<Uuid, ReadonlyMap<string, number>>;
 }
 
@@ -86,7 +89,10 @@ export class EntryTransaction extends QuerySource implements Transaction {
    * errors.
    */
   readonly settled = new Set<Uuid>();
-  /** The entries that are copies of existing data, which may be as large as merging has made it. */
+  /**
+   * The entries that are copies of existing data. They may exceed the size limit for writes, because merging can
+   * enlarge an entry.
+   */
   readonly adopted = new Set<Uuid>();
   /** The entries whose area the application has changed explicitly. */
   readonly movedByName = new Set<Uuid>();
@@ -102,7 +108,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
     readonly context: TransactionContext,
     readonly batch: WriteBatch,
     readonly changeId: ChangeId,
-    /** Who makes the transaction, for the history. */
+    /** The transaction's author, as recorded in the history. */
     readonly actor: string,
   ) {
     super();
@@ -230,7 +236,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
     return this.#operation(uuid, () => this.creations.get(uuid) ?? this.written.get(uuid) ?? this.batch.current(uuid));
   }
 
-  /** Writes the state of one creation under its uuid. */
+  /** Writes the state of one creation under its UUID. */
   setCreation(state: EntryState): Promise<void> {
     return this.#operation(state.uuid, () => void this.creations.set(state.uuid, state));
   }
@@ -285,8 +291,8 @@ export class EntryTransaction extends QuerySource implements Transaction {
   }
 
   /**
-   * Loads an entry, and then runs `work` on it synchronously, so that concurrent operations on one entry do not lose
-   * each other's writes.
+   * Loads an entry, and then runs `work` on it synchronously, so that concurrent operations on one entry do not
+   * overwrite each other.
    */
   #operation<T>(given: Uuid, work: EntryWork<T>, isMasked = false): Promise<T> {
     return this.calls.run(async () => {
@@ -354,7 +360,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
     if (this.area === undefined || parentRulesOf(this.database).size === 0) return write;
     return write.then(async (result) => {
       const uuid = uuidArgument(given);
-      // An export may be older than the last move of the parent, so its area is not taken as a choice.
+      // An export may predate the parent's last move, so the exported area is not treated as an explicit choice.
       await this.calls.run(() => placeChild(this, uuid, namesArea && !this.adopted.has(uuid)));
       return result;
     });
@@ -419,8 +425,8 @@ const unnamed = (mask: Mask, written: AttributeChanges): Mask =>
   new Map([...mask].filter(([name]) => !Object.hasOwn(written, name) || Array.isArray(written[name])));
 
 /**
- * Stores counters as plain starting numbers, of which only the newest counts. If two nodes stored increments instead,
- * those would add up.
+ * Stores each counter's initial value as a plain number, so that the newest value wins. If two nodes stored increments
+ * instead, the increments would add up.
  */
 const countedOnce = (entry: LiveEntry, changeId = entry.createdAt, isCopy = false): LiveEntry => {
   const attributes = new Map(entry.attributes);

@@ -73,7 +73,8 @@ export const expectVersion = (
 /**
  * Works out what a client meant to change, by comparing the complete values that it wrote with those that it had
  * `seen`. The write is then safe to apply late. It is also safe to apply twice, unless it changes a counter by a number
- * or an increment. An operation on a set, map or counter already says what was meant, and is returned unchanged.
+ * or an increment. An operation on a set, map or counter already expresses the client's intent, and is returned
+ * unchanged.
  *
  * @throws ReplicaError `version_mismatch` if another writer has changed the same register to a different value since.
  */

@@ -22,8 +22,9 @@ export const currentIn = ({ batch, written }: FamilyTransaction, uuid: Uuid): En
   written.get(batch.nameOf(uuid)) ?? batch.visible(uuid);
 
 /**
- * Moves an entry that the transaction has just written into the area of its new parent, so that the transaction reads
- * what it will store. An area that the application has chosen stays until `completeFamilies` checks it.
+ * Moves an entry that the transaction has just written into the area of its new parent, so that reads inside the
+ * transaction match what will be stored. An area that the application has set explicitly is kept until
+ * `completeFamilies` validates it.
  *
  * @param namesArea whether the write gave a value for the area.
  */
@@ -36,10 +37,10 @@ export const placeChild = async (transaction: FamilyTransaction, uuid: Uuid, nam
 };
 
 /**
- * Applies the `belongs` rules at the end of a transaction. Children go to the area of the parent that the transaction
- * has given them, and a cascading deletion removes the children that this node has.
+ * Applies the `belongs` rules at the end of a transaction. A child whose parent the transaction has set moves to that
+ * parent's area, and a cascading deletion removes the children that this node has.
  *
- * @throws ReplicaError `invalid_change` if the transaction puts a child into another area than that of its parent.
+ * @throws ReplicaError `invalid_change` if the transaction puts a child in a different area from its parent.
  */
 export const completeFamilies = async (transaction: FamilyTransaction): Promise<void> => {
   const { area, batch, written } = transaction;
@@ -54,7 +55,7 @@ const followParent = async (transaction: FamilyTransaction, uuid: Uuid, attribut
   const reference = parentOf(batch.database, written.get(uuid));
   if (reference === undefined || !(isWrittenBy(reference, changeId) || movedByName.has(uuid))) return;
   await batch.load([reference.uuid]);
-  // Other operations of the transaction may have written either entry during the read.
+  // Other operations in the transaction may have written either entry during the read.
   const [child, parent] = [written.get(uuid), currentIn(transaction, reference.uuid)];
   if (child?.kind !== "live" || parent?.kind !== "live") return;
   const { area } = placementOf(child, attribute);
@@ -83,7 +84,7 @@ const topmostAncestor = async (transaction: FamilyTransaction, entry: EntryState
   return topmost;
 };
 
-/** Deletes one generation after the other. A site leaves the children that it may not write. */
+/** Deletes descendants level by level. A site skips the children that it is not allowed to write. */
 const deleteChildren = async (transaction: FamilyTransaction): Promise<void> => {
   const { batch, changeId, written } = transaction;
   const { database } = batch;

@@ -5,7 +5,10 @@ import { referrersOf } from "../constraint/dangling-references.js";
 import { placementOf } from "../database/area.js";
 import { currentIn, type FamilyTransaction } from "./family-writes.js";
 
-/** The move of an entry into the area of its parent, which follows a transaction that has moved an ancestor. */
+/**
+ * An automatic move of an entry into its parent's area, caused by a transaction that has moved one of the entry's
+ * ancestors.
+ */
 export interface ForcedMove {
   readonly uuid: Uuid;
   readonly before: EntryState;

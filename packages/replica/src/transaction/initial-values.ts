@@ -33,7 +33,10 @@ export const asCreated = async (transaction: FamilyTransaction, given: Attribute
   } as Attributes;
 };
 
-/** The rule of the kind takes precedence over the rule for all entries, and both over the first area of a site. */
+/**
+ * A kind's initial value takes precedence over one that is declared for all entries. Both take precedence over a site's
+ * default area.
+ */
 const initialValuesOf = ({ index, site }: Database, kind: unknown): ReadonlyMap<string, string> => {
   const { declared } = index.constraints;
   const firstArea = site?.rights.writes[0];

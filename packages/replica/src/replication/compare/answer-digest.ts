@@ -26,7 +26,7 @@ interface DigestAnswer {
 /**
  * Answers a `Digest` request from one snapshot, with a bounded amount of work. See section 13.6 of the protocol.
  *
- * @param isLasting whether to hash only the data that a purge would leave.
+ * @param isLasting whether to hash only the data that would remain after a purge.
  */
 export const answerDigest = (
   database: Database,

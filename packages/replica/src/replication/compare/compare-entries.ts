@@ -23,7 +23,7 @@ import { explainDifference, sameDigest } from "./explain-difference.js";
 interface CompareContext extends ReplicaContext {
   readonly conversation: Conversation<"consumer">;
   readonly remembered: RememberedRuv;
-  /** Whether both sides hash only the data that a purge would leave. */
+  /** Whether both sides hash only the data that would remain after a purge. */
   readonly isLasting: boolean;
   readonly differencesMax: number;
   readonly onProgress: CompareOptions["onProgress"];
@@ -88,7 +88,7 @@ export class EntryComparison {
       for await (const { through, count, digest } of this.#runsOf(range, 1))
         if (through !== undefined && count > 0) theirs.set(through, digest);
     }
-    // This many local entries are enough to find `differencesMax` differences.
+    // Read only as many local entries as are needed to find `differencesMax` differences.
     const runs = await this.#runsHere(range, 1, this.context.differencesMax + theirs.size + 1);
     const ours = new Map(runs.map(({ through, digest }) => [through, digest]));
     for (const uuid of [...new Set([...ours.keys(), ...theirs.keys()])].sort()) {

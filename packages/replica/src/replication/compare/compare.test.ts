@@ -176,7 +176,7 @@ test("a comparison ignores tombstones that only one side has purged", async () =
   }
 });
 
-test("a comparison reports a partner that does not support it, has another domain, or is unknown", async () => {
+test("a comparison reports a partner that is unknown, is in another domain, or does not support comparisons", async () => {
   const [a] = await pair(3);
   const stranger = await testNode("stranger");
   nodes.push(stranger);

@@ -14,7 +14,10 @@ export const entryDigest = (state: EntryState, createHash: CreateHash): Uint8Arr
 
 export const truncatedDigest = (digest: Uint8Array): Uint8Array => new Uint8Array(digest.subarray(0, DIGEST_BYTES));
 
-/** Summarizes one entry for a comparison. If `isLasting` is set, only the data that a purge would leave is hashed. */
+/**
+ * Summarizes one entry for a comparison. If `isLasting` is set, it hashes only the data that would remain after a
+ * purge.
+ */
 export const digestEntryOf = (state: EntryState, createHash: CreateHash, isLasting: boolean): DigestEntry => {
   const digested = (isLasting && withoutMarks(state)) || state;
   return {

@@ -12,7 +12,7 @@ usePairOfCopies((pair) => {
 describe("a node whose clock is a month ahead", () => {
   const MONTH_MS = 30 * 86_400_000;
 
-  test("a partner reports a clock that is a month ahead, applies none of its changes, and keeps its own clock", async () => {
+  test("a node reports a partner whose clock is a month ahead, and adopts neither its changes nor its time", async () => {
     a.clock.advance(MONTH_MS);
     await createEntries(a, 2, "from the future");
     const before = { digest: await b.replica.digest(), ruv: b.replica.ruv() };

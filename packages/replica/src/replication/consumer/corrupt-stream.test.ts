@@ -183,14 +183,14 @@ describe("a partner that sent an invalid stream", () => {
   const expectWarning = (code: string): Promise<void> =>
     eventually(() => expect(warnings).toEqual([expect.stringMatching(`^supply_ended: .*repl://b: .*${code}`)]));
 
-  test("the supplier logs the error that its invalid stream caused in a pull", async () => {
+  test("the supplier logs the consumer's error when a pull fails on an invalid stream", async () => {
     await refreshFrom(b, a);
     await createEntries(a, 1);
     await expect(b.replica.pullFrom(tampered(dial(b, a), wrongCount))).rejects.toMatchObject({ code: "stream_digest" });
     await expectWarning("stream_digest");
   });
 
-  test("the supplier logs the error that its invalid stream caused in a refresh", async () => {
+  test("the supplier logs the consumer's error when a refresh fails on an invalid stream", async () => {
     await expect(refreshFrom(b, a, { over: tampered(dial(b, a), wrongCount) })).rejects.toMatchObject({
       code: "stream_digest",
     });
@@ -210,7 +210,7 @@ describe("an invalid stream with a valid digest", () => {
     };
   };
 
-  test("a pull applies nothing of a chunk that has an unreadable record", async () => {
+  test("a pull rejects the whole chunk if one of its records is unreadable", async () => {
     await refreshFrom(b, a);
     await createEntries(a, 5);
     const before = claimsOfOthers(b);

@@ -228,8 +228,8 @@ const laterThanFirst = (dial: () => ReturnType<typeof dialLiar>): PartnerOptions
 };
 
 describe("forged changes that name this node as their author", () => {
-  // A new server UUID has a cost. Nodes with changes under the old one may lack those that the liar claims to have, and
-  // must be refreshed.
+  // A new server UUID has a cost. Nodes with changes under the old UUID may lack the changes that the liar claims to
+  // have, and must be refreshed.
   afterEach(async () => {
     if (victim.replica.serverUuid === uuidBefore) return;
     expect(await pullOnce(honest, victim)).toMatchObject({ kind: "refresh-required" });
@@ -256,7 +256,7 @@ describe("forged changes that name this node as their author", () => {
     await expectSound([victim]);
   });
 
-  test("one partner can trigger only a few new server UUIDs, and the status reports the limit", async () => {
+  test("a single partner can force only a few server UUID changes, and the status reports the limit", async () => {
     let connections = 0;
     const dialled = (): ReturnType<typeof dialLiar> => {
       connections += 1;
@@ -277,7 +277,7 @@ describe("forged changes that name this node as their author", () => {
     victim.replica.setPartners([]);
   });
 
-  test("claims of nonexistent changes do not make the node take new server UUIDs endlessly", async () => {
+  test("a partner that claims nonexistent changes cannot force endless server UUID changes", async () => {
     const uuids = new Set<ServerUuid>();
     for (let time = 0; time < 8; time += 1) {
       const server = victim.replica.serverUuid;
@@ -342,7 +342,7 @@ describe("a partner's false claims about other servers", () => {
 });
 
 describe("a partner that never stops sending", () => {
-  test("an endless stream uses bounded memory, does not block other work, and ends with the link", async () => {
+  test("an endless stream uses bounded memory, does not block other work, and stops when the link is closed", async () => {
     let sent = 0;
     const record = (sequence: number): Uint8Array => {
       const uuid = `55555555-5555-4555-8555-${sequence.toString(16).padStart(12, "0")}` as Uuid;

@@ -6,7 +6,7 @@ import type { AppliedGroup } from "./step-group.js";
 
 /**
  * The policy by which a stream is applied. `pull.ts` chooses one of the modes in `pull-modes.ts` for each stream, and
- * `AppliedStream` does what all of them have in common.
+ * `AppliedStream` implements the logic that all modes share.
  */
 export interface PullMode {
   /** Whether to trust what the supplier reports about purges and about this node's changes. */
@@ -14,7 +14,10 @@ export interface PullMode {
 
   /** Adds one group of received entries to `batch`. The caller holds the write lock. */
   merge(batch: WriteBatch, group: AppliedGroup): Promise<void>;
-  /** Returns an error once the mode has left something out. Neither the cursor nor the version vector advances then. */
+  /**
+   * Returns an error if the mode has skipped any changes. In that case, neither the cursor nor the version vector
+   * advances.
+   */
   shortfall?(): Error | undefined;
   /** Returns whether a local purge since the request has made the stream unsafe to apply. */
   isOutdated(): boolean;
@@ -27,10 +30,10 @@ export interface PullMode {
    */
   continues?(): boolean;
 
-  /** What the last commit claims, besides raising this node's rows to those of the supplier. */
+  /** What the last commit records in addition to advancing this node's version vector to the supplier's. */
   readonly claim: StreamClaim;
 
-  /** Called after each durable commit, unless something has been left out. */
+  /** Called after each durable commit, unless changes have been skipped. */
   onCommitted?(cursor: Cursor | undefined, isEnd: boolean): void;
   /** Called once the whole stream has been applied, without the write lock. */
   finish?(): Promise<void>;
@@ -38,9 +41,9 @@ export interface PullMode {
 
 /** How a mode changes the commit that ends a stream. */
 export interface StreamClaim {
-  /** Stages the mode's last changes to entries, before any row rises. */
+  /** Stages the mode's last changes to entries, before the version vector advances. */
   prepare?(batch: WriteBatch): Promise<void>;
-  /** The servers whose rows must not rise, because some of their changes were not merged. */
+  /** The servers whose version vector rows must not advance, because some of their changes were not merged. */
   readonly withheld?: ReadonlySet<ServerUuid>;
   /** Whether this node adopts the supplier's `purged` times as well as its `seen` times. */
   readonly adoptsPurges?: boolean;

@@ -36,7 +36,7 @@ export const incrementalMode = (stream: PulledStream): PullMode => ({
 
 /**
  * The mode for a full node that does not pull from this node, and has missed deletions that this node has already
- * purged. What this node has seen and no longer stores stays deleted.
+ * purged. Data that this node has seen but no longer stores is treated as deleted, and is not restored.
  */
 export const laggingSourceMode = (stream: PulledStream): PullMode => ({
   isTrusted: true,
@@ -52,7 +52,7 @@ export const laggingSourceMode = (stream: PulledStream): PullMode => ({
 
 /**
  * The mode for a full copy, after this node has missed deletions that the supplier has purged. The copy tracks its own
- * progress, and infers deletions, so no purge can outdate it.
+ * progress, and infers deletions, so a purge cannot invalidate it.
  */
 export const rejoinMode = (stream: PulledStream, copy: Rejoin): PullMode => ({
   isTrusted: true,
@@ -73,7 +73,10 @@ export const rejoinMode = (stream: PulledStream, copy: Rejoin): PullMode => ({
   },
 });
 
-/** Lets an unfinished rejoin watch what `mode` merges. The rejoin may begin while the stream is being applied. */
+/**
+ * Wraps `mode` so that an unfinished rejoin can observe the entries that it merges. The rejoin may begin while the
+ * stream is being applied.
+ */
 export const watchedByRejoin = (mode: PullMode, unfinished: () => Rejoin | undefined): PullMode => ({
   ...mode,
   merge: (batch, group) => {
@@ -108,8 +111,8 @@ export const fromSiteMode = (stream: PulledStream, site: FromSite): PullMode => 
 });
 
 /**
- * Applies received entries without the changes that this node has withdrawn. It already has those under a new server
- * UUID, so they would count twice. See section 6 of the data model.
+ * Applies received entries without the changes that this node has withdrawn. This node already has those changes under
+ * a new server UUID, so they would be counted twice. See section 6 of the data model.
  */
 const applyUnlessWithdrawn = async (
   batch: WriteBatch,
@@ -123,7 +126,9 @@ const applyUnlessWithdrawn = async (
   return mergeStates(batch, states);
 };
 
-/** Decides which updates lost to a deletion. Full nodes do that among themselves, so the modes for sites skip it. */
+/**
+ * Determines which updates were overridden by a deletion. Only full nodes do this, so the pull modes for sites skip it.
+ */
 const settleDeletions = (
   { begin, context, database }: PulledStream,
   batch: WriteBatch,

@@ -19,7 +19,9 @@ import {
 import type { NewsDemand } from "../../runtime/news-demand.js";
 import type { Session } from "../session/session.js";
 
-/** The start of a stream, with the supplier's version vector and the server table, however they were sent. */
+/**
+ * The start of a stream, with the supplier's version vector and server table, regardless of how they were transmitted.
+ */
 export interface BegunStream extends Omit<Begin, "servers" | "rows"> {
   readonly ruv: PartedRuv;
   /** The table that the records refer to. It grows during the stream if it is the session's `named` table. */
@@ -32,7 +34,7 @@ export interface BegunStream extends Omit<Begin, "servers" | "rows"> {
 export interface Wait {
   /** Called when the supplier replies. */
   readonly onReply: () => void;
-  /** Set on a site, which wants to hear about changes outside its areas only while this demand is raised. */
+  /** Set only on a site. The site asks to be notified of changes outside its areas only while this demand is active. */
   readonly demand?: NewsDemand | undefined;
 }
 
@@ -93,7 +95,10 @@ const askToFollow = async (
   return reply;
 };
 
-/** Waits for the reply to a quiet `Follow`, and sends `Wake` if the demand for news is raised meanwhile. */
+/**
+ * Waits for the reply to a quiet `Follow`, and sends `Wake` if the site starts to need all change notifications in the
+ * meantime.
+ */
 const receiveQuietly = async (
   conversation: Session["conversation"],
   demand: NewsDemand,
@@ -139,7 +144,7 @@ export const askCopy = async (
 const streamWithRows = (session: Session, begin: Begin, ours: PartedRuv): BegunStream =>
   begunStream(session, begin, alignedRuv(ruvOfRows(begin.rows), ours));
 
-/** Starts a stream whose version vector arrives in pages, of which `first` has been received. */
+/** Starts a stream whose version vector arrives in pages. `first` is the page that has already been received. */
 const streamAfterPages = async (session: Session, first: RowPage, ours: PartedRuv): Promise<BegunStream> => {
   const { conversation, remembered } = session;
   const before = remembered.baseRuv;

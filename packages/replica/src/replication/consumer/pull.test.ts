@@ -33,7 +33,7 @@ afterEach(async () => {
   await closeAll([a, b]);
 });
 
-/** Counts the entries that a pull of B from A transfers. */
+/** Counts the entries that are transferred when B pulls from A. */
 const transferred = async (): Promise<number> => {
   let entries = 0;
   const over = observed(dial(b, a), (message) => {
@@ -44,7 +44,7 @@ const transferred = async (): Promise<number> => {
 };
 
 describe("a pull", () => {
-  test("a pull that another pull has overtaken stops, and does not move the cursor back", async () => {
+  test("a pull stops without moving the cursor back if another pull has overtaken it", async () => {
     await createEntries(a, 6, "pulled twice");
     const gate = new Gate();
     const slow = held(dial(b, a), ({ type }) => (type === "chunk" ? gate.pass() : undefined));

@@ -11,7 +11,7 @@ import {
 import type { Session } from "../session/session.js";
 import type { BegunStream } from "./pull-request.js";
 
-/** The server table that a stream adds to, and the number of servers that it may reach. */
+/** The server table that a stream adds to, and the maximum number of servers in that table. */
 export interface TableLimit {
   readonly table: ServerTable;
   readonly serversMax: number;
@@ -32,7 +32,8 @@ export const rejectFalseStream = (
 };
 
 /**
- * Yields the chunks of a stream, and adds the servers that the supplier names on the way to the session's table.
+ * Yields the chunks of a stream, and adds the servers that the supplier introduces during the stream to the session's
+ * server table.
  *
  * @throws ProtocolError the errors of `readStream`, or `false_claim` if the new servers exceed `limit`.
  */
@@ -53,7 +54,7 @@ export const streamSteps = (
   return readStream({ conversation, supplier, begin, hashes, onServerNames });
 };
 
-/** Returns a function that looks up the latest `seen` time in any of `vectors` by the stream's index of a server. */
+/** Returns a function that maps a server's index in the stream to its latest `seen` time across all `vectors`. */
 export const claimedByIndex = ({ servers }: BegunStream, ...vectors: readonly Ruv[]): ((index: number) => number) => {
   const cached = new Map<number, number>();
   return (index) => {

@@ -47,15 +47,18 @@ export class Rejoin {
   /** The position at which the supplier should resume the copy. */
   cursor: Cursor | undefined;
   #isMerging = false;
-  /** Whether another pull has delivered data that the supplier has removed, in an entry that the copy has passed. */
+  /**
+   * Whether another pull has brought back data that the supplier has removed, in an entry that this copy has already
+   * processed.
+   */
   #hasRevived = false;
   /** The local entries up to this UUID have been compared with the stream. */
   #scanned: Uuid | undefined = NOTHING_SCANNED;
   /** The local creations that the supplier has seen, but no longer had when the stream passed their UUID. */
   readonly #absent = new Map<string, Creation>();
   /**
-   * The creations that arrived under a different UUID from the one that they are stored under here, or may be after the
-   * commit.
+   * The received creations that are stored locally under a different UUID, or that the commit may move to a different
+   * UUID.
    */
   readonly #met = new Set<string>();
   /**
@@ -64,7 +67,7 @@ export class Rejoin {
    */
   readonly removed: Removals = new Map();
   readonly missed: MissedRemovals;
-  /** The change with which this copy rewrote values, if it had to. */
+  /** The change ID under which this copy rewrote values, if it rewrote any. */
   #lateChange: ChangeId | undefined;
   #moves: number;
 
@@ -111,7 +114,10 @@ export class Rejoin {
     });
   }
 
-  /** Returns whether the copy has finished with an entry. It looks at absent entries again in its last commit. */
+  /**
+   * Returns whether the copy has finished comparing an entry. Entries that were absent from the stream are checked
+   * again in the last commit.
+   */
   #hasCompared(entry: EntryState): boolean {
     const isPassed = this.#scanned === undefined || entry.uuid <= this.#scanned || this.#met.has(nameOf(entry));
     return isPassed && !this.#absent.has(nameOf(entry));
@@ -181,7 +187,7 @@ export class Rejoin {
     batch.builder.endFeed();
   }
 
-  /** Records the local entries whose UUIDs the stream has passed without delivering them. */
+  /** Records the local entries that were missing from the UUID range that the stream has delivered. */
   async #look(
     batch: WriteBatch,
     same: ReadonlySet<Uuid>,
@@ -203,8 +209,9 @@ export class Rejoin {
 }
 
 /**
- * Returns the received entries that are byte for byte identical to the stored ones, as most are after a short time
- * offline. Later creations of a UUID are excluded, because they may have moved after the stream passed them.
+ * Returns the received entries that are byte for byte identical to the stored ones, which is most of them if the node
+ * was offline only briefly. Later creations of a UUID are excluded, because they may have moved after the stream passed
+ * them.
  */
 const sameEntries = (batch: WriteBatch, entries: readonly ReceivedEntry[], servers: ServerList): ReadonlySet<Uuid> => {
   const { limits, table } = batch.database;

@@ -60,7 +60,7 @@ test("a merged set is relayed with all its changes, not only the newest one", as
   await a.replica.modify(uuid, { tags: { add: ["x"] } });
   b.clock.micros += 20;
   await b.replica.modify(uuid, { tags: { add: ["y"] } });
-  // C has already seen everything from B when B merges what A added earlier.
+  // C is already up to date with B by the time B merges A's earlier addition.
   await pullOnce(c, b);
   await pullOnce(b, a);
   expect(await pullOnce(c, b)).toEqual({ kind: "applied", entries: 1 });
@@ -81,7 +81,7 @@ test("an element that A removes and C adds again is visible on all nodes", async
   await expectConverged(nodes);
 });
 
-test("concurrent increments at both ends add up", async () => {
+test("concurrent increments at both ends of a relay chain add up", async () => {
   const uuid = await a.replica.create({ hits: 0 });
   await settle();
   await a.replica.modify(uuid, { hits: { increment: 3 } });
@@ -92,7 +92,7 @@ test("concurrent increments at both ends add up", async () => {
   await expectConverged(nodes);
 });
 
-test("a map gets the keys that both ends have written", async () => {
+test("a merged map contains the keys written at both ends of a relay chain", async () => {
   const uuid = await a.replica.create({ settings: { color: "red" } });
   await settle();
   await a.replica.modify(uuid, { settings: { set: { size: 1 } } });
@@ -137,7 +137,7 @@ describe("deletions", () => {
   });
 });
 
-test("both ends can write before the first pull, with only the founding change in common", async () => {
+test("nodes that share only the cluster's initial change can both write before their first pull", async () => {
   const ours = await a.replica.create({ title: "a's" });
   const theirs = await c.replica.create({ title: "c's" });
   await settle();

@@ -61,7 +61,8 @@ export class StepGroup {
 
   /**
    * @param own the writer UUID of the node that pulls.
-   * @param claimedMicrosAt up to when that node will have seen each of `servers` after the stream.
+   * @param claimedMicrosAt returns the time up to which that node will have seen a server's changes once the stream
+   * ends.
    * @param partedBytesMax how many bytes of a multi-part entry may be buffered until it is complete.
    */
   constructor(

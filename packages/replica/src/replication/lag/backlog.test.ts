@@ -26,13 +26,13 @@ describe("a backlog", () => {
     expect(oldestOf(second)).toBe(9);
   });
 
-  test("the backlog is no older than the last change received", () => {
+  test("the backlog never starts earlier than the last change received", () => {
     const first = nextBacklog(NO_BACKLOG, ruv({ a: 5 }), ruv({ a: 9 }));
     expect(oldestOf(nextBacklog(first, ruv({ a: 20 }), ruv({ a: 50 })))).toBe(21);
     expect(nextBacklog(first, ruv({ a: 50 }), ruv({ a: 50 }))).toBe(NO_BACKLOG);
   });
 
-  test("the backlog always lies between the seen and the offered time, and never moves back", () => {
+  test("the backlog's start time stays between the seen and offered times, and never decreases", () => {
     const step = fc.record({ committed: fc.nat({ max: 5 }), came: fc.nat({ max: 5 }) });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {

@@ -10,7 +10,7 @@ export const NO_BACKLOG: Backlog = new Map();
  *
  * A version vector has only the newest time of each server, so the result is an estimate. A new backlog starts at the
  * offered time. After partial progress, it starts no earlier than the last change received. The cost is linear in the
- * rows of `offered`, without the pages that both vectors share.
+ * number of rows in `offered`, not counting the pages that both vectors share.
  */
 export const nextBacklog = (before: Backlog, has: Ruv, offered: Ruv): Backlog => {
   const next = new Map<ServerUuid, number>();

@@ -50,8 +50,8 @@ const cuttable = () => {
 };
 
 /**
- * Returns up to when this node has its own changes. `acknowledgedOf` returns up to when its partner has acknowledged
- * them.
+ * Returns the time of this node's latest own change. `acknowledgedOf` returns the time up to which its partner has
+ * acknowledged this node's changes.
  */
 const seenOf = ({ replica }: TestNode): number => {
   const { ruv, serverUuid } = replica.status();
@@ -94,7 +94,7 @@ describe("the lag of a link", () => {
     expect(lag).toEqual({ seconds: 0, secondsMax: 67, changes: undefined });
   });
 
-  test("the lag counts from when a change is announced until it is applied", async () => {
+  test("a change counts as lag from the time it is announced until it is applied", async () => {
     await link(a, b);
     const gate = new Gate();
     b.replica.setPartners([
@@ -136,7 +136,7 @@ describe("the lag of a link", () => {
     expect(statusOf(b)).toMatchObject(known);
   });
 
-  test("after a restore, the lag is that of the backup", async () => {
+  test("after a restore, the lag reflects the state at the time of the backup", async () => {
     const { options, cut } = cuttable();
     b.replica.setPartners([options(b, a)]);
     await eventually(() => expect(statusOf(b).lag).toEqual(NOTHING));
@@ -190,7 +190,7 @@ describe("a partner's lag", () => {
     expect(statusOf(a).lag).toEqual(NOTHING);
   });
 
-  test("a partner's lag is unknown if it does not pull", async () => {
+  test("the lag of a partner that does not pull is unknown", async () => {
     b.replica.setPartners([partner(b, a, { type: "pull" })]);
     await becomes(b, a, "in-sync");
     expect(statusOf(b).behindBy).toBeUndefined();

@@ -39,7 +39,7 @@ test("a partner is not considered to lack its own changes, even if its last requ
   expect(position.behindBy(after, 1_000_000)).toEqual({ seconds: 0, changes: 0 });
 });
 
-test("a partner's own changes say nothing about which other changes it has", () => {
+test("receiving a partner's own changes does not imply that the partner has any other changes", () => {
   const position = new PartnerPosition();
   position.acknowledged({ server: THEM, ruv: ruv({}), sequence: 0 }, state({}, 0));
   position.shown(THEM, ruv({ [THEM]: 7 }), state({}, 0));

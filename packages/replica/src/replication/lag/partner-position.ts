@@ -22,7 +22,7 @@ export class PartnerPosition {
   /** The partner's latest version vector. It is kept only while the partner has changes that this node lacks. */
   #theirs: Ruv = new Map();
   #lastReceived: Ruv | undefined;
-  /** Up to when the partner has the changes of `server`, as inferred without its version vector. */
+  /** The time up to which the partner has `server`'s changes, inferred without seeing the partner's version vector. */
   #shownToHave: { readonly server: ServerUuid; readonly micros: number } | undefined;
   #missingHere: Backlog = NO_BACKLOG;
   #shown: { readonly server: ServerUuid; readonly ruv: Ruv; readonly isConnected: boolean } | undefined;
@@ -48,9 +48,9 @@ export class PartnerPosition {
   }
 
   /**
-   * Records that the partner had nothing new for this node, which has the changes of `server` up to `micros`. If the
-   * partner knew any of those changes, it has all of them, because it would otherwise have sent its version vector. See
-   * section 6 of the data model.
+   * Records that the partner had no new changes at a time when this node had `server`'s changes up to `micros`. If the
+   * partner is known to have any of those changes, it must have all of them, because it would otherwise have sent its
+   * version vector. See section 6 of the data model.
    */
   metWithoutNews(server: ServerUuid, micros: number): void {
     if ((this.#lastReceived?.get(server)?.seen ?? 0) > 0) this.#shownToHave = { server, micros };
@@ -63,8 +63,8 @@ export class PartnerPosition {
   }
 
   /**
-   * Returns the version vector that the partner supplied from on the current connection. It is empty if the partner has
-   * not supplied.
+   * Returns the version vector that the partner sent with its changes on the current connection. It is empty if the
+   * partner has not sent any.
    */
   shownBy(server: ServerUuid): Ruv {
     return this.#shown?.isConnected ? this.#shownAs(server) : NOTHING;

@@ -14,7 +14,7 @@ const knowing = (known: Partial<PullKnowledge>) =>
     ...known,
   });
 
-test("the lag is undefined while nothing is known", () => {
+test("the lag is undefined until something is known about the partner", () => {
   expect(knowing({ isListening: true, entriesLeft: 3 })).toBeUndefined();
 });
 
@@ -22,7 +22,7 @@ test("a node that was in sync a while ago has an upper bound for its lag, but no
   expect(knowing({ wholeAtMicros: secondsAgo(40) })).toEqual({ seconds: 0, secondsMax: 40, changes: undefined });
 });
 
-test("a subscribed partner's silence means no changes until its heartbeat is due", () => {
+test("a subscribed node assumes that a silent partner has no changes until the next heartbeat is due", () => {
   expect(knowing({ wholeAtMicros: secondsAgo(20), isListening: true })).toEqual({
     seconds: 0,
     secondsMax: 0,
@@ -31,13 +31,13 @@ test("a subscribed partner's silence means no changes until its heartbeat is due
   expect(knowing({ wholeAtMicros: secondsAgo(40), isListening: true })).toMatchObject({ secondsMax: 10 });
 });
 
-test("a known missing change counts from its timestamp, and the upper bound is never smaller", () => {
+test("the lag is measured from the oldest known missing change, and never exceeds its upper bound", () => {
   const known = { missingSinceMicros: secondsAgo(7), entriesLeft: 12 };
   expect(knowing(known)).toEqual({ seconds: 7, secondsMax: undefined, changes: 12 });
   expect(knowing({ ...known, wholeAtMicros: secondsAgo(2) })).toEqual({ seconds: 7, secondsMax: 7, changes: 12 });
 });
 
-test("a sync time that was recorded by a clock that was ahead counts as unknown", () => {
+test("a sync time recorded while the clock was ahead is treated as unknown", () => {
   expect(knowing({ wholeAtMicros: secondsAgo(-86_400) })).toBeUndefined();
   expect(knowing({ wholeAtMicros: secondsAgo(-1) })).toMatchObject({ secondsMax: 0 });
 });

@@ -2,7 +2,9 @@ import type { Lag } from "../../api/replica-status.js";
 import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import { secondsSince } from "./backlog.js";
 
-/** The facts from which the lag behind a supplier is computed. Times are in microseconds since the Unix epoch. */
+/**
+ * The inputs for computing how far this node lags behind a supplier. Times are in microseconds since the Unix epoch.
+ */
 export interface PullKnowledge {
   /** The time of the oldest change that the partner has and this node lacks. */
   readonly missingSinceMicros: number | undefined;

@@ -52,7 +52,7 @@ test("a node with no certificates to announce sends and receives none", async ()
   expect(again).toHaveLength(1);
 });
 
-test("a connection that was still opening when the hello changed is discarded", async () => {
+test("a connection is discarded if the node's hello message changes while it is being opened", async () => {
   const dialled: { readonly channel: Channel; isClosed: boolean }[] = [];
   const gate = new Gate();
   const connect = async (): Promise<Channel> => {

@@ -76,7 +76,7 @@ test("changes from other nodes are only announced, because they may arrive over 
   await c.replica.close();
 });
 
-test("an older partner is notified while a change is being committed, and then requests it", async () => {
+test("a partner on an older version is notified while a change is being committed, and then requests it", async () => {
   const storage = gatedCommits(memoryStorage());
   const writer = await testNode("writer", { storage });
   await refreshFrom(writer, b);

@@ -2,7 +2,10 @@ import type { Log } from "../../api/ports.js";
 import type { LinkState } from "../../api/replica-status.js";
 import type { LinkReport } from "./link-state.js";
 
-/** The problems that single entries cause. A pull can still fail with them after it has applied other entries. */
+/**
+ * The link states caused by individual entries. A pull can still end in one of these states after it has applied other
+ * entries.
+ */
 const OF_CONTENT: ReadonlySet<LinkState> = new Set(["clock-skew", "duplicate-server-uuid", "protocol-error"]);
 
 /** Holds the current state of a link. It logs each problem once, and logs the recovery. */
@@ -28,8 +31,8 @@ export class LinkHealth {
   ) {}
 
   /**
-   * Replaces the message of the current problem with the reason why it needs an operator. This lasts until the problem
-   * ends.
+   * Replaces the current problem's message with an explanation of why an operator must intervene. The explanation is
+   * kept until the problem is resolved.
    */
   explain(message: string, remedy: string | undefined): void {
     this.#explained = { state: this.report.state, message, remedy };

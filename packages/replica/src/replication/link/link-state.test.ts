@@ -37,7 +37,7 @@ const stateOfCode: Readonly<Record<ProtocolErrorCode, LinkState>> = {
 
 describe("a protocol error", () => {
   for (const [code, state] of Object.entries(stateOfCode)) {
-    test(`the error ${code} gives the state ${state}, with a message and a remedy`, () => {
+    test(`the error ${code} maps to the link state ${state}, with a message and a remedy`, () => {
       const blame: Blame = "peer";
       const error = new ProtocolError(code as ProtocolErrorCode, "what happened", { blame });
       const report = reportOfError(error, ORIGIN);
@@ -53,7 +53,7 @@ describe("a protocol error", () => {
   });
 });
 
-test("the report of two values under one change ID names the duplicated server", () => {
+test("the report for a duplicate change ID names the server UUID that is used twice", () => {
   const server = "33333333-3333-4333-8333-333333333333" as ServerUuid;
   const report = reportOfError(new DuplicateChangeError({ ts: 1, server }), ORIGIN);
   expect(report.state).toBe("duplicate-server-uuid");
@@ -67,7 +67,7 @@ test("a full disk is reported as a problem of this node, with a remedy", () => {
   expect(reportOfError(new StorageError("store_io", "broken"), ORIGIN).state).toBe("protocol-error");
 });
 
-test("any other error is reported with its own message, and retried", () => {
+test("an unrecognized error is reported with its own message, and the pull is retried", () => {
   expect(reportOfError(new Error("odd"), ORIGIN)).toMatchObject({ message: "odd", remedy: expect.any(String) });
   expect(reportOfError("odder", ORIGIN)).toMatchObject({ message: "odder", remedy: expect.any(String) });
 });
@@ -98,7 +98,7 @@ describe("a pull that was declined", () => {
   for (const [outcome, state] of outcomes) {
     const why = outcome.kind === "unwilling" ? outcome.reason : outcome.kind === "forked" && outcome.evidence.kind;
     const name = why ? `${outcome.kind}, ${why},` : outcome.kind;
-    test(`the outcome ${name} gives the state ${state}, names the partner, and has a remedy`, () => {
+    test(`the outcome ${name} maps to the link state ${state}, with the partner's name and a remedy`, () => {
       const report = reportOfOutcome(outcome, ORIGIN);
       expect(report.state).toBe(state);
       expect(report.message).toContain(ORIGIN);
@@ -106,7 +106,7 @@ describe("a pull that was declined", () => {
     });
   }
 
-  test("the cases above cover every reason for which a supplier can decline", () => {
+  test("the test cases cover every reason for which a supplier can decline a pull", () => {
     const told = outcomes.flatMap(([outcome]) => (outcome.kind === "unwilling" ? [outcome.reason] : []));
     expect(told.toSorted()).toEqual([...UNWILLING_REASONS].sort());
   });
@@ -134,7 +134,7 @@ test("clock skew is reported with both times, the difference and its direction",
   );
 });
 
-test("remedies for library users never mention commands of the daemon", () => {
+test("remedies for library users never mention daemon commands", () => {
   const errors = Object.keys(stateOfCode).map(
     (code) => new ProtocolError(code as ProtocolErrorCode, "what happened", { blame: "peer" }),
   );

@@ -25,7 +25,7 @@ usePairOfCopies((pair) => {
   [a, b] = pair;
 });
 
-/** Returns the retry delays of the links, excluding the hourly timer of the purge. */
+/** Returns the retry delays of the links, excluding the hourly purge timer. */
 const linkSleepsMs = ({ clock }: TestNode): number[] => clock.sleepsMs.filter((ms) => ms <= 15_000);
 
 describe("an unreachable partner", () => {

@@ -24,21 +24,24 @@ export interface MembershipDigests {
 }
 
 /**
- * The facts about one link that the network layer needs.
+ * The information that the network layer needs about one link.
  *
  * @internal
  */
 export interface MemberLink {
   readonly isSite: boolean;
-  /** Whether the partner opens another connection while this node pulls from it. Sites of this version do not. */
+  /**
+   * Whether the partner opens another connection while this node pulls from it. Sites that run this version do not open
+   * one.
+   */
   readonly keepsSpare: boolean;
   readonly isConnected: boolean;
   readonly state: LinkState;
 }
 
 /**
- * Connects the links of a replica with the membership of its node. Unlike `Replica.status`, its methods take the same
- * time with any number of partners.
+ * Connects the links of a replica with the membership of its node. Unlike `Replica.status`, its methods run in constant
+ * time, regardless of the number of partners.
  *
  * @internal
  */
@@ -47,9 +50,15 @@ export interface MemberLinks {
   /** Sends the digest to the site at `origin`, or to all sites, if it has changed. */
   noteMembership(origin?: string): void;
   linkTo(origin: string): MemberLink | undefined;
-  /** On a site, returns whether the full node at `origin` makes no progress, or would make none. */
+  /**
+   * On a site, returns whether replication with the full node at `origin` is stalled, or would stall if that node
+   * became the hub.
+   */
   avoidsHub(origin: string): boolean;
-  /** The message for a rejected write, if the replica is read-only because of the membership and not of a setting. */
+  /**
+   * The error message for rejected writes. It is set if the replica is read-only because of its membership state rather
+   * than a setting.
+   */
   readOnlyMessage: string | undefined;
 }
 

@@ -147,7 +147,10 @@ export class PartnerLinks {
     return this.#all.some(isWriter);
   }
 
-  /** Returns whether a full node is known to have a change. It is also true if no partner is a full node. */
+  /**
+   * Returns whether at least one full node is known to have the given change. It also returns true if no partner is a
+   * full node.
+   */
   isShared({ server, ts }: ChangeId): boolean {
     const fullNodes = this.#all.filter(({ site }) => site === undefined);
     return fullNodes.length === 0 || fullNodes.some(({ record }) => record.position.hasChangesOf(server, ts));
@@ -209,7 +212,10 @@ export class PartnerLinks {
     for (const link of this.#links.values()) void link.reconnect();
   }
 
-  /** The progress of the full copy that this node merges after a long time offline, if one is running. */
+  /**
+   * The progress of the running rejoin, if any. In a rejoin, this node merges a full copy after being offline for a
+   * long time.
+   */
   get refresh(): RefreshProgress | undefined {
     return this.#all.map(({ record }) => record.refresh).find(Boolean);
   }

@@ -24,7 +24,7 @@ const differ = async (): Promise<void> => {
 };
 
 describe("a paused partner", () => {
-  test("pausing stops replication in both directions, both nodes report why, and resuming catches up", async () => {
+  test("pausing stops replication in both directions and is reported by both nodes, which catch up on resume", async () => {
     await link(a, b);
     const before = statusOf(a);
     await a.replica.pausePartner("repl://b");

@@ -22,7 +22,7 @@ const outputOf = async (program: string): Promise<string> => {
   return output;
 };
 
-test("a process exits after its last line even if it does not close its replica", async () => {
+test("a process exits when its script ends, even if the replica is still open", async () => {
   const program = `
     const replica = await open();
     await replica.create({ title: "hello" });
@@ -30,7 +30,7 @@ test("a process exits after its last line even if it does not close its replica"
   expect(await outputOf(program)).toBe("done\n");
 });
 
-test("a process with two connected replicas exits after its last line", async () => {
+test("a process with two connected replicas exits when its script ends", async () => {
   const program = `
     const [left, right] = [await open(), await open()];
     const id = await left.create({ title: "on the left" });

@@ -51,7 +51,7 @@ test("a write reaches a third node through a relay", async () => {
   await c.replica.close();
 });
 
-test("a burst of writes arrives completely", async () => {
+test("every write in a burst reaches the partner", async () => {
   await link(a, b);
   for (let index = 0; index < 20; index += 1) await createEntries(a, 1, `write ${index}`);
   await eventually(() => expect(b.replica.status().totals).toEqual(a.replica.status().totals));
@@ -77,7 +77,7 @@ test("a change is not announced to the node that supplied it", async () => {
   await expectConverged([a, b]);
 });
 
-test("a busy writer receives other nodes' writes promptly, even while its own are announced back to it", async () => {
+test("a busy writer receives other nodes' writes promptly, even while its own writes are announced back to it", async () => {
   const c = await testNode("c");
   await refreshFrom(c, a);
   // The nodes form a ring, so that the writer's changes come back through another node.

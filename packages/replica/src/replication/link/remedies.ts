@@ -1,4 +1,7 @@
-/** The advice in errors and rejected refreshes. It differs between library users and operators of the daemon. */
+/**
+ * The advice that is included in error messages and refresh rejections. It differs between library users and operators
+ * of the daemon.
+ */
 export interface Remedies {
   /** Returns the advice for a partner whose database has been replaced by an unrelated one. */
   readonly replaceLost: (origin: string) => string;

@@ -20,7 +20,7 @@ usePairOfCopies((pair) => {
   [a, b] = pair;
 });
 
-test("setPartners keeps the link of an unchanged options object, and closes the link of an omitted partner", async () => {
+test("setPartners keeps a link whose options object is unchanged, and closes the link to an omitted partner", async () => {
   const c = await testNode("c");
   await refreshFrom(c, a);
   const dialled: string[] = [];
@@ -52,7 +52,7 @@ test("setPartners keeps the link of an unchanged options object, and closes the 
   await c.replica.close();
 });
 
-test("a link closes every connection that it opened, however it ends", async () => {
+test("a link closes every connection that it opened, regardless of how the connection ends", async () => {
   let open = 0;
   const counted = (channel: Channel): Channel => {
     let closed = false;

@@ -5,8 +5,8 @@ import type { Database } from "../../database/database.js";
 import { behindByOf } from "../lag/partner-position.js";
 
 /**
- * Tracks how far a site is behind its full node. Only commits in the site's areas count, because the site does not hear
- * about the others. Those other commits cost nothing here.
+ * Tracks how far a site is behind its full node. Only commits in the site's areas count, because the site is not
+ * notified of other commits. Commits in other areas add no overhead.
  */
 export class SiteBacklog {
   #watched: { readonly database: Database; readonly stop: () => void } | undefined;
@@ -34,10 +34,10 @@ export class SiteBacklog {
     this.#acknowledged = { sequence, atMicros: clockMicros };
   }
 
-  /** Returns how far the site is behind, or `undefined` if it has not acknowledged anything of `database`. */
+  /** Returns how far the site is behind, or `undefined` if it has not acknowledged any changes in `database`. */
   behindBy(database: Database, has: Ruv | undefined, nowMicros: number): BehindBy | undefined {
     if (has === undefined || this.#watched?.database !== database) return undefined;
-    // The site's own writes touch its areas too.
+    // The site's own writes also count as commits in its areas.
     const oldestMicros = this.#missing && !covers(has, database.state.ruv) ? this.#missing.oldestMicros : undefined;
     return behindByOf(database.state, nowMicros, this.#acknowledged.sequence, oldestMicros);
   }

@@ -5,11 +5,11 @@ import type { ReplicaContext } from "../../database/replica-context.js";
 /** The minimum time between two trial commits. */
 const TRIAL_INTERVAL_MS = 1_000;
 
-/** Tracks whether this node's own storage keeps it from applying the changes of its partners. */
+/** Tracks whether this node's own storage prevents it from applying changes from its partners. */
 export class StorageFailures {
-  /** The partners whose last pull failed in this node's storage. */
+  /** The partners from which the last pull failed with a local storage error. */
   readonly #origins = new Set<string>();
-  /** Whether no trial commit has succeeded since the last failure. */
+  /** True from a storage failure until a trial commit succeeds. */
   #isInDoubt = false;
   #nextTrialAtMs = 0;
 
@@ -28,8 +28,9 @@ export class StorageFailures {
   }
 
   /**
-   * Returns whether this node cannot store changes. That lasts until a trial commit succeeds, even if no partner offers
-   * changes any more. Otherwise a site would move back and forth between two full nodes whose disks are both full.
+   * Returns whether this node cannot store changes. The result stays true until a trial commit succeeds, even if no
+   * partner offers changes any more. Otherwise a site would move back and forth between two full nodes whose disks are
+   * both full.
    */
   cannotStore(): boolean {
     void this.#tryToCommit();

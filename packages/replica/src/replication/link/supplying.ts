@@ -61,8 +61,8 @@ export class Supplying {
   }
 
   /**
-   * Closes the connections on which this node has sent its hello, so that the partners reconnect and see the current
-   * database.
+   * Closes every connection on which this node has already sent its hello, so that the partners reconnect and see the
+   * current database.
    */
   endGreeted(): void {
     void this.end((channel) => !this.#silent.has(channel));
@@ -152,7 +152,7 @@ export class Supplying {
     } catch (error) {
       if (!stop.signal.aborted) {
         const reason = error instanceof Error ? error : new Error(String(error));
-        // Broken connections and restarts of partners are routine, and need no warning.
+        // Broken connections and partner restarts are routine, and need no warning.
         const isNews = !(reason instanceof ProtocolError && (reason.blame === "network" || reason.code === PAUSED));
         const isWarning = isNews && this.#complains(partner);
         log[isWarning ? "warn" : "debug"]("supply_ended", `Stopped sending changes to ${partner}: ${reason.message}`, {

@@ -31,7 +31,10 @@ export const WHOLE_ENTRIES: StreamLimits = {
   frameBytesMax: Number.POSITIVE_INFINITY,
 };
 
-/** Lowers the limits in `chunk` so that every frame fits the consumer's limits, however large its last entry is. */
+/**
+ * Lowers the limits in `chunk` so that every frame fits within the consumer's limits, no matter how large the frame's
+ * last entry is.
+ */
 export const streamLimitsFor = (chunk: ChunkLimits, hello: Pick<Hello, "limits" | "features">): StreamLimits => {
   const { limits } = hello;
   const frameBytesMax = recordsBytesMax(limits);

@@ -35,8 +35,8 @@ export interface JoinedCopy {
  */
 export class Joining {
   /**
-   * The temporary server that writes deletions for late updates. It must be new, because a real server's changes imply
-   * that it has seen its own earlier updates.
+   * The temporary server UUID under which deletions of late updates are written. The UUID must be new, because a real
+   * server's changes imply that it has seen its own earlier updates.
    */
   #deleting: { readonly server: ServerUuid; readonly database: Database } | undefined;
 
@@ -64,7 +64,7 @@ export class Joining {
    * Rewrites deletions on which the two nodes would otherwise not converge. Call it after `sent` has been merged.
    *
    * There are two cases. The supplier may keep different lost updates or deletions in a tombstone than this node does.
-   * Or it may have deleted data in an entry that this node has since republished after a fork.
+   * Or the supplier may have deleted data in an entry that this node has since republished after a fork.
    *
    * @param theirs the supplier's version vector.
    */
@@ -100,8 +100,8 @@ export class Joining {
   }
 
   /**
-   * Returns what remains of an entry that a node with the version vector `seen` has deleted and purged, or `undefined`
-   * if nothing does.
+   * Returns what remains of an entry after a node with the version vector `seen` has deleted and purged it, or
+   * `undefined` if nothing remains.
    */
   deletedElsewhere(batch: WriteBatch, entry: EntryState, seen: Seen, removed?: Removals): EntryState | undefined {
     const left = deletedElsewhere(entry, seen, () => this.#nextChange(batch, entry));

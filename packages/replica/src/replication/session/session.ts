@@ -33,7 +33,7 @@ export interface Session {
   readonly conversation: Conversation<"consumer">;
   readonly supplier: Hello;
   readonly remembered: RememberedRuv;
-  /** The servers that the supplier has named on this connection. */
+  /** The server UUIDs that the supplier has sent on this connection. */
   readonly named: ReceivedServers;
   readonly clocks: MetClocks;
 }

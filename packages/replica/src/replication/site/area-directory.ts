@@ -25,12 +25,13 @@ interface Listed {
   length: number;
   /** The number of these entries that readers see. */
   visible: number;
-  /** The size of their records. */
+  /** The total size of these entries' records, in bytes. */
   recordBytes: number;
 }
 
 /**
- * The cached directory of each database. It takes 16 bytes per entry, and lets many sites be copied with a single scan.
+ * The cached directory of each database. It takes 16 bytes per entry, and lets a single scan serve the copies for many
+ * sites.
  */
 const DIRECTORIES = new WeakMap<Database, AreaDirectory>();
 

@@ -5,7 +5,7 @@ import { isSameRights } from "../../database/site-state.js";
 
 /**
  * Returns why a site needs a new copy from the full node at `origin`, as a clause for the log. Returns `undefined` if
- * this node is no site, or if the pull that ended with `outcome` does not call for a copy.
+ * this node is not a site, or if the pull that ended with `outcome` does not call for a copy.
  */
 export const copyReason = (
   { site }: Database,
@@ -14,7 +14,7 @@ export const copyReason = (
   outcome: PullOutcome,
 ): string | undefined => {
   if (hello.site === undefined) return undefined;
-  if (outcome.kind === "domain-mismatch") return "this site has no data of that cluster yet";
+  if (outcome.kind === "domain-mismatch") return "this site has no data from that cluster yet";
   if (outcome.kind !== "refresh-required") return undefined;
   if (site === undefined) return "this node has become a site";
   if (site.follows !== origin) return `this site is switching over from ${site.follows}`;

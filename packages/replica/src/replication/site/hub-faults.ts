@@ -10,7 +10,7 @@ export interface HubFaultsContext extends ReplicaContext {
 
 export interface HubLink {
   readonly state: LinkState;
-  /** Whether the last pull failed in the site's own storage. */
+  /** Whether the last pull failed because of an error in the site's own storage. */
   readonly isOwnFailure: boolean;
   /** Whether an operator of the full node has paused replication with this site. */
   readonly isPausedThere: boolean;
@@ -18,7 +18,7 @@ export interface HubLink {
 
 /**
  * Why a site makes no progress with its hub. A `silent` hub does not answer or declines to supply. A `failing` hub
- * answers, but cannot store changes, ends pulls with an error, or has another clock than the site.
+ * answers, but cannot store changes, ends pulls with an error, or has a clock that disagrees with the site's.
  */
 type HubFault = "silent" | "failing";
 
@@ -27,7 +27,8 @@ const FAILING: ReadonlySet<LinkState> = new Set(["clock-skew", "protocol-error"]
 
 /**
  * Decides whether a site leaves its hub, which is the full node that it follows. The site leaves after `switchAfterMs`
- * without progress, unless the fault is its own or the other node is no better. See section 10 of the data model.
+ * without progress, unless the site itself is at fault or the alternative hub is no healthier. See section 10 of the
+ * data model.
  */
 export class HubFaults {
   /** The full nodes whose last hello said that they cannot store changes. */
@@ -41,7 +42,7 @@ export class HubFaults {
 
   /**
    * Records the hello of a full node that treats this node as a site. Only a connection on which this site pulls
-   * counts, because the full node closes that one when it can store changes again.
+   * counts, because the full node closes that connection when it can store changes again.
    */
   observeHello(origin: string, { clockMicros, features }: Hello, isPulling: boolean): void {
     const { clock, live, reconnect } = this.context;
@@ -62,8 +63,8 @@ export class HubFaults {
   }
 
   /**
-   * Returns whether this site stays with its hub after the hello of `origin`. If the site's own clock is wrong, it
-   * differs from the clock of every full node, so the site stays.
+   * Returns whether this site should stay with its current hub after receiving a hello from `origin`. If the site's own
+   * clock is wrong, it differs from the clock of every full node, so the site stays.
    */
   staysDespite(origin: string): boolean {
     if (!this.#isAlternative(origin)) return false;
@@ -71,7 +72,10 @@ export class HubFaults {
     return fault === undefined || (fault === "failing" && this.#isUnfit(origin));
   }
 
-  /** Returns whether this site wants to leave the full node at `origin`, or would not move there from a failing hub. */
+  /**
+   * Returns whether this site should avoid the full node at `origin`, either as its current hub or as a replacement for
+   * a failing hub.
+   */
   avoids(origin: string): boolean {
     const { database, linkTo } = this.context;
     if (origin !== database().site?.follows) return this.#isUnfit(origin);
@@ -82,7 +86,7 @@ export class HubFaults {
     return this.#cannotStore.has(origin) || this.#skewed.has(origin);
   }
 
-  /** Returns whether this site follows another partner than `origin`. */
+  /** Returns whether this site follows a partner other than `origin`. */
   #isAlternative(origin: string): boolean {
     const { database, linkTo } = this.context;
     const follows = database().site?.follows;
@@ -99,7 +103,7 @@ export class HubFaults {
       return undefined;
     }
     const pulledAtMicros = pullTimes.of(site.follows)?.wholeAtMicros ?? 0;
-    // A failing hub may still complete pulls. For a silent one, a completed pull ends the fault.
+    // A failing hub may still complete pulls. If the hub was silent, a completed pull clears the fault.
     const name = `${site.follows} ${site.copiedAtMicros} ${fault === "silent" ? pulledAtMicros : fault}`;
     if (this.#observed?.name !== name) this.#observed = { name, sinceMs: clock.monotonicMs() };
     // The stored times survive a restart, but they are in the future if this site's clock was ahead.

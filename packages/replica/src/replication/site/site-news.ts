@@ -7,7 +7,10 @@ import type { RuleList } from "../../database/rule-list.js";
 export interface SiteListener {
   /** A commit has written an entry that is or was in the site's areas. */
   readonly onTouched: () => void;
-  /** A commit has covered more of the site's own changes, which need not be in its areas. */
+  /**
+   * Called when a commit advances the version vector over more of the site's own changes, even outside the site's
+   * areas.
+   */
   readonly onCovered: () => void;
   /** The domain's rules or the site's membership may have changed. */
   readonly onNotice: () => void;
@@ -16,7 +19,7 @@ export interface SiteListener {
 const NEWS = new WeakMap<Database, SiteNews>();
 
 /**
- * Passes the commits of a full node on to the sites that they concern. The cost of a commit does not depend on the
+ * Notifies each site of the full node's commits that affect it. The cost of a commit does not depend on the
  * number of other sites.
  */
 export class SiteNews {
@@ -40,8 +43,8 @@ export class SiteNews {
   }
 
   /**
-   * A version vector for whose changes every `onTouched` has been called. It is the vector before the latest commit,
-   * because a commit reports its areas only after it has become visible.
+   * A version vector that covers only changes that have already been reported through `onTouched`. It is the vector
+   * before the latest commit, because a commit reports its areas only after it has become visible.
    */
   get reportedRuv(): PartedRuv {
     return this.#reportedRuv;

@@ -9,21 +9,24 @@ import { stateOfLine } from "../../restored/line-state.js";
 import type { KnownSite } from "./site-rights.js";
 
 /**
- * Decides whether a full node may apply the changes that a site has sent in one batch. It judges by the areas of the
- * entries and not by the authors of the changes, because a site also hands back what others wrote. See section 10 of
- * the data model.
+ * Decides whether a full node may apply the changes that a site has sent in one batch. The decision depends on each
+ * entry's area rather than on a change's author, because a site also sends back changes that other nodes wrote. See
+ * section 10 of the data model.
  */
 export class SitePermissions {
   private constructor(
     private readonly site: KnownSite,
     private readonly batch: WriteBatch,
-    /** The changes that the full node covers. */
+    /** The changes that the full node's version vector covers. */
     private readonly seen: Seen,
-    /** Absent entries that have children outside the site's areas. Creating one would bring them to the site. */
+    /**
+     * Missing parent entries that have children outside the site's areas. Creating such a parent would move its
+     * children to the site.
+     */
     private readonly foreignParents: ReadonlySet<Uuid | undefined>,
   ) {}
 
-  /** Reads what is needed to judge `states`, which must be loaded in `batch`. */
+  /** Reads the data that is needed to authorize `states`, which must already be loaded in `batch`. */
   static async load(
     site: KnownSite,
     batch: WriteBatch,
@@ -42,11 +45,11 @@ export class SitePermissions {
   }
 
   /**
-   * @param held the creation as the full node has it, if it does.
+   * @param held the creation as it is stored on the full node, if it exists there.
    * @param after the creation with the site's changes.
    */
   async allows(held: EntryState | undefined, after: EntryState): Promise<boolean> {
-    // The entry was deleted and purged here, so nothing of it becomes visible.
+    // The entry was deleted and purged here, so none of the site's changes to it become visible.
     if (held === undefined && !isUnseen(after.createdAt, this.seen)) return true;
     const isAllowed = held ? this.#allowsChange(held, after) : this.#allowsCreation(after);
     return isAllowed && this.#allowsLine(after) && (await this.#allowsParent(held, after));
@@ -61,7 +64,7 @@ export class SitePermissions {
     const { batch, site } = this;
     const name = entry.conflictOf ?? entry.uuid;
     if (entry.kind === "live" && this.foreignParents.has(name)) return false;
-    // Another creation of this uuid would change an entry that the site may only read.
+    // Creating this UUID again would change an entry that the site may only read.
     const isReadOnly = (other: EntryState): boolean =>
       isRead(site, other) && !isIn(site.writes, this.#placementOf(other));
     if (liveCreations(batch.creationsOf(name)).some(isReadOnly)) return false;
@@ -70,8 +73,8 @@ export class SitePermissions {
   }
 
   /**
-   * A copy joins the creations that its note names, and a restore merges them. So the site must be allowed to change
-   * each of them, and must not bring one of them into an area that it reads.
+   * A restored copy of an entry is merged with the source creations that its metadata lists. The site must therefore be
+   * allowed to change each source, and must not use the merge to move a source into an area that the site can read.
    */
   #allowsLine(after: EntryState): boolean {
     if (!isCopy(after)) return true;
@@ -91,7 +94,7 @@ export class SitePermissions {
     const { batch, site } = this;
     const [before, now] = [held, after].map((entry) => parentOf(batch.database, entry)?.uuid);
     if (now === before || after.kind !== "live") return true;
-    // The entry has left the site's areas, and a parent of the site's choice would bring it back.
+    // The entry has left the site's areas, and the site could get it back by assigning a new parent.
     if (held && !isIn(site.was, this.#placementOf(held))) return false;
     if (now === undefined || site.gives === undefined) return true;
     await batch.load([now]);

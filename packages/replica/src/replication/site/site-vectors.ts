@@ -4,9 +4,10 @@ import type { Database } from "../../database/database.js";
 
 /*
  * A connection carries only the version vector rows that have changed. Between a full node and a site, those would be
- * the rows of all other sites that have written, so one shared change would cost the square of the number of sites. The
- * full node therefore raises only the rows that concern the site, and repeats earlier values for the others. That is
- * safe, because an earlier row only understates what the full node has. See section 13.9 of the protocol.
+ * the rows of all other sites that have written, so the traffic for one shared change would be quadratic in the number
+ * of sites. The full node therefore raises only the rows that concern the site, and repeats earlier values for the
+ * others. That is safe, because an earlier row only understates what the full node has. See section 13.9 of the
+ * protocol.
  */
 
 /** Returns `earlier` with the current rows of the site's own writers, and of the writers in `named`. */
@@ -33,7 +34,7 @@ const VECTORS = new WeakMap<Database, SiteVectors>();
 
 /** Chooses the version vectors with which a full node asks its sites for their changes. */
 export class SiteVectors {
-  /** For each site's tag, the connection that has last supplied the site. */
+  /** The connection that most recently supplied each site, keyed by the site's tag. */
   readonly #supplies = new Map<string, SiteSupply>();
   /** For each connection on which this node pulls, the vector of the last request. */
   readonly #asked = new WeakMap<object, PartedRuv>();
@@ -56,7 +57,8 @@ export class SiteVectors {
 
   /**
    * Returns the version vector for the next request on `connection`. It covers everything that the site has been sent,
-   * so that the site does not send it back. If that is unknown, it is this node's complete vector.
+   * so that the site does not send it back. If it is not known what the site has been sent, the result is this node's
+   * complete vector.
    */
   requestFor(site: SiteRights, connection: object): PartedRuv {
     const { ruv } = this.database.state;

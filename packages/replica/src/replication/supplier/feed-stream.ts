@@ -85,7 +85,7 @@ export async function* feedChunks(
       filling.add(part, part);
     }
   };
-  /** The UUIDs with several creations that have been sent, so that the stream sends each creation only once. */
+  /** Tracks which UUIDs with multiple creations have been sent, so that the stream sends each creation only once. */
   const sent = new Set<Uuid>();
   const isSent = (bytes: Uint8Array, offset = 0): boolean =>
     sent.size > 0 && sent.has(uuidFromBytes<Uuid>(bytes, offset));
@@ -194,7 +194,7 @@ const partsToSend = (
 };
 
 /**
- * Reads, for each of `rows`, the other creations of the same UUID. They are sent in one chunk if they fit, because one
+ * For each row, reads the other creations of the same UUID. They are sent in one chunk if they fit, because one
  * write can change several of them, and an interrupted pull would otherwise deliver only part of that write. See
  * section 3 of the data model.
  */

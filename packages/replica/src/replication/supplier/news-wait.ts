@@ -9,7 +9,7 @@ import type { SendingContext, SentTo } from "./send-stream.js";
 import { hasNews } from "./supply-decision.js";
 
 interface NewsContext extends SendingContext, SentTo {
-  /** Returns the digest of the membership that the site at `origin` should have, if this node keeps a membership. */
+  /** Returns the membership digest for the site at `origin`, if this node tracks cluster membership. */
   readonly membershipFor: (origin: string) => Uint8Array | undefined;
   /** The domain's rules as they were sent in this node's hello. */
   readonly rules: RuleList;
@@ -17,7 +17,7 @@ interface NewsContext extends SendingContext, SentTo {
   readonly signal: AbortSignal;
 }
 
-/** Waits until this node has news for one consumer: changes, the domain's rules, or a site's membership digest. */
+/** Waits until this node has an update for one consumer: changes, the domain's rules, or a site's membership digest. */
 export class NewsWait {
   /** The domain's rules that the consumer has been sent. */
   #rules: RuleList;
@@ -38,8 +38,8 @@ export class NewsWait {
   }
 
   /**
-   * Waits for news, and returns `changed`, or `pong` as a heartbeat. It returns as soon as a commit starts, so that the
-   * consumer's next request overlaps with the commit. For a site, `SitePace` may delay the reply.
+   * Waits for an update, and returns `changed`, or `pong` as a heartbeat. It returns as soon as a commit starts, so
+   * that the consumer's next request overlaps with the commit. For a site, `SitePace` may delay the reply.
    */
   async next(isQuiet: boolean): Promise<Changed | Pong> {
     const { clock, database, signal } = this.context;
@@ -49,7 +49,8 @@ export class NewsWait {
     const endWait = (): void => waiting.abort();
     // This timer need not keep the process alive, because the connection does.
     void clock.sleep(REPLICA_LIMITS.subscribeHeartbeatMs, waiting.signal, true).then(endWait);
-    // A site may send `Wake`. It also has no spare connection to supply on, so it must notice when this one closes.
+    // A site may send `Wake`. If this node is the site, it has no spare connection to supply on, so it must notice when
+    // this connection closes.
     if (pace || database.site) this.requests.listen(endWait);
     const isDue = (): boolean =>
       pace?.isResting ? this.#hasRules() : this.#hasNews() || pace?.owesCover(database.pendingRuv) === true;
@@ -67,7 +68,10 @@ export class NewsWait {
     return { type: "changed", domainRules: rulesToSend(database.rules) };
   }
 
-  /** Resolves when something may have become due. The commits that do not concern a resting site cost it nothing. */
+  /**
+   * Resolves when there may be an update to send. For an idle site, commits that do not affect the site cause no
+   * wake-up.
+   */
   async #nextEvent(signal: AbortSignal): Promise<void> {
     const { commitStarted } = this.context.database;
     const { pace } = this;

@@ -18,7 +18,7 @@ export class Requests {
     return next;
   }
 
-  /** Starts to receive before `next` is called, so that a `Wake` or the end of the connection is noticed at once. */
+  /** Starts receiving before `next` is called, so that a `Wake` or a closed connection is noticed immediately. */
   listen(onEnded: () => void): void {
     this.#ahead ??= this.#receive();
     this.#ahead.then((request) => request ?? onEnded(), onEnded);

@@ -10,12 +10,12 @@ import {
 import type { Database } from "../../database/database.js";
 import type { FeedChunk } from "./feed-stream.js";
 
-/** The chunks of a stream, and the way in which the consumer learns the servers that their records refer to. */
+/** A stream's chunks, together with the server table information that the consumer needs to decode their records. */
 export interface TabledChunks {
   readonly chunks: AsyncIterable<FeedChunk> | readonly FeedChunk[];
   /** The table for `Begin`. */
   readonly servers: readonly ServerUuid[];
-  /** All servers that the records name, if the stream is short enough to know them in advance. */
+  /** All servers that the records refer to, if the stream is short enough to know them in advance. */
   readonly named?: readonly ServerUuid[];
   /** Returns the messages that must precede a chunk. */
   readonly namesBefore?: (records: PackedRecords) => readonly ServerNames[];

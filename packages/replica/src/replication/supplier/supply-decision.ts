@@ -11,7 +11,10 @@ import {
 import type { DomainMismatch, Incremental, NoChanges, RefreshRequired, Unwilling } from "@concordat/protocol";
 import type { Database } from "../../database/database.js";
 
-/** This many lags fit into one reply. Any one of them is reason enough for the refusal. */
+/**
+ * The maximum number of lagging servers that one reply lists. Truncating the list is safe, because one is enough to
+ * decline the request.
+ */
 const LAGS_MAX = 100_000;
 
 /**
@@ -19,7 +22,7 @@ const LAGS_MAX = 100_000;
  * the data model.
  *
  * @param isOwedStream whether the consumer must get this node's version vector even if there are no changes.
- * @param held for a site, a version vector whose changes the site has as far as they are in its areas. Purging those
+ * @param held for a site, a version vector up to which the site has every change in its areas. Purging those
  * changes cannot make the site miss a deletion.
  */
 export const decideIncremental = (

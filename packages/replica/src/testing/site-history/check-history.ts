@@ -35,7 +35,7 @@ export const checkHistory = async (history: string, gives?: readonly string[]): 
 const ROUNDS_MAX = 10;
 
 const settle = async (world: SiteWorld): Promise<void> => {
-  // Most waiting writes need no decision once the full nodes have heard from each other.
+  // Most waiting writes need no decision once the full nodes have synced with each other.
   await world.syncAll();
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     const isInSync = await world.syncAll();
@@ -57,7 +57,7 @@ const expectNoLeak = async (world: SiteWorld): Promise<void> => {
 const expectConvergence = async (world: SiteWorld, all: Shown): Promise<void> => {
   const hub = world.node("h1");
   expect(await shownAt(world.node("h2"))).toEqual(all);
-  // Each site has its own entry under the fixed uuid.
+  // Each site has its own entry under the fixed UUID.
   const withoutFixed = ({ [FIXED_UUID]: _, ...others }: Shown): Shown => others;
   for (const name of SITES) {
     const site = world.node(name);

@@ -13,7 +13,7 @@ export const FULL_NODES = ["h1", "h2"] as const;
 export const SITES = ["s1", "s2", "s3"] as const;
 export const NODES = [...FULL_NODES, ...SITES] as const;
 
-/** The uuid that several nodes create in different areas. */
+/** The UUID that several nodes create in different areas. */
 export const FIXED_UUID = parseUuid("6f1d2c3b-4a59-4e68-9d7c-0b1a2c3d4e5f") as Uuid;
 
 const DAY_MICROS = 86_400_000_000;
@@ -24,14 +24,14 @@ const kinds = defineKinds({
   stock: { ...common, sku: { type: "string", uniqueWith: ["area"] } },
 });
 
-/** The errors with which a site or a stale reader is turned away in normal operation. */
+/** The errors that a site or a stale reader is expected to get in normal operation. */
 const EXPECTED_ERRORS = ["area_not_writable", "entry_deleted", "entry_not_found"];
 
 /** Performs one step at a node. Its arguments are the remaining words of the step. */
 type Action = (node: TestNode, first: string, second: string) => Promise<unknown>;
 
 /**
- * Two full nodes and three sites that play a history, and the ledger of what they have written.
+ * A test cluster of two full nodes and three sites, which runs a sequence of steps and logs every write.
  *
  * A step is a line such as `move h1 0 s2`: an action, a node, and up to two arguments. A number chooses among the items
  * that the node may write, in order of creation, and -1 is the newest. In a pull, the number says after how many frames
@@ -44,7 +44,7 @@ export class SiteWorld {
   readonly #clock = manualClock();
   readonly #nodes = new Map<string, TestNode>();
   readonly #rights = new Map<string, SiteOptions>();
-  /** By site: the full node that it follows. */
+  /** Maps each site to the full node that it follows. */
   readonly #followed = new Map([
     ["s1", "h1"],
     ["s2", "h1"],
@@ -110,7 +110,7 @@ export class SiteWorld {
     return waiting.length;
   }
 
-  /** Returns the marks that a node shows, or that it keeps in a conflict if it is a full node. */
+  /** Returns the write markers that are visible on a node. For a full node, it includes the markers in conflicts. */
   async marksAt(node: TestNode): Promise<string[]> {
     const text = JSON.stringify([await shownAt(node), isSite(node) ? [] : await conflictsAt(node)]);
     return text.match(/M\d+x/g) ?? [];
@@ -165,7 +165,7 @@ export class SiteWorld {
     },
     accept: (node) => this.decide(node, true),
     reject: (node) => this.decide(node, false),
-    // Only one full node hears of the new rights now.
+    // Only one full node is given the new rights at this point.
     rights: async ({ name }, area, hub) => {
       this.#grant(name, area === "none" ? name : area, area === "none" ? [] : [area]);
       this.#admit(this.node(hub));
@@ -224,7 +224,10 @@ export class SiteWorld {
     return mark;
   }
 
-  /** Moves the topmost ancestor of the item that the node has. Does nothing if the ancestors form a cycle. */
+  /**
+   * Moves the item's topmost ancestor, among the entries that the node can see. Does nothing if the ancestors form a
+   * cycle.
+   */
   async #move(node: TestNode, item: Uuid, area: string): Promise<void> {
     const shown = await shownAt(node);
     const visited = new Set<Uuid>();
@@ -257,7 +260,7 @@ export class SiteWorld {
     return outcome;
   }
 
-  /** Excuses the writes that only `node` has, before it loses them. */
+  /** Marks the writes that only `node` has as expected losses, before the node loses its data. */
   async #noteLossOf(node: TestNode): Promise<void> {
     const others = [...this.#nodes.values()].filter((other) => other !== node);
     this.ledger.noteLoss(new Set((await Promise.all(others.map((other) => this.marksAt(other)))).flat()));
@@ -267,7 +270,7 @@ export class SiteWorld {
     const onDiscard = async (entries: AsyncIterable<{ readonly uuid: Uuid }>): Promise<void> => {
       for await (const { uuid } of entries) if (name.startsWith("s")) this.discardedAtSites.push(uuid);
     };
-    // With one entry in a chunk, a broken connection separates what one commit has written.
+    // With one entry per chunk, a broken connection can deliver only part of a commit.
     const options = {
       attributes: {},
       kinds,

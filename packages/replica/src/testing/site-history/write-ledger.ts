@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 
-/** What a history has written to one entry. */
+/** The writes that a test run has made to one entry. */
 export interface WrittenEntry {
   /** Each write adds one unique mark to a set, and increments a counter. */
   readonly marks: string[];
@@ -8,7 +8,7 @@ export interface WrittenEntry {
   readonly areas: Set<unknown>;
   /** Every parent that a writer has chosen for the entry. */
   readonly parents: Set<Uuid>;
-  /** Whether several nodes may have created the entry, by `save` or under a fixed uuid. */
+  /** Whether several nodes may have created the entry, by `save` or under a fixed UUID. */
   isKeyed?: boolean;
   isDeleted?: boolean;
   /** Whether a disk was lost after the deletion, so that the deletion may have been lost too. */
@@ -17,14 +17,14 @@ export interface WrittenEntry {
   isRejected?: boolean;
 }
 
-/** Records all writes of a history, independently of the replicas, so that the final state can be judged. */
+/** Records every write in a test run, independently of the replicas, so that the final state can be verified. */
 export class WriteLedger {
   readonly entries = new Map<Uuid, WrittenEntry>();
-  /** The marks that may be gone, because their entry was deleted or their only disk was lost. */
+  /** The write markers that are allowed to be missing, because their entry was deleted or their only disk was lost. */
   readonly excused = new Set<string>();
-  /** By mark of a keyed entry: the area in which it was written. */
+  /** Maps each write marker in a keyed entry to the area in which it was written. */
   readonly #areaOfMark = new Map<string, string>();
-  /** By site: all areas that it was ever allowed to read. */
+  /** Maps each site to all areas that it was ever allowed to read. */
   readonly #everRead = new Map<string, ReadonlySet<unknown>>();
   #marks = 0;
 
@@ -45,7 +45,8 @@ export class WriteLedger {
   }
 
   /**
-   * Records a deletion. `marks` are those that the deleting node has seen, and any others must survive in a conflict.
+   * Records a deletion. `marks` lists the write markers that the deleting node has seen. Any other markers must be
+   * preserved in a conflict.
    */
   noteDeletion(uuid: Uuid, marks: readonly string[]): void {
     this.of(uuid).isDeleted = true;
@@ -64,7 +65,10 @@ export class WriteLedger {
     this.#everRead.set(site, new Set([...(this.#everRead.get(site) ?? []), ...areas]));
   }
 
-  /** Returns the marks that were never meant for any area that `site` was allowed to read. */
+  /**
+   * Returns the write markers that `site` must never see, because they were never assigned to an area that it could
+   * read.
+   */
   secretsFor(site: string): string[] {
     const isRead = (area: unknown): boolean => this.#everRead.get(site)?.has(area) === true;
     return [...this.entries].flatMap(([uuid, { isKeyed, marks }]) => {
