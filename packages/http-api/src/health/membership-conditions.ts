@@ -51,7 +51,7 @@ const ended = (
   const member = hasLeft ? "an administrator" : by;
   const isRetired = hasLeft && site !== undefined && isRetiring(site);
   const fact = isRetired
-    ? `This site was retired at ${time}. It has handed in its writes and erased its data.`
+    ? `This site was retired at ${time}. It has sent its remaining writes and erased its data.`
     : hasLeft
       ? `This node left its cluster at ${time}.`
       : `This node was removed from the cluster by ${by} at ${time}.`;

@@ -151,7 +151,7 @@ export type ActionKind =
   | { readonly kind: "schema"; readonly node: number; readonly isNext: boolean }
   /** An operator gives a site other areas. Each full node hears of the change after its own delay. */
   | { readonly kind: "site-rights"; readonly node: number; readonly seed: number }
-  /** An operator retires a site, which then reads and writes nothing, and has to hand in its writes. */
+  /** An operator retires a site, which then reads and writes nothing, and has to send its remaining writes. */
   | { readonly kind: "site-retired"; readonly node: number; readonly seed: number }
   /** A full node is lost, and is rebuilt from its newest disk image. */
   | { readonly kind: "rebuild"; readonly node: number; readonly downMs: number }
