@@ -13,7 +13,10 @@ import type { ReplicaServices } from "./replica-services.js";
 import type { ApplicationTransaction } from "./transaction/kind-writer.js";
 import type { Writer } from "./transaction/writer.js";
 
-/** A replica's methods for writing entries. The history attributes all of their writes to one actor. */
+/**
+ * A replica's methods for writing entries. The history records the same actor (author) for all writes made through
+ * these methods.
+ */
 export type WriteCalls = Pick<Replica, "create" | "modify" | "delete" | "transact" | "resolveConflict" | "revert">;
 
 export interface ActorCalls {

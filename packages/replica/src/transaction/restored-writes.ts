@@ -6,9 +6,10 @@ import { isCopy, lineNoteOf, markedDeleted } from "../restored/line-note.js";
 import type { EntryTransaction } from "./entry-transaction.js";
 
 /**
- * Builds a copy of `lines` (each line is a creation and its restored copies) for a transaction, without writing
- * anything. `copied` lists only the line members that are already deleted, because writing the copy deletes the live
- * members. On a site, `copied` lists only the members that the site may write.
+ * Builds the restored copy of an entry for a transaction, without writing anything. Each item of `lines` holds an
+ * original entry and the copies that earlier restores made of it. The returned `copied` lists only the source entries
+ * that are already deleted, because writing the new copy deletes the live sources. On a site, `copied` lists only the
+ * source entries that the site has permission to write.
  */
 export const copyIn = (transaction: EntryTransaction, lines: readonly Line[], role: CopyWrite["role"]): LineCopy => {
   const { changeId, constraints, database } = transaction;
@@ -22,10 +23,14 @@ export const copyIn = (transaction: EntryTransaction, lines: readonly Line[], ro
   return { copy, copied: copied.filter((member) => !live.has(member.uuid) && mayWrite(member)) };
 };
 
-/** Marks the copies that a staged transaction has deleted, so that other nodes delete their own copies too. */
+/**
+ * Marks the restored copies that a staged transaction has deleted, so that other nodes delete their copies of the same
+ * entry too.
+ */
 export const markDeletedCopies = ({ batch, changeId, creations, written }: EntryTransaction): void => {
   for (const [uuid, state] of written) {
-    // Recreating an entry replaces its earlier restored copies, whereas a new restored copy carries on from them.
+    // Recreating an entry replaces its earlier restored copies, whereas restoring the entry again builds on those
+    // copies.
     if (state.kind === "live" && (state.createdAt.ts !== changeId.ts || isCopy(state))) continue;
     for (const one of batch.creationsOf(uuid)) {
       if (one.kind === "live" || creations.has(one.uuid)) continue;

@@ -9,7 +9,8 @@ import { sha256Of } from "../runtime/sha256-of.js";
 import type { EntryTransaction } from "./entry-transaction.js";
 
 /**
- * Returns the attribute that declares the key of a `save`: the one that `by` names, or the only one in `attributes`.
+ * Returns the key attribute for a `save` (an upsert). It is the attribute that `by` names, or else the only key or
+ * unique attribute in `attributes`.
  *
  * @throws ReplicaError `invalid_change` if there is no such attribute, or if it has no value.
  */
@@ -25,7 +26,7 @@ export const keyAttributeOf = (kind: EntryKind, attributes: Attributes, by: stri
   );
 };
 
-/** The key by which `save` finds an entry, and from which it derives the uuid of a new one. */
+/** The key by which `save` finds an entry, and from which it derives a new entry's UUID. */
 export class SavedKey {
   readonly #parts: readonly KeyPart[];
 
@@ -40,7 +41,7 @@ export class SavedKey {
   }
 
   /**
-   * Finds the entry with this key. If two areas each have one, it prefers the entry in the area that is being saved.
+   * Finds the entry with this key. If the key exists in two areas, the entry in the area being written to is preferred.
    */
   async findEntry(): Promise<Uuid | undefined> {
     const { area } = this.transaction;
@@ -52,15 +53,15 @@ export class SavedKey {
       values.every(([name, value]) => value !== undefined || attributes[name] === undefined),
     );
     if (area === undefined || matches.length < 2) return matches[0]?.uuid;
-    // The kind need not declare the area attribute, so read the entries with all their attributes.
+    // The kind might not declare the area attribute, so read the entries with all their attributes.
     const whole = await this.transaction.getMany(matches.map(({ uuid }) => uuid));
     return (whole.find((entry) => entry?.attributes[area] === this.given[area]) ?? matches[0])?.uuid;
   }
 
   /**
-   * Derives a uuid from the key and the area, so that concurrent saves on two nodes create a single entry. An entry
-   * that previously had the key may still have that uuid, or references to that uuid may still exist. The result is
-   * therefore the first unused uuid of a series that is the same on all nodes.
+   * Derives a UUID from the key and the area, so that concurrent saves on two nodes create a single entry. An entry
+   * that previously had the key may still have that UUID, or references to that UUID may still exist. The result is
+   * therefore the first unused UUID in a sequence that is the same on all nodes.
    */
   async freeUuid(): Promise<Uuid> {
     const { database } = this.transaction;
@@ -73,7 +74,10 @@ export class SavedKey {
     }
   }
 
-  /** For a single attribute without an area, this must stay `[kind, name, value]`, which version 0.4.0 hashes. */
+  /**
+   * For a single attribute without an area, the hash input must remain `[kind, name, value]`, for compatibility with
+   * version 0.4.0.
+   */
   #seed(): (Value | null)[] {
     const { area } = this.transaction;
     const values = new Map<string, Value | null>();

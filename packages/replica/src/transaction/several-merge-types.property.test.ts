@@ -21,8 +21,8 @@ import { visibleValue } from "../merge-type/visible-value.js";
 import { visibleConflicts } from "../view/visible-conflicts.js";
 
 /**
- * A history in which each node declares its own merge type for one attribute, and can change that at any time. Every
- * written string and amount is unique, so that it can be traced.
+ * Tests random operation sequences in which each node declares its own merge type for one attribute, and can change
+ * that type at any time. Every written string and amount is unique, so that it can be traced.
  */
 const KINDS = ["register", "set", "map", "counter"] as const;
 type Kind = (typeof KINDS)[number];

@@ -31,8 +31,8 @@ export interface StagedTransaction {
 
 /**
  * Validates a transaction's writes against the schema, and adds them to the batch. This runs at the end of the
- * transaction, so that it can swap two unique values. An invalid entry may stay invalid, but must not gain new
- * violations.
+ * transaction, so that a transaction can swap two unique values. An invalid entry may stay invalid, but must not gain
+ * new violations.
  *
  * @throws ReplicaError `entry_too_large`, `invalid_change`, `entry_invalid` or `unique_violation`. In that case,
  * nothing is added to the batch.
@@ -68,8 +68,8 @@ export const checkTransaction = async (transaction: Transaction): Promise<void> 
 };
 
 /**
- * Validates a transaction's writes as its commit would, and returns the error for each entry that would make it fail.
- * If several entries get the same unique value, all but one of them are returned.
+ * Validates a transaction's writes as its commit would, and returns the error for each entry that would make the commit
+ * fail. If several entries get the same unique value, all but one of those entries get an error.
  */
 export const rejectedEntries = async (transaction: EntryTransaction): Promise<ReadonlyMap<Uuid, ReplicaError>> => {
   const rejected = new Map<Uuid, ReplicaError>();
@@ -82,7 +82,7 @@ export const rejectedEntries = async (transaction: EntryTransaction): Promise<Re
   return rejected;
 };
 
-/** Receives an entry that cannot be written. `rival` is the entry that has the same unique value. */
+/** A callback for each entry that cannot be written. `rival` is the entry that has the same unique value. */
 type OnProblem = (uuid: Uuid, error: ReplicaError, rival?: Uuid) => void;
 
 const throwProblem: OnProblem = (_, error) => {
@@ -144,7 +144,7 @@ const recordOf = ({ batch, context: { limits }, adopted }: EntryTransaction, sta
 const checkValues = (transaction: EntryTransaction, uuid: Uuid, state: EntryState): void => {
   const { batch, constraints } = transaction;
   const held = batch.visible(uuid);
-  // A restored entry is the same entry, so it may keep the violations that it had.
+  // A restored entry does not count as new, so it may keep the schema violations that it had before its deletion.
   const before = held?.kind === "tombstone" && isCopy(state) ? undeletedEntry(held) : held;
   const found = violationsOf(state, constraints, before);
   if (found.length === 0) return;
@@ -185,9 +185,9 @@ const checkTargets = async (transaction: EntryTransaction, onProblem: OnProblem)
 interface NewClaim {
   readonly uuid: Uuid;
   readonly value: VisibleValue;
-  /** The key of the value, followed by the keys of its other spellings. */
+  /** The index key for the value, followed by the keys for its alternative spellings. */
   readonly keys: readonly [ValueKey, ...ValueKey[]];
-  /** Set if the entry gets the value by following an ancestor into another area. */
+  /** Set if the entry claims the unique value because it moves to another area together with this ancestor. */
   readonly ancestor?: Uuid | undefined;
 }
 
@@ -222,7 +222,7 @@ const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem):
     for (const { ancestor, keys, uuid, value } of claimed) {
       let other: Uuid | undefined;
       for (const key of keys) other ??= claims.otherClaimant(key, uuid);
-      // The entry may no longer claim the value, if it had to move with its parent.
+      // If the entry had to move with its parent, it might not claim this value any more.
       if (other === undefined || !claims.claimants(keys[0]).has(uuid)) continue;
       const error = uniqueViolation(transaction, uuid, value, other);
       onProblem(ancestor ?? uuid, ancestor ? ofForcedMove(error, ancestor, uuid) : error, other);

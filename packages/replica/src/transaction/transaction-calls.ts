@@ -4,7 +4,7 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 /** The number of idle checks per idle timeout. */
 export const LOOKS = 4;
 
-/** Tracks the running operations of a transaction, and rejects new ones after it has ended. */
+/** Tracks the running operations of a transaction, and rejects new operations after the transaction has ended. */
 export class TransactionCalls {
   hasEnded = false;
   #running = 0;
@@ -35,9 +35,9 @@ export class TransactionCalls {
   }
 
   /**
-   * Aborts a transaction that has been waiting too long for something else, such as a service that never answers.
-   * Otherwise, the transaction would block all later writes and `close`. A transaction that keeps running operations
-   * has no time limit.
+   * Aborts a transaction that has been waiting too long on something outside the database, such as a service that never
+   * answers. Otherwise, the transaction would block all later writes and `close`. A transaction that keeps running
+   * operations has no time limit.
    */
   look(giveUp: (error: ReplicaError) => void): void {
     if (this.#running > 0) return;

@@ -19,7 +19,7 @@ const afterEdit = async <T>(type: z.ZodType, first: T, edit: (stored: T) => T, m
   return (await note.get(uuid))?.attributes.value;
 };
 
-it("transforms the edited member of an object, and keeps the others at any depth", async () => {
+it("transforms only the edited properties of an object, and preserves unedited properties at any depth", async () => {
   const type = z.object({ street: escaped, town: escaped, owner: z.object({ name: escaped, title: escaped }) });
   const first = { street: "Rose & Crown", town: "Lodnon", owner: { name: "A & B", title: "x" } };
   expect(
@@ -27,7 +27,7 @@ it("transforms the edited member of an object, and keeps the others at any depth
   ).toEqual({ street: "Rose &amp; Crown", town: "C &amp; D", owner: { name: "A &amp; B", title: "y" } });
 });
 
-it("keeps the elements of an array that moved, even if the transform sorts the array", async () => {
+it("does not transform unchanged array elements again, even if the transform reorders them", async () => {
   const type = z.array(escaped).transform((texts) => texts.toSorted());
   expect(await afterEdit(type, ["m & n", "y & z"], (stored) => [...stored, "a & b"])).toEqual([
     "a &amp; b",
@@ -37,7 +37,7 @@ it("keeps the elements of an array that moved, even if the transform sorts the a
 });
 
 it.each([undefined, "set"] as const)(
-  "keeps the unchanged members of an edited element, with merge %s",
+  "preserves the unchanged properties of an edited element when the merge type is %s",
   async (merge) => {
     const first = [{ text: "a & b", quantity: 1 }];
     const edit = (stored: typeof first) => stored.map((one) => ({ ...one, quantity: 2 }));
@@ -47,7 +47,7 @@ it.each([undefined, "set"] as const)(
   },
 );
 
-it("still updates a member that the transform computes from an edited one", async () => {
+it("recomputes a property that the transform derives from an edited property", async () => {
   const type = line.extend({ total: z.number() }).transform((one) => ({ ...one, total: one.quantity * 5 }));
   const first = { text: "a & b", quantity: 1, total: 0 };
   expect(await afterEdit(type, first, (stored) => ({ ...stored, quantity: 3 }))).toEqual({

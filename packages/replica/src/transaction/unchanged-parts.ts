@@ -25,8 +25,9 @@ export const transformedEdit = (schema: StandardSchema, given: unknown, held: re
 };
 
 /**
- * Replaces each of `outputs`, or each of their parts, by the stored value that it came from. The three lists hold the
- * values at one path. They are compared by content, because a transform may sort or filter an array.
+ * Replaces each value in `outputs`, or each nested part of such a value, with the stored value that it was derived
+ * from. The three lists hold the values at one path. They are compared by content, because a transform may sort or
+ * filter an array.
  */
 const withStoredParts = (
   outputs: readonly unknown[],

@@ -25,8 +25,8 @@ export interface StandingWrite {
 }
 
 /**
- * Adds metadata to `state`, the new state of an attribute of `entry`, that lists the existing values which the change
- * has rewritten. These values keep their original change id, which decides who owns a unique value.
+ * Records which existing values the change has rewritten, as metadata in `state` (the attribute's new state). These
+ * values keep their original change ID, which determines the entry that owns a unique value.
  */
 export const withStandings = (
   entry: EntryState,
@@ -50,7 +50,8 @@ export const withStandings = (
 const keyOf = (value: Value): string => elementKey(encodeValue(value));
 
 /**
- * Adds metadata for detecting concurrent assignments to `after`, the state of a counter that was just set to a number.
+ * Adds metadata to `after` so that concurrent assignments can be detected. `after` is the state of a counter that was
+ * just set to a number.
  *
  * @param hasHistory whether history is on, so that another node may revert an increment concurrently.
  */
@@ -63,8 +64,8 @@ export const withAssignment = (
   const numberIn = (state: AttributeState): number => Number(visibleValue(state, "counter") ?? 0);
   const difference = numberIn(after) - numberIn(before);
   const isPlain = after.register !== before.register;
-  // The next copy of a restored entry overwrites its plain numbers, so only the assignment metadata can reveal a
-  // conflict between them.
+  // Restoring an entry again overwrites the numbers that were assigned to its counters, so only the assignment metadata
+  // can reveal a conflict between those assignments.
   const isRestored = newestCopyIn(countedRowsOf(before).keys()) !== "";
   const tracksReverts = before.counter !== undefined && (hasHistory || isRestored);
   // Concurrent writes of plain numbers cause an ordinary conflict, which needs no extra metadata.

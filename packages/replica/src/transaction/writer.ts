@@ -15,7 +15,9 @@ import { stageTransaction } from "./stage-transaction.js";
 import { LOOKS } from "./transaction-calls.js";
 
 export interface WriterContext extends ReplicaContext, TransactionContext {
-  /** Returns a promise that delays the first transactions after startup, and `undefined` afterwards. */
+  /**
+   * Returns a promise that transactions must await just after startup, or `undefined` once they no longer have to wait.
+   */
   readonly held: () => Promise<void> | undefined;
 }
 
@@ -86,9 +88,9 @@ export class Writer {
   }
 
   /**
-   * Adds an empty change to a batch that has none, if the batch's consistency token would not fit into an HTTP header.
-   * The change implies everything that this node has seen, so the token then needs only this writer's row of the
-   * version vector.
+   * Shortens a batch's consistency token that would not fit into an HTTP header, by adding an empty change if the batch
+   * has no changes. The change implies everything that this node has seen, so the token then needs only this writer's
+   * row of the version vector.
    */
   #shortenToken(batch: WriteBatch): void {
     const { builder, database } = batch;
@@ -165,7 +167,10 @@ export class Writer {
     }
   }
 
-  /** Awaits the application's callback, so that its calls have this method's name in their stack trace. */
+  /**
+   * Awaits the application's callback, so that this method's name appears in the stack trace of every call that the
+   * callback makes.
+   */
   private async [TRANSACTION_FRAME]({ work }: Job, transaction: ApplicationTransaction): Promise<unknown> {
     return await work(transaction);
   }

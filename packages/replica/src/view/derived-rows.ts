@@ -40,8 +40,8 @@ const rowsOf = (state: EntryState | undefined, index: RowRules, other?: EntrySta
 };
 
 /**
- * Returns the index and reference rows of one entry. Unique values are handled by `uniqueValuesOf`. Entries share index
- * rows, so the value of such a row is only this entry's part.
+ * Returns the index and reference rows of one entry. Unique values are handled by `uniqueValuesOf`. Several entries can
+ * share an index row, so each returned row holds only this entry's contribution.
  *
  * @param other another state of the same entry. Index rows of attributes that are identical in both states are skipped.
  */
@@ -88,7 +88,7 @@ export const checkedRowsOf = (state: EntryState, { constraints }: RowRules): Row
 export const conflictRowsOf = (state: EntryState, merges: DeclaredMerges): Row[] =>
   hasConflicts(state, merges) ? [{ key: conflictKey(state.uuid), value: NOTHING }] : [];
 
-/** Returns the operations that update the row that the purge uses to find an entry's tombstones. */
+/** Returns the operations that update an entry's purge row, which the purge uses to find the entry's tombstones. */
 export const purgeOperations = (uuid: Uuid, before?: EntryState, after?: EntryState): Operation[] => {
   const wasDue = before && purgeableSince(before);
   const isDue = after && purgeableSince(after);
@@ -104,7 +104,7 @@ export const conflictOperation = (uuid: Uuid, hasConflict: boolean): Operation =
   value: hasConflict ? NOTHING : undefined,
 });
 
-/** An index row that entries in one commit change. */
+/** An index row that is changed by one or more entries in a commit. */
 interface SharedRow {
   readonly key: Uint8Array;
   /** For each entry, whether it gains the value (true) or loses it (false). */
@@ -178,7 +178,7 @@ const amongFew = ({ key, shows }: SharedRow, uuids: readonly Uuid[]): Operation[
 };
 
 /**
- * Updates an index value that is shared by so many entries that they are stored in separate member rows. After
+ * Updates the index for a value that so many entries share that each entry has its own index row. After
  * removals, the remaining entries may fit into one row again.
  */
 const amongMany = async (store: Store, change: SharedRow, before: number): Promise<Operation[]> => {

@@ -13,8 +13,8 @@ import { VersionHash } from "./version-hash.js";
 
 /**
  * Returns an entry's version, an entity tag of the form `STATE[.STATE.WITHHELD]`. `STATE` hashes the entry without its
- * tombstones, so a purge does not change it. `WITHHELD` is a hash of the values that constraints hide and of the names
- * of unreadable attributes.
+ * tombstones, so a purge does not change it. `WITHHELD` hashes the values hidden by constraints, and the names of
+ * unreadable attributes.
  */
 export const entryVersion = (entry: LiveEntry, withheld: string): string => {
   const state = lastingVersion(entry);
@@ -23,8 +23,8 @@ export const entryVersion = (entry: LiveEntry, withheld: string): string => {
 
 /**
  * Returns whether a client that read the entry at `version` has seen everything that a write would replace. It also
- * accepts the formats of earlier releases, which start with a hash that includes tombstones. The first release had only
- * that hash.
+ * accepts the formats of earlier releases, which start with a hash that includes tombstones. In the first release, a
+ * version consisted of that hash alone.
  */
 export const isAtVersion = (entry: LiveEntry, withheld: string, version: string): boolean => {
   const [state, bare = state, less = ""] = version.split(".");

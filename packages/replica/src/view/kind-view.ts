@@ -56,7 +56,7 @@ export const withoutPlaceholders = (attributes: Attributes): Attributes => {
 /** The `included` object of an entry whose related entries have not been loaded. */
 export const NONE_INCLUDED = {};
 
-/** Returns an entry as a query lists it, or `undefined` if it is not of the queried kind. */
+/** Returns an entry as it appears in query results, or `undefined` if it is not of the queried kind. */
 export const listedView = (entry: Entry | undefined, of: EntryKind | undefined): Entry | undefined => {
   const view = entry && of ? kindView(entry, of) : entry;
   return view && of ? Object.assign(view, { included: NONE_INCLUDED }) : view;
@@ -93,7 +93,7 @@ const visibleOf = (value: Value | undefined, { visible }: EntryAttribute): Value
 
 export const unreadValue = (value: Value): UnreadAttribute => ({ merge: "x.concordat/value", versions: [value] });
 
-/** Adds the values that the kind does not declare or accept to the unread attributes. */
+/** Returns `unread`, extended with the attributes that the kind does not declare or whose values it rejects. */
 const withOthers = (unread: Entry["unread"], values: Attributes, kind: EntryKind): Entry["unread"] => {
   const all: Record<string, UnreadAttribute> = { ...unread };
   for (const [name, value] of Object.entries(values)) {

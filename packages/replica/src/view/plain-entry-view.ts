@@ -9,8 +9,8 @@ import { isNamed, NONE_INCLUDED, setVisible, unreadValue } from "./kind-view.js"
 import { VersionHash } from "./version-hash.js";
 
 /**
- * Builds an entry directly from the validated record in `bytes` from `start` to `end`, without hiding values or keeping
- * the bytes. The result equals that of `entryView`, but is five times as fast to compute.
+ * Builds an entry directly from the validated record in `bytes` from `start` to `end`, without applying constraint
+ * masks or retaining the buffer. The result equals that of `entryView`, but is five times as fast to compute.
  *
  * Returns `undefined` if the slow path is needed: the entry is not plain, a name may sort differently as bytes and as a
  * string, or the schema declares one of its attributes as a set, map or counter.

@@ -69,5 +69,8 @@ const finish = (value: number): number => {
 
 const DIGITS = "0123456789abcdef";
 
-/** A reusable buffer. Concatenating two halves instead would keep three string objects alive in each entry. */
+/**
+ * A reusable buffer. Building the hash string by concatenating its two halves would keep three string objects alive in
+ * each entry.
+ */
 const CHARACTERS = new Array<number>(16).fill(0);
