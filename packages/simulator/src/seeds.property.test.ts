@@ -76,7 +76,7 @@ test.each([
   60_000,
 );
 
-// In these seeds, an import wrote to the entry of another area, or a cloned site hid a write from the original.
+// In these seeds, an import wrote to an entry in another area, or a cloned site hid a write from the original.
 test.each([4, 39, 216])("all guarantees hold with imports and cloned sites, for seed %i", async (seed) => {
   expect(await simulate({ seed, sites: true, history: false })).toMatchObject({ kind: "converged" });
 });
@@ -105,7 +105,7 @@ test.each([
   expect(outcome).toMatchObject({ kind: "converged" });
 });
 
-test("a retiring site learns that its full node has accepted the waiting writes of a former server UUID", async () => {
+test("a retiring site learns that its full node accepted pending writes made under a former server UUID", async () => {
   expect(await simulate({ seed: 1_570, sites: true })).toMatchObject({ kind: "converged" });
 });
 
@@ -135,7 +135,8 @@ test("a node corrects its timestamps even if it changed its server UUID while it
   expect(outcome.faults["skew-raised"]).toBeUndefined();
 });
 
-// The following tests repeat a few fault classes often. Few seeds with the default options reach such states.
+// Each of the following tests injects a few fault classes at a high rate. Few seeds with the default options reach such
+// states.
 
 holds("changes that a lost node had partly replicated reach every node without a further write", (seed) => ({
   nodes: threeToFive(seed),

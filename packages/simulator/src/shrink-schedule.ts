@@ -10,8 +10,8 @@ export interface ShrinkOptions {
 }
 
 /**
- * Searches for the shortest schedule that fails the same check as `violated`, which is the outcome of simulating
- * `options`. Returns `violated` itself if no action can be left out.
+ * Searches for the shortest schedule that fails the same check as `violated`. `violated` must be the outcome of
+ * simulating `options`. Returns `violated` itself if no action can be left out.
  *
  * The search leaves out half of the actions at a time, and then smaller parts, for as long as the same check fails
  * (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002).

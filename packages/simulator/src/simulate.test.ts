@@ -21,7 +21,7 @@ test("the schedule that a run returns can be replayed", async () => {
   expect((await run({ seed: 21, actions: [] })).changes).toBe(0);
 });
 
-test("a run without faults makes changes and counts no faults", async () => {
+test("a run without faults commits changes and reports zero faults", async () => {
   const { faults, changes } = await run({ seed: 3, nodes: 4, steps: 400, faults: "none" });
   expect(faults).toEqual({});
   expect(changes).toBeGreaterThan(0);
@@ -32,7 +32,7 @@ test("a cluster of twelve nodes converges", async () => {
   expect(plan.nodes).toBe(12);
 });
 
-test("the nodes converge after the rollback of a disk that has used up its budget of writer UUIDs", async () => {
+test("the nodes converge after the rollback of a disk that has reached its limit on writer UUIDs", async () => {
   let forks = 0;
   for (const seed of [14, 49, 127, 129, 186, 194]) {
     forks += (await run({ seed, alsoFaults: ["disk-rolled-back", "disk-cloned"] })).faults["forked-over-budget"] ?? 0;

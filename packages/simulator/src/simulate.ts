@@ -50,13 +50,13 @@ export interface SimulationOptions {
    */
   readonly sites?: boolean | undefined;
   /**
-   * Whether snapshots of disks include the machine's memory. Such a snapshot forks a node's history, so the checks then
-   * allow for what healing cannot repair. By default, a fifth of the seeds have such snapshots.
+   * Whether disk snapshots include the machine's memory. Such a snapshot forks a node's history, so the checks then
+   * tolerate the damage that healing a fork cannot repair. By default, a fifth of the seeds have such snapshots.
    */
   readonly memorySnapshots?: boolean | undefined;
   /**
-   * Whether the nodes record history. By default, two fifths of the seeds do, unless other options specify what to run.
-   * The fault class `reverted` turns history on.
+   * Whether the nodes record history. By default, two fifths of the seeds record history, unless other options specify
+   * what to run. The fault class `reverted` turns history on.
    */
   readonly history?: boolean | undefined;
   /** A check that is called at the end, when all replicas have converged. If it throws, the outcome is a violation. */
@@ -71,7 +71,7 @@ export interface SimulationReport {
   /** All actions that were attempted, in order. They form a complete schedule that can be replayed. */
   readonly actions: readonly Action[];
   readonly steps: number;
-  /** How often each fault took effect. */
+  /** How often each fault was triggered. */
   readonly faults: Readonly<Record<string, number>>;
   /** The number of acknowledged changes. */
   readonly changes: number;
@@ -89,8 +89,8 @@ export type SimulationOutcome = SimulationReport &
         /** The number of rounds until all replicas had converged. Each round lasts two poll intervals. */
         readonly rounds: number;
         /**
-         * The simulated time from the start of the first round until all replicas had converged. The rounds start after
-         * all faults have ended and the run has waited for restarts and future timestamps.
+         * The simulated time from the start of the first round until all replicas had converged. The rounds start once
+         * all faults have ended, the nodes have restarted, and the time has caught up with any future timestamps.
          */
         readonly equalAfterMs: number;
       }
@@ -106,8 +106,8 @@ export type SimulationOutcome = SimulationReport &
 const STEPS_DEFAULT = 1_000;
 
 /**
- * Runs many replicas on simulated networks, disks and clocks with the faults of `seed`, ends all faults, and checks
- * every guarantee of the data model (docs/internals/data-model.md).
+ * Runs many replicas on simulated networks, disks and clocks, injects the faults that `seed` determines, ends all
+ * faults, and checks every guarantee of the data model (docs/internals/data-model.md).
  *
  * Two runs with the same options behave identically. A violation is returned as the outcome, and never causes a
  * rejection. Concurrent runs must not share state through `workload` or `check`.
@@ -176,7 +176,7 @@ const play = async (
   await performAll(world, last, { startMs, done, isOver: () => false });
 };
 
-/** Performs each action at its time, or immediately if that has passed. */
+/** Performs each action at its time, or immediately if that time has passed. */
 const performAll = async (
   world: World,
   actions: Iterable<Action>,

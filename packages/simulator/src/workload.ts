@@ -18,7 +18,7 @@ export interface WorkloadContext {
   readonly replica: Replica;
   /** The kinds of the application version that is running on the node, if the simulation has the `kinds` option. */
   readonly kinds?: Kinds | undefined;
-  /** The only source of randomness that a workload may use, so that two runs of one seed behave identically. */
+  /** The only source of randomness that a workload may use, so that two runs with the same seed behave identically. */
   readonly random: SeededRandom;
   readonly node: number;
   /** A number that is unique for each call of the workload. */

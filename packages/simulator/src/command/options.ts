@@ -11,7 +11,7 @@ export interface CommandOptions {
   /** No new seed is started after this many seconds. */
   readonly secondsMax?: number;
   /**
-   * The run fails if any fault class took effect fewer than this many times. The minimum is lower for operator
+   * The run fails if any fault class was triggered fewer than this many times. The minimum is lower for operator
    * procedures, and for a run that the time limit ended early.
    */
   readonly eachFault: number;

@@ -96,15 +96,16 @@ const figuresKeeper = (totals: Totals, { figures, workers }: CommandOptions, sta
 };
 
 /**
- * An act (an operator's procedure) consists of several actions, so it is drawn this many times less often than a fault.
+ * The factor by which operator procedures are rarer than single faults. A procedure is drawn less often because it
+ * consists of several actions.
  */
 const ACTS_RARER = 10;
 
 const isAct = (fault: string): boolean => ALL_ACTS.some((kind) => kind === fault);
 
 /**
- * Returns the fault classes that took effect too rarely. If the time limit ended the run early, only half of the
- * proportional count is required, because counts vary more over a few seeds.
+ * Returns the fault classes that were triggered too rarely. If the time limit ended the run early, the minimum is
+ * scaled to the number of completed seeds and then halved, because counts vary more in a small sample.
  */
 const rareFaults = (options: CommandOptions, { faults, seeds }: Totals): readonly string[] => {
   const { eachFault, secondsMax } = options;

@@ -6,7 +6,7 @@ export interface ScaleFigures {
   readonly nodes: number;
   readonly links: number;
   readonly changes: number;
-  /** The time from the start of the first round, which follows the last write, until all replicas had converged. */
+  /** The time that the replicas took to converge, measured from the start of the first round after the last write. */
   readonly equalAfterMs: number;
   readonly rounds: number;
   readonly bytesPerNode: number;

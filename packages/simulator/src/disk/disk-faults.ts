@@ -20,5 +20,5 @@ export const diskFull = (): StorageError =>
 export const diskFailed = (what: string): StorageError =>
   new StorageError("store_io", `The simulated disk could not ${what}. Reopen the storage.`);
 
-/** Returns whether a problem reported by `verify` is that rows could not be built for lack of disk space. */
+/** Returns whether `problem`, a message from `verify`, says that rows could not be built because the disk was full. */
 export const isForRoom = (problem: string): boolean => problem.includes("free up space");

@@ -48,8 +48,8 @@ export const storedRecords = (disk: Disk): StoredRecord[] => {
 };
 
 /**
- * Returns the latest time, in microseconds, up to which any partner had confirmed the changes of `server`, according to
- * the disk. `server` is the disk's own server UUID.
+ * Reads from the disk the latest timestamp, in microseconds, up to which any partner has confirmed the changes made by
+ * `server`. `server` is the disk's own server UUID.
  */
 export const storedAgreement = (disk: Disk, server: ServerUuid): number => {
   let micros = 0;

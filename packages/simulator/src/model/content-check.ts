@@ -28,12 +28,13 @@ export const contentProblems = ({ entries, ruv }: ShownContent, history: History
     live.set(entry.uuid, entry);
     if (history.settled.has(entry.uuid)) continue;
     const name = nameOfCreation({ uuid: entry.uuid, ...entry.createdAt });
-    // If a forked server created the entry, another server may have withdrawn the creation and announced it again.
+    // If a forked server created the entry, healing the fork may have moved the entry's creation to a different server
+    // UUID.
     if (!history.creations.has(name) && !history.hasForks && history.untoldCopies === 0)
       problems.push(`entry ${entry.uuid} is live, but the history has no creation ${name}`);
   }
   for (const [uuid, creations] of creationsByUuid(history)) {
-    // The changes of a forked server may reappear under a new server UUID, while the history knows only the old UUID.
+    // A forked server's changes may reappear under a new server UUID, while the history knows only the old UUID.
     const isUnclear = ({ creates }: CreationHistory): boolean =>
       creates.length === 0 || creates.some((change) => history.isForked(change));
     if (history.settled.has(uuid) || (history.hasForks && creations.some(isUnclear))) continue;
@@ -53,8 +54,8 @@ const creationsByUuid = (history: History): ReadonlyMap<string, readonly Creatio
 };
 
 /**
- * Returns why `entry` cannot result from `creations`, or `undefined` if it can. Readers see all creations of a UUID as
- * a single entry.
+ * Returns why `entry` cannot result from `creations`, or `undefined` if it can. If a UUID was created several times,
+ * readers still see a single entry.
  */
 const whyNotOf = (
   creations: readonly CreationHistory[],
@@ -69,8 +70,8 @@ const whyNotOf = (
   }
   const left = creations.filter(({ deletes }) => !deletes.some(isCertain));
   if (left.length === 0) return "is live, although the version vector covers its deletion";
-  // If a UUID was created twice, a value that a writer replaced in both creations may reappear. This happens when one
-  // creation is deleted, or when healing a fork announces a creation again.
+  // If a UUID was created twice, a value that a writer replaced in both instances of the entry may reappear. This
+  // happens when one instance is deleted, or when healing a fork replicates an instance again under a new server UUID.
   const isDeleted = ({ deletes }: CreationHistory): boolean => deletes.length > 0;
   const mayReturn =
     history.hasForks || left.some(isDeleted) || (creations.some(isDeleted) && haveCommonWriter(creations));
@@ -98,8 +99,7 @@ const haveCommonWriter = (creations: readonly CreationHistory[]): boolean => {
 };
 
 /**
- * Describes the changes to the entries that `problem` mentions, in the order in which their writers learned the
- * outcome.
+ * Describes the changes to the entries that `problem` mentions, in the order in which the writes completed.
  */
 export const historyOf = (problem: string, history: History): string[] =>
   history.changes

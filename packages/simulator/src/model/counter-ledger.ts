@@ -11,8 +11,8 @@ interface LedgerRow {
 /**
  * Tracks the increments that have survived on some disk, and checks that the final state contains them all.
  *
- * The ledger reads stored states and ignores version vectors. It therefore also works for sites, and it notices a fork
- * that the vectors hide.
+ * The ledger reads stored states and ignores version vectors. It therefore also works for sites, and it detects forks
+ * that version vectors do not reveal.
  */
 export class CounterLedger {
   /** The totals, keyed by creation, attribute and writer. */
@@ -68,7 +68,10 @@ function* rowsOf(states: readonly EntryState[]): Generator<[name: string, row: L
   }
 }
 
-/** Within one history, a writer's later total includes all the increments in its earlier total, and more. */
+/**
+ * Unless a writer's history has forked, its later total includes all the increments in its earlier total, plus at least
+ * one more.
+ */
 const areOfOneHistory = (one: CounterTotal, other: CounterTotal): boolean => {
   const [earlier, later] = one.ts <= other.ts ? [one, other] : [other, one];
   const [added, subtracted] = [later.increments - earlier.increments, later.decrements - earlier.decrements];

@@ -20,7 +20,7 @@ export type Exported = ReadonlyMap<string, readonly DiscardedEntry[]>;
  * Returns whether `operation` has left no trace in `state`, which is everything that a replica stores about the entry.
  *
  * A deletion is lost if the entry is live. A write is not lost if the entry was deleted by the same change, or by a
- * change that had seen the write. If the deletion had not seen the write, the two are a conflict.
+ * change that had seen the write. If the deletion had not seen the write, the deletion and the write conflict.
  */
 export const isGone = (
   change: RecordedChange,
@@ -60,7 +60,7 @@ export const isExported = (
   entries: readonly DiscardedEntry[],
 ): boolean => {
   if (operation.kind !== "attribute") return entries.length > 0;
-  // A value that lost a merge is not visible, but its change is in the state.
+  // A value that lost a merge is not visible, but its change ID is still in the exported state.
   if (entries.some(({ state }) => [...changesIn(stateOfText(state))].some((other) => isSame(other, change))))
     return true;
   const written = valuesOf(operation.effect);

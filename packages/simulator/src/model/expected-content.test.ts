@@ -58,7 +58,7 @@ test("each key of a map is checked separately", () => {
   expect(whyNotShown({ k: 1 }, writes, claimed)).toContain("key k");
 });
 
-test("a counter must equal the sum of all certain increments and any subset of the uncertain increments", () => {
+test("a counter must equal the sum of all guaranteed increments plus any subset of the uncertain increments", () => {
   const writes = [
     at(1, { kind: "counter", amount: 5 }),
     at(2, { kind: "counter", amount: -2 }),
@@ -69,7 +69,7 @@ test("a counter must equal the sum of all certain increments and any subset of t
   expect(whyNotShown(5, writes, claimed)).toContain("add up to 3");
 });
 
-test("an attribute with two merge types may have any value, but an unwritten attribute must have none", () => {
+test("an attribute with two merge types may have any value, but an unwritten attribute must be absent", () => {
   expect(whyNotShown("a", [at(1, title("b")), at(2, { kind: "counter", amount: 1 })], claimed)).toBeUndefined();
   expect(whyNotShown("a", [], claimed)).toContain("nobody wrote");
 });

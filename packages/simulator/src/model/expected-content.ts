@@ -20,8 +20,8 @@ export interface Claimed {
    */
   readonly isPurged: (change: RecordedChange) => boolean;
   /**
-   * Whether the operations belong to several creations of one UUID. A removal then hides only the values that its
-   * writer had seen in the same creation, and this model cannot decide which value is visible instead.
+   * Whether the operations belong to a UUID that was created more than once. A removal then hides only the values that
+   * its writer had seen in the same instance of the entry, and this model cannot decide which value is visible instead.
    */
   readonly hasSeveral?: boolean;
 }
@@ -33,8 +33,8 @@ const SUMS_MAX = 20_000;
  * Returns why `shown` cannot be the value of an attribute after `operations`. Returns `undefined` if the value is
  * possible, or if this model cannot decide.
  *
- * The replica has seen all certain operations, and perhaps others. The model is deliberately simple: the newest write
- * wins for a register, a set element and a map key, and a counter is a sum.
+ * The replica has seen every operation for which `isCertain` is true, and possibly other operations. The model is
+ * deliberately simple: the newest write wins for a register, a set element and a map key, and a counter is a sum.
  */
 export const whyNotShown = (
   shown: Value | undefined,
@@ -64,8 +64,8 @@ export const whyNotShown = (
 
 /**
  * Checks an attribute that changed from a register to a set or a counter. The set or counter starts with the register's
- * value. The check applies only if every change is certain, and every addition had seen that value and repeats none of
- * its elements.
+ * value. The check applies only if the replica is known to have every change. In addition, each writer that added to
+ * the attribute must have seen the register's value, and must not have repeated any of its elements.
  */
 const whyNotCarriedOn = (
   shown: Value | undefined,
@@ -128,7 +128,10 @@ const leftByPurges = <T>(removed: T, writes: readonly Write<T>[], claimed: Claim
     .map(({ change: removal }) => writes.filter(({ change }) => change !== removal && !isKnownTo(removal, change)));
 };
 
-/** Returns whether a removal, certain or not, may have hidden the `newest` write in one of several creations. */
+/**
+ * Returns whether any removal, even one that the replica may lack, could have hidden the `newest` write to a UUID that
+ * was created several times.
+ */
 const mayBeRemoved = <T>(
   removed: T,
   writes: readonly Write<T>[],
@@ -150,7 +153,8 @@ const isShownAsSet = (
   const elementsOf = (value: Value | undefined): string[] => (Array.isArray(value) ? value.map(valueName) : []);
   const elements = elementsOf(shown);
   const newest = newestCertain(writes, claimed);
-  // The newest certain write may have been replaced by a later write whose outcome is unknown because of a crash.
+  // A later write, whose outcome is unknown because of a crash, may have replaced the newest write that the replica is
+  // known to have.
   const later = writes.filter(
     ({ change }) => newest && isLater(change, newest.change) && isKnownTo(change, newest.change),
   );
@@ -161,7 +165,7 @@ const isShownAsSet = (
   );
 };
 
-/** Checks that the visible value comes from the newest certain write or from a later write. */
+/** Checks that the visible value comes from the newest write that the replica must have, or from a later write. */
 const whyNotNewest = (
   shown: Value | undefined,
   writes: readonly Write<Value | undefined>[],
@@ -249,7 +253,10 @@ const whyNotKeys = (
   return undefined;
 };
 
-/** Checks that a counter equals the sum of all certain increments and any subset of the other increments. */
+/**
+ * Checks that a counter equals the sum of all increments that the replica must have, plus any subset of the other
+ * increments.
+ */
 const whyNotSum = (
   shown: Value | undefined,
   operations: readonly AttributeOperation[],

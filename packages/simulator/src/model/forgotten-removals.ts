@@ -4,8 +4,8 @@ import { type History, isKnownTo, nameOfCreation, type RecordedChange } from "./
 export interface HealedFork {
   readonly server: ServerUuid;
   /**
-   * The latest time up to which a partner had confirmed the node's changes, according to the node's own disk or to the
-   * witness.
+   * The latest time up to which a partner had confirmed the node's changes, according to the node's own disk or the
+   * partner that revealed the fork.
    */
   readonly knownMicros: number;
   /** The version vector of the witness, which is the partner that revealed the fork. */
@@ -13,9 +13,9 @@ export interface HealedFork {
 }
 
 /**
- * Returns the removals that healing a fork may undo. The witness has purged these removals together with the removed
- * data, so the node cannot distinguish that data from changes that only it has (docs/internals/guarantees.md, "Known
- * limitations").
+ * Returns the removals that healing a fork may undo. The partner that revealed the fork has purged these removals
+ * together with the removed data, so the forked node cannot distinguish that data from its own unreplicated changes
+ * (docs/internals/guarantees.md, "Known limitations").
  */
 export const forgottenRemovals = (history: History, { server, knownMicros, witness }: HealedFork): RecordedChange[] => {
   const unconfirmed = history.changes.filter(

@@ -1,8 +1,8 @@
 import type { MergeKind, Ruv, RuvRow, ServerUuid, Uuid, Value } from "@concordat/crdt";
 
 /**
- * A change as its writer saw it. The checks derive the expected content from these records alone, and share no code
- * with the merge.
+ * A change as it was recorded when it was written. The checks derive the expected content from these records alone, and
+ * share no code with the merge.
  */
 export interface RecordedChange {
   readonly ts: number;
@@ -12,8 +12,8 @@ export interface RecordedChange {
   /** The status is `unknown` if the process ended or the disk failed before the writer got a result. */
   status: "acknowledged" | "unknown" | "refused";
   /**
-   * Whether a replica may lack the change permanently. That is allowed if the change was never acknowledged, if the
-   * only disk that had it was lost or rolled back, or if an operator discarded it.
+   * Whether the change is allowed to be permanently missing from a replica. That is the case if the change was never
+   * acknowledged, if the only disk that had it was lost or rolled back, or if an operator discarded it.
    */
   mayBeMissing: boolean;
   /**
@@ -46,7 +46,7 @@ export const nameInCreation = (change: Pick<RecordedChange, "ts" | "server">, cr
 
 /**
  * Returns whether the writer of `later` had seen `earlier`. If `creation` is given, the writer must have seen the
- * change in that creation. A server has always seen its own changes.
+ * change applied to that instance of the entry. A server has always seen its own changes.
  */
 export const isKnownTo = (
   later: RecordedChange,
@@ -62,7 +62,9 @@ export type RecordedOperation =
   | { readonly kind: "delete"; readonly creation: Creation }
   | { readonly kind: "attribute"; readonly creation: Creation; readonly attribute: string; readonly effect: Effect };
 
-/** Identifies one creation of a UUID by its change ID. */
+/**
+ * Identifies one instance of an entry by the change ID that created it, because a UUID can be created more than once.
+ */
 export interface Creation {
   readonly uuid: Uuid;
   readonly ts: number;
@@ -111,7 +113,8 @@ export class History {
   /** The changes whose writer has not received a result yet. */
   readonly pending = new Set<RecordedChange>();
   /**
-   * Maps a node key to the time after which the changes from all of that node's writers were forked or given new IDs.
+   * Maps each node key to a timestamp. That node's later changes, under any of its writer UUIDs, were forked or given
+   * new IDs.
    */
   readonly #forked = new Map<string, number>();
   /**
@@ -121,7 +124,7 @@ export class History {
   forkedWriter: ServerUuid | undefined;
   /**
    * Whether the forked node got a new server UUID before it detected the fork, because it was refreshed or its clock
-   * had been ahead. No node then treats the lost history as its own.
+   * had been ahead. In that case, no node owns the lost branch of the fork.
    */
   isForkLeft = false;
   /** The lineage hashes of the forked node's commits since the fork. */
@@ -161,7 +164,7 @@ export class History {
     return this.#forked.size > 0;
   }
 
-  /** Whether any change exists in only one of the two histories of a fork. */
+  /** Whether any change exists on only one of a fork's two branches. */
   get hasTwoHistories(): boolean {
     return this.changes.some((change) => this.isForked(change));
   }
@@ -238,7 +241,7 @@ export class History {
     return ruv.get(writer)?.seen ?? Math.max(0, ...own.map(([, { seen }]) => seen));
   }
 
-  /** Returns whether `row` describes the history that the forked node lost. */
+  /** Returns whether the version vector row belongs to the branch of history that the forked node lost. */
   isLostHistory({ lineage }: RuvRow, server: ServerUuid): boolean {
     return (
       server === this.forkedWriter &&

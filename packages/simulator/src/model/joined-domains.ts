@@ -13,7 +13,7 @@ export interface JoinedNode {
   readonly states: readonly EntryState[];
 }
 
-/** Merges the histories of two domains. Returns whether any entry of the old domain moved. */
+/** Merges the histories of two domains. Returns whether any entry moved from the old domain. */
 export const joinDomains = (history: History, joined: JoinedNode): boolean => {
   const { servers, states } = joined;
   const kept = states.filter((state) => [...changesIn(state)].some(({ server }) => servers.has(server)));
@@ -22,8 +22,9 @@ export const joinDomains = (history: History, joined: JoinedNode): boolean => {
 };
 
 /**
- * Records the writes that the joining node repeats. If an entry of the new domain has the same unique value, the node
- * writes its own value again, so that its write is the later one. Such a write has seen only the old domain.
+ * Records the writes that the joining node repeats. If an entry in the new domain has the same unique value, the node
+ * writes its own value again, so that its write is the later one. The causal context of such a write contains only
+ * changes from the old domain.
  */
 const noteRepeatedWrites = (history: History, state: EntryState, { node, ruv, servers }: JoinedNode): void => {
   const of = history.creations.get(nameOfCreation({ uuid: state.conflictOf ?? state.uuid, ...state.createdAt }));

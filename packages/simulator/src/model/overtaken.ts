@@ -4,8 +4,9 @@ import { elementPlace, writesOf } from "./places.js";
 import { valueName } from "./value-name.js";
 
 /**
- * Returns whether later certain changes overwrote everything that an operation wrote, so that a replica with those
- * changes is not missing anything. The result is never true for a counter, to which every increment contributes.
+ * Returns whether everything that an operation wrote was overwritten by later changes that the replica must have. If
+ * so, the replica loses nothing by lacking the operation. The result is never true for a counter, to which every
+ * increment contributes.
  */
 export const isOvertaken = (
   { change, effect }: AttributeOperation,
@@ -21,12 +22,17 @@ export const isOvertaken = (
   return places.every(isWritten) || (elements.length > 0 && elements.every(isWritten));
 };
 
-/** Returns the places that an array's elements occupy once the attribute's merge type changes to a set. */
+/**
+ * Returns the set elements (as place names) that an array turns into when the attribute's merge type changes to a set.
+ */
 const elementsOf = (effect: Effect): readonly string[] =>
   effect.kind === "register" && Array.isArray(effect.value)
     ? effect.value.map((element) => elementPlace(valueName(element)))
     : [];
 
-/** Returns the places that `effect` overwrites, or `undefined` for a counter or an unknown effect. */
+/**
+ * Returns the places (the register, set elements or map keys) that `effect` overwrites, or `undefined` for a counter or
+ * an unknown effect.
+ */
 const placesOf = (effect: Effect): readonly string[] | undefined =>
   effect.kind === "counter" ? undefined : writesOf(effect)?.map(({ place }) => place);

@@ -2,7 +2,7 @@ import type { Value } from "@concordat/crdt";
 import type { Effect } from "./history.js";
 import { valueName } from "./value-name.js";
 
-/** One write to one place of an attribute: the register, an element of a set, or a key of a map. */
+/** One write to one place within an attribute. A place is the register value, a set element or a map key. */
 export interface PlaceWrite {
   /**
    * The name of the place. Names are unique across merge types, because an attribute can hold values of several types.
@@ -17,7 +17,10 @@ export const COUNTER_PLACE = "counter";
 export const elementPlace = (name: string): string => `element ${name}`;
 export const keyPlace = (key: string): string => `key ${key}`;
 
-/** Returns the places that `effect` writes to, or `undefined` if the effect is unknown. */
+/**
+ * Returns the places (the register, set elements or map keys) that `effect` writes to, or `undefined` if the effect is
+ * unknown.
+ */
 export const writesOf = (effect: Effect): readonly PlaceWrite[] | undefined => {
   switch (effect.kind) {
     case "register":

@@ -5,10 +5,13 @@ import { isLater } from "./expected-content.js";
 
 const UUID_PREFIX = "00000000-0000-4000-9000-";
 
-/** Returns whether an entry is a product. Only clerks, the faulty job and reverts write to products. */
+/**
+ * Returns whether an entry is a product. Products are written only by the simulated clerks, by the simulated faulty
+ * job, and by reverts.
+ */
 export const isProduct = (uuid: string): boolean => uuid.startsWith(UUID_PREFIX);
 
-/** One write to a product. It adds a tag and sets a price that no other write has, and increments `hits`. */
+/** One write to a product. It adds a unique tag, sets a unique price, and increments `hits`. */
 export interface ProductWrite {
   readonly tag: string;
   readonly price: number;
@@ -64,7 +67,7 @@ export class ProductLedger {
     return edit;
   }
 
-  /** Returns `undefined` if the product has had too many mistakes for its counter. */
+  /** Records a faulty write. Returns `undefined` if the product's `hits` counter cannot encode any more mistakes. */
   addMistake({ mistakes }: Product, turn: number): ProductWrite | undefined {
     if (mistakes.length === MISTAKES_MAX) return undefined;
     const mistake = { tag: `wrong ${turn}`, price: -turn, amount: FIRST_MISTAKE_AMOUNT * 10 ** mistakes.length };

@@ -37,9 +37,9 @@ export interface RecordedWriter {
 
 export interface RecordedNode {
   readonly index: number;
-  /** Returns the stored state of a creation, whether or not it is visible. */
+  /** Returns the stored state for one instance (creation) of an entry, whether or not that instance is visible. */
   stateOf(creation: Creation): EntryState | undefined;
-  /** Returns the live creations of `uuid`. */
+  /** Returns each instance (creation) of the entry `uuid` that has not been deleted. */
   creationsOf(uuid: Uuid): readonly Creation[];
 }
 
@@ -47,8 +47,8 @@ export interface RecordedNode {
  * Returns a writer that records every change made through `replica` at `node`, together with the changes that the
  * writer had seen.
  *
- * @param read An entry as the writer read it. The writer does not touch values that were hidden in this entry, whereas
- * a transaction also reads hidden values.
+ * @param read An entry as the writer read it. The writer leaves the values that were hidden in this entry unchanged,
+ * even though a transaction can read hidden values.
  */
 export const recordingWriter = (
   replica: Replica,
@@ -235,7 +235,8 @@ export class RecordingTransaction implements Transaction {
       const held = before.attributes[name];
       const effect = this.#effectOf({ held, read: attributes[name] }, name, change, isReplacement);
       this.#note(creation, name, effect);
-      // A new value goes into the first creation, and replaces the values of the other creations.
+      // If the UUID was created several times, a new value is stored in the first instance of the entry, and replaces
+      // the values in the other instances.
       for (const other of this.#othersOf(before)) this.#note(other, name, effect && replacingEffect(effect));
     }
   }
@@ -286,7 +287,7 @@ const UNTOLD: Effect = { kind: "untold" };
 
 const creationOf = ({ uuid, createdAt }: Entry): Creation => ({ uuid, ...createdAt });
 
-/** Returns the removals that a write to one creation of a UUID causes in the other creations. */
+/** Returns the removals that a write to one instance of an entry causes in the other instances with the same UUID. */
 const replacingEffect = (effect: Effect): Effect | undefined => {
   switch (effect.kind) {
     case "register":

@@ -19,9 +19,9 @@ export interface WrittenItem {
   readonly counts: Tally;
   /** The tags whose write was acknowledged, including the one from the creation. Nobody removes a tag. */
   readonly tags: number[];
-  /** Every area that a writer has tried to give the item. */
+  /** Every area that a writer has tried to assign to the item. */
   readonly areas: Set<unknown>;
-  /** Every parent that a writer has tried to give the item. */
+  /** Every parent that a writer has tried to assign to the item. */
   readonly parents: Set<Uuid>;
   /** Whether an operator has rejected writes to the item, or restored the item after it was deleted. */
   isOverruled: boolean;
@@ -31,7 +31,7 @@ export interface WrittenItem {
 
 /**
  * Records the writes of a run with sites, and checks the final state against them. It does not use version vectors,
- * because the vector of a site does not say what the site holds.
+ * because a site's version vector does not show which entries the site holds.
  */
 export class SiteLedger {
   readonly #items = new Map<Uuid, WrittenItem>();
@@ -164,7 +164,7 @@ export class SiteLedger {
     const foreignItems = [...this.#items].filter(([, item]) => !this.#wasIn(item, isRead)).map(([uuid]) => uuid);
     const foreignAreas = this.rights.sites.map(areaOfSite).filter((area) => !isRead(area));
     for (const { state, bytes } of records) {
-      // After a change of its rights, a site keeps an empty tombstone for each record of its former areas.
+      // After its permissions change, a site keeps an empty tombstone for each history record from its former areas.
       if (state.attributes.size === 0 && this.rights.hasLostArea(site)) continue;
       const area = state.attributes.get("area")?.register?.value;
       if (area === undefined || !isRead(readValue(area)))

@@ -22,12 +22,12 @@ export class SiteRights {
     return this.#current.get(site) as SiteOptions;
   }
 
-  /** Lets a site read `all` and `area`, instead of its current areas. */
+  /** Replaces the areas that a site may read with `area` and the shared area named "all". */
   grant(site: number, area: string, mayWrite: boolean): void {
     this.#set(site, ["all", area], mayWrite ? [area] : []);
   }
 
-  /** Gives a site the rights that `members retire` gives it: it reads an empty area, and writes nothing. */
+  /** Retires a site as `members retire` does, so that the site can read only an empty area and cannot write. */
   retire(site: number): void {
     this.#set(site, [EMPTY_AREA], []);
   }

@@ -85,7 +85,7 @@ export class SiteWrites {
     const { area, parent } = place;
     item.areas.add(area);
     if (parent) item.parents.add(parent);
-    // If `belongs` is not in effect, the child gets the area that its site currently writes to.
+    // If the schema does not declare `belongs`, the child is created in the area that the site currently writes to.
     if (parent && this.rights.sites.includes(node))
       for (const own of this.rights.of(node).was ?? []) item.areas.add(own);
     const attributes = { kind: "item", secret: turn, tags: [turn], ...(area && { area }), ...(parent && { parent }) };
@@ -106,7 +106,10 @@ export class SiteWrites {
   }
 }
 
-/** A placeholder that means an item has no area. For a stock entry, it is a real area that no site reads. */
+/**
+ * A placeholder that means an item has no area. For a stock entry, this string is an ordinary area name that no site
+ * reads.
+ */
 const NO_AREA = "nowhere";
 
 const tallied = async (tally: Tally, writing: Promise<unknown>): Promise<void> => {

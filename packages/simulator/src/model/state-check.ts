@@ -28,15 +28,18 @@ export interface StoredContent {
 }
 
 type IsCertain = (change: RecordedChange) => boolean;
-/** Returns whether a refresh or a rejoin made the change. Both rewrite removals, and values that arrived too late. */
+/**
+ * Returns whether a refresh or a rejoin made the change. Both operations write removals and late-arriving values again.
+ */
 type IsRenewed = (changeId: ChangeId) => boolean;
 
 /**
  * Checks the merged states against the history alone.
  *
- * Every stored value must have been written to that place, and must not have been replaced by a certain write that had
- * seen it. Every write that `ruv` covers must be stored, visible or not, until a write that has seen it replaces or
- * deletes it. It follows that every conflict is between concurrent writes, and that no such conflict is missing.
+ * Every stored value must have been written to that register, set element or map key. A value must be gone if the
+ * replica is known to have a later write that had seen and replaced it. Every write that `ruv` covers must be stored,
+ * visible or not, until a write that has seen it replaces or deletes it. It follows that every conflict is between
+ * concurrent writes, and that no such conflict is missing.
  */
 export const stateProblems = ({ states, ruv }: StoredContent, history: History): string[] => {
   const isCertain: IsCertain = (change) => !change.mayBeMissing && claims(ruv, change);
@@ -71,7 +74,7 @@ interface Told {
   readonly isRenewed: IsRenewed;
   /**
    * Returns whether a UUID was created more than once. A write then affects only the values that its writer had seen in
-   * each creation.
+   * each instance of the entry.
    */
   readonly isOneOfSeveral: (uuid: string) => boolean;
 }
@@ -124,7 +127,8 @@ const whyUnexplained = (
   if (hasSeveralKinds || own.some(({ effect }) => effect.kind === "untold")) return undefined;
   if (!own.some(({ effect }) => writesTo(effect, place) !== undefined)) return "which wrote to a different place";
   if (place === COUNTER_PLACE) return undefined;
-  // A writer that removes an element and immediately adds it again changes nothing in the other creations.
+  // A writer that removes an element and immediately adds it again changes nothing in the other instances of the same
+  // UUID.
   if (isKnownOnly && isPresent && own.some(({ effect }) => effect.kind === "set")) return undefined;
   const replacing = operations.find(
     ({ change, effect }) =>
@@ -180,14 +184,15 @@ const mayReplace = (later: RecordedChange, earlier: RecordedChange): boolean =>
   later === earlier || isKnownTo(later, earlier);
 
 /**
- * Returns whether `later` replaces `earlier`. For a set element, the later change always wins. Elsewhere, a change
- * replaces only the changes that it has seen.
+ * Returns whether `later` replaces `earlier`. For a set element, the later change always wins. For registers and map
+ * keys, a change replaces only the changes that it has seen.
  */
 const isReplacedBy = (place: string, earlier: ChangeId, later: RecordedChange, creation: Creation): boolean =>
   isElement(place) ? isLater(later, earlier) : isKnownTo(later, earlier, creation);
 
 /**
- * Returns whether the place is a set element. Unlike other values, the same element can be added by several writers.
+ * Returns whether the place is a set element. Set elements are special because several writers can add the same
+ * element.
  */
 const isElement = (place: string): boolean => place.startsWith("element");
 

@@ -57,7 +57,7 @@ export class Direction {
     for (const parcel of this.#held.splice(0)) this.#deliver(parcel);
   }
 
-  /** Applies a pending fault (an ambush), if there is one, to this frame. */
+  /** Applies the next pending fault to this frame, if there is such a fault. */
   #ambushed(frame: Uint8Array): Uint8Array {
     const [from, to] = this.#way === "request" ? [this.#from, this.#to] : [this.#to, this.#from];
     const ambush = this.#network.takeAmbush(from.index, to.index, this.#way);

@@ -45,7 +45,7 @@ export interface NetworkDeadlines {
   readonly idleMs: number;
 }
 
-/** The network as the two ends of a connection see it. */
+/** The network interface that both ends of a connection use. */
 export interface Wire {
   readonly context: NetworkContext;
   /** Returns the latency of one frame in milliseconds. */

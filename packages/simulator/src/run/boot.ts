@@ -5,7 +5,10 @@ import { linkNodes } from "./partners.js";
 import { refreshNode } from "./replace-content.js";
 import type { World } from "./world.js";
 
-/** Creates one domain: the first node founds it, and each other node is refreshed from a partner that has joined. */
+/**
+ * Creates one domain: the first node initializes it, and every other node is refreshed from a partner that has already
+ * joined.
+ */
 export const boot = async (world: World): Promise<void> => {
   while (world.nodes.length < world.plan.nodes) addNode(world);
   await startNode(world, world.node(0));

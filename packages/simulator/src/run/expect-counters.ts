@@ -4,7 +4,7 @@ import type { World } from "./world.js";
 
 /**
  * Checks that every member has all increments that survived on some disk. It skips runs in which changes got new IDs,
- * because the ledger knows only the old ones.
+ * because the ledger knows only the old IDs.
  *
  * @param mayBeGone whether an entry is allowed to be missing altogether.
  */

@@ -4,8 +4,8 @@ import type { SimulatedNode } from "../node/simulated-node.js";
 import type { World } from "./world.js";
 
 /**
- * Checks the stored states of a running node against the history. Runs with a fork are skipped, because the changes of
- * a fork reappear under different IDs.
+ * Checks the stored states of a running node against the history. Runs with a fork are skipped, because forked changes
+ * reappear under different IDs.
  */
 export const expectStates = (world: World, node: SimulatedNode): void => {
   if (world.history.hasForks || node.replica === undefined) return;

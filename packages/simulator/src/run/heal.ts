@@ -23,8 +23,8 @@ export interface Healed {
   /** The number of rounds until the nodes converged. Each round lasts two poll intervals. */
   readonly rounds: number;
   /**
-   * The time from the start of the first round until the nodes converged. The rounds start after all faults have ended
-   * and the run has waited for restarts and future timestamps.
+   * The time from the start of the first round until the nodes converged. The rounds start once all faults have ended,
+   * the nodes have restarted, and the time has caught up with any future timestamps.
    */
   readonly equalAfterMs: number;
   /** The entries that existed on any node when all faults ended. Empty unless a history forked. */
@@ -64,7 +64,7 @@ const isAtRest = ({ process }: SimulatedNode): boolean => process?.writes === 0 
 const endFaults = (world: World): void => {
   world.say("all faults end");
   world.rightSinceMs = world.time.nowMs;
-  // A site cannot be the witness, because nodes never heal a fork based on a site's report.
+  // A site does not count as a node that can reveal the fork, because nodes never heal a fork based on a site's report.
   world.hasForkWitness = world.nodes.some(
     ({ index, ruv }) =>
       !world.isSite(index) && [...ruv].some(([server, row]) => world.history.isLostHistory(row, server)),
@@ -75,7 +75,7 @@ const endFaults = (world: World): void => {
   for (const edge of world.edges) if (!world.node(edge.from).partners.has(edge.to)) linkNodes(world, edge);
   for (const node of world.nodes) {
     node.faults.heal();
-    // Restart the process now, as would happen a moment later anyway.
+    // A process with a failed disk would restart shortly anyway, so restart it now.
     if (node.process?.storage.hasFailed) node.end({ unsynced: "lost", isSilent: false, downMs: undefined });
     node.clock.putRight();
     node.process?.power.cutAfter(Number.POSITIVE_INFINITY, "middle", () => undefined);
@@ -117,7 +117,7 @@ const SKEW_RAISED_MS = 1_000 * 24 * 3_600_000;
  */
 const STAMPED_AHEAD_MS_MAX = 24 * 3_600_000;
 
-/** Waits until the nodes accept the changes that they rejected because their timestamps were in the future. */
+/** Waits until the nodes accept the changes that were rejected for having timestamps in the future. */
 const passFutureStamps = async (world: World): Promise<void> => {
   const stamps = world.nodes.flatMap(({ ruv }) => [...ruv.values()].map(({ seen }) => seen));
   const aheads = stamps.map((stamp) => (stamp - EPOCH_MICROS) / 1_000 - world.time.nowMs);
@@ -127,7 +127,7 @@ const passFutureStamps = async (world: World): Promise<void> => {
 
 /**
  * Raises `max_clock_skew` on all nodes, as an operator would, so that they accept changes with future timestamps. This
- * is needed if several nodes have such changes, because none of them may then correct the timestamps.
+ * is needed if several nodes have such changes, because no node is then allowed to correct the timestamps.
  */
 const allowStampsAhead = (world: World): void => {
   if (world.isUnattended || !world.nodes.some(({ isStampedAhead }) => isStampedAhead)) return;
@@ -195,11 +195,15 @@ const actAsOperator = async (world: World): Promise<void> => {
   }
 };
 
-/** A node with entries rejects an empty copy, so the operator writes an entry if the partner at `origin` has none. */
+/**
+ * A node that has entries rejects a refresh from an empty partner, so the operator writes an entry if the partner at
+ * `origin` has none.
+ */
 const seedEmptyPartner = async (world: World, origin: string): Promise<void> => {
   const mayWrite = (one: SimulatedNode): boolean => world.isInDomain(one) && one.index !== world.plan.pullOnly;
   const isDomainEmpty = world.survivingStates().every((states) => states.length === 0);
-  // The other nodes may have entries, but their only route to the partner may be the node that needs the refresh.
+  // Other nodes may have entries, but those entries might reach the partner only through the node that needs the
+  // refresh.
   const node = (isDomainEmpty ? members(world) : world.nodes.filter((one) => one.origin === origin)).find(mayWrite);
   if (node?.replica === undefined || storedStates(node.disk).length > 0) return;
   world.say(`an operator writes an entry on node ${node.index}, because it is empty`);
@@ -217,8 +221,9 @@ const linkBothWays = (world: World, node: SimulatedNode, origin: string): void =
 };
 
 /**
- * Refreshes all nodes while every other link is down. If several nodes have withdrawn changes, a node that is refreshed
- * alone would pull those changes again from another node (docs/internals/data-model.md, section 6).
+ * Refreshes all nodes while every other link is down. If several nodes hold changes that were since moved to a new
+ * server UUID, a node that is refreshed alone would pull those changes again from another node
+ * (docs/internals/data-model.md, section 6).
  */
 const refreshTogether = async (world: World): Promise<void> => {
   const [asked] = world.nodes.flatMap(({ replica }) => replica?.status().partners ?? []).filter(needsRefresh);

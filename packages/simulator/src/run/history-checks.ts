@@ -25,8 +25,8 @@ export const checkHistory = async (world: World): Promise<void> => {
 };
 
 /**
- * Checks that no node writes again after the nodes have converged. This could happen because full nodes copy restored
- * entries automatically.
+ * Checks that no node writes again after the nodes have converged. Such writes would be possible, because full nodes
+ * copy restored entries automatically.
  */
 const expectAtRest = async (world: World): Promise<void> => {
   const newestChanges = (): number[] =>
@@ -73,7 +73,7 @@ const wrongProduct: Check = async (world, replica) => {
   const { transactions } = await replica.revert({ by: JOB }, { by: "repair" });
   // After a fork, changes have new IDs, and may be counted twice.
   if (history.hasForks) return undefined;
-  // An operator may have rejected the writes of a site, or only their records.
+  // An operator may have rejected a site's writes, or only the history records for those writes.
   products.hasLoss ||= counts.has("rights-changed") || counts.has("waiting-rejected");
   return products.problemIn(await entriesOf(replica), new Set(transactions.map(({ id }) => id)), isPurging(plan));
 };
@@ -81,8 +81,9 @@ const wrongProduct: Check = async (world, replica) => {
 const ROUND_TRIP_WRITES = 6;
 
 /**
- * Writes to the entries that exist at the end of the run, including those with conflicts and hidden values. A read as
- * of the time before these writes must return the earlier values, and so must a read after the writes are reverted.
+ * Writes to the entries that exist at the end of the run, including those with conflicts and hidden values. A
+ * point-in-time read from before these writes must return the earlier values. A normal read must return them too once
+ * the writes are reverted.
  */
 const wrongRoundTrip: Check = async (world, replica) => {
   if (world.workload !== defaultWorkload) return undefined;
@@ -117,7 +118,7 @@ const wrongRoundTrip: Check = async (world, replica) => {
 const valuesByUuid = async (replica: Replica): Promise<ReadonlyMap<Entry["uuid"], string>> =>
   new Map((await entriesOf(replica)).map((entry) => [entry.uuid, valuesText(withHiddenValues(entry))]));
 
-/** Which values are hidden depends on other entries, and on the time at which they were written. */
+/** Whether a value is hidden depends on other entries, and on when the values were written. */
 const withHiddenValues = ({ attributes, hiddenValues = {} }: Entry): Attributes => {
   const all: Record<string, Value> = { ...attributes };
   for (const [name, hidden] of Object.entries(hiddenValues)) {

@@ -8,13 +8,14 @@ import type { World } from "./world.js";
  * A fork stays hidden if no partner can reveal it. Either no other node has changes from the lost history, or the node
  * that had them was refreshed, restored, or offline for longer than `changelog_max_age`.
  *
- * A fork also stays hidden if the forked node was refreshed first, corrected the timestamps of a wrong clock first,
- * reused timestamps of the lost history, or accepted writes after reporting the fork (docs/internals/data-model.md,
+ * A fork also stays hidden if the forked node was refreshed first, first corrected timestamps from a wrong clock,
+ * reused timestamps from the lost history, or accepted writes after reporting the fork (docs/internals/data-model.md,
  * section 6).
  */
 export const isForkHidden = (world: World): boolean => {
   const { nodes, history, counts, forkedAtMs = 0, rightSinceMs, time } = world;
-  // A run with sites records its writes in a ledger that has no change IDs, so both histories may have changes.
+  // A run with sites records its writes in a ledger that has no change IDs, so assume that both branches of the fork
+  // have changes.
   const hasTwoHistories = world.siteWrites !== undefined || history.hasTwoHistories;
   if (history.forkedWriter === undefined || !hasTwoHistories) return false;
   if (history.isForkLeft || history.isForkInterleaved || history.isForkIgnored) return true;

@@ -9,7 +9,7 @@ import type { World } from "./world.js";
 /** Here, `partedServersMax` affects only the backup format, because `serversMax` still allows 1,000 rows. */
 const PAGING_LIMITS = { wholeRowsMax: 1, pageRowsMax: 3, partedServersMax: 2 };
 
-/** Returns the context through which a node reads the settings of its world, and reports what happens to it. */
+/** Returns the context through which a node reads the simulation's settings and reports its events. */
 export const nodeContext = (world: World): NodeContext => ({
   seed: world.plan.seed,
   time: world.time,

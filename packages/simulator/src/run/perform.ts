@@ -111,7 +111,7 @@ const ACTIONS: { readonly [Kind in ActionKind["kind"]]: Perform<Kind> } = {
   compare,
 };
 
-/** The actions that replace those of the same name in a run with sites. */
+/** In a run with sites, these actions override the default actions with the same names. */
 const SITE_ACTIONS: Partial<typeof ACTIONS> = {
   schema: changeSiteSchema,
   delete: deleteItem,

@@ -3,9 +3,9 @@ import { storedRecords, storedStates } from "../disk/stored-states.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 
 /**
- * Serializes the merged states, omitting leftover data that may exist on only some of the nodes. Such data hides
- * nothing and is never purged: a removal that lost to a newer value or removal, and the values under a deletion that no
- * version vector covers any more.
+ * Serializes the merged states, omitting leftover data that may exist on only some of the nodes. Such data does not
+ * affect reads and is never purged. It consists of removals that lost to a newer value or removal, and of values
+ * retained by a deletion that no version vector covers any more.
  */
 export const lastingText = ({ disk }: SimulatedNode): string =>
   textOf(

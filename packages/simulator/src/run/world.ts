@@ -24,7 +24,7 @@ import { SETTINGS } from "./settings.js";
 export interface WorldOptions {
   readonly plan: Plan;
   readonly schema: Schema;
-  /** The kinds of each version of the application. */
+  /** The kinds (collections) that each application version declares. */
   readonly kinds: readonly Kinds[];
   readonly workload: Workload;
   /** Set in a run with sites. */
@@ -48,7 +48,7 @@ export class World {
   readonly network: Network;
   readonly nodes: SimulatedNode[] = [];
   readonly edges: Edge[];
-  /** How often each fault took effect. */
+  /** How often each fault was triggered. */
   readonly counts = new Map<string, number>();
   readonly observer: Observer;
   /** The time at which a memory snapshot was restored or copied, or at which a node last corrected its timestamps. */
@@ -61,12 +61,15 @@ export class World {
   hasForkWitness = false;
   /** The current `max_clock_skew` of all nodes. */
   clockSkewMaxMs: number = SETTINGS.clockSkewMaxMs;
-  /** The domain that the first node founded and the others joined. */
+  /** The domain that the first node created and the other nodes joined. */
   domain: DomainUuid | undefined;
   /** The application that follows each node's change feed, if any. */
   readonly followers = new Map<SimulatedNode, FeedFollower>();
   hasBooted = false;
-  /** Whether an incident has begun, after which the sites must recover without an operator. */
+  /**
+   * Whether the run's final fault scenario (its incident) has begun, after which the sites must recover without an
+   * operator.
+   */
   isUnattended = false;
   /** Callbacks for each start of a node's process. */
   readonly onStarted = new Map<SimulatedNode, () => void>();
@@ -239,7 +242,7 @@ export class World {
 
   /**
    * Returns whether the node is a site. While the cluster boots, every node holds all data. A node becomes a site when
-   * it meets a partner that treats it as one.
+   * it connects to a partner that is configured to treat it as a site.
    */
   isSite(index: number): boolean {
     return this.hasBooted && this.plan.sites?.includes(index) === true;

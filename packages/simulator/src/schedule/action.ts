@@ -77,7 +77,7 @@ export type ActionKind =
       readonly downMs: number;
       /**
        * What happens to the machine's memory. It is `erased` by a reboot (the default), `kept` if only the files are
-       * replaced, or `restored` from the same snapshot. Only the last case forks the node's history.
+       * replaced, or `restored` from the same snapshot. Only `restored` forks the node's history.
        */
       readonly memory?: "erased" | "kept" | "restored";
     }

@@ -11,7 +11,7 @@ import { isPurging, type Plan } from "./plan.js";
  * never on the effects of the actions.
  */
 export function* drawActions(plan: Plan, random: SeededRandom): Generator<Action> {
-  // The remaining actions of the acts (multi-step procedures) that have started.
+  // The remaining actions from the multi-step procedures that have started.
   let later: readonly Action[] = [];
   let atMs = 0;
   for (;;) {
@@ -22,7 +22,7 @@ export function* drawActions(plan: Plan, random: SeededRandom): Generator<Action
     if (isAct(kind)) {
       const begun = drawAct(kind, plan, random).map(({ afterMs, action }) => actionAt(atMs + afterMs, action));
       later = [...later, ...begun].sort((left, right) => left.atMs - right.atMs);
-      // In most cases, nothing else happens during an act (a multi-step procedure).
+      // In most cases, nothing else happens during a multi-step procedure.
       if (random.chance(0.8)) atMs = Math.max(atMs, ...begun.map((action) => action.atMs));
       continue;
     }
@@ -44,9 +44,9 @@ const drawKind = ({ faults }: Plan, random: SeededRandom): FaultKind | undefined
 const isAct = (kind: FaultKind | undefined): kind is ActKind => ALL_ACTS.some((act) => act === kind);
 
 /**
- * Yields the final actions of a run whose plan includes a restore or a discarding refresh. First, all nodes converge.
- * Then one node writes, replicates some of the writes, and is restored or refreshed. No later write can then hide a
- * bug. A run with an incident ends with the actions of that incident instead.
+ * Yields the final actions of a run whose plan includes a restore, or a refresh that discards local changes. First, all
+ * nodes converge. Then one node writes, replicates some of the writes, and is restored or refreshed. No later write can
+ * then hide a bug. A run with an incident ends with the actions of that incident instead.
  */
 export function* drawLastActions(plan: Plan, atMs: number, random: SeededRandom): Generator<Action> {
   if (plan.incident) return yield* drawIncidentActions(plan, plan.incident, atMs, random);
@@ -109,7 +109,8 @@ const drawPartTold = (loss: Loss, { edges, latencyMs }: Plan, random: SeededRand
   const writes = Array.from({ length: random.between(2, 6) }, () =>
     atOnce({ kind: "write", node, seed: random.word() } as const),
   );
-  // A refresh takes about eight one-way latencies until the databases are swapped. Its first chunk arrives after three.
+  // A refresh takes about eight one-way latencies until the databases are swapped. The first chunk arrives after three
+  // latencies.
   const waitMs = wayMs * (2 + 6 * random.fraction());
   const pause: TimedAction = { afterMs: waitMs, action: { kind: "pull-now", node } };
   if (loss.kind === "refresh") return [...cuts, atOnce(loss), pause, ...writes];
@@ -128,7 +129,7 @@ const drawRollbacks = (rollback: ActionOf<"roll-back">, plan: Plan, random: Seed
       action: { kind: "write", node, seed: random.word() },
     }));
   const reboot = { kind: "crash", node, inThe: "middle", afterEffects: 1, downMs: 50, unsynced: "lost" } as const;
-  // Only a run that allows for a fork may roll back a disk that has used up its budget of writer UUIDs.
+  // A disk that has reached its limit on writer UUIDs may be rolled back only in a run that tolerates forks.
   const reboots = Array.from({ length: plan.memorySnapshots ? (plan.writerBudget ?? 0) : 0 }, () => [
     { afterMs: 200, action: { ...reboot, isSilent: false } },
     ...writesAfter(0).slice(0, 1),

@@ -3,7 +3,7 @@ import type { ActionKind } from "./action.js";
 import type { ActKind } from "./fault-profile.js";
 import type { Plan } from "./plan.js";
 
-/** An action, with its delay in milliseconds after the start of its act (a multi-step procedure). */
+/** An action, with its delay in milliseconds after the start of its multi-step procedure. */
 export interface LaterAction {
   readonly afterMs: number;
   readonly action: ActionKind;
@@ -14,7 +14,7 @@ const AWAY_MS_MAX = 30_000;
 
 const DAY_MS = 86_400_000;
 
-/** Draws the actions of one act (a multi-step procedure), in time order. Other actions may happen between them. */
+/** Generates the actions for one multi-step procedure, in time order. Other actions may happen between them. */
 export const drawAct = (kind: ActKind, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const node = random.below(plan.nodes);
   switch (kind) {
@@ -97,8 +97,8 @@ const untold = (node: number, { edges }: Plan, random: SeededRandom): readonly A
   });
 
 /**
- * Discards changes that only one node had, and recovers them on that node or another one, sometimes on two nodes at
- * once.
+ * Discards changes that only one node had, and recovers them on the same node or a different node, sometimes on two
+ * nodes at once.
  */
 const drawRecovered = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const replace: ActionKind = random.chance(0.6)
@@ -175,7 +175,7 @@ const drawKindChange = (node: number, plan: Plan, random: SeededRandom): readonl
   return [add(0, node), add(1, node), add(2, other), schema(adoptedMs, node), schema(adoptedMs + 1, other), ...later];
 };
 
-/** Draws a sequence in which a clock is months ahead during one write, and is then corrected. */
+/** Draws a sequence in which a node's clock is months ahead during one write, and is then corrected. */
 const drawWrongClock = (node: number, random: SeededRandom): readonly LaterAction[] => {
   const ms = random.between(30, 400) * DAY_MS;
   const write = (afterMs: number): LaterAction => ({ afterMs, action: { kind: "write", node, seed: random.word() } });
@@ -207,7 +207,7 @@ const drawOutgrown = (node: number, { nodes }: Plan, random: SeededRandom): read
 
 /**
  * Draws a sequence in which a node with an empty disk accepts writes while it is disconnected. An operator then joins
- * the node to the others and keeps its content.
+ * the node to the cluster and keeps the node's data.
  */
 const drawMerged = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const downMs = random.between(5, 200);

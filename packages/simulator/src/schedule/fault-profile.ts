@@ -35,9 +35,9 @@ const FAULTS = [
 ] as const;
 
 /**
- * The acts: procedures of operators and applications that consist of several actions (`draw-acts.ts`). Each row has the
- * name, the fraction of seeds that include the act, and its probability in such a seed. Acts replace ordinary work,
- * never other faults.
+ * The multi-step procedures (acts) that operators and applications perform. See `draw-acts.ts`. Each row has the name,
+ * the fraction of seeds that include the procedure, and its probability in such a seed. Procedures take the place of
+ * ordinary work, so they do not make other faults rarer.
  */
 const ACTS = [
   ["written-while-away", 0.25, 0.01],
@@ -99,8 +99,8 @@ export const ALL_KINDS: readonly FaultKind[] = [...FAULT_KINDS, ...ALL_ACTS];
 export type FaultProbabilities = Readonly<Record<TroubleKind, number>> & Readonly<Partial<Record<ActKind, number>>>;
 
 /**
- * Draws the fault classes of a seed. Each class is absent from about half of the seeds or more, so it is tested both
- * with few and with many other classes.
+ * Draws the fault classes of a seed. Each class is left out of roughly half or more of the seeds, so it is tested in
+ * both small and large combinations of classes.
  */
 export const drawProbabilities = (random: SeededRandom, ofImports: SeededRandom): FaultProbabilities => {
   const weights = FAULTS.map(([, seeds, weight]) => {

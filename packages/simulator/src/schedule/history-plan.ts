@@ -10,7 +10,10 @@ const REVERTS_SHARE = 0.7;
 const REVERT_PROBABILITY = 0.04;
 
 interface HistoryPlanOptions {
-  /** Whether the run records history. By default, it does if reverts were requested, or if the seed selects history. */
+  /**
+   * Whether the run records history. By default, history is recorded if reverts were requested, or if the seed selects
+   * history.
+   */
   readonly history: boolean | undefined;
   /** Whether the seed alone determines the run, because no option specifies what to run. */
   readonly isPlain: boolean;
@@ -19,8 +22,8 @@ interface HistoryPlanOptions {
 }
 
 /**
- * Decides whether the run has history and reverts, and returns `plan` with those settings. A run that has neither is
- * unaffected by this function.
+ * Decides whether the run has history and reverts, and returns `plan` with those settings. For a run without history,
+ * `plan` is returned unchanged.
  */
 export const withHistory = (plan: Plan, options: HistoryPlanOptions, random: SeededRandom): Plan => {
   const { isPlain, askedProbability } = options;

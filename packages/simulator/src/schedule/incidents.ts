@@ -7,7 +7,10 @@ const EVENTS = ["new-areas", "retirement", "hub-switch", "rebuild"] as const;
 
 const MONTH_MS = 30 * 24 * 3_600_000;
 
-/** Draws the incident that ends a run. An incident in which a site switches hubs requires a second full node. */
+/**
+ * Draws the incident (a final fault scenario) that ends a run with sites. An incident in which a site switches hubs
+ * requires a second full node.
+ */
 export const drawIncident = (fullNodes: number, random: SeededRandom): SiteIncident => {
   const possible = EVENTS.filter((event) => fullNodes > 1 || event !== "hub-switch");
   const events = [random.pick(possible), ...(random.chance(0.3) ? [random.pick(possible)] : [])];

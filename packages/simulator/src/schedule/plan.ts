@@ -20,7 +20,7 @@ export interface Plan {
   readonly sites?: readonly number[];
   /** Set together with `sites`. */
   readonly siteFeatures?: SiteFeatures;
-  /** The incident with which a run with sites ends, if it has one. */
+  /** The optional final fault scenario (incident) for a run with sites. */
   readonly incident?: SiteIncident;
   /** Whether each node refreshes automatically, by node index. */
   readonly automaticRefresh: readonly boolean[];
@@ -31,10 +31,13 @@ export interface Plan {
   readonly chunkEntriesMax: number;
   /** The size limit of an entry. If it is absent, the replica's default applies. */
   readonly entryBytesMax?: number;
-  /** Whether snapshots of disks include the machine's memory, so that restoring or copying one forks a history. */
+  /**
+   * Whether disk snapshots include the machine's memory, so that restoring or copying a snapshot forks the node's
+   * history.
+   */
   readonly memorySnapshots?: boolean;
   /**
-   * A limit on the number of writer UUIDs, low enough that nodes reach it. If it is absent, the replica's default
+   * A limit on the number of writer UUIDs, set low enough that nodes reach it. If omitted, the replica's default
    * applies.
    */
   readonly writerBudget?: number;
@@ -50,7 +53,7 @@ export interface SiteFeatures {
   readonly belongs: "none" | "one-version" | "all-versions";
   /** Whether deleting a parent deletes its children. */
   readonly cascades: boolean;
-  /** Whether sites may move entries only to other sites. */
+  /** Whether sites may move entries only to other sites' areas. */
   readonly limitsMoves: boolean;
   /** Whether operators change the areas of sites. */
   readonly changesRights: boolean;
@@ -80,13 +83,15 @@ const ASKED_PROBABILITY = 0.03;
 /** The fraction of seeds that test the healing of forks. The other seeds test that forks are prevented. */
 const MEMORY_SNAPSHOTS_SHARE = 0.2;
 
-/** A node uses up this budget with its first write after a reboot. */
+/** A node reaches this limit on writer UUIDs with its first write after a reboot. */
 const SMALL_WRITER_BUDGET = 2;
 /**
  * The fraction of seeds that send even small version vectors in pages, as a large cluster does with millions of rows.
  */
 const PAGED_VECTORS_SHARE = 0.6;
-/** Larger clusters reach the default thresholds, and would need too many of the tiny pages. */
+/**
+ * Larger clusters reach the default paging thresholds anyway, and would need too many pages at the reduced page size.
+ */
 const PAGING_NODES_MAX = 40;
 
 /** The values of `changelog_max_age` that are short enough for a purge to happen within a run. */

@@ -5,12 +5,15 @@ import type { Plan } from "./plan.js";
 import type { Edge } from "./topology.js";
 
 /**
- * The acts (multi-step procedures) that are available in runs with sites. The other acts depend on the default
+ * The multi-step procedures that are available in runs with sites. The other procedures depend on the default
  * workload's entries.
  */
 const SITE_ACTS: readonly FaultKind[] = ["written-while-away", "backup-restored", "conflicts-settled", "imported"];
 
-/** The probability of each act in `SITE_ACTS` when a seed includes that act, as half of the seeds do. */
+/**
+ * The probability of each procedure in `SITE_ACTS`, in the seeds that include it. Half of the seeds include each
+ * procedure.
+ */
 const ACT_PROBABILITY = 0.02;
 
 /** The fault classes that may lose changes. Half of the runs with sites exclude them, and must keep every write. */
@@ -18,7 +21,7 @@ export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back", "dis
 
 /**
  * Returns `plan` with one to three full nodes in a mesh, and two or three sites that each connect to at most two of the
- * full nodes. A run that cannot lose changes ends with an incident.
+ * full nodes. A run that cannot lose changes ends with an incident (a final fault scenario).
  */
 export const withSites = (plan: Plan, random: SeededRandom): Plan => {
   const fullNodes = Array.from({ length: random.between(1, 3) }, (_, index) => index);

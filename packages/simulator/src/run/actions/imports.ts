@@ -27,11 +27,11 @@ import type { World } from "../world.js";
 interface Files {
   /** The rows of the file, which changes between imports. */
   readonly list: Record<string, Json>[];
-  /** For each import, the values in its file, each combined with its place. */
+  /** For each import, the values in its file, each combined with the location that it is written to. */
   readonly values: Map<Uuid, ReadonlySet<string>>;
   /** The imports that an operator has started to undo. */
   readonly undone: Set<Uuid>;
-  /** The entries that undoing an import has changed or removed. */
+  /** The entries that were changed or removed when an import was undone. */
   readonly restored: Set<Uuid>;
   /** The replicas that an operator is currently using. */
   readonly busy: Set<Replica>;
@@ -137,7 +137,10 @@ const valueAt = (place: string, json: Json): string => `${place} ${textOf(json)}
 
 const drawUuid = (random: SeededRandom): Uuid => randomUuid(random.bytes(16));
 
-/** Draws a cell. Except for removals, references and counts, its value is one that the workload never writes. */
+/**
+ * Generates a random cell for the import file. The workload never writes the same value, unless the cell is a removal,
+ * a reference or a count.
+ */
 const drawCell = (random: SeededRandom): JsonObject => {
   const text = `i${random.below(1_000)}`;
   return random.pick<JsonObject>([
@@ -152,7 +155,7 @@ const drawCell = (random: SeededRandom): JsonObject => {
 
 /**
  * Runs `work` unless another operator is working on the node. Imports run only with the default workload, because the
- * files match only its entries.
+ * files match only that workload's entries.
  */
 const atDesk = (world: World, node: SimulatedNode, seed: number, work: (desk: Desk) => Promise<void>): boolean => {
   const { replica, process, index } = node;
@@ -178,7 +181,10 @@ const atDesk = (world: World, node: SimulatedNode, seed: number, work: (desk: De
   return true;
 };
 
-/** Returns the initial files. The workload also gives the first three of these names to its own entries. */
+/**
+ * Returns the initial files. The first three names in the file collide with names that the workload gives to its own
+ * entries.
+ */
 const newFiles = (): Files => ({
   list: Array.from({ length: 5 }, (_, at) => ({ name: `n${at}` })),
   values: new Map(),

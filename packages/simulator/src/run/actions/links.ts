@@ -94,7 +94,7 @@ export const addPartner = (world: World, _: SimulatedNode, { from, to }: ActionO
 
 /**
  * Reconnects to all partners, as a daemon does after a certificate change. Partners accept the old certificate until
- * they have the new one.
+ * they have received the new certificate.
  */
 export const renew = (world: World, { replica, partners }: SimulatedNode): boolean => {
   if (replica === undefined || partners.size === 0) return false;

@@ -131,7 +131,7 @@ export const addOrWrite = (world: World, node: SimulatedNode, { entry: at, seed 
 };
 
 interface IntendedWrite {
-  /** The entry as the writer read it. The write must keep any values that were hidden in it. */
+  /** The entry that the writer read earlier. The write must keep any values that were hidden in it. */
   readonly entry?: Entry;
   readonly write: (transaction: Transaction) => Promise<unknown>;
 }

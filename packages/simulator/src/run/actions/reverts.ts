@@ -21,7 +21,7 @@ interface Desk {
   readonly turn: number;
 }
 
-/** A clerk creates a product, or changes one. */
+/** Simulates a clerk who creates or edits a product. */
 export const editProduct = (world: World, node: SimulatedNode, { seed }: ActionOf<"edit-product">): boolean =>
   atDesk(world, node, seed, async (desk) => {
     const { random, turn } = desk;
@@ -48,7 +48,7 @@ const createProduct = async (desk: Desk): Promise<void> => {
   await write(desk, "clerk", [edit], (transaction) => transaction.create(attributes, { uuid: product.uuid }));
 };
 
-/** The job damages or deletes several products in one transaction. */
+/** Simulates a faulty job that corrupts or deletes several products in one transaction. */
 export const makeMistake = (world: World, node: SimulatedNode, { seed }: ActionOf<"mistake">): boolean =>
   atDesk(world, node, seed, async (desk) => {
     const { random, turn } = desk;

@@ -7,8 +7,9 @@ import { isNothingToDo } from "../../workload.js";
 import type { World } from "../world.js";
 
 /**
- * Resolves a random conflict, or all conflicts with the same cause, using one of the resolutions that it offers. The
- * history does not know the resulting content. The replica's `settling.property.test.ts` checks that.
+ * Resolves a random conflict, or all conflicts with the same cause, using one of the conflict's available resolutions.
+ * The simulator's history does not record the resulting content, which is checked by `settling.property.test.ts` in the
+ * replica package instead.
  */
 export const settle = (world: World, node: SimulatedNode, { seed }: ActionOf<"settle">): boolean => {
   const { replica, process, index } = node;

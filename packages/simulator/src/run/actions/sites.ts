@@ -21,7 +21,7 @@ import { restart, watched } from "./nodes.js";
 /** The maximum delay before a full node learns of a site's new rights. */
 const RIGHTS_DELAY_MS_MAX = 5_000;
 
-/** Retires a site, or gives it the area of any site and sometimes takes away its right to write. */
+/** Retires a site, or reassigns it to a random site's area, sometimes with read-only access. */
 export const changeRights = (
   world: World,
   site: SimulatedNode,
@@ -89,7 +89,7 @@ export const importStock = (world: World, node: SimulatedNode, { seed }: { reado
     const random = SeededRandom.of(seed);
     const area = writes.drawOwnArea(replica, node.index, random);
     if (area === undefined) return;
-    // A site can leave the area out, unless its rights may change before the rows are written.
+    // An import on a site can omit the area, unless the site's permissions may change before the rows are written.
     const isImplied = world.isSite(node.index) && !writes.features.changesRights && random.chance(0.5);
     const rows = SKUS.map(
       (sku): ImportRow => ({
@@ -114,7 +114,7 @@ export const undoStockImport = (world: World, node: SimulatedNode, { seed }: Act
     world.count("import-taken-back");
   });
 
-/** Checks that no site stores an entry or a record of an area that it was never allowed to read. */
+/** Checks that no site stores an entry or a history record from an area that the site was never allowed to read. */
 export const expectNoLeak = (world: World): void => {
   for (const site of world.nodes.filter(({ index }) => world.isSite(index))) {
     // A site is a full node until it has received its initial copy of the data.
