@@ -24,7 +24,7 @@ test("records the offset at which the last log record ends", async () => {
   await vi.waitFor(async () => expect(await stored()).toEqual({ after: 7, bytes: 100 }));
 });
 
-test("writes the acknowledged end of the log even while commits arrive without a pause", async () => {
+test("records the log's end offset even while commits arrive continuously", async () => {
   let bytes = 0;
   while ((await stored()) === undefined) {
     bytes += 1;
@@ -33,7 +33,7 @@ test("writes the acknowledged end of the log even while commits arrive without a
   expect((await stored())?.bytes).toBeLessThanOrEqual(bytes);
 });
 
-test("writes the pending end of the log immediately when it is closed", async () => {
+test("close() immediately writes a log end offset that is still pending", async () => {
   file.write({ after: 7, bytes: 5 });
   await file.close();
   expect(await stored()).toEqual({ after: 7, bytes: 5 });

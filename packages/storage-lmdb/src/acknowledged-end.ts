@@ -3,15 +3,18 @@ import { type FileHandle, open, readFile, rm } from "node:fs/promises";
 import zlib from "node:zlib";
 import { IdleTimer } from "./idle-timer.js";
 
-/** The offset at which the acknowledged records end, in the log file whose records follow LMDB transaction `after`. */
+/**
+ * The offset at which the acknowledged log records end. It refers to the log file that holds the commits made since
+ * LMDB transaction `after`.
+ */
 export interface AcknowledgedEnd {
   readonly after: number;
   readonly bytes: number;
 }
 
 /**
- * The file is written after this long without a commit. Writing the file costs as much as writing a small record. It is
- * of little use during a burst of commits, because recovery detects a corrupt record by finding a valid record after
+ * The file is written after this long without a commit. Writing the file costs as much as writing a small record. The
+ * file adds little during a burst of commits, because recovery detects a corrupt record by finding a valid record after
  * it.
  */
 const DELAY_MS = 10;

@@ -40,7 +40,7 @@ test("a database copy fills its pages, even though each commit also writes metad
 });
 
 test.each([300, 420, 520, 620, 900, 1_200, 1_800, 5_000])(
-  "a copy of %i-byte values needs no more pages than the same writes without reordering",
+  "reordering the writes does not increase the page count when copying %i-byte values",
   async (valueBytes) => {
     const liveBytes = async (isReordered: boolean): Promise<number> => {
       const { environment, write } = await openCopy({ isReordered });

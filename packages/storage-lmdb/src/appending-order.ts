@@ -3,11 +3,11 @@ import { type Environment, pageBytesOf } from "./environment.js";
 import { type PackedBatch, packBatch } from "./packed-batch.js";
 
 /*
- * LMDB leaves a page full only if the row that splits it is the last one on that page. A copy adds its rows in key
- * order, but a few rows with later keys, such as its metadata, share the page. Those rows move to the new page with
- * every split, and each page is left half empty. A transaction therefore removes those rows, appends the new rows, and
- * reinserts the removed rows. The transaction is atomic, and its result is the same. Large rows are an exception, which
- * `isFullerWith` explains.
+ * When LMDB splits a page, the page stays full only if the new row sorts last on that page. Copying a database adds
+ * rows in key order, but a few rows with higher keys, such as the metadata, share the page. Those rows move to the new
+ * page with every split, and each page is left half empty. A transaction therefore removes those rows, appends the new
+ * rows, and reinserts the removed rows. The transaction is atomic, and its result is the same. Large rows are an
+ * exception, which `isFullerWith` explains.
  */
 
 /**
@@ -16,10 +16,13 @@ import { type PackedBatch, packBatch } from "./packed-batch.js";
  */
 const RUN_BYTES_MIN = 32 << 10;
 
-/** The maximum size of the moved rows. Only the rows on the page where a run is appended need to move. */
+/**
+ * The maximum total size of the rows that are removed and reinserted. Only the rows on the page that is being appended
+ * to need to move.
+ */
 const MOVED_BYTES_MAX = 4 << 10;
 
-/** The operations of one batch whose keys have the same first byte. */
+/** The operations in a batch whose keys share the same first byte. */
 interface Run {
   readonly bytes: Uint8Array;
   readonly bounds: number[];
@@ -31,8 +34,8 @@ interface Run {
  */
 export const inAppendingOrder = (environment: Environment, batches: readonly PackedBatch[]): readonly PackedBatch[] => {
   if (batches.reduce((sum, { bytes }) => sum + bytes.length, 0) < RUN_BYTES_MIN) return batches;
-  // Operations on keys with different first bytes are independent. The runs are processed in ascending order, so the
-  // rows after each run are still unchanged.
+  // Operations on keys with different first bytes are independent. The groups are processed in ascending key order, so
+  // the rows that follow each group are still unchanged.
   return [...runsByFirstByte(batches)]
     .sort(([one], [other]) => one - other)
     .flatMap(([firstByte, runs]) => {
@@ -80,10 +83,10 @@ const putsOf = (runs: readonly Run[]): { readonly bytes: number; readonly rows: 
 };
 
 /**
- * Returns whether rows of `rowBytes` fill their pages better if the `later` rows are left in place. A split at the end
- * of a page moves the last row to the new page, which wastes much of a page that holds only a few large rows. If the
- * later rows are about half of the page's rows, LMDB splits just before them instead, and only their own bytes are
- * wasted.
+ * Returns whether rows of size `rowBytes` fill their pages better if the `later` rows are left in place. A split at the
+ * end of a page moves the last row to the new page, which wastes much of a page that holds only a few large rows. If
+ * the later rows are about half of the page's rows, LMDB splits just before them instead, and only the space that the
+ * later rows occupy is wasted.
  */
 const isFullerWith = (later: readonly Row[], rowBytes: number, pageBytes: number): boolean => {
   const rowsPerPage = Math.floor(pageBytes / rowBytes);

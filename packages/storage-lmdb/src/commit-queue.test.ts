@@ -10,7 +10,7 @@ import { WriteAheadLog } from "./write-ahead-log.js";
 
 const LARGE_BYTES = 100_000;
 const SMALL_BYTES = 60_000;
-/** LMDB reports the operating system's own number for a full disk. */
+/** LMDB reports a full disk with the operating system's native error number. */
 const DISK_FULL = isWindows ? 112 : constants.errno.ENOSPC;
 
 let directory: string;
@@ -88,7 +88,7 @@ describe("the write-ahead log", () => {
     expect(["a", "b", "c", "large"].map(inFile)).toEqual([10, 10, 10, LARGE_BYTES]);
   });
 
-  it("also writes large commits to the log once the database is current", async () => {
+  it("writes large commits to the log too once the database has become the current database", async () => {
     isCurrent = true;
     const first = transactions();
     await commit("large", LARGE_BYTES);
@@ -194,7 +194,7 @@ describe("during a checkpoint", () => {
     queue = await openQueue(behind(gate));
   });
 
-  it("accepts commits during a checkpoint, and keeps them through a crash before or after it ends", async () => {
+  it("commits made during a checkpoint survive a crash, whether or not the checkpoint has finished", async () => {
     const first = transactions();
     const names = await fill(0, 20);
     expect(transactions()).toBe(first);

@@ -19,7 +19,8 @@ const LOGGED_BYTES_MAX = 4 << 20;
 
 /**
  * The maximum size of a small commit group. Larger groups usually come from a pull or an import, and have fewer rows
- * per byte. During a refresh or restore they also arrive in key order, which LMDB writes as fast as the log.
+ * per byte. During a refresh or restore their rows also arrive in key order, so writing them to LMDB is as fast as
+ * writing them to the log.
  */
 const SMALL_BYTES_MAX = 64 << 10;
 
@@ -27,8 +28,8 @@ const SMALL_BYTES_MAX = 64 << 10;
 const DUE_BYTES = 128 << 10;
 
 /**
- * A checkpoint starts at this log size even while small commits keep arriving. Copying each row to LMDB takes the main
- * thread a microsecond, and small commits have many rows per byte.
+ * A checkpoint starts at this log size even while small commits keep arriving. Copying a row to LMDB costs a
+ * microsecond on the main thread, and small commits have many rows per byte.
  */
 const SMALL_WAITING_BYTES_MAX = 1 << 20;
 
@@ -37,7 +38,7 @@ const SMALL_WAITING_BYTES_MAX = 1 << 20;
  */
 const WAITING_BYTES_MAX = 4 << 20;
 
-/** A due checkpoint starts after this long without a commit. */
+/** Once a checkpoint is due, it starts after this long without a commit. */
 const IDLE_MS = 100;
 
 /**
@@ -218,7 +219,7 @@ export class CommitQueue {
     await this.#transactions.write([packBatch(batch)]);
     log.endCheckpoint(lastTransactionOf(environment));
     this.#memtable = this.#memtable.afterCheckpoint();
-    // Commits during the checkpoint did not start the idle timer, and no further commit may arrive to start it.
+    // Commits during the checkpoint did not start the idle timer, and there might be no later commit to start it.
     this.#idleTimer.restart();
   }
 
@@ -240,7 +241,7 @@ export class CommitQueue {
   }
 }
 
-/** Copies a memtable's rows to `batch`, yielding to the event loop before each portion. */
+/** Copies a memtable's rows to `batch`, yielding to the event loop before each chunk of rows. */
 const copyInTurns = async (rows: Memtable, batch: BatchBuffer): Promise<void> => {
   for (let next: Uint8Array | undefined = new Uint8Array(0); next; ) {
     await nextTurn();

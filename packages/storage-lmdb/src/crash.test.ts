@@ -20,7 +20,10 @@ afterAll(() => rm(directory, { recursive: true }));
 
 /** Specifies when to kill the writer: `afterMs` after it has acknowledged `acknowledgements` commits. */
 interface Moment {
-  /** A current database writes much more to its log, so checkpoints run during the test. */
+  /**
+   * The current database writes much more to its log than a database that is being filled, so checkpoints run during
+   * the test.
+   */
   readonly use: "filled" | "current";
   readonly acknowledgements: number;
   readonly afterMs: number;

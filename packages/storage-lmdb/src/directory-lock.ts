@@ -32,7 +32,8 @@ export const lockDirectory = async (directory: string): Promise<DirectoryLock> =
       await reader.release();
       await handle.close();
     };
-    // LMDB has just written this header. If it is unreadable, the next start could not read a database's header either.
+    // LMDB has just written this header. If it is unreadable, a database's header would also be unreadable at the next
+    // start.
     if (!isDatabaseFile(file)) {
       await reader.release();
       throw new StorageError(

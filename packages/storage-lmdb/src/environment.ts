@@ -12,7 +12,7 @@ export type Environment = RootDatabase<Uint8Array, Uint8Array>;
 /** LMDB's maximum key size with 4 KiB pages. */
 export const KEY_BYTES_MAX = 1978;
 
-/** The maximum number of readers. Each open snapshot uses one, which takes 64 bytes in the lock file. */
+/** The maximum number of readers. Each open snapshot uses one reader slot, which takes 64 bytes in the lock file. */
 const READERS_MAX = 4096;
 
 /** The address space that a small database reserves. */
@@ -104,8 +104,8 @@ export const livePageBytes = (environment: Environment): number => {
 };
 
 /**
- * Returns the size of all pages outside the last committed tree. At most this much can be written before the file
- * grows.
+ * Returns the size of all pages outside the last committed tree. This is an upper bound on the bytes that can be
+ * written before the file grows.
  */
 export const freePageBytes = (environment: Environment): number => {
   const { pageSize, lastPageNumber } = environment.getStats() as PageCounts;

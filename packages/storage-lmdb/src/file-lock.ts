@@ -11,8 +11,8 @@ const TAKEN = 1;
  * command.
  *
  * Node.js cannot call flock(2), but a child process that inherits the descriptor can, because the lock belongs to the
- * open file. Unlike LMDB's fcntl(2) lock, it survives when this process closes another descriptor for the file, and it
- * works between containers. The kernel releases it when the holder exits, even after `kill -9`.
+ * open file. Unlike LMDB's fcntl(2) lock, this lock is not released when this process closes another descriptor for the
+ * file, and it works between containers. The kernel releases it when the holder exits, even after `kill -9`.
  */
 export const lockFile = async (handle: FileHandle): Promise<"locked" | "taken" | "unsupported"> => {
   if (!systemAbilities().inheritsFileLocks) return "unsupported";

@@ -105,7 +105,7 @@ describe("CURRENT", () => {
     ["without a log", ""],
     ["with one log file", "\nwith journals, which older versions do not read"],
   ])(
-    "reads CURRENT from a version %s, and rewrites it so that this older version rejects it",
+    "reads CURRENT from a version %s, and upgrades the file so that the older version rejects it",
     async (_version, format) => {
       const storage = lmdbStorage(directory);
       await storage.open();
@@ -123,7 +123,7 @@ describe("CURRENT", () => {
     },
   );
 
-  it("reports store_corrupt if CURRENT is corrupt or names a missing database, until another is made current", async () => {
+  it("reports store_corrupt if CURRENT is corrupt or names a missing database, and recovers after makeCurrent", async () => {
     await mkdir(directory, { recursive: true });
     const storage = lmdbStorage(directory);
     for (const content of ["", "\0\0\0", "../elsewhere", "missing\n", "restored\nwith two jour"]) {
@@ -174,7 +174,7 @@ describe("a database written by a newer version", () => {
 });
 
 describe("a database that was set aside", () => {
-  it("keeps a set-aside database current until it is replaced, and restores it when CURRENT names it again", async () => {
+  it("reuses a database after setAside if the CURRENT file still names it, or is restored to name it again", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     await (await storage.openStore("main")).close();

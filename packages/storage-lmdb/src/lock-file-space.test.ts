@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 const OWN_MOUNTS = ["--user", "--map-root-user", "--mount"];
 const canMount = spawnSync("unshare", [...OWN_MOUNTS, "mount", "-t", "tmpfs", "tmpfs", tmpdir()]).status === 0;
 
-it.runIf(canMount)("on a full disk, rejects new databases without crashing, and still reads an existing one", async () => {
+it.runIf(canMount)("on a full disk, creating a database fails without a crash, and an existing database stays readable", async () => {
   const directory = await mkdtemp(join(tmpdir(), "storage-lmdb-small-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const command = [...OWN_MOUNTS, process.execPath, "test/small-disk.mjs", directory];

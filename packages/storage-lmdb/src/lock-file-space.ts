@@ -21,8 +21,8 @@ export const READERS_MIN = (LOCK_BYTES_MIN - HEADER_BYTES) / READER_BYTES;
  * LMDB would create a sparse file and map it. On a full disk, the first access to an unallocated page of that map kills
  * the process with SIGBUS.
  *
- * @param readersMax Must be `READERS_MIN` if another process may have the file open, because a larger table may have to
- * be overwritten.
+ * @param readersMax Must be `READERS_MIN` if another process may have the file open, because allocating a larger reader
+ * table may overwrite the existing table.
  * @throws the file system's error if not even one page can be allocated.
  */
 export const allocateLockFile = async (file: string, readersMax: number): Promise<number> => {
@@ -33,7 +33,7 @@ export const allocateLockFile = async (file: string, readersMax: number): Promis
   // A file that is in use must not even be opened, because closing it would release this process's locks on it.
   const isAllocated = wantedBytes <= LOCK_BYTES_MIN ? blocks > 0 : blocks * BLOCK_BYTES >= wantedBytes;
   if (isAllocated && size >= wantedBytes) return readersMax;
-  // Appending cannot overwrite the table of a process that has created the file in the meantime.
+  // Use append mode to avoid overwriting the reader table if another process has created the file in the meantime.
   const handle = await open(
     path,
     constants.O_CREAT | constants.O_WRONLY | (size === 0 ? constants.O_APPEND : 0),

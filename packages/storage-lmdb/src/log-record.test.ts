@@ -32,7 +32,7 @@ describe("log records", () => {
     expect(plain(operationsOf(batchOf(record)))).toEqual(plain(groups.flat()));
   });
 
-  it("ignores log records that follow a different transaction", () => {
+  it("ignores log records that were written after a different LMDB transaction", () => {
     for (const after of [0, 6, 8]) expect(operationsIn(whole, after)).toEqual([]);
     const restarted = Buffer.concat([encodeRecord([packBatch({ operations: [put("e", "5")] })], 8, 4), whole]);
     expect(plain(operationsIn(restarted, 8))).toEqual(plain([put("e", "5")]));

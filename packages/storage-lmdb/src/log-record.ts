@@ -56,7 +56,7 @@ export const batchOf = (record: Uint8Array): PackedBatch => {
   return withGrowth(record.subarray(HEADER_BYTES + bounds.byteLength), bounds);
 };
 
-/** The records at the start of a log file that follow the same transaction. */
+/** The leading records in a log file, all of which were written after the same LMDB transaction. */
 export interface LogContent {
   readonly batches: readonly PackedBatch[];
   /** The offset of the next record. */
@@ -85,7 +85,7 @@ export const decodeRecords = (log: Buffer, after: number): LogContent => {
   return { batches, end, firstSequence, lastSequence, isDamaged: hasRecordBehind(log, end, after) };
 };
 
-/** Returns the transaction that the first record follows, or `undefined` if that record is invalid. */
+/** Returns the ID of the LMDB transaction that preceded the first record, or `undefined` if that record is invalid. */
 export const transactionOf = (log: Buffer): number | undefined => {
   if (log.length < HEADER_BYTES) return undefined;
   const after = log.readDoubleLE(TRANSACTION_AT);
@@ -120,7 +120,7 @@ const lengthAt = (log: Buffer, at: number): number => {
   return bytes >= HEADER_BYTES && at + bytes <= log.length ? bytes : 0;
 };
 
-/** Returns the length of the record at `at`, or 0 unless it is valid and follows transaction `after`. */
+/** Returns the length of the record at `at`, or 0 if the record is invalid or does not follow transaction `after`. */
 const wholeRecordAt = (log: Buffer, at: number, after: number): number => {
   const bytes = lengthAt(log, at);
   if (bytes === 0 || log.readDoubleLE(at + TRANSACTION_AT) !== after) return 0;

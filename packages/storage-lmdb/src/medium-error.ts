@@ -31,8 +31,8 @@ export const isPartialWrite = (error: unknown): boolean => Object(error).code ==
 
 /**
  * Detects MDB_BAD_TXN, which is worth one retry. Up to lmdb 3.5.9, `mdb_freelist_save` reads an uninitialized length if
- * a transaction leaves almost no free pages, and fails if it happens to be 0. Nothing has been written at that point,
- * and the next transaction reads the free list again.
+ * a transaction leaves almost no free pages, and fails if that length happens to be 0. Nothing has been written at that
+ * point, and the next transaction reads the free list again.
  */
 export const isBadTransaction = (error: unknown): boolean => Object(error).code === BAD_TRANSACTION;
 

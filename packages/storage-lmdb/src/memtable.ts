@@ -19,8 +19,8 @@ const PAGE_ROWS = 32;
  * Holds the last put or deletion of each key that has been logged since the last checkpoint. During a checkpoint, new
  * rows form a layer above the rows being moved.
  *
- * A memtable is immutable, so a snapshot can keep the one that it was taken with. Overlaying it on a file that already
- * contains some of its rows gives the same result.
+ * A memtable is immutable, so a snapshot can keep the memtable that was current when the snapshot was taken. Reads
+ * return the same result even if the file already contains some of the memtable's rows.
  */
 export class Memtable {
   static readonly none = new Memtable(OrderedTree.empty, undefined, 0);

@@ -45,7 +45,7 @@ export const borrowing = <T>(read: () => T): T => {
   }
 };
 
-/** Caches a view for each length, because creating one takes longer than moving a cursor to the next row. */
+/** Caches a view for each length, because creating a view takes longer than moving a cursor to the next row. */
 class BufferViews {
   #source: Uint8Array | undefined;
   #start = 0;
@@ -71,7 +71,7 @@ let lastView: Uint8Array = new Uint8Array(0);
 
 /**
  * Returns a plain view of the memory that starts at `bytes`. lmdb-js changes the `length` of its own buffer for each
- * value, which makes every access to that buffer slower.
+ * value, which slows down every access to that buffer.
  */
 export const plainBuffer = (bytes: ReadBuffer): Uint8Array => {
   const { buffer, byteOffset } = bytes;

@@ -62,7 +62,7 @@ export class TransactionWriter {
       await environment.batch(() => {
         for (const batch of ordered) putAll(environment, batch);
       });
-      // Without overlappingSync the first promise would suffice, but only this one is documented to mean that the data
+      // Without overlappingSync the first promise would suffice, but only `flushed` is documented to mean that the data
       // is on disk.
       await environment.flushed;
     } catch (error) {
@@ -80,8 +80,8 @@ export class TransactionWriter {
   }
 
   /**
-   * Checks that LMDB is still usable by opening a read transaction. A failed write is harmless unless it was the meta
-   * page that completes the transaction. In that case LMDB rejects all later transactions, and lmdb-js would leave
+   * Checks that LMDB is still usable by opening a read transaction. A failed write is harmless unless it affected the
+   * meta page that completes the transaction. In that case LMDB rejects all later transactions, and lmdb-js would leave
    * commits pending forever.
    */
   #assertUsable(cause: unknown): void {

@@ -15,7 +15,7 @@ export interface OpenedLog {
 /**
  * Stores the commits since the last checkpoint in two files next to the LMDB file. An append waits for the disk once,
  * whereas an LMDB transaction waits twice and writes several pages per row. New commits go to the active file while a
- * checkpoint moves those in the rotated file into LMDB.
+ * checkpoint moves the rotated file's commits into LMDB.
  *
  * Each record names the LMDB transaction that it follows. The next transaction contains all of those records, and its
  * new ID invalidates them atomically. Nothing has to be cleared, and nothing is applied twice. Records that arrive
@@ -103,8 +103,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * Continues after LMDB transaction `after`, which bypassed the empty log. A transaction without changes gets no new
-   * ID, and has no effect here.
+   * Makes later records follow LMDB transaction `after`, which was written directly while the log was empty. A
+   * transaction without changes gets no new ID, and has no effect here.
    */
   follow(after: number): void {
     if (after === this.after) return;
@@ -134,9 +134,9 @@ export const logFilesOf = (path: string): readonly string[] => [acknowledgedFile
 
 interface FoundFile {
   readonly file: string;
-  /** Records that follow the last transaction. */
+  /** The log records that were written after LMDB's last transaction. */
   readonly earlier: LogContent;
-  /** Records that follow the next transaction, from an interrupted checkpoint. */
+  /** The log records that were written during an interrupted checkpoint, and that name the checkpoint's transaction. */
   readonly later: LogContent;
 }
 

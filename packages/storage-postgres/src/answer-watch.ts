@@ -13,7 +13,7 @@ const FINAL_WAIT_MS = 1_000;
 
 /**
  * Awaits `answer`. Every `waitMs`, it checks whether the server is still working on the query, and closes the session
- * if not.
+ * if the server is idle.
  */
 export const watched = async <T>(session: WatchedSession, waitMs: number, answer: Promise<T>): Promise<T> => {
   let isAnswered = false;

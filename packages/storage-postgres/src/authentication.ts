@@ -5,7 +5,10 @@ import { variable } from "./this-machine.js";
 
 /** The requirements that `require_auth` and `channel_binding` place on a server. */
 export interface AuthenticationPolicy {
-  /** The methods that the server may use. With "none", it may accept the client without authentication. */
+  /**
+   * The methods that the server may use. The method "none" allows the server to accept the client without
+   * authentication.
+   */
   readonly methods: readonly string[];
   readonly channelBinding: "disable" | "prefer" | "require";
 }
@@ -34,7 +37,7 @@ const allowedMethods = (list: string | undefined): readonly string[] => {
 
 /**
  * Connects a client, and rejects with a `StorageError` if the server does not authenticate as the policy requires. The
- * driver has no such check: it answers whichever request the server makes, even one for the plain password.
+ * driver has no such check: it answers whichever request the server makes, even a request for the cleartext password.
  */
 export const connectWithPolicy = async (client: pg.Client, policy: AuthenticationPolicy): Promise<void> => {
   const { connection } = client;

@@ -32,7 +32,10 @@ export class CommitQueue {
     this.#statement = commitStatement(this.names, this.id, true);
   }
 
-  /** The number of finished commit groups. If it has increased, an earlier snapshot may be out of date. */
+  /**
+   * The number of finished commit groups. A snapshot may be out of date if this count has increased since the snapshot
+   * was taken.
+   */
   get settled(): number {
     return this.#settled;
   }

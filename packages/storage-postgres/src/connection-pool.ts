@@ -11,7 +11,7 @@ export interface SessionGuard {
   verifySession(connection: Connection): Promise<void>;
 }
 
-/** Opens sessions on demand, up to a limit, and reuses them. Beyond the limit, callers wait for a free one. */
+/** Opens sessions on demand, up to a limit, and reuses them. Beyond the limit, callers wait for a free session. */
 export class ConnectionPool {
   readonly #idle: Connection[] = [];
   readonly #epochs = new WeakMap<Connection, string | undefined>();

@@ -49,7 +49,10 @@ export interface ConnectionOptions {
 export class Connection {
   readonly #client: pg.Client;
   readonly #host: Host;
-  /** The session's `SESSION_ID`. It is queried, because a connection pooler announces a process ID of its own. */
+  /**
+   * The session's `SESSION_ID`. It is queried, because a connection pooler reports its own process ID instead of the
+   * server's.
+   */
   #id: string | undefined;
   #lost: Error | undefined;
   /** Resolves when the connection has closed for any reason. */
@@ -139,8 +142,8 @@ export class Connection {
 
   /**
    * Returns whether the server is still working, which means that it is not waiting for this client. This uses
-   * `wait_event`, because `state` is unavailable with `track_activities = off`. A server that refuses the extra
-   * connection counts as working.
+   * `wait_event`, because `state` is unavailable with `track_activities = off`. If the server refuses the extra
+   * connection, it is assumed to be still working.
    */
   async #isBusy(): Promise<boolean> {
     const working = `SELECT 1 FROM pg_stat_activity WHERE ${SESSION_ID} = $1 AND wait_event IS DISTINCT FROM 'ClientRead'`;

@@ -144,8 +144,8 @@ export class Connector {
 }
 
 /**
- * Makes a client connect to an IP address. The driver has no option for this, and it must still use the host name to
- * verify the certificate and to look up the password.
+ * Makes a client connect to an IP address. The driver has no option for this, and the client must still use the host
+ * name to verify the certificate and to look up the password.
  */
 const redirect = ({ connection }: pg.Client, ip: string): void => {
   const socket = connection.stream as unknown as { connect(port: number, host: string): unknown };

@@ -9,7 +9,7 @@ export const DEFAULTS_UUID = "00000000-0000-0000-0000-000000000000";
 /** An entry as a row for SQL queries. */
 export type ProjectedEntry = LiveProjectedEntry | { readonly uuid: string; readonly isDeleted: true };
 
-/** The row of an entry that has not been deleted. */
+/** The row for an entry that has not been deleted. */
 export interface LiveProjectedEntry {
   readonly uuid: string;
   readonly isDeleted?: false;

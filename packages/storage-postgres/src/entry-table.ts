@@ -5,8 +5,8 @@ import type { PlaceNames } from "./place.js";
 import { RowReader } from "./row-reader.js";
 
 /**
- * Returns the SQL that deletes entries. `source` lists extra tables for the join, and `first` numbers the first
- * parameter.
+ * Returns the SQL that deletes entries. `source` lists extra tables for the join, and `first` is the number of the
+ * first SQL parameter.
  */
 export const entryDeletes = (table: string, source: string, first: number): string =>
   `DELETE FROM ${table} AS e USING ${source}unnest($${first}::text[]) AS d(uuid) WHERE e.uuid = d.uuid::uuid`;
@@ -21,7 +21,8 @@ export const entryPuts = (table: string, source: string, first: number): string 
 };
 
 /**
- * Returns the parameters for `entryDeletes` followed by those for `entryPuts`. Only the last row of each entry is kept.
+ * Returns the parameters for `entryDeletes` followed by those for `entryPuts`. Only the last row for each entry is
+ * kept.
  */
 export const entryParameters = (projected: readonly ProjectedEntry[]): readonly Parameter[] => {
   const last = [...new Map(projected.map((entry) => [entry.uuid, entry])).values()];

@@ -80,7 +80,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("a hosted server that is set
     },
   );
 
-  it.runIf(hasPool)("rejects a pooler in transaction mode even while other clients use it", async () => {
+  it.runIf(hasPool)("detects and rejects a pooler in transaction mode even while other clients are using the pooler", async () => {
     const address = await server.startPool("transaction");
     const { hostname: host, port, pathname } = new URL(`postgres://${address}`);
     const { user, password } = server;

@@ -19,8 +19,8 @@ export const sqlState = (error: unknown): string | undefined => {
 };
 
 /**
- * Returns whether an error means that there is no session, as after a shutdown, a network failure or at the connection
- * limit.
+ * Returns whether an error means that the session was lost or could not be opened, for example because of a shutdown, a
+ * network failure or the connection limit.
  */
 export const endsSession = (error: unknown): boolean => {
   const state = sqlState(error);
@@ -41,7 +41,9 @@ const storageCode = (state: string | undefined): StorageErrorCode => {
   return state !== undefined && DATA_CORRUPTED.test(state) ? "store_corrupt" : "store_io";
 };
 
-/** Remedies that are selected by message, because these errors have no SQLSTATE or share it with other causes. */
+/**
+ * Remedies that are looked up by error message, because these errors have no SQLSTATE or share it with other causes.
+ */
 const CONNECTION_REMEDIES: readonly (readonly [pattern: RegExp, remedy: string])[] = [
   [/no encryption/, ". The server requires TLS, so add sslmode=require to [storage] url."],
   [/password must be a string/, ". The server requires a password. Add it to [storage] url or to ~/.pgpass."],

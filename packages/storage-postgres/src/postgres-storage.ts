@@ -33,12 +33,13 @@ export interface PostgresStorageOptions {
   readonly reconnectMs?: number;
   /**
    * After this long without a response, the storage checks on another connection whether the server is still working on
-   * the query, and reconnects if not. Defaults to 10,000 ms.
+   * the query, and reconnects if the server is idle. Defaults to 10,000 ms.
    */
   readonly answerWaitMs?: number;
   /**
-   * Also stores the entries as JSON in the same transaction, for SQL queries on the schema's `entries` view. Opening a
-   * database adds its existing entries. Opening it without this option drops the entry table.
+   * Also stores the entries as JSON in the same transaction, for SQL queries on the schema's `entries` view. When a
+   * database is opened, its existing entries are added to the entry table. Opening the database without this option
+   * drops that table.
    */
   readonly entries?: EntryProjection;
   /** Receives one message for each URL parameter that has no effect. Defaults to `process.emitWarning`. */

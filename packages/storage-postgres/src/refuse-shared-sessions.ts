@@ -22,10 +22,11 @@ export const refuseSharedSessions = async (connector: Connector, { client, host 
   const processOf = async (one: pg.Client, before = ""): Promise<unknown> =>
     (await connector.ask(one, `${before}SELECT pg_backend_pid()`))[0]?.[0];
   const first = await processOf(client);
-  // A pooler announces a process ID of its own when a client connects.
+  // When a client connects, a pooler reports its own process ID instead of the server's.
   const isDirect = first === String((client as unknown as { readonly processID: number }).processID);
   const other = await connector.connectTo(host, "watch").catch(() => undefined);
-  // Skip the check if no second connection is available. The node reports that problem when it needs one.
+  // Skip the check if no second connection is available. The node reports that problem later, when it needs another
+  // connection.
   if (other === undefined) return;
   try {
     for (let round = 0; round < (isDirect ? 1 : ROUNDS_BEHIND_POOLER); round += 1) {

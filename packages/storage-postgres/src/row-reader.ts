@@ -71,8 +71,8 @@ export class RowReader {
   }
 
   /**
-   * Reads the rows of a range up to and including the one that exceeds `bytesMax`. It reads at least two, because a
-   * page always accepts its first row.
+   * Reads the rows in a range, up to and including the row that takes the total past `bytesMax`. It reads at least two
+   * rows, because a page always accepts its first row.
    */
   #chunk(
     connection: Connection,

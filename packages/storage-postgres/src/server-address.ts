@@ -101,8 +101,8 @@ const parametersOf = (
     const at = pair.indexOf("=");
     const name = decoded(pair.slice(0, at));
     const value = pair.slice(at + 1);
-    // Earlier versions read every + as a space, but libpq does not. Keep that only for `options`, which never needs a
-    // plus.
+    // Earlier versions read every + as a space, but libpq does not. Keep the old behavior only for `options`, which
+    // never needs a literal plus sign.
     return [name, decoded(name === "options" ? value.replaceAll("+", " ") : value)];
   });
   return new Map([...given, ...asked]);

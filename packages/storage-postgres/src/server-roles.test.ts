@@ -49,7 +49,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("dead, read-only and standby
     return `127.0.0.1:${(dead.address() as AddressInfo).port}`;
   };
 
-  it("waits for a dead first host only once", async () => {
+  it("waits for an unresponsive first host only on the first connection", async () => {
     let tries = 0;
     const dead = await startDeadHost(() => {
       tries += 1;
@@ -67,7 +67,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("dead, read-only and standby
     await expect(open(urlOf([dead], "postgres?connect_timeout=2"))).rejects.toThrow("timeout expired");
   });
 
-  it("rejects writes while the database is read-only, keeps reading, and writes again afterwards", async () => {
+  it("rejects writes but serves reads while the database is read-only, and accepts writes again afterwards", async () => {
     await first.query("CREATE DATABASE closed");
     const url = urlOf([hostOf(first)], "closed");
     const store = await open(url);

@@ -70,7 +70,7 @@ export const encryptionsToTry = (
   }
 };
 
-/** Maps `ssl`, which drivers other than libpq accept, and libpq's deprecated `requiressl` to an `sslmode`. */
+/** Derives an `sslmode` from the `ssl` parameter that other drivers accept, or from libpq's deprecated `requiressl`. */
 const modeOfDriver = (parameters: ReadonlyMap<string, string>): string | undefined => {
   const ssl = parameters.get("ssl");
   if (ssl !== undefined && ssl !== "0" && ssl !== "false") return "verify-full";

@@ -6,7 +6,10 @@ import { emitWarning, env } from "node:process";
 /** Returns a libpq environment variable such as `PGHOST`, or `undefined` if it is unset or empty. */
 export const variable = (name: `PG${string}`): string | undefined => env[name] || undefined;
 
-/** Returns the operating system user, which is the default if neither the URL nor a variable names one. */
+/**
+ * Returns the operating system user, which is the default if neither the URL nor an environment variable specifies a
+ * user.
+ */
 export const userName = (): string | undefined => {
   try {
     return userInfo().username;

@@ -102,7 +102,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await other.close();
   });
 
-  it("rejects commits after the epoch has changed, even if the lock did not prevent it", async () => {
+  it("rejects commits after another writer has changed the epoch, even if that writer bypassed the lock", async () => {
     await put("mine");
     const otherWriter = await Connection.open(
       { connector: new Connector(parseAddress(server.url)), answerWaitMs: 10_000 },
@@ -146,7 +146,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     ["getMany", () => store.getMany([Buffer.from("kept")])],
     ["snapshot", () => store.snapshot()],
     ["names", () => storage.names()],
-  ])("%s on a new session before the next commit", (_, read) => {
+  ])("calling %s on a new session, before the next commit", (_, read) => {
     it.each([
       ["lacks an acknowledged commit", "commits = commits - 1", "has lost"],
       ["lacks the epoch of this node", "epoch = epoch - 1", "has lost"],
@@ -177,7 +177,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
-  it("gives up without writing if the server stays down, and works again once it is back", async () => {
+  it("fails without writing if the server stays down, and works again once the server is back", async () => {
     await storage.close();
     storage = postgresStorage(url, { lockWaitMs: 200, reconnectMs: 300 });
     await storage.open();
@@ -197,7 +197,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
-  it("names the client that holds the schema, and reports missing privileges or a missing database", async () => {
+  it("names the client that holds the schema lock, and reports missing privileges or a missing database", async () => {
     await expect(postgresStorage(url, { lockWaitMs: 50 }).open()).rejects.toMatchObject({
       code: "storage_locked",
       message: expect.stringMatching(/is already in use by a client at 127\.0\.0\.1 \(server process \d+\)/),

@@ -29,8 +29,8 @@ const TRIES_MAX = 3;
  * Every change checks the epoch and the commit count in the same statement or transaction. No change can therefore
  * succeed after another node has opened the schema, even if the lock fails.
  *
- * If the session is lost, a new one takes the lock and continues only if the epoch is unchanged. The commit count then
- * reveals whether the pending change took effect, so a server restart neither loses nor repeats a commit.
+ * If the session is lost, a new session takes the lock and continues only if the epoch is unchanged. The commit count
+ * then reveals whether the pending change took effect, so a server restart neither loses nor repeats a commit.
  */
 export class Writer {
   #session: Session | undefined;
@@ -105,7 +105,7 @@ export class Writer {
   /**
    * Checks that the server behind a new read session has every acknowledged commit, and that no other node has opened
    * the schema. Otherwise, after a failover to a lagging standby, the node would serve stale rows while telling its
-   * partners that it is up to date. Throws a final `store_io` error.
+   * partners that it is up to date. If the check fails, this throws a `store_io` error with `isFinal` set.
    */
   async verifySession(connection: Connection): Promise<void> {
     if (this.#broken !== undefined) throw this.#broken;
@@ -171,7 +171,8 @@ export class Writer {
     const session = this.#session;
     if (session === undefined) throw new StorageError("store_closed", "The storage is closed.");
     if (!session.connection.isLost) return session;
-    // Retry every error that is not final, because the server may still hold the lost session's lock.
+    // Retry after every error that does not have `isFinal` set, because the server may still hold the lost session's
+    // lock.
     const isFinal = (error: unknown): boolean => this.#broken !== undefined || isHopeless(error);
     const reconnect = (): Promise<Session> => {
       const attempt = this.#reconnect(session);

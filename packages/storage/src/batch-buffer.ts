@@ -12,7 +12,7 @@ const OPERATIONS_MIN = 16;
 const BYTES_KEPT_MAX = 4 << 20;
 
 /**
- * A batch stored in one reusable buffer, so that its rows allocate no objects. A store may use the buffer without
+ * A batch stored in one reusable buffer, so that no object is allocated per row. A store may use the buffer without
  * copying it, so do not modify it until the commit has resolved or rejected.
  */
 export class BatchBuffer implements Batch {
@@ -50,7 +50,9 @@ export class BatchBuffer implements Batch {
     this.#bounds[this.#bound - 1] = this.#end;
   }
 
-  /** Copies a row whose key begins at `start` of `bytes`, and whose value lies between `valueStart` and `end`. */
+  /**
+   * Copies a row whose key begins at offset `start` in `bytes`, and whose value lies between `valueStart` and `end`.
+   */
   putSpan(bytes: Uint8Array, start: number, valueStart: number, end: number): void {
     const at = this.#reserve(valueStart - start, end - valueStart);
     copy(bytes, start, end, this.#bytes, at);

@@ -9,8 +9,8 @@ export class FaultInjector {
   constructor(private readonly plan: FaultPlan) {}
 
   /**
-   * Consults the plan for a call, and throws the planned error. If the fault is an `applied` power loss, the call still
-   * runs.
+   * Consults the plan for a call, and throws the planned error. If the fault is a power loss with `applied` set, the
+   * call still runs.
    */
   begin(operation: StorageOperation, database: string): void {
     this.assertPower();
@@ -24,7 +24,7 @@ export class FaultInjector {
     if (!fault.applied) throw powerLoss();
   }
 
-  /** Runs a call after `begin`. Rejects if the power is off when the call ends, even if it took effect. */
+  /** Runs a call after `begin`. Rejects if the power is off when the call ends, even if the call took effect. */
   async finish<Result>(call: () => Promise<Result>): Promise<Result> {
     if (this.#power === "off") throw powerLoss();
     const result = await call();

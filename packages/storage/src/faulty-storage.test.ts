@@ -35,7 +35,7 @@ beforeEach(() => {
 });
 
 describe("planned errors", () => {
-  it("fails only the planned call, and applies nothing from it", async () => {
+  it("fails only the call that the fault plan selects, and applies none of its writes", async () => {
     const isSecond = nth("commit", 1);
     const store = await openFaulty((call) => (isSecond(call) ? { kind: "error", code: "store_full" } : undefined));
     await commit(store, put("a", "1"));
@@ -75,7 +75,7 @@ describe("planned errors", () => {
 });
 
 describe("power loss", () => {
-  it("keeps resolved commits after a power loss, drops the others, and rejects later calls", async () => {
+  it("keeps resolved commits after a power loss, drops pending commits, and rejects later calls", async () => {
     const isThird = nth("commit", 2);
     const store = await openFaulty((call) => (isThird(call) ? { kind: "power_loss", applied: false } : undefined));
     await commit(store, put("resolved", "1"));

@@ -26,7 +26,10 @@ export class GroupQueue<B> {
     private readonly write: (group: readonly PendingCommit<B>[]) => Promise<void>,
   ) {}
 
-  /** Queues a commit, whose outcome `write` decides. `bytes` is the size that counts toward `groupBytesMax`. */
+  /**
+   * Queues a commit, which the `write` callback later resolves or rejects. `bytes` is the size that counts toward
+   * `groupBytesMax`.
+   */
   commit(batch: B, bytes: number): Promise<void> {
     const committed = new Promise<void>((resolve, reject) => {
       this.#waiting.push({ batch, bytes, resolve, reject });

@@ -35,13 +35,13 @@ describe("isDiskFull", () => {
     ["win32", { code: "ENOSPC", errno: -4055 }, true],
     ["win32", { code: 112 }, true],
     ["win32", { code: 28 }, false],
-  ])("on %s, classifies %o as %s", (platform, error, isFull) => {
+  ])("on %s, isDiskFull(%o) returns %s", (platform, error, isFull) => {
     pretend(platform);
     expect(isDiskFull(error)).toBe(isFull);
   });
 
   // Node.js on Windows has no number for EDQUOT.
-  it.skipIf(isWindows)("recognizes an exceeded quota by its number alone", () => {
+  it.skipIf(isWindows)("recognizes an exceeded disk quota by its error number alone", () => {
     expect(isDiskFull({ code: "UNKNOWN", errno: -constants.errno.EDQUOT })).toBe(true);
   });
 });

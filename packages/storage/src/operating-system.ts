@@ -13,7 +13,10 @@ import { commandFor, quoteFor, type Shell } from "./shell-quoting.js";
 export interface SystemAbilities {
   /** Whether a directory can be synced. On Windows it cannot, and NTFS journals the directory entries instead. */
   readonly syncsDirectories: boolean;
-  /** Whether a write with `O_DSYNC` reaches the medium. On macOS it can stay in the drive's cache until an fsync. */
+  /**
+   * Whether a write with `O_DSYNC` reaches persistent storage. On macOS it can stay in the drive's cache until an
+   * fsync.
+   */
   readonly flushesSynchronousWrites: boolean;
   /** Whether a file can be renamed while another process, such as a virus scanner, has it open. */
   readonly renamesOpenFiles: boolean;
@@ -76,8 +79,9 @@ export const pointerBytes = (): 4 | 8 => (["arm", "ia32", "mips", "mipsel", "ppc
 /**
  * Returns the part of a file's mode that says who can access the file.
  *
- * Windows uses access control lists instead, and Node.js reports every file there as accessible to all users. The bits
- * for the group and for other users are therefore cleared. `restrictToOwner` protects files on Windows.
+ * Windows uses access control lists instead, and Node.js reports every file there as accessible to all users. On
+ * Windows, this function therefore clears the bits for the group and for other users. `restrictToOwner` protects files
+ * on Windows.
  *
  * @internal
  */
@@ -161,7 +165,10 @@ export interface MarkerPlace {
    * then disappear at a reboot anyway.
    */
   readonly bootSeconds: number;
-  /** The user who must own the directory. It is `undefined` on Windows, where each user has a temporary directory. */
+  /**
+   * The user who must own the directory. It is `undefined` on Windows, where each user has a separate temporary
+   * directory.
+   */
   readonly userId: number | undefined;
 }
 

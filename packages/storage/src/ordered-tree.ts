@@ -44,7 +44,7 @@ export class OrderedTree<K extends Bytes = Uint8Array, V extends Bytes = Uint8Ar
     return new OrderedTree(operations.reduce((root, operation) => applyOperation(root, operation, edit), this.#root));
   }
 
-  /** Calls `visit` for each row of `range`, in order, with the stored bytes, until it returns false. */
+  /** Passes the stored bytes of each row in `range` to `visit`, in order, until `visit` returns false. */
   scan(range: TreeRange<K>, visit: (key: K, value: V) => boolean): void {
     (range.reverse ? descend : ascend)(this.#root, range.from, range.to, visit as Visit);
   }
@@ -52,7 +52,7 @@ export class OrderedTree<K extends Bytes = Uint8Array, V extends Bytes = Uint8Ar
 
 type Visit = (key: Bytes, value: Bytes) => boolean;
 
-/** Identifies one edit, which may change the nodes that it created. */
+/** Identifies one edit. An edit may mutate the tree nodes that it created itself. */
 type Edit = object;
 
 interface Leaf {
@@ -99,7 +99,7 @@ const holds = (keys: readonly Bytes[], at: number, key: Bytes): boolean => {
 };
 
 const childFor = (branch: Branch, key: Bytes): number => {
-  // Find the last child whose least key is at most `key`. The first child also takes all smaller keys.
+  // Find the last child whose smallest key is at most `key`. The first child also takes all smaller keys.
   let low = 0;
   let high = branch.keys.length - 1;
   while (low < high) {

@@ -2,8 +2,8 @@ import { type Bytes, OrderedTree } from "./ordered-tree.js";
 import type { KeyRange, Operation } from "./store.js";
 
 /**
- * An `OrderedTree` that stores small rows as strings. 17 bytes take 230 bytes of memory as an array, but only 40 as a
- * string.
+ * An `OrderedTree` that stores small rows as strings. A 17-byte value takes 230 bytes of memory as a typed array, but
+ * only 40 bytes as a string.
  */
 export class PackedTree {
   static readonly empty = new PackedTree(OrderedTree.emptyOfTexts);

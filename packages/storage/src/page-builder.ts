@@ -1,6 +1,6 @@
 import type { Page, PageLimits, Row } from "./store.js";
 
-/** Collects the rows of one page up to its limits. It does not copy the bytes, so the adapter must. */
+/** Collects the rows of one page up to its limits. It does not copy the bytes, so the adapter must copy them. */
 export class PageBuilder {
   readonly #rows: Row[] = [];
   #bytes = 0;
@@ -10,7 +10,7 @@ export class PageBuilder {
 
   /**
    * Returns whether a row with `rowBytes` of key and value still fits. The first row always fits. Once a row does not
-   * fit, the page reports more rows.
+   * fit, the page's `more` flag is set.
    */
   takes(rowBytes: number): boolean {
     const fits = this.#rows.length < this.limits.rowsMax && this.#bytes + rowBytes <= this.limits.bytesMax;

@@ -23,8 +23,8 @@ export const quoteFor = (shell: Shell, word: string): string => {
 /**
  * Formats a program and its arguments as a command for `shell`.
  *
- * In PowerShell, `mv` and `rm` become cmdlets with literal paths. Their aliases would read square brackets in a path as
- * a wildcard, and so miss the file or act on another one.
+ * In PowerShell, `mv` and `rm` become cmdlets with literal paths. PowerShell's `mv` and `rm` aliases would treat square
+ * brackets in a path as a wildcard, and so would miss the file or act on a different file.
  *
  * @internal
  */

@@ -18,8 +18,8 @@ export interface Store {
 
   /**
    * Reads one key without copying, for stores that keep their data in memory. Passes the latest committed value to
-   * `use` and returns its result, wrapped in a promise if the store has to yield to the event loop. Throws where
-   * `getMany` would reject.
+   * `use` and returns its result, wrapped in a promise if the store has to yield to the event loop. Throws in the same
+   * cases in which `getMany` would reject.
    */
   readNow?<T>(key: Uint8Array, use: UseValue<T>): T | Promise<T>;
 
@@ -30,9 +30,9 @@ export interface Store {
    * Applies all operations atomically. If `supports.durable` is set, the commit resolves and becomes visible only once
    * it is durable. Commits take effect in call order.
    *
-   * If it rejects with `store_full` or `store_io`, nothing was applied and later commits can still succeed, unless the
-   * error has `isFinal` set. In that case, the commit may or may not have been applied, and all commits fail until the
-   * storage is reopened.
+   * If a commit rejects with `store_full` or `store_io`, nothing was applied and later commits can still succeed,
+   * unless the error has `isFinal` set. In that case, the commit may or may not have been applied, and all commits fail
+   * until the storage is reopened.
    */
   commit(batch: Batch): Promise<void>;
 
@@ -52,14 +52,14 @@ export interface StoreRoom {
 }
 
 /**
- * Receives a value without a copy, as the first `length` bytes of `buffer`, or `undefined` if the key is missing. The
- * store reuses the buffer after the callback returns. The callback must not read from the store.
+ * A callback that receives an uncopied value, as the first `length` bytes of `buffer`, or `undefined` if the key is
+ * missing. The store reuses the buffer after the callback returns. The callback must not read from the store.
  */
 export type UseValue<T> = (buffer: Uint8Array | undefined, length: number) => T;
 
 /**
- * Receives a row without a copy, and returns whether to continue. The store reuses both arrays after the callback
- * returns. The callback must not modify them, and must not read from any store.
+ * A callback that receives an uncopied row, and returns whether to continue. The store reuses both arrays after the
+ * callback returns. The callback must not modify them, and must not read from any store.
  */
 export type UseRow = (key: Uint8Array, value: Uint8Array) => boolean;
 
@@ -69,8 +69,8 @@ export interface StoreSupport {
   readonly durable: boolean;
   readonly keyBytesMax: number;
   /**
-   * The maximum number of open snapshots of different states. At this limit, `snapshot` waits for one to close, and may
-   * end an idle one. It is omitted if the store supports thousands.
+   * The maximum number of open snapshots of different states. At this limit, `snapshot` waits for a snapshot to close,
+   * and may end an idle snapshot. The limit is omitted if the store supports thousands of snapshots.
    */
   readonly snapshotsMax?: number;
 }
@@ -82,11 +82,11 @@ export interface Snapshot {
   /** Returns the values of `keys` in this snapshot, like `Store.getMany`. */
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]>;
 
-  /** Returns the rows of `range` in order, up to the limits. A non-empty range always returns at least one row. */
+  /** Returns the rows in `range` in order, up to the limits. A non-empty range always returns at least one row. */
   scan(range: KeyRange, limits: PageLimits): Promise<Page>;
 
   /**
-   * Passes the rows of `range` to `use` in order without copying them, for stores that keep their data in memory. It
+   * Passes the rows in `range` to `use` in order without copying them, for stores that keep their data in memory. It
    * stops when `use` returns false, or after the row that reaches one of the limits. An error from `use` rejects the
    * call unchanged.
    *
@@ -119,11 +119,11 @@ export interface PageLimits {
 
 /** The options of `Snapshot.visit`. */
 export interface VisitOptions extends PageLimits {
-  /** Tells the store that the caller ignores the values, so that it may pass empty ones. */
+  /** Tells the store that the caller ignores the values, so that the store may pass empty values. */
   readonly keysOnly?: boolean;
 }
 
-/** One page of the results of a scan. */
+/** One page of scan results. */
 export interface Page {
   readonly rows: readonly Row[];
   /** Whether the range may have rows after this page. */
@@ -136,7 +136,7 @@ export interface Row {
   readonly value: Uint8Array;
 }
 
-/** The operations of one commit. If several affect the same key, the last one wins. */
+/** The operations of one commit. If several operations affect the same key, the last operation wins. */
 export interface Batch {
   readonly operations: readonly Operation[];
 }

@@ -6,9 +6,12 @@ import pg from "pg";
 import { pause } from "../system-time.js";
 import { freePort, type PostgresServer, startPostgres } from "./postgres-server.js";
 
-/** A server as hosting providers configure it, with mandatory TLS and an administrator who is not a superuser. */
+/**
+ * A server that is configured like a managed PostgreSQL service, with mandatory TLS and an administrator who is not a
+ * superuser.
+ */
 export interface HostedPostgres {
-  /** The address, without a user, of a database that was created with the SQL in the guide. */
+  /** The address of a database that was created with the SQL in the guide. It does not include a user name. */
   readonly address: string;
   readonly user: string;
   /** A password with characters that have a special meaning in URLs. */

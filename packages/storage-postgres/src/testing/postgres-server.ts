@@ -17,7 +17,7 @@ export interface PostgresServer {
   query(sql: string): Promise<readonly Readonly<Record<string, unknown>>[]>;
   /** Simulates a crash, which drops all sessions and writes nothing more to disk. */
   crash(): Promise<void>;
-  /** Restarts the server at the same address, with the data that the crash left. */
+  /** Restarts the server at the same address, with the data that survived the crash. */
   restart(): Promise<void>;
   /** Stops the server and removes its directory. */
   stop(): Promise<void>;

@@ -54,7 +54,7 @@ export const describePlace = (subject: Subject): void => {
       expect(texts(await reopened.getMany([bytes("a")]))).toEqual([undefined]);
     });
 
-    it("makes one existing database current at a time", async () => {
+    it("makeCurrent selects one database at a time, and requires that database to exist", async () => {
       const { storage } = subject();
       await expect(storage.makeCurrent("missing")).rejects.toMatchObject(rejection("database_name"));
       await storage.openStore("one");
@@ -105,7 +105,7 @@ export const describePlace = (subject: Subject): void => {
       await storage.open();
     });
 
-    it("keeps the databases, their content and the current name after reopening", async ({ skip }) => {
+    it("preserves the databases, their content and the name of the current database after reopening", async ({ skip }) => {
       const { storage, reopen } = subject();
       if (reopen === undefined) return skip("this adapter keeps no data after it is closed");
       const first = await storage.openStore("first");

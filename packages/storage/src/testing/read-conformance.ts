@@ -93,7 +93,7 @@ export const describeReads = (subject: Subject): void => {
       store = await subject().storage.openStore("main");
     });
 
-    it("returns the state at the time of the snapshot, without later commits", async () => {
+    it("returns the state from when the snapshot was taken, without later commits", async () => {
       await commit(store, put("kept", "1"), put("changed", "1"), put("deleted", "1"));
       const snapshot = await store.snapshot();
       await commit(store, put("changed", "2"), remove("deleted"), put("added", "2"));
@@ -108,7 +108,7 @@ export const describeReads = (subject: Subject): void => {
       await snapshot.close();
     });
 
-    it("keeps a snapshot of an empty store empty after a commit", async () => {
+    it("a snapshot of an empty store stays empty after a commit", async () => {
       const snapshot = await store.snapshot();
       await commit(store, put("a", "1"));
       expect(await snapshot.scan({ from: bytes("") }, NO_LIMITS)).toEqual({ rows: [], more: false });

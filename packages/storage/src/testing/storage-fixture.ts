@@ -6,7 +6,7 @@ export interface StorageFixture {
 
   /**
    * Returns another unopened `Storage` for the same location, as a second process would create it. It may be the same
-   * object. Omit this if no data survives a close, and the tests that need it are skipped.
+   * object. Omit this function if no data survives a close. The tests that need it are then skipped.
    */
   readonly reopen?: () => Promise<Storage>;
 
