@@ -118,7 +118,7 @@ const parseOptions = <All>(options: SyncOptions<All>) => {
   return { clock, limits, onError, onWarning, replicationTimeoutMs, rightsOf, served, waitForReplication };
 };
 
-/** Checks that the replica can serve clients, and returns the warnings about its schema. */
+/** Checks that the replica can serve clients, and returns any warnings about its schema. */
 const prepareReplica = (replica: Replica, served: readonly string[] | undefined): string[] => {
   const { areaAttribute, kinds } = layoutOf(replica);
   if (kinds.byName.size === 0) throw invalid("The replica has no kinds. Open it with the same kinds as the clients.");
@@ -127,14 +127,14 @@ const prepareReplica = (replica: Replica, served: readonly string[] | undefined)
     if (kind) return kind;
     throw invalid(`The "kinds" option names ${JSON.stringify(name)}, which the replica does not declare.`);
   });
-  // Children follow their parents into other areas only on a node that knows the area attribute.
+  // A node moves child entries to their parent's new area only if the area attribute is configured.
   const hasChildren = chosen.some(({ schema }) => Object.values(schema).some(({ belongs }) => belongs));
   if (hasChildren && areaAttributeOf(replica) === undefined) replica.adjust({ area: areaAttribute });
   return schemaWarnings(chosen, replica.schema, areaAttribute);
 };
 
 const layoutOf = (replica: Replica): Layout => {
-  // A receipt has no area, so a site could not replicate it.
+  // Transaction receipts belong to no area, so a site (a partial replica) could not replicate them.
   if (isSite(replica)) throw invalid("A site cannot serve clients. Call createSync on a full node.");
   return { kinds: kindsInForce(replica), areaAttribute: areaAttributeOf(replica) ?? AREA };
 };

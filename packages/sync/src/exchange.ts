@@ -14,8 +14,8 @@ export interface ExchangeContext extends PushContext {
 }
 
 /**
- * Handles one request. It applies the client's transactions, and then returns the changes to the user's parts (each
- * part is one kind in one area).
+ * Handles one request. It applies the client's transactions, and then returns the changes to the data that the user may
+ * read. That data is divided into parts, each of which holds one kind's entries in one area.
  */
 export const exchange = async (
   context: ExchangeContext,

@@ -3,7 +3,7 @@ import type { EntryKind } from "@concordat/replica/portable";
 
 /**
  * Returns a warning for each unique attribute that spans areas. A user who writes a value to such an attribute learns
- * from the rejection that an entry in another area has it.
+ * from the rejection that an entry in another area has the same value.
  *
  * @param common the rules that apply to entries of every kind.
  */

@@ -5,7 +5,7 @@ import { busy } from "../request/sync-problem.js";
 import { keyOfPart, type Layout, type PartName, partOf } from "../request/user-rights.js";
 import { Part } from "./part.js";
 
-/** A part that no request has used for this long is unloaded. */
+/** A cached part (one kind's entries in one area) is unloaded if no request has used it for this long. */
 const IDLE_MS_MAX = 300_000;
 
 /** A part that did not fit into memory is not loaded again for this long, so that retries are cheap. */
@@ -22,7 +22,7 @@ interface Slot {
   usedAtMs: number;
 }
 
-/** The parts that one request is using. */
+/** The cached parts (each holds one kind's entries in one area) that a request is using. */
 export interface Lease {
   readonly parts: readonly Part[];
   /** Returns whether the parts are still being kept up to date. */
@@ -46,7 +46,10 @@ export class PartCache {
   readonly #slots = new Map<string, Slot>();
   readonly #slotByEntry = new Map<Uuid, Slot>();
   readonly #tooLargeUntilMs = new Map<string, number>();
-  /** Reading and applying happen under this lock, so that an older state of an entry never replaces a newer one. */
+  /**
+   * Entries are read and applied to the cache under this lock, so that an entry's older state never replaces a newer
+   * state.
+   */
   readonly #mutex = new Mutex();
   #feed: FeedCursor;
   #layout: Layout | undefined;
@@ -123,7 +126,8 @@ export class PartCache {
   async #load(slot: Slot, { areaAttribute }: Layout): Promise<void> {
     const { replica } = this.context;
     const { area, kind } = slot.part;
-    // A child need not declare the area that it inherits. In that case, all entries of the kind have to be read.
+    // A child kind might not declare the area attribute that its entries inherit. In that case, all entries of the kind
+    // have to be read.
     const declared = kind.byStored.get(areaAttribute)?.name;
     const options = { where: declared === undefined ? {} : { [declared]: { eq: area } }, limit: PAGE_ENTRIES };
     const readPage = async (after: string | undefined): Promise<string | undefined> => {
@@ -193,8 +197,8 @@ export class PartCache {
   }
 
   /**
-   * Unloads unused parts until the cache fits. If that is not enough, it evicts the part that is being loaded, or else
-   * the largest part.
+   * Unloads unused parts until the cache is within its size limit. If that is not enough, it evicts the part that is
+   * being loaded, or else the largest part.
    */
   #keepWithinLimit(loading?: Slot): void {
     const isFull = (): boolean => this.#bytes > this.context.bytesMax;

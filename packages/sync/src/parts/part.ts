@@ -10,7 +10,7 @@ const LOG_LENGTH_MAX = 1_000;
 /** The estimated memory usage of an entry (excluding its JSON), a log item, and an empty part. */
 const OVERHEAD_BYTES = { entry: 300, logItem: 150, part: 1_000 };
 
-/** A change to a part, whose entries are already JSON. Responses share these strings. */
+/** A change to a part, with its entries already serialized as JSON. Responses share these strings. */
 export interface EncodedPartChange extends Omit<PartChange, "entries"> {
   readonly entries: readonly string[];
 }
@@ -81,7 +81,10 @@ export class Part {
     };
   }
 
-  /** Encodes the attributes that the kind declares and accepts, other than those of a custom merge type. */
+  /**
+   * Encodes the attributes that the kind declares and that have valid values. Attributes with a custom merge type are
+   * omitted.
+   */
   #encode(entry: Entry): { readonly json: string; readonly hash: bigint } {
     const values = [...this.kind.attributes.values()].flatMap((attribute) => {
       const value = typeof attribute.rules.merge === "object" ? undefined : acceptedOf(entry, attribute);
@@ -95,7 +98,8 @@ export class Part {
       ...(isModified && { modifiedAt: [modifiedAt.ts, modifiedAt.server] }),
       attributes: Object.fromEntries(values),
     };
-    // Nodes may hold the keys of a map in different orders. The area is included because a kind need not declare it.
+    // Nodes may hold the keys of a map in different orders. The area is hashed separately, because a kind might not
+    // declare the area attribute.
     const digest = createHash("sha256")
       .update(JSON.stringify([this.area, content], withSortedKeys))
       .digest();
@@ -104,7 +108,7 @@ export class Part {
   }
 }
 
-/** A string takes two bytes for each character unless all of them are in Latin-1. */
+/** A string takes two bytes per character, unless it contains only Latin-1 characters. */
 const bytesOf = (json: string | undefined): number => (json === undefined ? 0 : OVERHEAD_BYTES.entry + 2 * json.length);
 
 const withSortedKeys = (_: string, value: unknown): unknown =>

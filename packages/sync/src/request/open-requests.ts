@@ -2,7 +2,7 @@ import { PROTOCOL_LIMITS } from "@concordat/client/protocol";
 import type { SyncLimits } from "./sync-options.js";
 import { busy, SyncProblem } from "./sync-problem.js";
 
-/** Counts the open requests and their bodies, and rejects those beyond the limits. */
+/** Tracks the number of open requests and the size of their bodies, and rejects requests that exceed the limits. */
 export class OpenRequests {
   readonly #countByUser = new Map<string, number>();
   #count = 0;
@@ -61,7 +61,7 @@ export class OpenRequests {
 async function* chunksOf({ body, bodyUsed }: Request): AsyncGenerator<Uint8Array> {
   if (bodyUsed) throw new TypeError("The body of the request has already been read. Pass the request on unread.");
   try {
-    // Cancelling the body would close the connection before the client has received the reason.
+    // Cancelling the body would close the connection before the client has received the error response.
     if (body) yield* body.values({ preventCancel: true });
   } catch {
     throw new SyncProblem("invalid_request", "The body of the request was truncated.");

@@ -63,7 +63,7 @@ const syncRequest = v.object({
 });
 
 /**
- * Parses the body of a request. Unknown members are ignored, so that a newer client can add optional ones. The values
+ * Parses the body of a request. Unknown fields are ignored, so that a newer client can add optional fields. The values
  * of attributes are checked later, because an invalid value must reject only its own transaction.
  *
  * @throws SyncProblem `invalid_request` or `unsupported_version`.

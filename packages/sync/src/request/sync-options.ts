@@ -16,7 +16,7 @@ export interface Rights<All> {
    * write.
    */
   readonly user: string;
-  /** The areas whose entries the user receives, with all attributes that their kinds declare. */
+  /** The areas whose entries the user receives, including every attribute that the entry's kind declares. */
   readonly reads: readonly string[];
   /**
    * The areas in which the user may create entries. To change or delete an entry, the user must also have read access
@@ -33,14 +33,15 @@ export interface Rights<All> {
 }
 
 /**
- * The limits of one route in one process. If a limit is exceeded, the route responds immediately with status 429 or 503.
+ * The limits for one sync route in one process. If a limit is exceeded, the route responds immediately with status 429
+ * or 503.
  */
 export interface SyncLimits {
   /** How many of a user's clients may write within a day. The default is 100. */
   readonly clientsPerUserMax: number;
   /** How many requests one user may have open at once. The default is 50. */
   readonly requestsPerUserMax: number;
-  /** How many requests may be open at once. Each online client has one. The default is 10,000. */
+  /** How many requests may be open at once. Each online client keeps one request open. The default is 10,000. */
   readonly requestsMax: number;
   /** The total size of the bodies of all open requests. The default is 64 MiB. */
   readonly bodyBytesMax: number;
@@ -60,10 +61,10 @@ export const DEFAULT_LIMITS: SyncLimits = {
 export interface SyncOptions<All> {
   /**
    * Authenticates a request, and returns the user's rights, or `undefined` if nobody is signed in. It is called for
-   * each request, and again after the request has waited. It must not read the body.
+   * each request, and again after the request has waited for changes or for replication. It must not read the body.
    */
   readonly rightsOf: (request: Request) => Rights<All> | undefined | Promise<Rights<All> | undefined>;
-  /** The kinds that any user can be given. By default, these are all kinds. */
+  /** The kinds that users can be granted access to. Defaults to all kinds. */
   readonly kinds?: readonly (keyof All & string)[] | undefined;
   /**
    * Confirms a transaction only once another full node has stored it. While no other full node can be reached, clients
@@ -78,7 +79,7 @@ export interface SyncOptions<All> {
   readonly limits?: Partial<SyncLimits> | undefined;
   /** Receives the warnings about the schema. By default, they are printed to the console. */
   readonly onWarning?: ((message: string) => void) | undefined;
-  /** Receives the errors whose details clients do not see. By default, they are printed to the console. */
+  /** Receives internal errors, whose details are hidden from clients. By default, they are printed to the console. */
   readonly onError?: ((error: unknown) => void) | undefined;
   /**
    * Replaces the clock in tests.

@@ -21,7 +21,7 @@ export class SyncProblem extends Error {
   constructor(
     readonly code: SyncProblemCode,
     message: string,
-    /** A status below 500 promises the client that the request has written nothing. */
+    /** A status below 500 guarantees to the client that the request has written nothing. */
     readonly status = STATUSES[code],
   ) {
     super(message);

@@ -13,8 +13,8 @@ export interface Layout {
 export type PartName = readonly [area: string, kind: string];
 
 /**
- * Returns the part that an entry with these stored attributes is in. The area attribute's default value is ignored, as
- * it is for sites.
+ * Returns the part (one kind in one area) that contains an entry with these stored attributes. The area attribute's
+ * default value is ignored, as it is for sites.
  */
 export const partOf = (attributes: Attributes, { areaAttribute, kinds }: Layout): PartName | undefined => {
   const [area, kind] = [attributes[areaAttribute], kindNamed(kinds, attributes[KIND])];
@@ -34,9 +34,9 @@ export class UserRights {
   readonly #allows: ((change: Change) => unknown) | undefined;
 
   /**
-   * @param served the kinds that the route serves, if it is restricted to some.
-   * @throws TypeError if the application has returned malformed rights. Otherwise, a string passed instead of an array
-   * would be treated as a list of characters.
+   * @param served the kinds that the route serves, if the route does not serve all kinds.
+   * @throws TypeError if the application has returned malformed rights. Without this check, a string passed instead of
+   * an array would be treated as a list of characters.
    */
   constructor(
     rights: Rights<Record<string, never>>,
@@ -63,7 +63,7 @@ export class UserRights {
       );
   }
 
-  /** The parts that the user receives. */
+  /** The parts (pairs of an area and a kind) that the user receives. */
   get parts(): PartName[] {
     return [...this.#reads].flatMap((area) => [...this.#kinds].map((kind) => [area, kind] as const));
   }

@@ -79,7 +79,7 @@ describe("reads", () => {
     expect(await db.kinds.task.get(id)).toMatchObject({ createdAt, modifiedAt });
   });
 
-  test("live queries reflect writes from this tab, other tabs and the server, and end when the client closes", async () => {
+  test("live queries reflect writes from this tab, other tabs and the server, and stop when the client is closed", async () => {
     const { device, server, id, db, task } = await withTask();
     const results = task.live({ where: { status: "open" }, include: { "comment.task": true } })[Symbol.asyncIterator]();
     const totals = task.liveTotals({ of: "votes" })[Symbol.asyncIterator]();
@@ -99,7 +99,7 @@ describe("reads", () => {
 });
 
 describe("writes", () => {
-  test("writing whole values merges with concurrent changes by other users", async () => {
+  test("a write that passes complete attribute values is merged with other users' concurrent changes", async () => {
     const { node, server, id, db, task } = await withTask();
     const form = { ...(await attributesOf(db, id)), votes: 12, tags: ["c"], notes: { a: 2, b: 1 }, due: new Date(5) };
     await task.modify(id, form);
@@ -299,7 +299,7 @@ describe("storage", () => {
     expect(await kept()).toEqual([]);
   });
 
-  test("erasing removes the data and closes other tabs, but requires discardUnsent if writes are unsent", async () => {
+  test("erasing removes the data and closes the client in other tabs, but needs discardUnsent for unsent writes", async () => {
     const { device, id, db, task } = await withTask();
     const other = await device.openTab();
     await task.modify(id, { title: "unsent" });

@@ -46,7 +46,7 @@ interface Member {
   readonly device: Device;
   readonly tabs: Client<Board>[];
   readonly tally: Uuid;
-  /** The markers of all transactions that the device has made. */
+  /** The UUIDs of the marker entries from all transactions that the device has made. */
   readonly made: Uuid[];
   /** The rejections that the user has seen, by marker. */
   readonly rejected: Map<Uuid, RejectedTransaction>;
@@ -83,9 +83,12 @@ const applyEdit = async ({ kinds }: ClientTransaction<Board>, { edit, pick, team
 class History {
   readonly world = new SyncWorld({ replica: { history: true, chunk: { entriesMax: 1, bytesMax: 1_000_000 } } });
   readonly members: Member[] = [];
-  /** The nodes and the tabs that use the later schema. */
+  /** The nodes and the tabs that use the newer schema. */
   readonly later = new Set<object>();
-  /** The tags that somebody has removed from the tallies. Only a repeated transaction could bring one back. */
+  /**
+   * The tags that somebody has removed from the tallies. A removed tag could reappear only if a transaction were
+   * applied twice.
+   */
   readonly undone = new Set<string>();
 
   async start(): Promise<void> {
@@ -226,7 +229,8 @@ class History {
     if (mayHaveReusedNumbers) return;
     expect(votes).toBeGreaterThanOrEqual(applied.length - arrivedAnyway.length);
     expect(votes).toBeLessThanOrEqual(applied.length + repeatable);
-    // A node that lacks a receipt has to repeat the transaction, and cannot know that it was undone elsewhere.
+    // A node that lacks a transaction's receipt has to apply the transaction again, and cannot know that its effect was
+    // undone on another node.
     const { transactions } = await db.history({ entry: member.tally, by: "user", limit: 1_000 });
     for (const tag of repeatable === 0 ? tags.filter((one) => this.undone.has(one)) : []) {
       const adding = transactions.filter(({ entries }) =>

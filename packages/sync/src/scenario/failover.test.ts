@@ -48,7 +48,7 @@ test("a retry on another node does not reapply a write that somebody has since u
   expect(db.status()).toEqual({ unsent: 0, rejected: [], problem: undefined, hasData: true });
 });
 
-test("a retry after the purge has removed the receipts does not resurrect a deleted entry", async () => {
+test("a retry does not resurrect a deleted entry, even after the transaction receipts were purged", async () => {
   const { world, a, id, device, db, read } = await setUp();
   const order = await sell(db, id);
   await vote(db, id);
@@ -169,7 +169,7 @@ test.for([0, 60])("a device that is restored from a %i-day-old backup loses no c
   for (const one of [a.db, restored]) expect((await read(one))?.votes).toBe(17);
 });
 
-test("a restored device does not mistake its new write for one that was made before the restore", async () => {
+test("a new write from a restored device is not mistaken for a write made before the restore", async () => {
   const { world, a, id, device, db, read } = await setUp();
   const backup = await device.backUp();
   await db.kinds.task.modify(id, { status: "done" });

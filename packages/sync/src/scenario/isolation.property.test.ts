@@ -1,5 +1,5 @@
-// Two databases get the same writes within Ann's rights, and different ones outside them. Ann, whose client may have
-// been tampered with, sends the same requests to both, and must get the same responses.
+// Two databases get the same writes to the data that Ann may access, and different writes to all other data. Ann, whose
+// client may have been tampered with, sends the same requests to both, and must get the same responses.
 
 import type { SyncResponse } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
@@ -39,7 +39,7 @@ const operation = fc.oneof(
   }),
 );
 
-/** A write that is outside Ann's rights, because of its area or its kind. It goes to only one of the databases. */
+/** A write to an area or a kind that Ann may not access. It goes to only one of the databases. */
 const secretWrite = fc.record({
   side: fc.nat(1),
   at: index,
@@ -79,7 +79,7 @@ const openSide = async () => {
   return { world, node };
 };
 
-test("two databases that differ only outside a user's rights give that user the same responses", async () => {
+test("a user gets the same responses from two databases that differ only in data that the user cannot access", async () => {
   const property = fc.asyncProperty(steps, async (all) => {
     const sides = [await openSide(), await openSide()] as const;
     const tags = new Map<string, readonly string[]>();
@@ -94,7 +94,8 @@ test("two databases that differ only outside a user's rights give that user the 
         const request = { last, tags: [...tags.values()], writes: [{ number: last + 1, nonce: 1, ...step }] };
         const answerOf = async ({ node }: (typeof sides)[number]) => {
           const response = await node.post("ann", request);
-          // The documented exception: the token shows when the cluster was last written to, though not what or where.
+          // The documented exception: the token shows when the cluster was last written to, but not what was written or
+          // where.
           return { ...((await response.json()) as SyncResponse), token: "", status: response.status };
         };
         const [one, other] = [await answerOf(sides[0]), await answerOf(sides[1])];

@@ -77,7 +77,7 @@ test("the total body size of open requests is limited", async () => {
   expect((await node.post("bob", large)).status).toBe(200);
 });
 
-test("the number of clients that a user may write from in one day is limited", async () => {
+test("a user may write from only a limited number of clients per day", async () => {
   const { world, node } = await setUp({ clientsPerUserMax: 2 });
   const write = async (user: string, client: string) => (await node.post(user, { client, writes: numbered(1) })).status;
   expect([await write("ann", "1"), await write("ann", "2"), await write("ann", "3")]).toEqual([200, 200, 429]);
@@ -86,7 +86,7 @@ test("the number of clients that a user may write from in one day is limited", a
   expect(await write("ann", "3")).toBe(200);
 });
 
-test("the cache evicts unused parts, and rejects a part that does not fit without affecting the others", async () => {
+test("the cache evicts unused parts, and rejects an oversized part without affecting other cached parts", async () => {
   const { world, node } = await setUp({ cacheBytesMax: 30_000 });
   for (const [area, length] of [
     ["ann", 10_000],

@@ -31,7 +31,7 @@ const setUp = async () => {
 
 const to = (value: unknown, seen?: unknown) => ({ merge: "register", value, seen });
 
-test("every write outside the user's rights is rejected, and changes nothing", async () => {
+test("every write for which the user lacks permission is rejected, and changes nothing", async () => {
   const { node, own, readable, secret, deleted, pay, plan } = await setUp();
   const create = { op: "create", kind: "task", uuid: entryUuidOf("ann", "s"), salt: "s" };
   const [modify, remove] = ["modify", "delete"].map((op) => ({ op, kind: "task", uuid: own, changes: {} }));
@@ -107,7 +107,7 @@ test("the allows callback is called for the children that a transaction deletes 
   ]);
 });
 
-test("a client drops entries that it may no longer read, and never receives entries outside its rights", async () => {
+test("a client drops entries that it may no longer read, and never receives entries without permission", async () => {
   const { world, node, own, readable, secret, deleted, pay, device, db } = await setUp();
   const { task } = node.db.kinds;
   const [moved, lost] = [
@@ -170,7 +170,7 @@ test("two users with the same client ID do not share receipts or counter rows", 
 });
 
 test.for([{ reads: "north" }, { user: undefined }, { kinds: ["tsak"] }, { writes: [undefined] }])(
-  "the malformed rights %o grant nothing, and are logged",
+  "malformed rights (%o) grant no access, and are logged",
   async (mistake) => {
     const { world, node } = await setUp();
     world.grant("ann", ["north"], mistake as object);

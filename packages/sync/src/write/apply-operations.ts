@@ -42,7 +42,7 @@ export const applyOperations = async (context: WriteContext, write: Write): Prom
       throw rejectionOf(error, operation.uuid) ?? error;
     });
   }
-  // The rules for parents and children may have changed other entries, and may have moved the written entries to
+  // Cascades from parents to children may have changed other entries, and may have moved the written entries to
   // another area.
   const { rights, transaction } = context;
   for (const { before, after } of await effectsOf(transaction)) {
@@ -88,8 +88,8 @@ const applyOperation = async (context: OperationContext, operation: Operation): 
 const kindOf = ({ attributes }: Entry, { layout }: UserRights) => kindNamed(layout.kinds, attributes[KIND]);
 
 /**
- * Rejects a deletion or a move that would cascade to children of a kind that the user may not use. The schema alone
- * decides, because the answer would otherwise reveal whether such children exist.
+ * Rejects a deletion or a move that would cascade to children of a kind that the user may not use. The check uses only
+ * the schema, because its result would otherwise reveal whether such children exist.
  */
 const expectChildKinds = (rights: UserRights, parent: EntryKind, isDeleted: boolean): void => {
   const family = new Set([parent]);
@@ -130,7 +130,7 @@ const changeOf = async (
   before: Entry | undefined,
 ): Promise<AttributeChange> => {
   if (given.merge === "counter") {
-    // A running total counts once, even if two nodes apply the transaction.
+    // Store a running total, so that the increment is counted once even if two nodes apply the transaction.
     const known = await clientCountOf(transaction, uuid, attribute.stored, by);
     if (known.step >= step && !isRetry) throw new SuspectedFork();
     return { by, step, total: known.total + given.increment } satisfies ClientCount;

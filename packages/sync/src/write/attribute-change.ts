@@ -15,7 +15,7 @@ const decodeValue = (json: Json): Value => valueFromJson(json, "");
 const decodeOptional = (json: Json | undefined): Value | undefined => (json === undefined ? json : decodeValue(json));
 
 /**
- * Converts a client's change, and compares what the client had seen with the value `now`.
+ * Converts a client's change, and compares the value that the client had seen with the current value, `now`.
  *
  * @param isNew whether the entry is being created. The library then takes complete values instead of operations.
  * @throws Rejection `version_mismatch` if somebody else has changed the same register or map key to another value.
@@ -26,7 +26,7 @@ export const checkedChange = (
   attribute: EntryAttribute,
   isNew: boolean,
 ): CheckedChange => {
-  // The wanted value is compared as it would be stored, that is, after the validator's transform.
+  // The requested value is compared as it would be stored, that is, after the validator's transform.
   const expectUnchanged = (current: Value | undefined, seen: Value | undefined, wanted: Value | undefined): void => {
     const stored =
       wanted === undefined ? wanted : (storedChange(wanted, { ...attribute.rules, merge: "register" }) as Value);

@@ -6,5 +6,8 @@ import type { Uuid } from "@concordat/replica";
 export const hashedUuid = (...values: readonly (string | number)[]): Uuid =>
   uuidOfDigest(createHash("sha256").update(JSON.stringify(values)).digest());
 
-/** Returns the UUID that a client derives for a new entry. The client's own function is asynchronous. */
+/**
+ * Returns the UUID that a client derives for a new entry. This is a synchronous equivalent of the function that the
+ * client uses.
+ */
 export const entryUuidOf = (user: string, salt: string): Uuid => hashedUuid("entry", user, salt);

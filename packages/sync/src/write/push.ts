@@ -11,8 +11,8 @@ import { rejectionOf, SuspectedFork } from "./rejection.js";
 const RECEIPTS_AT_ONCE = 200;
 
 /**
- * How many of a client's transactions a node searches to find the last one that it has. If the node finds none, the
- * client resends all the transactions that it has kept.
+ * The maximum number of transactions that a node searches back through to find the last transaction that it has from a
+ * client. If the node finds none, the client resends all of its retained transactions.
  */
 const LOOK_BACK_MAX = 10_000;
 
@@ -45,7 +45,7 @@ export class Push {
   async run(): Promise<PushOutcome> {
     const { replica } = this.context;
     const { token, writes } = this.request;
-    // The client may come from a node that is ahead of this one.
+    // The client may previously have synced with a node that is ahead of this node.
     const isBehind = token !== undefined && !(await this.#covers(token)) && !(await this.#waitFor(token));
     let last = isBehind ? await this.#lastCovered() : this.request.last;
     if (last < this.request.last || writes.length === 0) return { last };
@@ -95,8 +95,8 @@ export class Push {
   }
 
   /**
-   * Returns the number of the client's last confirmed transaction that this node has, among the transactions that the
-   * client can resend.
+   * Returns the sequence number of the client's last confirmed transaction that this node has. Only the transactions
+   * that the client can resend are searched.
    */
   async #lastCovered(): Promise<number> {
     const { floor, last } = this.request;

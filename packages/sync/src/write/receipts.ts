@@ -22,11 +22,12 @@ export type Finding =
   | { readonly kind: "arriving"; readonly changeId: ChangeId };
 
 /**
- * Records which transactions of one client have been applied, in the same commits as their writes.
+ * Records which of a client's transactions have been applied. Each record is committed together with the transaction's
+ * writes.
  *
  * Each transaction leaves a receipt, which replicates and lasts until the purge. The node that applies a transaction
- * also stores a note that it is the client's latest transaction. That note does not replicate, and is used if the
- * client returns after the receipts have been purged.
+ * also stores a local note that marks the transaction as the client's latest. That note does not replicate, and is used
+ * if the client returns after the receipts have been purged.
  */
 export class Receipts {
   /**
@@ -51,21 +52,24 @@ export class Receipts {
     return { kind: all.length > 0 ? "forked" : "unknown" };
   }
 
-  /** Returns the number of the last of `writes` that this node has recorded as applied, if there is one. */
+  /** Returns the sequence number of the last transaction in `writes` that this node has recorded as applied, if any. */
   async lastNoted(transaction: Transaction, writes: readonly Write[]): Promise<number | undefined> {
     const last = (await this.#lastWrites(transaction)).find(({ by }) => by === this.by);
     const isAmong = writes.some(({ number, nonce }) => number === last?.number && nonce === last.nonce);
-    // A restore keeps the local note of the last transaction, but may have undone the transaction.
+    // Restoring a backup keeps the local record of the client's last transaction, but may have undone that transaction.
     return last && isAmong && coversChange(transaction, last.changeId) ? last.number : undefined;
   }
 
-  /** Returns whether this node has all writes of the transaction with this number. */
+  /** Returns whether this node has all writes from the transaction with this sequence number. */
   async isCovered(transaction: Transaction, number: number): Promise<boolean> {
     const receipts = await readReceipts(transaction, this.#uuidOf(number));
     return receipts.some(({ changeId }) => coversChange(transaction, changeId));
   }
 
-  /** @throws SyncProblem `too_many_clients`, because each client leaves a permanent row in the counters it changes. */
+  /**
+   * @throws SyncProblem `too_many_clients` if the user writes from too many clients. The limit exists because each
+   * client leaves a permanent row in the counters it changes.
+   */
   async record(transaction: Transaction, { number, nonce }: Write): Promise<void> {
     const { by, clientsMax } = this;
     const { changeId } = transaction;

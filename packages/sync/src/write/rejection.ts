@@ -2,7 +2,10 @@ import { REJECTION_CODES, type RejectionCode } from "@concordat/client/protocol"
 import { InvalidValue } from "@concordat/json/portable";
 import { ReplicaError, type Uuid } from "@concordat/replica";
 
-/** Rolls back a client's transaction that can never succeed as it is. Only the code and the entry go to the client. */
+/**
+ * Thrown to roll back a client's transaction that cannot succeed on a retry. Only the error code and the entry's UUID
+ * are sent to the client.
+ */
 export class Rejection extends Error {
   override readonly name = "Rejection";
 
@@ -14,7 +17,9 @@ export class Rejection extends Error {
   }
 }
 
-/** Rolls back a transaction whose number seems to have been used already by a copy of the client. */
+/**
+ * Thrown to roll back a transaction whose sequence number appears to have been used already by a copy of the client.
+ */
 export class SuspectedFork extends Error {
   override readonly name = "SuspectedFork";
 }
