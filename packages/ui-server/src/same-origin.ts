@@ -3,7 +3,8 @@ import { HTTPException } from "hono/http-exception";
 
 /**
  * Rejects cross-origin requests, which the browser may send with the session cookie. `SameSite` ignores ports, so it
- * does not stop pages served by other local processes. The `Sec-Fetch-Site` and `Origin` headers do.
+ * does not stop pages served by other local processes. The `Sec-Fetch-Site` and `Origin` headers are checked to stop
+ * those pages.
  */
 export const sameOriginOnly: MiddlewareHandler = async ({ req }, next) => {
   const site = req.header("sec-fetch-site");

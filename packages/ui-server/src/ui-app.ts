@@ -36,8 +36,8 @@ const COOKIE = "concordat_ui";
 
 /**
  * Creates the web UI's HTTP application. It serves the static files and exchanges a link token for a session. With a
- * session, it also serves the overview, the data API and CSV exports. For a node it adds reload and some admin routes.
- * Errors are returned as problem+json.
+ * session, it also serves the overview, the data API and CSV exports. For a daemon, it also serves configuration
+ * reloads and some admin routes. Errors are returned as problem+json.
  */
 export const createUiApp = (options: UiAppOptions): Hono => {
   const { folder, key, session, files, source, nowMs, awakeMs, onEntry } = options;

@@ -12,7 +12,7 @@ export interface UiCapabilities {
   readonly shell: Shell;
   /** Whether the node is a daemon. A replica inside an application has no admin API. */
   readonly isDaemon: boolean;
-  /** Whether entries can be written. A site can write only in the areas of `status.site.writes`. */
+  /** Whether entries can be written. A site can write only in the areas listed in `status.site.writes`. */
   readonly writeEntries: boolean;
   /**
    * Whether links can be paused and resumed, the data refreshed, the certificate renewed and `server.toml` reloaded.
@@ -22,7 +22,7 @@ export interface UiCapabilities {
   readonly invite: boolean;
   /** Whether other members can be approved, promoted, renamed and removed. */
   readonly manageMembers: boolean;
-  /** Whether a site can be retired, and its areas and its expected contact interval changed. */
+  /** Whether a site can be retired, and whether its areas and its expected contact interval can be changed. */
   readonly manageSites: boolean;
   /** Whether the cluster's shared schema can be changed. */
   readonly editSchema: boolean;
@@ -40,10 +40,13 @@ export interface UiCapabilities {
  * @internal
  */
 export interface DaemonFacts {
-  /** The node's role. It is `unjoined` before the node invites or joins another, and `none` if it can do neither. */
+  /**
+   * The node's role. The role is `unjoined` until the node invites another node or joins a cluster, and `none` if the
+   * node can do neither.
+   */
   readonly role: "administrator" | "writer" | "reader" | "unjoined" | "none";
   readonly isOutboundOnly: boolean;
-  /** The optional parts of the admin API that the daemon has. An older daemon has fewer. */
+  /** The optional parts of the admin API that the daemon has. An older daemon has fewer features. */
   readonly features: readonly string[];
 }
 

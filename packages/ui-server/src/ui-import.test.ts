@@ -49,7 +49,7 @@ it("plans, imports and undoes an uploaded file", async () => {
   expect(await prices()).toEqual([1, 2]);
 });
 
-it("an import plan's hash changes if any value to be replaced has changed, even an unlisted value", async () => {
+it("an import plan's hash changes if any value to be replaced changes, even if the plan does not list it", async () => {
   const { replica, upload } = await open();
   const skus = Array.from({ length: 12 }, (_, at) => `T${at}`);
   const uuids = [];
@@ -72,7 +72,7 @@ it("reports a row that the schema rejects, together with the columns", async () 
   expect(format?.columns).toHaveLength(3);
 });
 
-it("reverts entries to an unedited export only with replace", async () => {
+it("importing an unedited export reverts the entries only if the replace option is set", async () => {
   const { replica, source, upload, prices } = await open();
   const uuid = await replica.create({ name: "tea", price: 1 });
   const exported = await (await source.data(new Request("http://localhost/v1/export"))).text();

@@ -10,7 +10,7 @@ export interface UiPlace {
   readonly port: number;
   /** The secret first segment of every path. */
   readonly folder: string;
-  /** The secret with which a second `concordat ui` process asks the running one for a new link. */
+  /** The secret with which a second `concordat ui` process asks the running process for a new link. */
   readonly key: string;
 }
 

@@ -22,7 +22,7 @@ export interface UiSource {
   data(request: Request): Promise<Response>;
   /** Reloads the daemon's configuration. The admin routes are served only if the source has this method. */
   readonly reload?: (options: { readonly dryRun: boolean }) => Promise<object>;
-  /** The database that receives uploaded files. The import routes are served only if the source has one. */
+  /** The database that receives uploaded files. The import routes are served only if this property is set. */
   readonly importTarget?: ImportTarget;
   /** Whether the web UI is read-only. */
   readonly isReadOnly: boolean;

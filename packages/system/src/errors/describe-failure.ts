@@ -13,7 +13,7 @@ export interface Failure {
 
 /**
  * Converts any error to a `Failure`. An operating system error gets a readable message, and other errors with a code
- * keep their own. Errors without a code are marked as unexpected.
+ * keep their original message. Errors without a code are marked as unexpected.
  */
 export const describeFailure = (error: unknown): Failure => {
   if (error instanceof CommandError) return error;

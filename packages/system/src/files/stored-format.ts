@@ -10,7 +10,7 @@ export type Migration = (older: unknown) => unknown;
 
 /**
  * The migrations for the JSON files that a node keeps next to its database. Each file states its `format`, which
- * defaults to 1. To change a format, add a migration here and write the next number.
+ * defaults to 1. To change a format, add a migration here and increment the format number that is written.
  */
 const MIGRATIONS = {
   token: [],

@@ -18,7 +18,7 @@ const nameOf = (directory: string, pid: number, target = "night.backup"): string
   return `${own.slice(0, -8)}${pid.toString(16).padStart(6, "0")}00`;
 };
 
-test("finds the temporary files of dead processes, but not files that are being written", async () => {
+test("finds temporary files left by dead processes, but not files that are being written", async () => {
   const directory = await emptyDirectory();
   const { pid: gone } = spawnSync(process.execPath, ["--version"]);
   const [dead, alive] = [nameOf(directory, gone), nameOf(directory, process.ppid)];
@@ -34,7 +34,7 @@ test("finds the temporary files of dead processes, but not files that are being 
   expect((await readdir(directory)).sort()).toEqual([".hidden", alive.slice(directory.length + 1), "night.backup"]);
 });
 
-test("finds temporary files from another machine or the first release after an hour without writes", async () => {
+test("treats temporary files from another machine or the first release as abandoned after an idle hour", async () => {
   const directory = await emptyDirectory();
   const [idle, fresh] = [".a.backup.0123456789ab", ".b.backup.0123456789ab"].map((name) => join(directory, name));
   await writeFile(idle as string, "");

@@ -17,7 +17,8 @@ export const connectToAdminSocket = (path: string): Socket => {
 };
 
 /**
- * Returns whether a daemon is listening at `path`. Rejects if that is unknown, for example without permission.
+ * Returns whether a daemon is listening at `path`. Rejects if that cannot be determined, for example because permission
+ * is denied.
  *
  * @internal
  */
