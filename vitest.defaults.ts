@@ -14,6 +14,6 @@ export const TEST_DEFAULTS = {
   testTimeout: HANG_TIMEOUT_MS,
   hookTimeout: HANG_TIMEOUT_MS,
   expect: { poll: { timeout: 100_000 } },
-  // Node.js loads the built packages. Vitest would transform them, and evaluate them more slowly.
+  // Let Node.js load the built packages directly, because Vitest would transform them and evaluate them more slowly.
   server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
 };

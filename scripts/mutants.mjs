@@ -4,7 +4,7 @@ import { createVitest } from "vitest/node";
 import { mutants } from "./mutants/promises.mjs";
 
 /**
- * Runs mutation tests, which prove that the tests of the guarantees can fail. Each test runs against code with a
+ * Runs mutation tests, which prove that the tests for each guarantee can fail. Each test runs against code with a
  * deliberate bug and must detect it. The bug is injected while the module loads, so no file on disk changes.
  *
  *     npm run mutants              runs all mutants
@@ -29,7 +29,8 @@ const isStale = ({ name, file, find, suite, test }) => {
 
 /**
  * Aliases to the packages' sources. Tests normally import other packages as built, so a mutant in another package needs
- * these aliases. All four are aliased together, because the built code of one would load the built code of the others.
+ * these aliases. All four are aliased together, because any built package would load the built versions of the other
+ * packages.
  */
 const SOURCES = Object.fromEntries(
   ["crdt", "protocol", "storage", "replica"].map((name) => [

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 
 const isPacking = process.argv[2] === "pack";
 const { npm_config_user_agent: installer = "", npm_command: command = "" } = process.env;
-// npm also runs `prepack` before the script named `pack`, which does its own installing and building.
+// npm also runs `prepack` before the script named `pack`, which installs and builds on its own.
 const isScriptPack = command.startsWith("run");
 const isBuilt = existsSync(new URL("../packages/concordat/dist/third-party-notices.txt", import.meta.url));
 if (isPacking ? !isBuilt && !isScriptPack : !installer.startsWith("pnpm/"))

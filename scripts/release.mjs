@@ -41,7 +41,10 @@ const commitVersions = () => {
   git("commit", "--quiet", "--message", `release: version the packages (concordat ${rootVersion()})`);
 };
 
-/** Commits READMEs that install the packages from the registry. It does nothing after the first publication. */
+/**
+ * Updates and commits the READMEs, so that they explain how to install the packages from the registry. It does nothing
+ * after the first publication.
+ */
 const commitReadmes = () => {
   useRegistryInReadmes();
   if (git("status", "--porcelain") === "") return;
@@ -71,15 +74,16 @@ const nameRepository = () => {
 const publishConcordat = () => {
   const release = `concordat@${rootVersion()}`;
   if (isPublished(release)) return process.stdout.write(`${release} is already published.\n`);
-  // npm rejects provenance for a new package unless its access is stated, even if its name has no scope.
+  // npm requires an explicit `--access` option to publish a new package with provenance, even if the package is
+  // unscoped.
   if (npm(["publish", "--access=public", "--ignore-scripts", "--loglevel=warn"], "inherit").status !== 0)
     fail(`Publishing ${release} failed. Fix the error above, and run npm run release again.`);
   git("tag", "--force", "--annotate", "--message", release, release);
 };
 
 /**
- * Stops the workflow before it changes anything if there are new packages, because it could then publish only part of
- * the release.
+ * If there are new packages, stops the workflow before it changes anything. The workflow cannot create packages, so it
+ * would publish only part of the release.
  */
 const expectNoNewPackages = () => {
   const names = newPackages();

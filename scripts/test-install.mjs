@@ -138,7 +138,7 @@ const TOOLS = [
 ];
 await follow(tools, "npm", "install", "--no-audit", "--no-fund", ...TOOLS);
 const yarn1 = ["node", join(tools, "node_modules/yarn-1/bin/yarn.js")];
-// Install the newest versions separately, because their commands have the same names as the older ones.
+// Install the newest versions separately, because their commands have the same names as the older versions' commands.
 const newest = newProgram("newest");
 await follow(newest, "npm", "install", "npm@latest", "pnpm@latest", "@yarnpkg/cli-dist@latest");
 const newestYarn = ["node", join(newest, "node_modules/@yarnpkg/cli-dist/bin/yarn.js")];

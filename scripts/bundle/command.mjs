@@ -10,7 +10,10 @@ import { lazyBuiltins } from "./lazy-builtins.mjs";
 import { nodeCheck } from "./refuse-old-node.mjs";
 import { root, workspaceSources } from "./workspace-sources.mjs";
 
-/** The first words of frequently used commands. Each group gets its own small bundle, which loads faster. */
+/**
+ * The names of frequently used commands and options, in groups. Each group gets its own small bundle, which loads
+ * faster.
+ */
 const QUICK = [["--help", "-h", "status", "entry", "conflicts", "pause", "resume"], ["configtest"]];
 
 const COMMON = {
@@ -93,7 +96,10 @@ const withoutHttp2 = {
   },
 };
 
-/** Returns a plugin that omits all other commands, which `program.ts` never loads for these words. */
+/**
+ * Returns a plugin that bundles only the commands named in `words`. `program.ts` never loads any other command for
+ * those names.
+ */
 const onlyCommands = (words) => ({
   name: "only-commands",
   setup: ({ onResolve }) => {

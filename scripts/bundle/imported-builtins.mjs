@@ -1,6 +1,8 @@
 import { isBuiltin } from "node:module";
 
-/** Lets bundled CommonJS packages `require` Node.js built-ins from an ES module, which has no `require`. */
+/**
+ * Lets CommonJS packages load Node.js built-ins even when they are bundled into an ES module, which has no `require`.
+ */
 export const importedBuiltins = {
   name: "imported-builtins",
   setup: ({ onResolve, onLoad }) => {

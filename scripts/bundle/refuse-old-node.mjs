@@ -4,7 +4,7 @@ import { root } from "./workspace-sources.mjs";
 
 /**
  * Rejects an unsupported Node.js version. This runs before everything else and uses only ES2015 syntax, so that it
- * works on versions that could not load the rest.
+ * works on versions that could not load the rest of the bundle.
  *
  * @param range The supported versions as in `engines`, such as `^20.19.0 || >=22.12.0`.
  */

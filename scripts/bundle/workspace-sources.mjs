@@ -9,8 +9,8 @@ export const root = fileURLToPath(new URL("../../", import.meta.url));
 const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
 /**
- * Returns the commit as a version suffix, so that nodes can distinguish builds between two releases. It is empty
- * outside a git checkout.
+ * Returns the commit as a version suffix, so that nodes can distinguish unreleased builds that have the same version
+ * number. It is empty outside a git checkout.
  */
 const commit = () => {
   try {

@@ -1,4 +1,4 @@
-// Runs `npm run release` against a Verdaccio registry on the loopback interface, and installs what it published.
+// Runs `npm run release` against a Verdaccio registry on the loopback interface, and installs the published packages.
 import { deepEqual, equal, match, rejects } from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -10,7 +10,7 @@ import { readmeExample } from "../lib/readme-example.mjs";
 
 const VERDACCIO = "verdaccio@6.3.2";
 
-/** The layers that must be usable without the rest of Concordat. */
+/** The packages that must be usable without the rest of Concordat. */
 const STANDALONE = ["config", "identity", "protocol", "crdt", "storage-lmdb"];
 
 const REPLICATING_PROGRAM = `
@@ -107,7 +107,8 @@ export const testRegistry = async ({ follow, newProgram, env, repository }) => {
     equal(await follow(program, "npx", "--no", "--", "concordat", "--version"), `${version}+${commit}\n`);
     for (const name of STANDALONE) await runExample(name);
 
-    // The workflow makes the later releases. A fix in two layers releases only those layers and the two bundles.
+    // The workflow makes the later releases. After a fix in two packages, only those packages and the two bundles are
+    // released.
     writeFileSync(join(clone, ".changeset/storage-fix.md"), STORAGE_FIX);
     await git("add", "--all");
     await git("commit", "--quiet", "--message", "Fix the storage");

@@ -5,8 +5,8 @@ import { fileURLToPath } from "node:url";
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /**
- * The number of tests that may need a retry. One unlucky test should not block correct work, but several indicate a
- * real bug.
+ * The maximum number of tests that are allowed to need a retry. One flaky test should not block a correct change, but
+ * several flaky tests indicate a real bug.
  */
 const SECOND_ATTEMPTS_MAX = 3;
 

@@ -1,4 +1,4 @@
-// The steps of a release that Changesets cannot do, because `concordat` is published from the repository's root.
+// The release steps that Changesets cannot perform, because `concordat` is published from the repository's root.
 // The private package in packages/concordat represents `concordat` in changesets.
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
