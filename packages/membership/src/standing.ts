@@ -16,7 +16,7 @@ export interface Standing {
   readonly roles: ReadonlyMap<MemberKey, Role>;
 }
 
-/** The administrators that need no admission. */
+/** The administrators that are trusted without an admission statement. */
 export interface Roots {
   readonly founder: MemberKey;
   readonly recognized: readonly MemberKey[];
@@ -59,7 +59,10 @@ const standingFrom = (
   return { everAdministrators, everAdmitted, removals, roles: rolesFrom(roots, vouchers, removals) };
 };
 
-/** An administrator vouches for a member in an admission, or in a removal that lists the member as staying. */
+/**
+ * An administrator vouches for a member by signing its admission, or by signing a removal that lists the member in
+ * `stays`.
+ */
 interface Voucher {
   readonly subject: MemberKey;
   readonly role: Role;
@@ -126,8 +129,8 @@ const rolesFrom = (
 };
 
 /**
- * Returns the role that a voucher still grants. A removed administrator vouches only for members that are listed in
- * `stays` in every statement that removes the administrator.
+ * Returns the role that an administrator's endorsement of a member still grants. If the administrator was removed, the
+ * endorsement counts only if every removal statement lists the member in `stays`.
  */
 const countingRole = ({ subject, role }: Voucher, removals: readonly Removal[]): Role | undefined => {
   let left: Role | undefined = role;

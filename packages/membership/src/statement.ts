@@ -27,8 +27,8 @@ export interface Profile {
   /** The version of the profile. The highest serial wins. */
   readonly serial: number;
   /**
-   * The `repl://host:port` address, or the name of an outbound-only node. It is empty for a reader that no node
-   * connects to.
+   * The `repl://host:port` address, or the name of an outbound-only node. It is empty for a read-only member that no
+   * node connects to.
    */
   readonly origin: string;
   /** The DER certificate in use, plus the next certificate during a renewal. */
@@ -49,8 +49,8 @@ export interface Removal {
    */
   readonly fingerprints: readonly Uint8Array[];
   /**
-   * The members whose admission by the removed member stays valid, in key order. This includes previously removed
-   * administrators, because the roles of other members depend on them.
+   * The members that the removed member had admitted and whose admission stays valid, sorted by key. This includes
+   * previously removed administrators, because the roles of other members depend on them.
    */
   readonly stays: ReadonlyMap<MemberKey, Role>;
 }
@@ -72,7 +72,10 @@ export interface Rights {
   /** The areas that the site reads. `undefined` means all areas, which this version never signs. */
   readonly reads: readonly string[] | undefined;
   readonly writes: readonly string[];
-  /** The areas that the site was ever allowed to write, up to a limit. The list also carries `gives`: see `wasOf`. */
+  /**
+   * The areas that the site was ever allowed to write, up to a limit. The areas in `gives` are also encoded in this
+   * list (see `wasOf`).
+   */
   readonly was: readonly string[];
   /** When the site joined, as in `Admission.joinedAtMs`. */
   readonly joinedAtMs: number;

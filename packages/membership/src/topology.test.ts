@@ -16,7 +16,7 @@ it.each([1, 2, 3, 4])(
   },
 );
 
-it("membership converges after a recovery by a node that most others had removed", () => {
+it("membership converges after a node that most members had removed promotes itself to administrator", () => {
   expect(simulate({ seed: 562, nodeCount: 12, steps: 150, releasedCount: 1 })).toEqual([]);
 });
 

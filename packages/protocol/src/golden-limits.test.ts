@@ -62,7 +62,7 @@ describe("limits", () => {
     },
   );
 
-  test("has one test vector at every limit and one beyond it", () => {
+  test("every limit has one test vector that reaches it and one that exceeds it", () => {
     const onTheWire = Object.keys(DEFAULT_LIMITS).filter((name) => !/Timeout|connections/.test(name));
     const limits = new Set([
       ...onTheWire,

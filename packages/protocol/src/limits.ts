@@ -37,7 +37,7 @@ export interface ProtocolLimits {
 /** The `Hello` feature for exchanging version vectors in parts, with up to `partedServersMax` servers. */
 export const VECTOR_PARTS_FEATURE = "vector-parts";
 
-/** The `Hello` feature for comparing version vectors by time and sending them in pages. */
+/** The `Hello` feature for comparing version vectors by time range and sending their rows in pages. */
 export const VECTOR_PAGES_FEATURE = "vector-pages";
 
 /** The `Hello` feature with which a supplier announces that it supports `Follow` requests. */
@@ -63,7 +63,8 @@ export const serversMaxFor = (
 export const PAGED_SERVERS_MAX = 10_000_000;
 
 /**
- * The default for `wholeRowsMax`. Up to this many rows, comparing two vectors saves few bytes.
+ * The default for `wholeRowsMax`. For a vector of this size or smaller, a comparison saves few bytes over sending the
+ * whole vector.
  *
  * @internal
  */
@@ -71,7 +72,7 @@ export const ROWS_WHOLE_MAX = 64;
 
 /**
  * Returns the maximum number of rows in the version vector of a node with these features. Unlike `serversMaxFor`, it
- * counts vectors that need more than one message.
+ * allows for vectors that are split across several messages.
  *
  * @internal
  */
@@ -99,8 +100,8 @@ export const DEFAULT_LIMITS: ProtocolLimits = {
 };
 
 /**
- * A merged entry may be this many times the maximum entry size, because several nodes can each fill the entry before
- * they replicate.
+ * A merged entry may be this many times the maximum entry size, because several nodes can each add up to the maximum
+ * size to the entry before they replicate.
  */
 const JOINED_ENTRIES_MAX = 32;
 

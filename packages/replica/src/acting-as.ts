@@ -2,9 +2,9 @@ import type { Replica } from "./api/replica.js";
 import type { ReplicaHandle } from "./replica-handle.js";
 
 /**
- * Returns a view of `replica` whose writes the history records under `actor` instead of `app`. The view is cheap, so a
- * server can make one for each request. Code that has only the view can append to the actor, with the option `by` or
- * with another `actingAs`, but cannot replace it.
+ * Returns a view of `replica` that attributes its writes to `actor` in the history, instead of to `app`. The view is
+ * cheap, so a server can make one for each request. Code that has only the view can append to the actor, with the
+ * option `by` or with another `actingAs`, but cannot replace it.
  *
  * @throws ReplicaError `invalid_argument` unless `actor` has 1 to 500 characters and no control characters.
  *

@@ -9,7 +9,7 @@ const FORGOTTEN_MS = 60_000;
 
 /**
  * Detects outbound-only nodes whose disk has been copied to several machines. After a restart, the old process never
- * reappears, whereas processes that run on copied disks keep alternating.
+ * reappears, whereas the processes on two copies of a disk keep connecting in turn.
  */
 export class CopiedDisks {
   /** When each process of an outbound-only node was last seen, with the most recent process last. */
@@ -36,7 +36,7 @@ export class CopiedDisks {
     return [...(this.#processes.get(key)?.keys() ?? [])].at(-1);
   }
 
-  /** Clears a member's record after one of the machines has joined as a different member. */
+  /** Forgets a member's processes after one of the machines that shared its name has joined as a different member. */
   forget(key: MemberKey): void {
     this.#processes.delete(key);
     this.#tookTurnsAtMs.delete(key);

@@ -33,7 +33,10 @@ export interface Notes {
   readonly continueWith: (meeting: Meeting, peer: MemberKey, side: MeetingSide) => Promise<void>;
 }
 
-/** The additional state that the responding node needs. That node also stores the statements from the introduction. */
+/**
+ * The additional state that the responding node needs. That node also stores the statements with which the connecting
+ * node introduces itself.
+ */
 export interface AskedNotes extends Notes {
   readonly takeMembership: (membership: Membership) => Promise<void>;
   /** Commits an empty change, which affects no entry. */
@@ -47,8 +50,8 @@ export interface HubTerms {
   /** Whether the full node sends each site only the data that is relevant to that site. */
   readonly letsSitesRest: boolean;
   /**
-   * Set if the cluster has so many sites that they should spread over the full nodes. They should then also spread
-   * their attempts to reconnect over this time.
+   * Set if the cluster has so many sites that they should spread over the full nodes. The value is the time window over
+   * which the sites should stagger their reconnection attempts.
    */
   readonly spreadMs: number | undefined;
 }
@@ -81,7 +84,7 @@ export type MeetingOutcome =
   | { readonly kind: "refused"; readonly removedAtMs?: number | undefined };
 
 interface MeetingOptions extends Pick<Extract<Request, { readonly kind: "meet" }>, "asksForChange" | "process"> {
-  /** The member at whose origin the responding node was reached. */
+  /** The member that this node expects to find at the origin that it has connected to. */
   readonly expected?: MemberKey | undefined;
 }
 
@@ -142,8 +145,8 @@ export const meetMember = async (
 };
 
 /**
- * Returns the time at which `key` was removed. The removal might not be valid on this node, because this node might not
- * recognise its author as an administrator.
+ * Returns the time at which `key` was removed. This node may not consider the removal valid, because it may not
+ * recognise the signer as an administrator.
  */
 const removalIn = (statements: readonly Uint8Array[], key: MemberKey): number | undefined => {
   for (const { content } of statements.map(readStatement))
@@ -214,8 +217,8 @@ export const answerMeeting = async (
  * members learn the origins of others.
  *
  * The peer also gets the newest profile of the `expected` member. The peer may be that member, restored from a backup
- * with an earlier certificate, and can then sign a profile that lists this certificate again. Any other peer learns
- * only the origin at which it was reached, and public certificates.
+ * with an earlier certificate, and can then sign a profile that lists this certificate again. If the peer is a
+ * different node, that profile reveals only public certificates and the peer's own address.
  */
 const dueToOutsider = (
   { peerCertificate }: Meeting,
@@ -230,7 +233,7 @@ const dueToOutsider = (
 };
 
 /**
- * Receives the peer's reports. Reports are not signed, so a site may only report on itself and cannot propose
+ * Receives the peer's reports. Reports are not signed, so a site may report only its own status, and cannot propose
  * administrators.
  */
 const receiveReports = async (meeting: Meeting, notes: Notes, { site }: Audience): Promise<void> => {

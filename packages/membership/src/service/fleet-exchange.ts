@@ -12,13 +12,13 @@ import type { KeptSettings } from "./kept-settings.js";
 import type { MembershipHost } from "./membership-host.js";
 
 /**
- * This node's role in the second phase of a membership exchange, which covers settings and sightings. It is `none` if
- * the responder does not support that phase.
+ * This node's role in the second phase of a membership exchange, which covers settings and sightings (records of each
+ * site's connection status). It is `none` if the responder does not support that phase.
  */
 export type MeetingSide = "initiator" | "responder" | "none";
 
 /**
- * The full nodes that are not known to have a setting, by origin or ID.
+ * The origins or IDs of the full nodes that may not have received a setting yet.
  *
  * @internal
  */
@@ -59,7 +59,9 @@ export class FleetExchange {
     this.#parts = parts;
   }
 
-  /** Returns the other full nodes, except for nodes whose last known settings satisfy `has`. */
+  /**
+   * Returns the other full nodes that are not known to have a setting. `has` tests a node's last known settings for it.
+   */
   uninformed(has: (settings: Settings) => boolean): Uninformed {
     const { kept } = this.#parts;
     const isOld = (key: MemberKey): boolean => this.isOutdated(key) === true;
@@ -80,8 +82,8 @@ export class FleetExchange {
   }
 
   /**
-   * Exchanges settings and sightings with `peer`. Never rejects, because a failure here says nothing about the
-   * membership.
+   * Exchanges settings and sightings with `peer`. Never rejects, because a failure in this phase does not affect the
+   * membership exchange.
    */
   async run(meeting: Meeting, peer: MemberKey, side: MeetingSide): Promise<void> {
     const { host, kept } = this.#parts;
@@ -122,7 +124,8 @@ export class FleetExchange {
       () => this.#sendChanges(meeting, lacking, summary),
       () => this.#receiveChanges(meeting, peer),
     );
-    // The responder stores what it has received before it answers, so only the initiator has a confirmation.
+    // Only the initiator knows that the peer has stored its settings, because the responder stores them before
+    // replying.
     if (isInitiator || lacking.length === 0) this.#shared.set(peer, own);
     return true;
   }
@@ -132,8 +135,8 @@ export class FleetExchange {
     view.observe();
     this.#process ??= host.randomBytes(CURSOR_PROCESS_BYTES);
     const process = this.#process;
-    // Read the heartbeats and the sequence number together, because a heartbeat confirms the sightings only as of this
-    // moment.
+    // Read the heartbeats and the sequence number together, because a heartbeat confirms only the sightings that exist
+    // at the moment when it is read.
     const { heartbeats: known, sequence } = view.shared;
     const changed = view.shared.since(sameBytes(cursor.process, process) ? cursor.sequence : 0);
     for (const batch of batchesOf(settings, BATCH_MAX))

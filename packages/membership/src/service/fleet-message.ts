@@ -4,17 +4,20 @@ import { type Sighting, VERSION_LENGTH_MAX } from "../fleet/sightings.js";
 import { MEMBERS_MAX, STATEMENT_BYTES_MAX } from "../limits.js";
 import type { MemberKey } from "../member-key.js";
 
-/** A position in the sequence of changes to one node's sightings. */
+/** A cursor into one node's numbered updates to its sightings (records of each site's connection status). */
 export interface SightingCursor {
   /**
-   * A random ID of the process that numbered the changes, or an empty array if nothing has been received from that
-   * process.
+   * The random ID of the process that assigned the sequence numbers, or an empty array if nothing has been received
+   * from that process.
    */
   readonly process: Uint8Array;
   readonly sequence: number;
 }
 
-/** A heartbeat on the wire. It carries its age, so that its freshness does not depend on the clocks agreeing. */
+/**
+ * A heartbeat on the wire. It includes its age, so that the receiver can tell whether it is recent even if the two
+ * clocks differ.
+ */
 export interface SentHeartbeat {
   readonly hub: MemberKey;
   readonly atMs: number;
@@ -23,7 +26,7 @@ export interface SentHeartbeat {
 
 /** The messages that two full nodes exchange after their reports. */
 export type FleetMessage =
-  /** The digest of the sender's settings, and how far the sender has received the peer's sightings. */
+  /** The digest of the sender's settings, and the sender's cursor into the peer's sightings. */
   | ({ readonly kind: "summary"; readonly digest: Uint8Array } & SightingCursor)
   /** The concatenated IDs of the sender's settings. It is sent only if the digests differ. */
   | { readonly kind: "setting-ids"; readonly ids: Uint8Array }
@@ -33,7 +36,8 @@ export type FleetMessage =
   | ({ readonly kind: "heartbeats"; readonly heartbeats: readonly SentHeartbeat[] } & SightingCursor);
 
 /**
- * The maximum number of settings or sightings in one message. Each has fewer than 300 bytes, so they fit in a frame.
+ * The maximum number of settings or sightings in one message. Each item is smaller than 300 bytes, so a full batch fits
+ * in a frame.
  */
 export const BATCH_MAX = 1_000;
 
@@ -57,7 +61,7 @@ type Fields<Kind> = Omit<Extract<FleetMessage, { readonly kind: Kind }>, "kind">
 
 export const FLEET_MESSAGE_FIELDS = {
   summary: record<Fields<"summary">>({ digest: bytes(32), ...cursor }),
-  // Revocations can exceed the limit on settings.
+  // Allow twice `SETTINGS_MAX` IDs, because revocations can take the number of settings above that limit.
   "setting-ids": record<Fields<"setting-ids">>({ ids: bytes(0, 2 * SETTINGS_MAX * 16) }),
   settings: record<Fields<"settings">>({ settings: list(BATCH_MAX, bytes(1, STATEMENT_BYTES_MAX)) }),
   sightings: record<Fields<"sightings">>({ sightings: list(BATCH_MAX, sighting) }),

@@ -24,7 +24,7 @@ interface FleetParts {
 export interface StoredFleet {
   /** The settings that were last passed to `host.keepSettings`. */
   readonly settings?: readonly Setting[] | undefined;
-  /** An earlier value of `MembershipService.sightings`. */
+  /** The value of `MembershipService.sightings` that was saved before the restart. */
   readonly sightings?: StoredSightings | undefined;
 }
 
@@ -43,7 +43,7 @@ const WITHOUT_CLUSTER_TOKENS =
 
 /**
  * Manages the state that only full nodes share: the cluster's API tokens, and each site's expected connection interval
- * and sightings.
+ * and connection status.
  */
 export class FleetService {
   readonly view: FleetView;

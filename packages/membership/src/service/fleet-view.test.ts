@@ -19,7 +19,7 @@ const openShop = async (name: string, options: InviteOptions = {}): Promise<Serv
   return site;
 };
 
-/** Lets time pass, and then runs one round on each of the nodes. */
+/** Advances the clock, and then runs one round of exchanges on each node. */
 const after = async (ms: number, ...nodes: readonly ServiceNode[]): Promise<void> => {
   network.nowMs += ms;
   for (const node of nodes) await node.service.exchange();
@@ -29,7 +29,7 @@ const contactAt = ({ service }: ServiceNode, name = "shop"): SiteContact | undef
 
 const offline = (inSyncAtMs: number): SiteLink => ({ ...IN_SYNC, isOnline: false, isInSync: false, inSyncAtMs });
 
-/** Matches a time within the few milliseconds that the connections of a round take. */
+/** Matches a time approximately, because the connections in a round take a few milliseconds. */
 const about = (ms: number): unknown => expect.closeTo(ms, -2);
 
 beforeEach(async () => {
@@ -74,7 +74,7 @@ describe("the connection status of sites", () => {
     expect(contactAt(b)).toMatchObject({ isOnline: true, follows: b.origin, writesArrivedUntilMs: about(diedAtMs) });
   });
 
-  it("sites count as online if their hub's clock is off by minutes, even when a third node relays the status", async () => {
+  it("sites count as online even if their hub's clock is off by minutes and a third node relays the status", async () => {
     const c = network.node("c");
     await c.service.join((await a.service.invite()).token);
     a.clockOffMs = -200_000;
@@ -158,7 +158,7 @@ describe("an expected interval", () => {
     expect(contactAt(b)?.isOverdue).toBe(true);
   });
 
-  it("an interval is rejected without any change if it is out of range or is set for a full node", async () => {
+  it("an expected interval that is out of range or is set for a full node is rejected, and nothing changes", async () => {
     for (const attempt of [
       a.service.expectEvery(["shop", b.origin], HOUR_MS),
       a.service.expectEvery(["shop"], 999),

@@ -17,7 +17,10 @@ import type { LinkReport, NodeReport } from "./node-report.js";
 export interface StoredSightings {
   /** The sightings that full nodes have recorded directly. */
   readonly shared: SightingList;
-  /** The sightings that this node has inferred from the reports of full nodes that are too old to record sightings. */
+  /**
+   * The sightings that this node has inferred from the reports of full nodes whose version is too old to record
+   * sightings.
+   */
   readonly inferred: SightingList;
 }
 
@@ -32,7 +35,8 @@ interface FleetViewParts {
 const OBSERVATION_MS = 1_000;
 
 /**
- * Keeps track of which site is connected to which full node, from this node's links and from what the others report.
+ * Keeps track of which site is connected to which full node, based on this node's links and on the other nodes'
+ * reports.
  */
 export class FleetView {
   readonly shared: Sightings;
@@ -82,7 +86,7 @@ export class FleetView {
     };
   }
 
-  /** Brings the sightings up to date with this node's links, and with the reports of older versions. */
+  /** Updates the sightings from this node's links, and from the reports of hubs that run older versions. */
   observe(): void {
     const { host, kept, reportOf } = this.#parts;
     const nowMs = host.nowMs();
@@ -107,8 +111,8 @@ export class FleetView {
     const { key: self, members } = this.#parts.kept;
     for (const one of sightings) {
       if (members.removed.has(one.site)) continue;
-      // If this node receives one of its own sightings that it no longer has, the sighting predates a crash, so the
-      // connection has ended.
+      // A peer may return a sighting that this node recorded and then lost in a crash. The crash also ended that
+      // connection, so mark the site as offline.
       const hasEnded = one.hub === self && one.isOnline && one.atMs > (this.shared.get(one.site, self)?.atMs ?? 0);
       this.shared.take(hasEnded ? ended(one) : one);
     }
@@ -148,7 +152,7 @@ export class FleetView {
       const heardAtMs = own?.links.some((one) => one.origin === hub.origin && isWorking(one)) ? own.atMs : undefined;
       const before = this.#inferred.get(key, hub.key);
       return {
-        // The hub does not pull from a site that only reads, so only that site's own report mentions the link.
+        // The hub does not pull from a read-only site, so only that site's own report mentions the link.
         isOnline: link ? isWorking(link) : report.atMs - (heardAtMs ?? 0) < HEARTBEAT_FRESH_MS,
         heardAtMs,
         isInSync: link?.state === "in-sync",

@@ -18,7 +18,7 @@ const SENTENCE_LENGTH_MAX = 500;
 const CODE_LENGTH_MAX = 64;
 const ITEMS_MAX = 32;
 
-/** Returns a field for untrusted text. It is truncated when it is written, and cleaned when it is read. */
+/** Returns a field for untrusted text. The text is truncated when it is written, and sanitized when it is read. */
 const shown = (lengthMax: number, forbidden: RegExp, replacement: string): Field<string> => ({
   write: (given) => (given.length <= lengthMax ? given : `${given.slice(0, lengthMax - 1)}…`).replace(/\p{Cs}/gu, ""),
   read: (value) => text(lengthMax).read(value).replace(forbidden, replacement),
@@ -27,7 +27,7 @@ const shown = (lengthMax: number, forbidden: RegExp, replacement: string): Field
 /** Text that contains no terminal control characters, line breaks or bidirectional formatting characters. */
 const sentence = shown(SENTENCE_LENGTH_MAX, /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, " ");
 
-/** A condition code or a log event, which also appears in metrics and in the messages of full nodes. */
+/** A condition code or the name of a log event. Full nodes include it in their metrics and messages. */
 export const code = shown(CODE_LENGTH_MAX, /[^\w-]/gu, "_");
 
 /** Returns a field for a list that is truncated when it is written. */

@@ -14,7 +14,7 @@ export class HealthNews {
   #told = "";
   #allowance = MEETINGS_MAX * ROUNDS_PER_MEETING;
 
-  /** Returns whether `health` justifies contacting the hub in this round. Call it once per round. */
+  /** Returns whether the site should contact its hub in this round to report `health`. Call it once per round. */
   isDue(health: SiteHealth | undefined): boolean {
     this.#allowance = Math.min(this.#allowance + 1, MEETINGS_MAX * ROUNDS_PER_MEETING);
     if (summaryOf(health) === this.#told || this.#allowance < ROUNDS_PER_MEETING) return false;
@@ -28,6 +28,6 @@ export class HealthNews {
   }
 }
 
-/** Messages contain times and counts, so only the codes and severities are compared. */
+/** Only the conditions' codes and severities are compared, because their messages contain times and counts. */
 const summaryOf = (health: SiteHealth | undefined): string =>
   (health?.conditions ?? []).map(({ code, severity }) => `${code} ${severity}`).join();

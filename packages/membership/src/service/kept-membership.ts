@@ -81,7 +81,7 @@ export class KeptMembership {
     });
   }
 
-  /** Recognises a member as an administrator without a signed statement, on this node only. */
+  /** Makes this node trust a member as an administrator without a signed statement. Other nodes are not affected. */
   recognize(key: MemberKey): Promise<void> {
     return this.#change((membership) => recognizeAdministrator(membership, key));
   }

@@ -26,8 +26,8 @@ export class KeptSettings {
   }
 
   /**
-   * The settings that are valid under the current membership. A membership change takes effect at once and is stored
-   * later, because a restart derives the same settings again.
+   * The settings that are valid under the current membership. When the membership changes, the settings are updated
+   * immediately but stored later. This is safe, because the node would derive the same settings after a restart.
    */
   get current(): Settings {
     const { state } = this.#kept;

@@ -16,7 +16,7 @@ interface AdministrationParts {
   readonly own: OwnStatements;
 }
 
-/** Signs an administrator's decisions about existing members: removals, promotions and changes of areas. */
+/** Signs an administrator's decisions about existing members: removals, promotions and changes to a site's areas. */
 export class MemberAdministration {
   readonly #host: MembershipHost;
   readonly #names: MemberNames;

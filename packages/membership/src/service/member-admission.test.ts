@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { codeOf, ServiceNetwork } from "../testing/service-network.js";
 
 describe("invitations after a restart of the inviter", () => {
-  it("an open invitation keeps its terms after a restart, and a used or revoked invitation stays invalid", async () => {
+  it("an open invitation keeps its options after a restart, and a used or revoked invitation stays invalid", async () => {
     const network = new ServiceNetwork();
     const hub = network.node("hub");
     const open = await hub.service.invite({ name: "shop", reads: ["all"], expectEveryMs: 5_000 });
@@ -19,7 +19,7 @@ describe("invitations after a restart of the inviter", () => {
     expect(hub.service.member("shop")).toMatchObject({ site: { reads: ["all"] }, contact: { expectEveryMs: 5_000 } });
   });
 
-  it("nothing is issued or admitted while the disk is full", async () => {
+  it("no token is issued and no node is admitted while the disk is full", async () => {
     const network = new ServiceNetwork();
     const [hub, b] = [network.node("hub"), network.node("b")];
     const { token } = await hub.service.invite();

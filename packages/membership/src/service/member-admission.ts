@@ -74,7 +74,7 @@ export class MemberAdmission {
     const newcomers = [...this.#newcomers].map(([origin, { key }]) => [origin, key] as const);
     const admitted = kept.members.waiting.map((key) => [names.nameOf(key), key] as const);
     const { waiting } = this;
-    // A newcomer comes last, because `approve` prefers it to an admitted node with the same name.
+    // If a newcomer and an admitted node have the same name, `approve` picks the newcomer, so add the newcomers last.
     return new Map([...admitted, ...newcomers].filter(([name]) => waiting.includes(name)));
   }
 
@@ -83,7 +83,7 @@ export class MemberAdmission {
     return this.#newcomersWho(({ isApproved }) => isApproved);
   }
 
-  /** The area attribute, which is defined as soon as a site has been invited. */
+  /** The attribute that holds an entry's area. It is set as soon as a site has been invited. */
   get areaAttribute(): string | undefined {
     return (
       areaAttributeOf(this.#services.kept.members.members) ??
@@ -202,7 +202,8 @@ export class MemberAdmission {
       newcomers: this.#newcomers,
       state: () => kept.state,
       admit: async (decide, isSite) => {
-        // An older version may have joined, or another administrator may have admitted nodes, since the invitation.
+        // Check the capacity again. Since the invitation was created, a node with an older version may have joined, or
+        // another administrator may have admitted more nodes.
         await this.#capacity.assertRoomFor([{ isSite }]);
         suppliers.noteAdmitted(request.key);
         await kept.sign(decide);

@@ -7,7 +7,7 @@ import { codeOf, ServiceNetwork } from "../testing/service-network.js";
 
 const SHOP = { reads: ["all"] };
 
-/** Creates the full nodes a and b, and as many offline sites as it takes to have `members` members. */
+/** Creates the full nodes a and b, and enough offline sites to bring the cluster size to `members`. */
 const cluster = async (members: number) => {
   const network = new ServiceNetwork();
   const [a, b] = [network.node("a"), network.node("b")];
@@ -26,13 +26,13 @@ test("a cluster can grow up to its member limit, and open invitations count towa
   expect(await codeOf(b.service.invite(SHOP))).toMatch(/^too_many_members: .* limit of 2000 members\./);
 }, 60_000);
 
-test("full nodes have a lower limit than sites", () => {
+test("a cluster allows fewer full nodes than sites", () => {
   const fullNodes = Array.from({ length: FULL_NODES_MAX }, () => ({}) as Member);
   expect(() => assertRoomFor(fullNodes, [{ isSite: true }])).not.toThrow();
   expect(() => assertRoomFor(fullNodes, [{ isSite: false }])).toThrow(/limit of 256 full nodes/);
 });
 
-test("an invitation beyond 256 members fails and lists the full nodes that are outdated or unreachable", async () => {
+test("inviting a 257th member fails if a full node is outdated or unreachable, and the error names that node", async () => {
   const { network, a, b } = await cluster(RELEASED_MEMBERS_MAX - 1);
   b.isReleased = true;
   await a.service.invite(SHOP);

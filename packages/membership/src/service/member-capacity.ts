@@ -27,7 +27,7 @@ export class MemberCapacity {
   }
 
   /**
-   * Checks that every full node can take part once all `additions` have joined.
+   * Checks that every full node supports the cluster size that results from adding `additions`.
    *
    * @throws MembershipError `too_many_members`, which lists the nodes to upgrade if outdated nodes are the cause.
    */
@@ -37,8 +37,8 @@ export class MemberCapacity {
     if (membership === undefined) return;
     assertRoomFor(kept.members.members, additions);
     if (!outgrowsReleased(membership, additions.length)) return;
-    // All full nodes were checked when the cluster grew beyond that size, so a full node that is offline now does not
-    // block the join.
+    // All full nodes were checked when the cluster outgrew the member limit of older versions, so a full node that is
+    // offline now does not block the join.
     const isChecked = outgrowsReleased(membership, 0);
     const isInDoubt = ({ key }: Member): boolean => isOutdated(key) ?? !isChecked;
     // A node may have been upgraded since the last exchange.

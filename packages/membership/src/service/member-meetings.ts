@@ -40,7 +40,10 @@ export class MemberMeetings {
   #reportForSites: NodeReport | undefined;
   readonly #answers = new Map<MemberKey, boolean>();
   readonly #hubTerms = new Map<MemberKey, HubTerms>();
-  /** Removals of this node that members have reported, but whose author this node does not know as an administrator. */
+  /**
+   * For each member that says this node was removed, the removed key and the time of the removal. This node does not
+   * recognise the signers of these removals as administrators.
+   */
   readonly #removals = new Map<MemberKey, { readonly of: MemberKey; readonly atMs: number }>();
   readonly #copiedDisks = new CopiedDisks();
   /** The members that report another machine connecting under this node's name. */
@@ -75,7 +78,7 @@ export class MemberMeetings {
     return this.#hubTerms.get(key);
   }
 
-  /** The longest time over which a full node has asked this site to spread its attempts to reconnect, or 0. */
+  /** The longest time window for reconnection attempts that any full node has announced to this site, or 0. */
   get spreadMs(): number {
     return Math.min(SPREAD_MS_MAX, Math.max(0, ...Array.from(this.#hubTerms.values(), ({ spreadMs = 0 }) => spreadMs)));
   }
@@ -86,7 +89,10 @@ export class MemberMeetings {
     return this.#process && Buffer.from(this.#process).toString("hex");
   }
 
-  /** Clears the outcomes after this node has joined with a new key, which no member has rejected yet. */
+  /**
+   * Clears the results of earlier exchanges after this node has joined with a new key. They applied only to the old
+   * key.
+   */
   forgetAnswers(): void {
     this.#answers.clear();
   }
@@ -112,8 +118,8 @@ export class MemberMeetings {
   }
 
   /**
-   * The removal of this node according to the responding members, while this node still considers itself a member. This
-   * happens if the administrators were replaced while the node was offline.
+   * Set if the responding members say that this node was removed, although this node still considers itself a member.
+   * This happens if the administrators were replaced while the node was offline.
    */
   get removalElsewhere(): { readonly key: MemberKey; readonly atMs: number } | undefined {
     if (this.#kept.others.some(({ key }) => this.#answers.get(key) === true)) return undefined;
@@ -121,7 +127,9 @@ export class MemberMeetings {
     return by && { key: by.key, atMs: this.#removals.get(by.key)?.atMs ?? 0 };
   }
 
-  /** The administrators that other nodes have recognised without a statement, according to their reports. */
+  /**
+   * The members that other nodes trust as administrators without a signed statement, according to those nodes' reports.
+   */
   get recognizedElsewhere(): ReadonlySet<MemberKey> {
     return new Set(this.#reports.all.flatMap(({ recognized = [] }) => recognized));
   }
@@ -193,7 +201,7 @@ export class MemberMeetings {
   ): Promise<ChangeId | undefined> {
     if (state === undefined) return undefined;
     const noteAnswer = (hasAnswered: boolean): void => {
-      // If this node has joined again meanwhile, a rejection of its previous key says nothing about the member.
+      // Ignore the result if this node has rejoined in the meantime, because the exchange used its previous key.
       if (state.secret.key === this.#kept.key) this.#answers.set(key, hasAnswered);
     };
     try {
@@ -241,8 +249,8 @@ export class MemberMeetings {
     const { key, members, state } = this.#kept;
     if (key === undefined) return undefined;
     const report = this.#host.report();
-    // Only released versions need the links to sites. If the cluster is too large for those versions, the list of links
-    // would also be too large.
+    // Only older versions need the report to list the links to sites. If the cluster is too large for those versions,
+    // the list of links would also be too large.
     const listsSites = members.members.length <= RELEASED_MEMBERS_MAX;
     const links = report.links.filter(({ origin }) => listsSites || !memberAt(members, origin)?.site);
     const health = this.#kept.self?.site && this.#host.health?.();

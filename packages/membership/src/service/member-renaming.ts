@@ -71,7 +71,7 @@ export class MemberRenaming {
 
   async #begin(origin: string): Promise<Renaming> {
     const { rename, whereabouts } = this.#host;
-    // The node has already been moved manually, and the requesting member does not know that yet.
+    // This node's origin has already been changed manually, but the requesting member does not know that yet.
     if (whereabouts().origin === origin) return NOTHING_TO_CHANGE;
     if (rename !== undefined) return rename(origin);
     throw new MembershipError(

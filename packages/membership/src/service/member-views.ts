@@ -110,7 +110,10 @@ export class MemberViews {
   }
 }
 
-/** Removes the parts of a site's report that the full nodes know are outdated. An idle site reports only rarely. */
+/**
+ * Removes the parts of a site's report that the full nodes know to be stale. This is needed because an idle site rarely
+ * sends a new report.
+ */
 const asItHolds = (report: NodeReport, { health, isOnline }: SiteContact): NodeReport => ({
   ...report,
   worst: health?.conditions.find(({ severity }) => severity !== "note")?.code,

@@ -13,7 +13,7 @@ import type { NodeReport } from "./node-report.js";
 export interface MembershipState {
   readonly secret: MemberSecret;
   readonly membership: Membership;
-  /** The former origins of members, as far as this node has seen them. */
+  /** The members' former origins that are known to this node. */
   readonly formerOrigins?: ReadonlyMap<string, MemberKey>;
   /** The hex ID of the token with which this node joined. It is set once the join is complete. */
   readonly joinedWith?: string | undefined;
@@ -43,7 +43,9 @@ export interface MembershipHost {
   readonly connect: (origin: string, signal?: AbortSignal, isPatient?: boolean) => Promise<Meeting>;
   /** Stores the state, and resolves once it is durable. */
   readonly keep: (state: MembershipState) => Promise<void>;
-  /** Stores the cluster's tokens and expectations, and resolves once they are durable. */
+  /**
+   * Stores the cluster's API tokens and the sites' expected connection intervals, and resolves once they are durable.
+   */
   readonly keepSettings?: (settings: readonly Setting[]) => Promise<void>;
   /** Stores an invitation, or deletes it if `invitation` is undefined, and resolves once the change is durable. */
   readonly keepInvitation?: (id: string, invitation: StoredInvitation | undefined) => Promise<void>;
@@ -68,8 +70,8 @@ export interface MembershipHost {
    */
   readonly avoidsHub?: (origin: string) => boolean;
   /**
-   * Makes a site copy its data from the partner at `origin`, and follow that node from then on. If that fails, the site
-   * stays with its current full node. Never rejects.
+   * Makes a site copy its data from the partner at `origin`, and use that node as its hub from then on. If that fails,
+   * the site stays with its current full node. Never rejects.
    */
   readonly switchTo?: (origin: string) => Promise<void>;
   /** Called after an exchange with the site `name`, which may change the result of `digestFor`. */

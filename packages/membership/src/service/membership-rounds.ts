@@ -64,8 +64,8 @@ export class MembershipRounds {
   }
 
   /**
-   * Removes members whose origin a later member has taken. If a node repeats a join whose response was lost, two
-   * administrators may have admitted it under two keys.
+   * Removes each member whose origin now belongs to a member that joined later. If a node repeats a join whose response
+   * was lost, two administrators may have admitted it under two keys.
    */
   async #removeReplaced(): Promise<void> {
     const { state, role } = this.#kept;

@@ -7,12 +7,12 @@ beforeEach(async () => {
   ({ network, nodes } = await fiveMembers());
 });
 
-it("all members learn of a removal immediately, even the removal of the stopped founder", async () => {
+it("all members learn of a removal immediately, even if the removed node is the founder and is offline", async () => {
   const [a, b, ...others] = nodes;
   network.nodes.delete(a.origin);
   await b.service.remove(a.origin);
   expectEachOther([b, ...others]);
-  // The founder was only stopped. It learns of its removal, and no member accepts it.
+  // The founder comes back online. It learns of its removal, and no member accepts it.
   network.nodes.set(a.origin, a);
   await a.service.exchange();
   expect(a.service.isMember).toBe(false);
@@ -54,11 +54,11 @@ it("an administrator that lost its disk becomes an administrator again when it r
   expectEachOther(nodes);
 });
 
-it("a node never suggests its own origin as the administrator to use", async () => {
+it("a not_administrator error never tells the user to run the command on the same node", async () => {
   const [a, b] = nodes;
   const other = network.node("f");
   await other.service.join((await a.service.invite()).token);
-  // The node's configuration gives it the origin of a lost administrator that has not been removed yet.
+  // Reconfigure the node with the origin of an administrator that is gone but has not been removed yet.
   network.nodes.delete(b.origin);
   await other.moveTo(b.origin);
   expect(await codeOf(other.service.invite())).toMatch(/^not_administrator: .*Run the command on repl:..a:1\. /);
@@ -71,7 +71,7 @@ it("the members recognise a node that moved and renewed its certificate while it
   expectEachOther(nodes);
 });
 
-it("a node that has renewed its certificate but not yet published it does not consider itself a copy", async () => {
+it("a node that has renewed its certificate but not yet published it is not mistaken for a clone", async () => {
   const [a, b] = nodes;
   b.certificate = network.chance.bytes(12);
   expect(b.service.isInUseElsewhere).toBe(false);

@@ -46,7 +46,7 @@ export type Request =
       /** The joining node's signed profile. */
       readonly profile: Uint8Array;
       readonly clockMs: number;
-      /** Whether the joining node supports adopting the inviter's recognised administrators. */
+      /** Whether the joining node can adopt the administrators that the inviter trusts without a signed statement. */
       readonly takesRecognized?: boolean | undefined;
       readonly knowsSites?: boolean | undefined;
       /** Whether the joining node can be a full node in a cluster of more than 256 members. */
@@ -61,7 +61,10 @@ export type Request =
        * Asks the peer to commit an empty change and return its ID, so that a new member can check that changes arrive.
        */
       readonly asksForChange?: boolean | undefined;
-      /** The random ID of an outbound-only node's process. Two IDs that alternate indicate copies of one disk. */
+      /**
+       * The random ID of an outbound-only node's process. If two IDs keep alternating, two machines are running from
+       * copies of one disk.
+       */
       readonly process?: Uint8Array | undefined;
       readonly knowsSites?: boolean | undefined;
       /** The sender's rights, if it is a site. */
@@ -107,7 +110,9 @@ export type Reply =
        * better hub.
        */
       readonly letsSitesRest?: boolean | undefined;
-      /** For a site in a large fleet, the `spreadMs` of `HubTerms`. */
+      /**
+       * The time window for reconnection attempts, which is sent to sites in a large fleet. See `HubTerms.spreadMs`.
+       */
       readonly spreadMs?: number | undefined;
     }
   /** Two machines are connecting under the outbound-only sender's name. */
@@ -191,8 +196,8 @@ const report = record<NodeReport>(
     domainUuid: uuid<DomainUuid>(),
     recognized,
     worst,
-    // An empty list is a safe placeholder, because only a site's report has further fields, and its backups are never
-    // read.
+    // If the backups are unknown and more fields follow, write an empty list. This is safe, because only a site's
+    // report has more fields, and a site's backups are never read.
     backups: { write: (known = { last: [] }) => backups.write(known), read: backups.read },
     health: healthField,
     clockAheadMs: later(signedInteger),

@@ -6,8 +6,8 @@ import type { MemberKey } from "../member-key.js";
 export interface NodeReport {
   readonly key: MemberKey;
   /**
-   * When the report was made, in milliseconds since the Unix epoch on the reporting node's clock. For a site, it is the
-   * clock of the full node that received the report.
+   * When the report was made, in milliseconds since the Unix epoch on the reporting node's clock. A site's report is
+   * instead timestamped by the full node that received it.
    */
   readonly atMs: number;
   readonly version: string;
@@ -18,7 +18,8 @@ export interface NodeReport {
   /** The domain of the node's database. A new member has a different domain until its first refresh completes. */
   readonly domainUuid?: DomainUuid | undefined;
   /**
-   * The code of the node's worst condition. It is absent if nothing needs attention or the version does not report it.
+   * The code of the node's most severe condition. It is absent if nothing needs attention or the version does not
+   * report it.
    */
   readonly worst?: string | undefined;
   /** The node's `Membership.recognized`, which is omitted if it is empty. */
@@ -70,7 +71,10 @@ export interface LinkReport {
   readonly lagSeconds: number | undefined;
 }
 
-/** How far in the future a report may be dated. A report from further ahead would hide all later reports. */
+/**
+ * How far in the future a report may be dated. Without this limit, a report with a future date would take precedence
+ * over all newer reports.
+ */
 const CLOCK_AHEAD_MAX_MS = 300_000;
 
 /**

@@ -3,7 +3,7 @@ import { readStatement } from "../statement-bytes.js";
 import { ServiceNetwork, type ServiceNode } from "../testing/service-network.js";
 import type { Message } from "./message.js";
 
-/** Creates a cluster of two full nodes and a site that follows the first. */
+/** Creates a cluster of two full nodes and a site that uses the first node as its hub. */
 const cluster = async () => {
   const network = new ServiceNetwork();
   const [hub, other, site] = [network.node("hub"), network.node("other"), network.caller("box")];

@@ -7,7 +7,7 @@ import { type Meeting, receiveMessage, sendMessage } from "./conversation.js";
 import type { KeptMembership } from "./kept-membership.js";
 import type { MembershipHost } from "./membership-host.js";
 
-/** The TLS exporter label for a value that identifies a connection at both of its ends. */
+/** The TLS exporter label from which both ends of a connection derive the same connection ID. */
 const CONNECTION_LABEL = "EXPORTER-concordat-connection-v1";
 
 /** The number of rounds (about two minutes) to wait before repeating the clone check after it has passed. */
@@ -41,7 +41,7 @@ export class OwnOrigin {
   noteArrival(meeting: Meeting): void {
     if (!this.#isOwn(meeting)) return;
     this.#arrived.add(nameOf(meeting));
-    // Limit the set, because a clone's connections are never looked up and removed.
+    // Cap the size of the set, because nothing else removes the IDs of a clone's connections.
     const [first = ""] = this.#arrived;
     if (this.#arrived.size > ARRIVALS_MAX) this.#arrived.delete(first);
   }
@@ -84,10 +84,12 @@ export class OwnOrigin {
         if (!this.#isOwn(meeting)) return false;
         const key = this.#kept.key ?? NOBODY;
         await sendMessage(meeting, { kind: "meet", key, credentials: [], announced: new Uint8Array() });
-        // If this node is itself the other end, it has recorded the connection by the time that a response arrives.
+        // If this node has connected to itself, its listener has recorded the connection by the time the response
+        // arrives.
         if ((await receiveMessage(meeting)) === undefined) return false;
         const isItself = this.#arrived.delete(nameOf(meeting));
-        // After a renewal, this node would no longer recognise the connection's certificate as its own.
+        // If the certificate was renewed during the check, the result is unreliable, because the listener no longer
+        // recognises the old certificate as its own.
         if (!sameBytes(before, shown())) return false;
         if (!isItself) this.#original = { origin, key: this.#kept.key };
         else if (this.#original?.origin === origin) this.#original = undefined;

@@ -28,7 +28,7 @@ export class OwnStatements {
     this.#ownOrigin = ownOrigin;
   }
 
-  /** Whether the stored profile of this node is the profile that this node most recently published. */
+  /** Whether the profile stored under this node's key is the one that this node last published. */
   get isProfileOwn(): boolean {
     return this.#profileId !== undefined && this.#profileId === this.#storedProfileId;
   }
@@ -70,8 +70,8 @@ export class OwnStatements {
   }
 
   /**
-   * Publishes a replacement when other members have a newer profile under this node's key. This happens only once,
-   * because a clone would replace the profile again in turn.
+   * Publishes a new profile when other members have a newer profile under this node's key. It does so only once,
+   * because this node and a clone would otherwise keep replacing each other's profiles.
    */
   async contradict(): Promise<void> {
     if (this.#hasContradicted) return;

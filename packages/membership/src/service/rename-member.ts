@@ -10,7 +10,8 @@ import type { Request } from "./message.js";
 type Connect = MembershipHost["connect"];
 
 /**
- * Asks another member to adopt `origin`, after checking that it responds there. Returns the member's new profile.
+ * Checks that another member is reachable at `origin`, and asks that member to adopt `origin`. Returns the member's new
+ * profile.
  *
  * @throws MembershipError `rename_refused`, in which case nothing has changed.
  */

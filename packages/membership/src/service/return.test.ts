@@ -34,7 +34,7 @@ it("an administrator that was replaced by a recovery can rejoin with a token", a
   expect(a.origins).toEqual(c.origins);
 });
 
-it("a member can join again with a token from a member that lost its disk", async () => {
+it("a member can rejoin with a token from another member that has lost its disk", async () => {
   const [a, b] = nodes;
   a.loseDisk();
   expect(await joinBy(b, a)).toBe("done");
@@ -86,7 +86,7 @@ it("a clone detects that it is a copy while the original still runs at the same 
   expectEachOther([...nodes, copy]);
 });
 
-it("the cluster keeps an administrator as long as a writer remains, whichever member leaves", async () => {
+it("whichever member leaves, the cluster still has an administrator as long as a writer remains", async () => {
   const left: ServiceNode[] = [...nodes];
   while (left.length > 1) {
     const leaving = left.shift() as ServiceNode;

@@ -69,7 +69,7 @@ it("concurrent joins, removals and promotions all take effect", async () => {
   expect(third.service.role).toBe("administrator");
 });
 
-it("a removed node can found a new cluster, whose members know the node by its origin", async () => {
+it("a removed node can found a new cluster, and the new members know its origin", async () => {
   const [b, c] = nodesNamed("b", "c") as [ServiceNode, ServiceNode];
   await b.service.join((await a.service.invite()).token);
   await a.service.remove(b.origin);

@@ -40,7 +40,7 @@ const chain = async () => {
 const healthAt = (hub: ServiceNode) => hub.service.member("shop").contact?.health;
 const codesAt = (hub: ServiceNode) => healthAt(hub)?.conditions.map(({ code }) => code);
 
-test("an idle site immediately reports when a condition starts or ends, and the reports reach every hub", async () => {
+test("an idle site immediately reports that a problem has started or ended, and the reports reach every hub", async () => {
   const { a, b, site } = await chain();
   for (const codes of [["disk-full"], []]) {
     site.health = healthWith(...codes.map((code) => condition(code)));
@@ -53,7 +53,7 @@ test("an idle site immediately reports when a condition starts or ends, and the 
   expect(healthAt(b)).toMatchObject({ diskFreeBytes: 0, unsentEntries: 3, isDetailed: true });
 });
 
-test("a site whose conditions keep changing contacts its hub only a few times", async () => {
+test("a site whose health keeps changing contacts its hub only a few times", async () => {
   const { site } = await chain();
   for (let round = 0; round < 10 * ROUNDS_PER_VISIT; round += 1) {
     site.health = round % 2 === 0 ? healthWith(condition("disk-full")) : healthWith();
@@ -110,7 +110,7 @@ test("a site gets not_administrator when it tries to change the areas of an unkn
   });
 });
 
-test("a large report keeps its most severe conditions, and counts the others", () => {
+test("an oversized health report keeps its most severe conditions, and counts the omitted ones", () => {
   const conditions = Array.from({ length: 100 }, (_, index) => condition(`c${index}`, "😀".repeat(1_000)));
   const warnings = [{ event: "partner_failed", ageMs: 1, count: 1, message: "x".repeat(10_000) }];
   const bytes = encodeHealth({ ...healthWith(...conditions), warnings });

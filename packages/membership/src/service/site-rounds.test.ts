@@ -41,7 +41,7 @@ const chain = async (offlineSites = 0) => {
   return { network, a, b, site };
 };
 
-/** Passes the hub's digest to the site, as their link does when it begins and when the digest changes. */
+/** Passes the hub's digest to the site, as their link does when it connects and whenever the digest changes. */
 const tell = (site: ServiceNode, hub: ServiceNode): void =>
   site.service.hearDigest(hub.origin, hub.service.digestFor(site.origin));
 
@@ -52,7 +52,7 @@ const rounds = async (site: ServiceNode, count: number): Promise<readonly string
   return [...site.dialled];
 };
 
-test("a site whose digest matches starts no exchanges, even if other sites join and leave", async () => {
+test("a site whose digest matches its hub's starts no exchanges, even if other sites join and leave", async () => {
   const { a, site } = await chain();
   await joinSite(a, "other");
   await a.service.remove("other");
@@ -126,7 +126,7 @@ test("two sites that run from copies of one disk are detected even if both are i
   expect([site.service.isCopied, copy.service.isCopied]).toEqual([true, true]);
 });
 
-test("a hub announces to a site only the statements that the site has", async () => {
+test("a hub announces no statements to an up-to-date site beyond those that the site already has", async () => {
   const { network, a, site } = await chain(20);
   const { membership, secret } = site.kept as MembershipState;
   const { statements: credentials, ...introduction } = introduce(membership, secret.key);
@@ -136,7 +136,7 @@ test("a hub announces to a site only the statements that the site has", async ()
   await meeting.close();
 });
 
-test("each hub is the first choice of about the same number of sites", async () => {
+test("the sites' preferred hubs are spread about evenly over the full nodes", async () => {
   const { a } = await chain(600);
   await a.network.node("c").service.join((await a.service.invite()).token);
   const { members, sites } = a.service;
@@ -180,7 +180,7 @@ test("a hub answers a site without looking at the statements about other sites",
   expect(walks).not.toHaveBeenCalled();
 });
 
-test("a site moves away from a hub on an older version, and prefers a current version when it fails over", async () => {
+test("a site leaves a hub that runs an older version, and prefers an upgraded hub when it fails over", async () => {
   const { network, a, b, site } = await chain();
   const c = network.node("c");
   await c.service.join((await a.service.invite()).token);

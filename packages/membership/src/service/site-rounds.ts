@@ -17,8 +17,9 @@ interface SiteRoundParts {
 }
 
 /**
- * The average number of rounds (ten minutes) between a site's visits to other full nodes. A visit lets a site learn
- * that its hub was removed, even if the hub is unaware of the removal or conceals it.
+ * The average number of rounds (ten minutes) between a site's visits, which are exchanges with a full node other than
+ * its hub. A visit lets a site learn that its hub was removed, even if the hub is unaware of the removal or conceals
+ * it.
  */
 export const ROUNDS_PER_VISIT = 60;
 
@@ -30,8 +31,8 @@ export const ROUNDS_PER_VISIT = 60;
 export class SiteRounds {
   readonly #parts: SiteRoundParts;
   /**
-   * The last digest on the current connection. Each received digest is stored in a new object, even if it equals the
-   * previous digest.
+   * The last digest received on the current connection. Each received digest is stored in a new object, even if it
+   * equals the previous digest.
    */
   #heard: { readonly origin: string; readonly digest: Uint8Array } | undefined;
   /**
@@ -62,8 +63,8 @@ export class SiteRounds {
     const health = host.health?.();
     const regular = isResting ? (this.#news.isDue(health) ? [hub] : []) : suppliers.met();
     await meetings.meetAll([...new Set([...regular, ...(visited ? [visited] : [])])]);
-    // A visited node may be cut off from the others, so the health report counts as delivered only after a regular
-    // exchange.
+    // The health report counts as delivered only after a regular exchange, because a full node that the site merely
+    // visits may be partitioned from the cluster.
     if (regular.some(({ key }) => meetings.hasAnswered(key))) this.#news.noteTold(health);
     if (hub && visited && this.#isBetter(site, visited, hub)) this.#moveTo(visited);
   }
@@ -90,7 +91,7 @@ export class SiteRounds {
    */
   #nextVisit(site: MemberKey, hub: Member): Member | undefined {
     const { host, kept } = this.#parts;
-    // The interval is random, so that sites which have started together do not visit or move together.
+    // The interval is random, so that sites that started at the same time do not all contact or switch hubs at once.
     this.#roundsToVisit ??= Math.ceil(ROUNDS_PER_VISIT * (0.5 + (host.randomBytes(1)[0] ?? 0) / 256));
     this.#roundsToVisit -= 1;
     if (this.#roundsToVisit > 0) return undefined;
@@ -109,7 +110,7 @@ export class SiteRounds {
     const [terms, report] = [meetings.hubTermsOf(visited.key), meetings.reportOf(visited.key)];
     if (visited === hub || !this.#isWell(hub) || !meetings.hasAnswered(visited.key) || !terms?.letsSitesRest)
       return false;
-    // A node that is cut off from the others, or that has lost its database, would serve old data or none.
+    // A node that is partitioned from the cluster, or that has lost its database, would serve old data or none.
     const isCurrent = report?.domainUuid === host.report().domainUuid && report?.links.some(isInSync) === true;
     if (!isCurrent) return false;
     if (!meetings.hubTermsOf(hub.key)?.letsSitesRest) return true;
@@ -117,7 +118,7 @@ export class SiteRounds {
     return terms.spreadMs !== undefined && order.indexOf(visited.key) < order.indexOf(hub.key);
   }
 
-  /** Starts a move in the background, because the copy may take longer than a round. */
+  /** Starts switching to the hub `target` in the background, because copying the data may take longer than a round. */
   #moveTo(target: Member): void {
     const { host, suppliers } = this.#parts;
     const { origin = "" } = target;

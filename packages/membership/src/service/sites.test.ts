@@ -149,7 +149,7 @@ describe("setAreas", () => {
     expect(partnersAt(one)).toMatchObject([{ type: "mutual-pull" }]);
   });
 
-  test("keeps `gives` if the option is omitted, and does not record it as a previously writable area", async () => {
+  test("keeps `gives` if the option is omitted, and does not record those areas as previously writable", async () => {
     const { a } = await chain();
     await a.service.setAreas("shop-1", { reads: ["shop-1"], writes: ["shop-1"], gives: ["shop-*"] });
     await a.service.setAreas("shop-1", { reads: ["east"], writes: ["east"], gives: undefined });
@@ -158,7 +158,7 @@ describe("setAreas", () => {
     expect(partnerAt(a, "shop-1")?.site?.gives).toEqual([]);
   });
 
-  test("rejects a full node, missing areas and too many areas", async () => {
+  test("fails to set areas for a full node, or if there are no areas or too many", async () => {
     const { a, b } = await chain();
     const many = Array.from({ length: 99 }, (_, index) => `area-${index}`);
     for (const [name, areas] of [
@@ -175,7 +175,7 @@ test("a removed site pulls from its new inviter, even if an exchange under its o
   const { network, a, b, one } = await chain();
   await b.service.remove("shop-1");
   await meet(a, b, one);
-  // Hold back all connections of the next rounds until the join is over.
+  // Delay the connections that the next rounds open until the join has finished.
   let release = (): void => undefined;
   const held = new Promise<void>((resolve) => {
     release = resolve;
@@ -194,7 +194,7 @@ test("a removed site pulls from its new inviter, even if an exchange under its o
   expect(namesAt(one)).toContain(b.origin);
 });
 
-test("a site name that is invited again keeps the history of its rights", async () => {
+test("a site that is invited again under the same name keeps the history of its rights", async () => {
   const { network, a } = await chain();
   const sinceMs = partnerAt(a, "shop-1")?.site?.sinceMs;
   await a.service.remove("shop-1");
@@ -251,7 +251,7 @@ test("sites created from the same disk image each get their own certificate", as
 });
 
 describe("removing the administrator that admitted a site", () => {
-  test.each(["b", "a"] as const)("sites stay when their inviter is removed by %s", async (remover) => {
+  test.each(["b", "a"] as const)("sites remain members when their inviter is removed by %s", async (remover) => {
     const nodes = await chain();
     const { a, b, c, one } = nodes;
     const before = partnerAt(c, "shop-1");
@@ -261,7 +261,7 @@ describe("removing the administrator that admitted a site", () => {
     expect(namesAt(one)).toEqual([expect.stringMatching(/^repl:\/\/[bc]:/)]);
   });
 
-  test("a site admitted by an already removed administrator waits, and is then approved as a site", async () => {
+  test("a site admitted by an already removed administrator needs approval, and is still a site afterwards", async () => {
     const { network, a, b } = await chain();
     network.nodes.delete(a.origin);
     await b.service.remove(a.origin);
@@ -308,7 +308,7 @@ test("a node that knows a site also knows the site's rights, whichever subset of
 });
 
 describe("a malicious site", () => {
-  test("a site cannot gain rights by signing them itself, or gain an origin through its profile", async () => {
+  test("a site cannot grant itself rights, or claim an origin in its profile", async () => {
     const { network, a, b, one } = await chain();
     const { secret } = stateOf(one);
     const before = partnersAt(a);

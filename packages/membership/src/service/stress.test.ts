@@ -56,7 +56,7 @@ class Operators {
     for (let round = 0; round < 3; round += 1) for (const node of this.nodes) await node.service.exchange();
   }
 
-  /** Follows the remedy that `status` gives for a cluster without an administrator. */
+  /** Applies the fix that `status` suggests for a cluster without an administrator. */
   async recover(): Promise<void> {
     const without = this.nodes.find(({ service }) => service.succession !== undefined);
     expect(without, "a node that says that there is no administrator").toBeDefined();

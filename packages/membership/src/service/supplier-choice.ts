@@ -23,7 +23,7 @@ export class SupplierChoice {
   readonly #meetings: MemberMeetings;
   readonly #admittedAtMs = new Map<MemberKey, number>();
   #inviterKey: MemberKey | undefined;
-  /** The full node that this site is moving to. */
+  /** The full node that this site is switching to as its hub. */
   #targetKey: MemberKey | undefined;
   #round = 0;
   #revised: { readonly members: Members; readonly pulled: readonly Member[]; readonly revision: number } | undefined;
@@ -38,12 +38,12 @@ export class SupplierChoice {
     this.#round += 1;
   }
 
-  /** Records the inviter, from which the first refresh comes. */
+  /** Records the inviter, which supplies the data for the first refresh. */
   noteInviter(key: MemberKey): void {
     this.#inviterKey = key;
   }
 
-  /** Records that the join is complete. From then on, a site needs only the node that it follows. */
+  /** Records that the join is complete. From then on, a site pulls only from its hub. */
   noteJoined(): void {
     if (this.#kept.self?.site) this.#inviterKey = undefined;
   }
@@ -56,7 +56,7 @@ export class SupplierChoice {
     this.#admittedAtMs.set(key, this.#host.nowMs());
   }
 
-  /** Records the full node that this site is moving to, or `undefined` once the move has succeeded or failed. */
+  /** Records the hub that this site is switching to, or `undefined` once the switch has succeeded or failed. */
   noteMove(key: MemberKey | undefined): void {
     this.#targetKey = key;
   }
@@ -78,7 +78,7 @@ export class SupplierChoice {
     const regular = this.#inRound(Math.floor(this.#round / ROUNDS_PER_LINK)).map(({ key }) => key);
     const { members } = this.#kept.members;
     const calls = isCaller(members.find(({ key }) => key === this.#kept.key)?.origin);
-    // The links to outbound-only members wait until those members connect.
+    // Include every outbound-only member, because the link to such a member simply waits until it connects.
     const callers = calls ? [] : members.filter(({ origin }) => isCaller(origin)).map(({ key }) => key);
     // An outbound-only node replaces an unresponsive inviter with another member.
     const isGone = calls && this.#inviterKey && this.#meetings.hasAnswered(this.#inviterKey) === false;
@@ -122,7 +122,7 @@ export class SupplierChoice {
    */
   #ofSite(): readonly Member[] {
     const hubs = this.#hubs();
-    // Until the replica is open, the followed node could be any of the suppliers.
+    // Until the replica is open, the site's hub is unknown, so every full node is a supplier.
     if (this.#host.follows === undefined) return hubs;
     const own = this.followed();
     const answers = ({ key }: Member): boolean | undefined => this.#meetings.hasAnswered(key);
@@ -130,7 +130,8 @@ export class SupplierChoice {
     const isWell = own && answers(own) !== false && !this.isAvoided(own);
     const candidates = isWell ? [] : hubs.filter((one) => one !== own && answers(one));
     const best = inviter ?? candidates.find((one) => !this.isAvoided(one));
-    // The site can detect that an avoided node has recovered only by linking to that node.
+    // If every candidate is stalled, link to all of them, because that is the only way to detect that one has
+    // recovered.
     const others = best ? [best] : candidates;
     const target = hubs.find(({ key }) => key === this.#targetKey);
     return [...new Set([own, ...others, target])].filter((one) => one !== undefined);
@@ -162,9 +163,10 @@ export class SupplierChoice {
   }
 
   /**
-   * Returns whether a member that joined after this node is still in its first refresh: it either reports a different
-   * domain or is new and has neither reported nor responded. If the member reports a domain mismatch with this node,
-   * its own database is established, and it is this node that lost its database.
+   * Returns whether a member that joined after this node is still in its first refresh. That is the case if the member
+   * reports a different domain, or if it is new and has neither reported nor responded. However, a member that reports
+   * a domain mismatch with this node has finished its refresh. The domains then differ because this node has lost its
+   * database.
    */
   #isInFirstRefresh({ key, joinedAtMs, origin, site }: Member, isOwnDomain: (domain: DomainUuid) => boolean): boolean {
     // Sites are exempt, because the link to a site already waits for the site's initial copy. Otherwise, each new site
@@ -173,7 +175,8 @@ export class SupplierChoice {
     const report = this.#meetings.reportOf(key);
     if (report?.domainUuid !== undefined) {
       const { origin: own } = this.#host.whereabouts();
-      // An outbound-only node starts with links to several members, so its mismatch proves nothing.
+      // An outbound-only node links to several members from the start, so it may report a domain mismatch even before
+      // its first refresh.
       const isSettled =
         !isCaller(origin) && report.links.some((link) => link.origin === own && link.state === "domain-mismatch");
       return !isOwnDomain(report.domainUuid) && !isSettled;

@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 
 describe("joining a cluster", () => {
-  it("a join makes both nodes members of one cluster and reports two steps", async () => {
+  it("a join makes both nodes members of one cluster and reports two progress steps", async () => {
     const { token } = await a.service.invite();
     const steps: string[] = [];
     await b.service.join(token, { onStep: (step) => steps.push(step) });
@@ -169,7 +169,7 @@ describe("joining a cluster", () => {
     expect(d.origins).toEqual(["repl://a:1", "repl://d:1"]);
   });
 
-  it("a cloned node gets its own certificate when it joins, so that the others pull from it immediately", async () => {
+  it("a cloned node gets its own certificate when it joins, so that members pull from it immediately", async () => {
     await b.service.join((await a.service.invite()).token);
     const copy = network.node("copy");
     Object.assign(copy, { kept: b.kept, certificate: b.certificate });
@@ -193,7 +193,7 @@ describe("joining a cluster", () => {
     expect(a.origins).toEqual(b.origins);
   });
 });
-it("a new member pulls from its inviter, even in a ring and even if it used a different address", async () => {
+it("a new member pulls from its inviter, even in a ring topology and after joining via an alias address", async () => {
   for (let count = 0; count < 9; count += 1) {
     const node = network.node(`n${count}`);
     network.nodes.set("repl://alias:1", a);

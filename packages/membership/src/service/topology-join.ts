@@ -22,13 +22,13 @@ export interface JoinOptions {
 export interface JoinedTopology {
   /** The origin to refresh from. */
   readonly inviter: string;
-  /** Whether an administrator must approve this node first. Join again after that. */
+  /** Whether an administrator must approve this node first. Repeat the join after the approval. */
   readonly isWaiting: boolean;
 }
 
 /**
- * Returns whether the members know a different node under this node's key, because its disk was copied or rolled back.
- * If so, this node must join again.
+ * Returns whether the members associate this node's key with a different node, because this node's disk was copied or
+ * rolled back. If so, this node must join again.
  */
 export const isInUseElsewhere = (
   state: MembershipState | undefined,
@@ -54,7 +54,7 @@ export class TopologyJoin {
   readonly #suppliers: SupplierChoice;
   readonly #meetings: MemberMeetings;
   readonly #ownOrigin: OwnOrigin;
-  /** The key of a join that is waiting for approval, so that the next attempt uses the same key. */
+  /** The key used in a join that is waiting for approval. It is kept so that the next attempt uses the same key. */
   #waitingSecret: MemberSecret | undefined;
 
   constructor({ host, kept, suppliers, meetings, ownOrigin }: JoinServices) {
@@ -110,8 +110,8 @@ export class TopologyJoin {
   }
 
   /**
-   * Rejects a clone that has the original's origin. The inviter would mistake the original for this node and replace
-   * it.
+   * Rejects the join if this node is a clone with the same origin as the original machine. The inviter would mistake
+   * the original for this node and replace it.
    */
   async #assertNoCopy(): Promise<void> {
     await this.#ownOrigin.look();
@@ -124,8 +124,8 @@ export class TopologyJoin {
   }
 
   /**
-   * Checks that the token matches the type of node. If a site joined as a full node, the others would mistake its
-   * partial data for all data.
+   * Checks that the token matches the type of node. If a site joined as a full node, the other members would mistake
+   * its partial data for the complete database.
    */
   #assertFits({ isForSite }: JoinToken): void {
     const { origin } = this.#host.whereabouts();

@@ -4,7 +4,7 @@ import type { MembershipState } from "../service/membership-host.js";
 import { signStatement } from "../statement-bytes.js";
 import type { ServiceNode } from "./service-network.js";
 
-/** Restarts an administrator with `count` more sites, as if they had joined and were switched off. */
+/** Restarts an administrator with `count` more sites, as if those sites had joined and then been switched off. */
 export const withOfflineSites = (hub: ServiceNode, count: number): void => {
   const { chance, nowMs } = hub.network;
   const state = hub.kept as MembershipState;

@@ -105,7 +105,7 @@ export class ServiceNode {
   isReleased = false;
   /** For a site, the origin of the hub that its replica would report. */
   follows: string | undefined;
-  /** For a site, whether its link to the followed node works while that node is reachable. */
+  /** For a site, whether its link to its hub works while the hub is reachable. */
   isLinked = true;
   /** For a site, the origins of the full nodes with which its replica would make no progress. */
   readonly avoidedHubs = new Set<string>();

@@ -48,9 +48,9 @@ export class SimulatedNode {
    */
   site = 0;
   #hasContradicted = false;
-  /** The cached partners, which are valid until the membership or the tables change. */
+  /** The cached partners, which are valid until the membership or the partner sections in `server.toml` change. */
   #partners: { membership: Membership; tables: Disk["tables"]; all: readonly Partner[] } | undefined;
-  /** All removed keys that this disk has ever known. */
+  /** Every key whose removal was ever recorded on this disk. */
   readonly #knownRemoved = new Set<MemberKey>();
 
   constructor(
@@ -89,7 +89,7 @@ export class SimulatedNode {
     return all;
   }
 
-  /** Whether another node uses this node's key, so that the profile does not match. */
+  /** Whether another node uses this node's key, in which case the stored profile does not match this node. */
   get isInUseElsewhere(): boolean {
     const profile = profileOf(this.disk.membership, this.key)?.content;
     return profile !== undefined && (profile.origin !== this.disk.origin || !this.#shows(profile));
@@ -135,7 +135,7 @@ export class SimulatedNode {
   recognize(key: MemberKey): void {
     const { membership } = this.disk;
     if (membership.recognized.includes(key) || !mayRecognize(membership, key)) return;
-    // If two recovered administrators have removed each other, one of them becomes a member again.
+    // If two self-promoted administrators have removed each other, one of them becomes a member again.
     this.#knownRemoved.clear();
     this.#keep(recognizeAdministrator(membership, key));
   }

@@ -23,8 +23,8 @@ export const settle = (topology: SimulatedTopology): void => {
   if (!topology.members.some((node) => node.isAdministrator)) foundNewCluster(topology);
   const whole = largestPart(topology);
   for (const node of topology.up.filter(({ knowsMembership }) => knowsMembership)) {
-    // A node is also cut off if it cannot learn that it was removed, or that it was admitted under a recovery that is
-    // no longer valid.
+    // A node must also rejoin if it is isolated without knowing it: it was removed, or it was admitted by a
+    // self-promoted administrator that the cluster no longer accepts.
     const isCutOff = node.isMember ? !whole.has(node) || isUnknown(node, topology) : !topology.removed.has(node.key);
     if (node.isInUseElsewhere || isCutOff) topology.join("administrator", node, [...whole]);
   }
@@ -32,14 +32,15 @@ export const settle = (topology: SimulatedTopology): void => {
   for (const node of topology.up) if (!node.knowsMembership) topology.connectByTables(node);
 };
 
-/** On each node, an operator runs `members approve` for each recovered member that the node knows. */
+/** Simulates running `members approve` on each node, for every self-promoted administrator that the node knows. */
 const approveRecoveries = (topology: SimulatedTopology): void => {
   const recognized = new Set(topology.up.flatMap(({ disk }) => disk.membership.recognized));
   for (const node of topology.up) for (const key of recognized) if (node.knowsMembership) node.recognize(key);
 };
 
 /**
- * Returns whether most other members reject the node. It may have been admitted by a recovery that they cannot approve.
+ * Returns whether most other members reject the node. The node may have been admitted by a self-promoted administrator
+ * that those members cannot approve.
  */
 const isUnknown = (node: SimulatedNode, topology: SimulatedTopology): boolean => {
   const others = topology.members.filter((other) => other !== node);
@@ -47,7 +48,7 @@ const isUnknown = (node: SimulatedNode, topology: SimulatedTopology): boolean =>
   return knowing.length < others.length / 2;
 };
 
-/** Founds a new cluster on one node when no member can recover. The other nodes join it afterwards. */
+/** Founds a new cluster on one node when no member can become an administrator. The other nodes join it afterwards. */
 const foundNewCluster = (topology: SimulatedTopology): void => {
   const node = topology.up.find(({ knowsMembership }) => knowsMembership);
   if (node === undefined) return;

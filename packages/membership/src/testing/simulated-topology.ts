@@ -98,7 +98,7 @@ export class SimulatedTopology {
     administrator.take(bytesOf(admitMember(membership, secret, { key, role: "administrator" }, this.nowMs)));
   }
 
-  /** Removes a random member among those that one administrator knows. */
+  /** Makes one administrator remove a random member that it knows. */
   remove(isWanted: (key: MemberKey) => boolean): void {
     const administrator = this.chance.pick(this.members.filter((node) => node.isAdministrator));
     const wanted = administrator?.view.members.filter(({ key }) => key !== administrator.key && isWanted(key));

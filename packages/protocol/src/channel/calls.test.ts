@@ -112,7 +112,7 @@ test("keeps only the newest idle connection per partner, and returns it for that
 test.each([
   { keepsSpare: true, keptCalls: 1 },
   { keepsSpare: false, keptCalls: 0 },
-])("closes the active connection when the partner opens more connections than it normally keeps (%o)", async (partner) => {
+])("treats the active connection as lost when the partner opens an unexpected extra connection (%o)", async (partner) => {
   const calls = new Calls(() => partner.keepsSpare);
   const call = (): Channel => {
     const [near, far] = channelPair({ partners: ["hub", "laptop"] });

@@ -3,7 +3,7 @@ import type { Channel } from "./channel.js";
 
 /**
  * Holds the connections that outbound-only partners have opened so that this node can pull from them. This node cannot
- * connect to such a partner, so it calls `next` instead.
+ * connect to such a partner, so it waits for a connection with `next` instead.
  *
  * When a partner moves to another network, this node is not told that the old connections are gone. It learns that from
  * the partner's next connection, and closes the old ones so that it does not wait for their timeout.
@@ -24,7 +24,7 @@ export class Calls {
   arrived(channel: Channel): void {
     const { partner } = channel;
     const replaced = this.#waiting.get(partner);
-    // A partner opens more connections than it normally keeps only if it has lost the earlier connections.
+    // An unexpected extra connection means that the partner has lost its earlier connections, so close them.
     if (replaced !== undefined || !this.#keepsSpare(partner))
       for (const lost of this.#used.get(partner) ?? []) void lost.close(calledAgain(partner));
     void replaced?.close();
@@ -94,8 +94,8 @@ export interface CallingOptions {
    */
   readonly onChannel: (channel: Channel) => void;
   /**
-   * Returns whether to open another connection while the partner uses the current one, which is the default. If not,
-   * the next connection is opened after the promise from `onChannel` has settled.
+   * Returns whether to open a spare connection while the partner uses the current one. The default is true. Without a
+   * spare, the next connection is opened after the promise from `onChannel` has settled.
    */
   readonly keepsSpare?: (() => boolean) | undefined;
   /**

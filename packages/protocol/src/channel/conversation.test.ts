@@ -136,7 +136,7 @@ describe("a conversation", () => {
     await expect(far.receive()).rejects.toThrow(code("connection_lost"));
   });
 
-  test("closes without waiting for a partner that does not read", async () => {
+  test("closes the conversation without waiting for a partner that has stopped reading", async () => {
     const { consumer } = conversations(1);
     const waiting = expect(consumer.send({ type: "ping" })).rejects.toThrow(code("shape"));
     await consumer.close(new ProtocolError("shape", "broken", { blame: "peer" }));

@@ -119,7 +119,9 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
     }
   }
 
-  /** Discards the remaining messages, and throws the error that the partner sent before closing, if there is one. */
+  /**
+   * Discards the remaining messages. If the partner sent an error before it closed the connection, throws that error.
+   */
   async #throwLastError(): Promise<void> {
     while (!this.#isReceiving && (await this.#next()) !== undefined);
   }
@@ -192,7 +194,9 @@ const UNREPORTED_CODES: ReadonlySet<ProtocolErrorCode> = new Set([
   "timeout",
 ]);
 
-/** Builds the error message for the partner. Protocol errors are sent in full, and other errors only by their code. */
+/**
+ * Builds the error message for the partner. Protocol errors are sent in full. For other errors, only the code is sent.
+ */
 const errorMessageFor = (reason: Error): ErrorMessage | undefined => {
   if (!(reason instanceof ProtocolError)) {
     return {

@@ -71,7 +71,7 @@ describe("FrameReader", () => {
     expect(Buffer.compare(second, Buffer.alloc(250_000, 2))).toBe(0);
   });
 
-  test("allocates memory for received bytes, not for the announced length", () => {
+  test("allocates memory as bytes arrive, instead of trusting the length in the frame header", () => {
     const bytes = 8 << 20;
     const reader = new FrameReader({ frameBytesMax: bytes });
     const before = process.memoryUsage().arrayBuffers;
@@ -123,7 +123,8 @@ describe("FrameReader", () => {
     const payload = reader.next();
     expect(payload?.length).toBe(bytes);
     expect(payload?.[999_999]).toBe(999_999 & 0xff);
-    // The measurement includes uncollected garbage. One object per byte would take twice this limit.
+    // The measurement includes uncollected garbage. Allocating one object per byte would use twice as much memory as
+    // this limit allows.
     expect(after.heapUsed + after.arrayBuffers - before.heapUsed - before.arrayBuffers).toBeLessThan(60 * bytes);
   });
 });

@@ -67,7 +67,7 @@ describe("channelPair", () => {
     expect(await waiting).toBeUndefined();
   });
 
-  test("rejects pending calls when closed with a reason, but delivers sent frames", async () => {
+  test("closing a channel with a reason rejects pending calls, but still delivers sent frames", async () => {
     const [left, right] = channelPair({ queueFramesMax: 1 });
     const reason = new ProtocolError("shape", "broken", { blame: "peer" });
     const outcomes = Promise.allSettled([
@@ -86,7 +86,7 @@ describe("channelPair", () => {
     await expect(left.receive()).rejects.toBe(reason);
   });
 
-  test("rejects receivers on both sides when closed with a reason", async () => {
+  test("closing a channel with a reason makes receive fail on both sides", async () => {
     const [left, right] = channelPair();
     const reason = new Error("out of luck");
     const here = expect(left.receive()).rejects.toBe(reason);

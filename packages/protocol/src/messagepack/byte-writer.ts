@@ -151,7 +151,8 @@ export class ByteWriter {
 
   #shortAscii(text: string): boolean {
     const { length } = text;
-    // Reserve space for the header too. The content is written first, and must not be left behind in an old block.
+    // Reserve space for the header too. The content is written before the header, and would be lost if writing the
+    // header switched to a new block.
     this.#reserve(HEADER_BYTES_MAX + length);
     const bytes = this.#bytes;
     const content = this.#at + (length < 32 ? 1 : 2);

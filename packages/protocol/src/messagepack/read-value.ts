@@ -9,7 +9,7 @@ import type { WireReader } from "./wire-reader.js";
  */
 export const NULL_BYTES = Uint8Array.of(0x74, 0x23, 0x4e, 0x98, 0xaf, 0xe7, 0x49, 0x8f);
 
-/** Reads a value that `scanValue` has accepted. That check also bounds the depth of the recursion here. */
+/** Reads a value that `scanValue` has accepted. `scanValue` limits the nesting depth, so this recursion is bounded. */
 export const takeValue = (reader: WireReader): Value => {
   const token = reader.peek();
   if (token < 0x80 || (token >= 0xcc && token <= 0xce)) return reader.integer();

@@ -141,8 +141,8 @@ const scanWideOrNegative = (reader: WireReader, token: number): void => {
 };
 
 /**
- * Checks a two's complement integer that was read as unsigned. Values below `least` are not negative, and values of
- * `short` or more fit into a shorter encoding.
+ * Checks a two's complement integer that was read as unsigned. It rejects values below `least`, which are not negative,
+ * and values of `short` or more, which have a shorter encoding.
  */
 const requireNegative = (value: number, least: number, short: number, start: number): void => {
   if (value < least) malformed("a non-negative integer uses a signed encoding", start);

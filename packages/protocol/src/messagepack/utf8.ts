@@ -102,7 +102,9 @@ export const decodeText: (bytes: Uint8Array, start: number, end: number) => stri
   ? (bytes, start, end) => utf8Slice.call(bytes, start, end)
   : (bytes, start, end) => decoder.decode(bytes.subarray(start, end));
 
-/** Decodes UTF-8 like `decodeText`, but a third faster for ASCII. `view` must cover the same memory as `bytes`. */
+/**
+ * Decodes UTF-8 like `decodeText`, but is about a third faster for ASCII. `view` must cover the same memory as `bytes`.
+ */
 export const decodeSeen: (view: DataView, bytes: Uint8Array, start: number, end: number) => string = latin1Slice
   ? (view, bytes, start, end) =>
       isAscii(view, start, end) ? latin1Slice.call(bytes, start, end) : decodeText(bytes, start, end)

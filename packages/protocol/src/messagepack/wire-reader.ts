@@ -9,7 +9,7 @@ const SAFE_HIGH_MAX = 0x1f_ffff;
 
 /**
  * Reads canonical MessagePack one item at a time. Each method throws `Malformed` if the next item has a different type.
- * No memory is allocated for the lengths that headers announce.
+ * The reader never allocates memory based on the length in a header.
  */
 export class WireReader {
   constructor(

@@ -201,7 +201,7 @@ const pongFields = array<Omit<Extract<Message, { type: "pong" }>, "type">>(
   0,
 );
 
-/** Without a digest, a `Pong` is read as an object without fields, as in released versions. */
+/** A `Pong` that has no membership digest is decoded as an empty object, as it is in older versions. */
 const pong: typeof pongFields = {
   ...pongFields,
   read: (decoded, limits) => {

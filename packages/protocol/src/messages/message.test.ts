@@ -80,7 +80,7 @@ describe("decodeMessage limits", () => {
     expect(error.message).toContain("has 24 bytes, but the limit is 23");
   });
 
-  test("rejects a chunk of a million tiny records without allocating a view for each", () => {
+  test("rejects a chunk of a million tiny records without allocating a view per record", () => {
     const opening = payloadOf({ type: "chunk", cursor, records: PackedRecords.of([]) }).subarray(0, -1);
     const bomb = Uint8Array.from([...opening, 0xdd, 0x00, 0x0f, 0x42, 0x40, ...new Uint8Array(1_000_000).fill(0x94)]);
     const before = process.memoryUsage().heapUsed;

@@ -46,8 +46,8 @@ export const ruvPartDigests = (ruv: Ruv, sha256: Sha256): Uint8Array =>
   partDigestsNear(PartedRuv.of(ruv), [], sha256).slice();
 
 /**
- * Like `ruvPartDigests`, but reuses the digest of any part that is identical in one of the previously hashed `similar`
- * vectors.
+ * Like `ruvPartDigests`, but reuses digests from the previously hashed vectors in `similar` wherever a part is
+ * identical.
  */
 export const partDigestsNear = (
   ruv: PartedRuv,

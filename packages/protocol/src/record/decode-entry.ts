@@ -28,7 +28,7 @@ import { validateEntry } from "./validate-entry.js";
 import { valueEnd } from "./value-end.js";
 
 /**
- * Validates `record` and decodes its change state. Values stay encoded as views of `record`, so do not modify the
+ * Validates `record` and decodes it into an entry state. Values stay encoded as views of `record`, so do not modify the
  * record while the state is in use.
  *
  * @param servers The record's server table, without duplicates.

@@ -29,7 +29,7 @@ export interface EncodedEntry {
 }
 
 /**
- * Encodes `state` as a record. Encoded values are copied unchanged, and attributes with no state are omitted. The
+ * Encodes `state` as a record. Encoded values are copied unchanged, and attributes with an empty state are omitted. The
  * caller must limit the length of names and the size of the record.
  *
  * @param indexOf Returns the index of a server in the record's server table.

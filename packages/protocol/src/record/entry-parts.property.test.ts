@@ -38,7 +38,7 @@ test("splits an entry into valid records that merge back to it in any order", ()
   );
 });
 
-test("lets an entry part exceed the size limit only if it has a single element", () => {
+test("a part of a split entry exceeds the size limit only if it holds a single element", () => {
   let split = 0;
   fc.assert(
     fc.property(arbitraryEntry, arbitraryBytesMax, (state, bytesMax) => {

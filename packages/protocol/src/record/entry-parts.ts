@@ -16,12 +16,12 @@ import {
 
 /**
  * Splits `state` into partial states that merge back to it, each encoding to at most `bytesMax` bytes. This is needed
- * because merging can make an entry larger than any node may write. A single version, set element, map key or counter
+ * because merging can make an entry exceed the size limit for writes. A single version, set element, map key or counter
  * total that is too large gets a part of its own, which exceeds the limit.
  *
- * Parts with values come first, oldest first, followed by the element tombstones. This order ensures that a node that
- * purges after receiving only some parts never drops a tombstone for a value that has yet to arrive. The versions of a
- * register stay together if they fit.
+ * Parts with values come first, oldest first, followed by the element tombstones. A node may purge after it has
+ * received only some of the parts. With this order, it never purges a tombstone before the removed value has arrived.
+ * The versions of a register stay together if they fit.
  *
  * Runs in O(n log n) time in the size of the entry. See section 13.4 of the protocol.
  */

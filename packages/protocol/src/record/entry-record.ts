@@ -33,11 +33,11 @@ export interface EntryLimits extends Pick<ProtocolLimits, "entryBytesMax" | "dep
    * The latest accepted change timestamp, in microseconds since the Unix epoch. If omitted, any timestamp is accepted.
    */
   readonly changeMicrosMax?: number | undefined;
-  /** This node's index in the server table. It is used to report this node's own changes. */
+  /** This node's index in the server table. Validation uses it to report this node's newest change in the record. */
   readonly ownIndex?: number | undefined;
   /**
-   * For each server in the table, the timestamp in microseconds up to which a version vector covers its changes. It is
-   * used to report later changes.
+   * For each server in the table, the timestamp in microseconds up to which a version vector covers its changes.
+   * Validation reports whether the record has any change after that timestamp.
    */
   readonly claimedMicros?: readonly number[] | undefined;
   /** Replaces `claimedMicros` with a function of the server's index, for a table that is too large to copy. */

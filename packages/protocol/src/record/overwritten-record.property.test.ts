@@ -8,7 +8,7 @@ import { arbitraryEntry, indexOfServer, SERVERS } from "../testing/arbitrary-ent
 const THEIRS = [...SERVERS].reverse();
 const fromTheirs = (index: number): number => indexOfServer(THEIRS[index] as (typeof THEIRS)[number]);
 
-/** Generates a write to one attribute whose writer has seen the current value, only an earlier value, or nothing. */
+/** Generates a write to one attribute. The writer has seen the current value, only an earlier value, or nothing. */
 const arbitraryWrite = fc.record({
   at: fc.nat({ max: 5 }),
   name: fc.string({ minLength: 1, maxLength: 3 }),

@@ -11,9 +11,9 @@ export interface IncomingWrites {
 }
 
 /**
- * Merges `writes` into the entry in `record` without decoding either. This works in the common case that each write
- * sets a register to one value and its writer had seen the value that it replaces. Otherwise the function returns
- * `undefined`, and the caller must use `mergeEntry`.
+ * Merges `writes` into the entry in `record` without decoding either. This works in the common case, where each write
+ * sets a register to one value and the writer had seen the previous value. Otherwise the function returns `undefined`,
+ * and the caller must use `mergeEntry`.
  *
  * Without this fast path, a pull is about a sixth slower.
  *

@@ -43,7 +43,7 @@ const jsonOf = (value: Value): string =>
 
 const textOf = (json: PlainJson): string => new TextDecoder().decode(json.take());
 
-test("writes the same JSON for a plain entry as serializing its decoded values", () => {
+test("JSON written directly from a plain record equals the JSON of its decoded values", () => {
   const json = new PlainJson(jsonOf);
   let written = 0;
   fc.assert(

@@ -97,8 +97,8 @@ export class PlainJson {
   /**
    * Writes the attributes of the validated record between `start` and `end` as a JSON object.
    *
-   * @returns `undefined` if the entry is not plain, has a name that JavaScript objects might reorder, or is corrupt.
-   * Partial output may have been written in that case.
+   * @returns `undefined` if the entry is not plain, has an attribute name that starts with a digit (JavaScript objects
+   * may reorder such keys), or is corrupt. Partial output may have been written in that case.
    */
   attributes(bytes: Uint8Array, start: number, end: number): PlainTimes | undefined {
     try {

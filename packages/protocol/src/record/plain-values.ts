@@ -69,8 +69,8 @@ export class PlainValues {
   }
 
   /**
-   * Returns the index of `name` in `names`, or -1. Most records have the same attribute at `position` as the previous
-   * record.
+   * Returns the index of `name` in `names`, or -1. The result is cached by `position`, because consecutive records
+   * usually have the same attributes in the same order.
    */
   #placeOf(name: AttributeName, position: number): number {
     if (this.#lastNames[position] === name) return this.#lastPlaces[position] as number;

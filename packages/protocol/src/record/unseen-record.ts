@@ -10,8 +10,8 @@ export type NoUnseenRecord = "nothing" | "not-plain";
  * more CPU time.
  *
  * @param record A validated record.
- * @param seenMicros For each server in the record's table, the timestamp up to which its changes have been seen. All
- * changes of a missing server count as unseen.
+ * @param seenMicros For each server in the record's table, the timestamp up to which its changes have been seen. If a
+ * server has no timestamp here, all of its changes count as unseen.
  */
 export const unseenRecord = (
   record: Uint8Array,

@@ -7,7 +7,7 @@ import { ChangeIdReader } from "./change-id-reader.js";
 import { type EntryLimits, isMapOpening } from "./entry-record.js";
 import { StateValidator } from "./state-validator.js";
 
-/** The summary of a record that validation collects without decoding it. */
+/** The facts about a record that are collected during validation, without decoding the record. */
 export interface ValidatedEntry {
   readonly kind: EntryState["kind"];
   /** The time of the newest change, in microseconds. */

@@ -3,14 +3,17 @@ import { itemEnd } from "../messagepack/item-end.js";
 const ARRAY_16 = 0xdc;
 const ARRAY_32 = 0xdd;
 
-/** From this many elements, comparing an array with a cached copy is much faster than traversing the array. */
+/** For arrays with at least this many elements, a comparison with a cached copy is much faster than a traversal. */
 const ELEMENTS_MIN = 512;
 const REMEMBERED_MAX = 8;
 const REMEMBERED_BYTES_MAX = 1024 * 1024;
 
 type Compare = (left: Uint8Array, right: Uint8Array) => number;
 
-/** Only a native byte comparison is faster than traversing the array. Browsers do not provide such a function. */
+/**
+ * The cache needs a native byte comparison, because only that is faster than traversing the array. Browsers do not
+ * provide such a function.
+ */
 const compare = (globalThis as { Buffer?: { readonly compare: Compare } }).Buffer?.compare;
 
 /** Cached copies of the most recently traversed long arrays, newest first. */

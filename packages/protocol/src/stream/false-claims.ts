@@ -55,7 +55,7 @@ export const refuseFalseRow = ({ server, seen, purged, lineage }: WireRuvRow): v
 };
 
 /**
- * Rejects a conflict entry whose UUID is not derived from the UUID that it lost.
+ * Rejects the loser of a UUID conflict if its new UUID is not correctly derived from its original UUID.
  *
  * @throws ProtocolError `false_claim`.
  */

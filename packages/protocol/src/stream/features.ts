@@ -20,13 +20,13 @@ export const FEATURES = [
   /** The node records its transactions while the cluster has history turned on. */
   "history",
   /**
-   * The node supports writer UUIDs, and sends its version vector if the vectors differ for any of the consumer's
-   * writers.
+   * The node supports writer UUIDs. As a supplier, it sends its version vector if the two vectors differ for any of the
+   * consumer's writer UUIDs.
    */
   "writers",
   /**
-   * A full node accepts a quiet `Follow` and `Wake`. A site reads the membership digest in `Pong`, and keeps no spare
-   * connection.
+   * A full node accepts `Wake`, and `Follow` with `isQuiet` set. A site reads the membership digest in `Pong`, and
+   * keeps no spare connection.
    */
   "quiet",
   /**

@@ -52,17 +52,17 @@ export class PlacesOfStream {
     this.#last = after;
   }
 
-  /** Records that an entry was omitted, so that no later position is resumable. */
+  /** Records that an entry was omitted from the stream. A consumer cannot resume from any later position. */
   leaveOut(): void {
     this.#isIncomplete = true;
   }
 
-  /** Returns the position for a chunk after which everything up to `place` has been sent. */
+  /** Returns the cursor position for a chunk that completes the stream up to `place`. */
   at(place: FeedPlace): NamedPlace {
     return comparePlaces(place, this.#last) > 0 && !this.#isIncomplete ? this.#named(place, true) : this.#unreached();
   }
 
-  /** Returns the position for a chunk that ends with only a part of the entry at `next`. */
+  /** Returns the cursor position for a chunk that ends in the middle of the entry at `next`. */
   before(next: FeedPlace, phase: "feed" | "scan"): NamedPlace {
     const { sequence, scanned } = this.#last;
     const between =

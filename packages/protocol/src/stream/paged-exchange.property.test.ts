@@ -136,7 +136,7 @@ describe("a consumer that receives invalid data", () => {
     expect(await errorAfter((page) => page, limits)).toMatchObject({ message: expect.stringContaining("limit is 2") });
   });
 
-  test("rejects a verdict that requires splitting a range marked as final", async () => {
+  test("rejects a reply that asks the consumer to split a range that it marked as final", async () => {
     const { asking, consumer, supplier } = connection();
     const compared = compareVectors(consumer, asking, theirs);
     const request = await supplier.receive();

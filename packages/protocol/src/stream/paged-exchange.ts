@@ -54,8 +54,8 @@ export const compareVectors = async (
 };
 
 /**
- * Answers one request of a comparison. All requests are answered from the same vector, even if `current` advances in
- * the meantime.
+ * Answers one `VectorRanges` request during a version vector comparison. All requests are answered from the same
+ * vector, even if `current` advances in the meantime.
  *
  * @internal
  */

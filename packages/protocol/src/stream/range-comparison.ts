@@ -14,9 +14,9 @@ import { VECTOR_RANGES_MAX } from "../messages/message-bounds.js";
 import { invalidRows } from "./row-pages.js";
 
 /*
- * Two nodes find the rows in which their version vectors differ by comparing the digests of ranges of `seen` times, and
- * splitting the ranges that differ. Almost all differences are recent, so the first ranges are the last few days. See
- * section 13.10 of the protocol.
+ * To find the rows in which their version vectors differ, two nodes group the rows into ranges by `seen` time. They
+ * compare the digest of each range, and split the ranges that differ. Almost all differences are recent, so the first
+ * ranges are the last few days. See section 13.10 of the protocol.
  */
 
 const DAY_MICROS = 86_400_000_000;
@@ -104,7 +104,10 @@ const splitAt = ({ from, to }: SeenRange, bounds: readonly number[]): SeenRange[
   return starts.map((start, at) => ({ from: start, to: starts[at + 1] ?? to }));
 };
 
-/** The supplier's side of a comparison. Returns the verdict on each range, and the ranges whose rows are sent. */
+/**
+ * The supplier's side of a comparison. Returns the result for each range, and the ranges whose rows the supplier must
+ * send.
+ */
 export const judgeRanges = (
   { ranges }: VectorRanges,
   ours: PartedRuv,

@@ -55,15 +55,15 @@ export class RememberedRuv {
    * Whether the supplier's vector has been sent in parts. If so, the vector digests are computed from the part digests.
    */
   #isInParts = false;
-  /** On the consumer, the supplier's rows that have not been checked yet. */
+  /** The rows that the consumer has received from the supplier but has not checked yet. */
   #unchecked: WireRuvRow[] = [];
-  /** On the supplier, the rows that arrived in `MovedRows` before their request. */
+  /** The rows that the supplier has received in `MovedRows` messages, ahead of the request that they belong to. */
   #ahead = PartedRuv.EMPTY;
   #aheadCount = 0;
 
   /** The maximum number of rows in a vector, across all messages. */
   readonly serversMax: number;
-  /** Whether the partner compares vectors by time and receives them in pages, instead of in parts. */
+  /** Whether the partner compares vectors by time range and receives them in pages, instead of in parts. */
   readonly isPaged: boolean;
   /** The maximum number of rows in one message to the partner. */
   readonly pageRowsMax: number;
@@ -164,7 +164,10 @@ export class RememberedRuv {
     return { type: "vector-rows", digest: this.#digest(ours), wholeParts: bitsOf(differing), rows };
   }
 
-  /** Stores rows that the supplier receives before their request. Throws a `shape` error if there are too many. */
+  /**
+   * Buffers the rows that reach the supplier ahead of the request that they belong to. Throws a `shape` error if there
+   * are too many.
+   */
   addAhead(rows: readonly WireRuvRow[]): void {
     this.#aheadCount += rows.length;
     if (this.#aheadCount > this.serversMax) throw tooManyRows(this.#aheadCount, this.serversMax);
@@ -208,7 +211,7 @@ export class RememberedRuv {
   takeRows({ digest, wholeParts, rows }: VectorRows, ours: PartedRuv, isAnswer: boolean): void {
     const base = isAnswer ? ours : (this.#supplier ?? PartedRuv.EMPTY);
     const whole = withoutParts(base, wholeParts).with(rows.map(({ server, ...row }) => [server, row] as const));
-    // Set these before the check, because they make `#digest` use part digests from now on.
+    // Set these fields before checking the digest, because they make `#digest` use part digests from now on.
     this.#isInParts = true;
     this.#supplier = base;
     this.#supplier = this.#checked(alignedRuv(whole, ours), digest);

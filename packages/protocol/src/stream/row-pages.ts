@@ -25,7 +25,7 @@ import { refuseFalseRow } from "./false-claims.js";
  * size of a frame. The last page has the digest of the supplier's whole vector. See section 13.10 of the protocol.
  */
 
-/** Splits `rows` into a series of pages, and ends it with the digest of `whole`. */
+/** Splits `rows` into a series of pages, and puts the digest of `whole` on the last page. */
 export function* rowPages(rows: Iterable<PackedRow>, whole: PartedRuv, pageRowsMax: number): Generator<RowPage> {
   let page = new Uint8Array(0);
   let end = 0;

@@ -27,7 +27,7 @@ export interface StreamServers extends ServerList {
  * @internal
  */
 export class ReceivedServers implements StreamServers {
-  /** The servers in the order of their arrival, and the supplier's index of each. */
+  /** The servers in the order in which they arrived, and each server's index in the supplier's table. */
   readonly #arrived = new ServerTable();
   readonly #indexes: number[] = [];
   readonly #arrivalOf = new Map<number, number>();

@@ -21,7 +21,7 @@ const transferMs = async (from: Channel, to: Channel): Promise<number> => {
   return performance.now() - startedAtMs;
 };
 
-it("limits the transfer rate when the bandwidth limit is on either side", async () => {
+it("a bandwidth limit on either the sender or the receiver limits the transfer rate", async () => {
   const bytesPerSecond = 2_000_000;
   const least = ((FRAMES - 1) * FRAME.length * 1_000) / bytesPerSecond;
   const one = await fixture.pair();

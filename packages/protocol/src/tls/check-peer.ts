@@ -29,7 +29,7 @@ export type PeerVerdict =
 const SELF_SIGNED = "DEPTH_ZERO_SELF_SIGNED_CERT";
 /**
  * BoringSSL, which Bun and Electron use, reports this error instead. Both libraries also report it for a certificate
- * from an unknown issuer, so it says nothing about whether the certificate is acceptable.
+ * from an unknown issuer, so this error does not show whether the certificate is acceptable.
  */
 const ISSUER_UNKNOWN = "UNABLE_TO_VERIFY_LEAF_SIGNATURE";
 /** Both protocols are allowed here, because each side negotiates only the protocols that it supports. */

@@ -1,13 +1,16 @@
 /** Smaller frames are not compressed, because they fit into a few packets anyway. */
 const COMPRESSED_BYTES_MIN = 16 << 10;
 /**
- * The speed in bytes per millisecond below which compression starts. On a faster link, it costs more time than it
- * saves.
+ * The speed in bytes per millisecond below which compression starts. On a faster link, compression costs more time than
+ * it saves.
  */
 const SLOW_LINE = 8_000;
 /** Compression stops only above this higher speed, because compression itself raises the measured throughput. */
 const FAST_LINE = 3 * SLOW_LINE;
-/** The send time over which the link speed is averaged. It is longer than a partner's pauses to store data. */
+/**
+ * The time window over which the link speed is averaged, counting only the time spent sending. It is longer than the
+ * pauses that a partner makes to store data.
+ */
 const MEASURED_MS = 1_000;
 /** Compression must reduce the size by at least 10%. */
 const WORTHWHILE = 0.9;

@@ -152,7 +152,7 @@ describe("network failures", () => {
     expect(await failureOf(fixture.connect(port, { signal: controller.signal }))).toMatchObject({ code: "closed" });
   });
 
-  it("keeps a connected channel when the signal is aborted later", async () => {
+  it("keeps the channel open if the signal aborts after the connection is established", async () => {
     const { listener, channels } = await fixture.listen();
     const controller = new AbortController();
     const consumer = await fixture.connect(listener.address.port, { signal: controller.signal });
@@ -174,7 +174,7 @@ describe("the protocol version", () => {
     expect(error.message).toContain(`127.0.0.1:${supplier.port}`);
   });
 
-  it("reports a firewall that intercepts TLS, and does not blame the partner's version", async () => {
+  it("reports a firewall that intercepts TLS as such, and not as a version mismatch", async () => {
     // A server with an RSA or ECDSA certificate sends handshake_failure to a client that offers only Ed25519.
     const handshakeFailure = Uint8Array.of(21, 3, 3, 0, 2, 2, 40);
     const firewall = createTcpServer((client) =>

@@ -171,7 +171,10 @@ const connectPeer = async <C>(options: PeerOptions, kind: ConnectionKind<C>): Pr
   });
 };
 
-/** The TCP connection was not established in time. It uses the same code as a timeout from the operating system. */
+/**
+ * The TCP connection was not established in time. This error has the same code as a timeout that the operating system
+ * reports.
+ */
 class ConnectTimeout extends Error {
   readonly code = "ETIMEDOUT";
 

@@ -197,7 +197,7 @@ describe("many idle connections from unknown clients", () => {
 
 describe("partners", () => {
   // Windows accepts several connections in one turn of the event loop.
-  it.skipIf(isWindows)("has only a few handshakes in progress when many partners connect at once", async () => {
+  it.skipIf(isWindows)("runs only a few handshakes at a time when many partners connect at once", async () => {
     let [pending, pendingMax] = [0, 0];
     const onAccepted = (): void => {
       pending += 1;
@@ -237,7 +237,7 @@ describe("partners", () => {
     }
   });
 
-  it("rejects a partner whose certificate has expired by either clock, and names the partner", async () => {
+  it("rejects a partner whose certificate has expired by the system's or the caller's clock, and names the partner", async () => {
     const expired = fixture.certificates.make({ days: -1 });
     const bySystem = await fixture.listen({ partners: new Map([[CONSUMER, [expired.der]]]) });
     await connectAs(bySystem, expired);

@@ -60,7 +60,10 @@ export interface TlsRefusal {
   /** The peer's IP address. It is empty if the peer had already disconnected. */
   readonly remoteAddress: string;
   readonly error: ProtocolError;
-  /** The partner whose key the peer has proven to hold. It is absent for unknown clients, whatever name they claim. */
+  /**
+   * The partner whose private key the peer has proven that it holds. It is absent for unknown clients, whatever name
+   * they claim.
+   */
   readonly partner?: string;
   /** The SHA-256 fingerprint of the peer's certificate, if it presented one. */
   readonly fingerprintSha256?: string;
@@ -231,7 +234,7 @@ class Listener implements TlsListener {
     const { limits, onMeeting } = this.#options;
     const { pin } = verdict;
     const meeting = new TlsMeeting({ socket, pin, frameBytesMax: MEETING_FRAME_BYTES_MAX, limits, nowMs: this.#nowMs });
-    // Each partner has its own limit, so that neither unknown clients nor other partners can lock it out.
+    // Each partner has its own connection limit, so that unknown clients and other partners cannot use up its slots.
     const partner = this.#pins.get(pin.fingerprint)?.partner;
     const countMax = partner === undefined ? MEETINGS_MAX : MEETINGS_PER_PARTNER_MAX;
     if (this.#connectionsOf(partner, MEETING_PROTOCOL) >= countMax) {

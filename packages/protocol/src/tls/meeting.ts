@@ -11,8 +11,8 @@ import { APPLICATION_PROTOCOL, MEETING_PROTOCOL } from "./tls-identity.js";
 export const MEETING_FRAME_BYTES_MAX = 512 * 1024;
 
 /**
- * A connection to a node whose certificate may not be pinned. The node has proven that it holds its key, but is not
- * trusted yet.
+ * A connection to a node whose certificate may not be pinned. The node has proven that it holds the certificate's
+ * private key, but is not trusted yet.
  */
 export interface Meeting extends Channel {
   readonly peerCertificate: Uint8Array;

@@ -4,7 +4,7 @@ import type { OnReadOpts } from "node:net";
 const READ_BYTES_MAX = 16 << 10;
 
 /**
- * Receives all data of an outgoing connection into one reused buffer. With `data` events, each read would allocate a
+ * Reads all data from an outgoing connection into one reused buffer. With `data` events, each read would allocate a
  * buffer, which doubles the garbage collector's work. No data arrives before the handshake ends, which is when the
  * channel starts listening.
  */

@@ -26,8 +26,8 @@ export const connectFailure = (error: unknown, host: string, port: number): Prot
 /**
  * Creates the error for a failed TLS handshake on the connecting side.
  *
- * Every version of Concordat supports TLS 1.3 with Ed25519, and versions differ only in their ALPN names. Any other
- * disagreement about TLS therefore means that something else has answered.
+ * Every version of Concordat supports TLS 1.3 with Ed25519, and versions differ only in their ALPN names. Any other TLS
+ * negotiation failure therefore means that the peer is not a Concordat node.
  */
 export const connectHandshakeFailure = (error: unknown, peer: string): ProtocolError => {
   const code = codeOf(error);

@@ -263,7 +263,7 @@ describe("close", () => {
     expect(await supplier.receive()).toBeUndefined();
   });
 
-  it("rejects calls with the close reason as their cause, and delivers sent frames", async () => {
+  it("closing with a reason makes calls fail with that reason as the cause, and still delivers sent frames", async () => {
     const { consumer, supplier } = await fixture.pair();
     const reason = new Error("the disk is full");
     await supplier.send([bytes(7)]);

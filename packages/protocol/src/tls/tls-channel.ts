@@ -59,9 +59,9 @@ export interface TlsChannelOptions {
  * A channel over an authenticated TLS connection.
  *
  * The channel reads from the socket only during `receive`, so it buffers at most one frame plus the data that arrived
- * with it. For a large frame, `send` resolves once the kernel has accepted it, so at most one is in memory. For a small
- * frame, `send` resolves immediately unless the write buffer is full, and the frame is sent at the end of the event
- * loop tick or on `flush`.
+ * with it. For a large frame, `send` resolves once the kernel has accepted it, so at most one large frame is in memory.
+ * For a small frame, `send` resolves immediately unless the write buffer is full, and the frame is sent at the end of
+ * the event loop tick or on `flush`.
  */
 export class TlsChannel implements Channel {
   readonly partner: string;

@@ -22,7 +22,8 @@ export interface TlsIdentity {
  *
  * `ca` must be empty on both sides, because there is no certificate authority. If it were omitted, OpenSSL would trust
  * the system's root certificates. If it held the pins, the server's CertificateRequest would reveal the subjects, and
- * so the key fingerprints, of all partners to any client. Pins with equal subjects would also hide each other.
+ * so the key fingerprints, of all partners to any client. Pinned certificates with the same subject would also shadow
+ * each other.
  *
  * With an empty `ca`, OpenSSL reports every valid certificate as self-signed. See `checkPeer`.
  */

@@ -11,8 +11,8 @@ export type KnownOptions<T> = Readonly<Record<keyof T, unknown>>;
 /**
  * Rejects a misspelled option, which the call would otherwise ignore silently.
  *
- * Unknown names that resemble nothing in `known` are accepted, because applications pass objects with extra members.
- * Queries are the exception: an unknown name there is usually a condition that belongs inside `where`.
+ * An unknown name is accepted unless it resembles a name in `known`, because applications pass objects with extra
+ * properties. Queries are the exception: an unknown name there is usually a condition that belongs inside `where`.
  *
  * @throws ReplicaError `invalid_argument`.
  */
@@ -58,7 +58,7 @@ export const expectOnlyOptions = <T extends object>(options: T | undefined, know
 };
 
 /**
- * Checks that `given` is an object with named members. An array or a string would be treated as an empty object.
+ * Checks that `given` is an object with named properties. An array or a string would be treated as an empty object.
  *
  * @throws ReplicaError `invalid_argument`.
  */

@@ -18,8 +18,8 @@ export interface EntryContent<A = Attributes> {
    */
   readonly attributes: A;
   /**
-   * The attributes that this node stores and replicates, but cannot read because its schema lacks their merge type. For
-   * an entry that is read through a kind, it also has every value that the kind does not declare or accept.
+   * The attributes that this node stores and replicates, but cannot read because its schema lacks their merge type. If
+   * the entry is read through a kind, this field also holds every value that the kind does not declare or accept.
    */
   readonly unread: Readonly<Record<string, UnreadAttribute>>;
 }
@@ -41,7 +41,10 @@ export interface UnreadAttribute {
 export interface Entry<A = Attributes> extends EntryContent<A> {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
-  /** The newest change that is still in the entry. Removing a value does not count as a change here. */
+  /**
+   * The ID of the newest change whose effect is still present in the entry. Removing a value does not count as a change
+   * here.
+   */
   readonly modifiedAt: ChangeId;
   /** @deprecated Always `undefined`. A UUID identifies one entry, even if several nodes created it. */
   readonly conflictOf: Uuid | undefined;
@@ -49,7 +52,7 @@ export interface Entry<A = Attributes> extends EntryContent<A> {
   readonly hidden: readonly string[];
   /**
    * The hidden value of each register, or the hidden elements of each set. It is absent if nothing is hidden. A write
-   * keeps the hidden values that it does not mention.
+   * preserves any hidden values that it does not explicitly change.
    */
   readonly hiddenValues?: Attributes;
   /**
@@ -108,7 +111,7 @@ export interface ClientCount {
   readonly total: number;
 }
 
-/** The changes of a `modify`, by attribute name. */
+/** The changes to pass to `modify`, by attribute name. */
 export type AttributeChanges = Readonly<Record<string, AttributeChange>>;
 
 /** Attribute changes that are not typed by a specific schema. `null` is allowed for attributes with `type: "json"`. */

@@ -37,8 +37,8 @@ export interface HistoryFilter {
   /** The IDs or short IDs of the transactions. */
   readonly transactions?: readonly string[] | undefined;
   /**
-   * The first words of the actor. `"token price-job"` matches `"token price-job nightly"`, but `"token price"` does
-   * not.
+   * A prefix of the actor's name, in whole words. `"token price-job"` matches `"token price-job nightly"`, but `"token
+   * price"` does not.
    */
   readonly by?: string | undefined;
   /** The earliest time, inclusive. */
@@ -87,7 +87,10 @@ export interface HistoryPage<A = Attributes> {
 /** Identifies a recorded transaction. Both IDs are the same on every node. */
 export interface TransactionName {
   readonly id: string;
-  /** Eight hexadecimal digits, for people to type. A short ID that several transactions share is rejected. */
+  /**
+   * Eight hexadecimal digits, for people to type. An ambiguous short ID, which matches several transactions, is
+   * rejected.
+   */
   readonly shortId: string;
 }
 
@@ -97,9 +100,15 @@ export interface RecordedTransaction<A = Attributes> extends TransactionName {
   readonly changeId: ChangeId;
   /** The actor, such as `app`, `app ann` or `token price-job`. See `actingAs`. */
   readonly by: string;
-  /** The areas in which a site wrote. It is absent if a full node made the transaction. A site can claim any actor. */
+  /**
+   * The areas in which a site wrote. It is absent if a full node made the transaction. The actor in a site's
+   * transaction is not verified.
+   */
   readonly areas?: readonly string[];
-  /** Whether a revert has undone this transaction. For a revert, whether that revert has been reverted. */
+  /**
+   * Whether a revert has undone this transaction. If this transaction is itself a revert, the value says whether it has
+   * been undone in turn.
+   */
   readonly isReverted: boolean;
   /** Set if the transaction is a revert, or one step of a revert. */
   readonly revert?: RecordedRevert;
@@ -150,13 +159,13 @@ export interface RecordedChange<A = Attributes> {
   readonly action: "created" | "changed" | "deleted";
   /**
    * The previous values of the changed attributes, as the writing node saw them. A set has only the removed elements,
-   * and a map has only the changed keys. For a deletion, it has all values of the entry.
+   * and a map has only the changed keys. If the entry was deleted, this field holds all of its values.
    */
   readonly before: Partial<A>;
   /**
    * The new values of the changed attributes. A set has only the added elements, and a map has only the changed keys.
-   * For a creation, it has all values of the entry. It is empty if the entry has changed too many times since then for
-   * the earlier state to be read.
+   * If the entry was created, this field holds all of its values. The field is empty if the entry has since changed so
+   * many times that the earlier state cannot be reconstructed.
    */
   readonly after: Partial<A>;
   /** The merge type of each attribute in `before` or `after`. */
@@ -174,16 +183,16 @@ export interface PastEntry<A = Attributes> {
   readonly uuid: Uuid;
   readonly attributes: A;
   /**
-   * False if the entry has a later change without a record, so that some values may be missing or too new. That happens
-   * if history was off, if the record has expired, or if an older version of Concordat made the change. It is also
-   * false for an earlier state of an entry that several nodes created at the same time.
+   * False if a later change to the entry has no history record. Some values may then be missing or too new. A record is
+   * missing if history was off, if the record has expired, or if an older version of Concordat made the change. The
+   * flag is also false for an earlier state of an entry that several nodes created at the same time.
    */
   readonly isComplete: boolean;
 }
 
 /**
- * The result of `lookup` as of an earlier time. An entry is `absent` before its creation and after its deletion. An
- * entry whose deletion has no record is `absent` at every time, and the result is not complete.
+ * The result of `lookup` as of an earlier time. An entry is `absent` before its creation and after its deletion. If the
+ * deletion has no history record, the entry is `absent` at any time, and `isComplete` is false.
  */
 export type PastLookup<A = Attributes> =
   | { readonly kind: "live"; readonly entry: PastEntry<A> }
@@ -238,8 +247,8 @@ export interface RevertOutcome<A = Attributes> {
   /** The transactions that the filter selected, oldest first. */
   readonly transactions: readonly TransactionName[];
   /**
-   * Set if the filter's time range starts before the retained history. The history is complete only from this time on,
-   * so earlier transactions may be missing from `transactions`, and are then not reverted.
+   * Set if the filter's time range starts before the retained history. The history is complete only from this time on.
+   * Earlier transactions may be missing from `transactions`, in which case they are not reverted.
    */
   readonly recordsSince?: { readonly ts: number };
   /** The number of deleted entries that were restored. */
@@ -248,7 +257,7 @@ export interface RevertOutcome<A = Attributes> {
   readonly changed: number;
   /** The number of entries that were deleted. */
   readonly deleted: number;
-  /** The number of entries that were left alone, completely or in part. An entry can be both changed and skipped. */
+  /** The number of entries that were fully or partly skipped. An entry can be both changed and skipped. */
   readonly skipped: number;
   /** The changes to the first `entriesMax` entries. */
   readonly entries: readonly RecordedChange<A>[];
@@ -258,7 +267,7 @@ export interface RevertOutcome<A = Attributes> {
   readonly similarActors?: readonly string[];
 }
 
-/** An entry that a revert left alone, completely or in part. */
+/** An entry that a revert fully or partly skipped. */
 export interface SkippedEntry {
   readonly uuid: Uuid;
   /**
@@ -269,9 +278,9 @@ export interface SkippedEntry {
    * - `referenced`: the revert would delete it, but another entry refers to it.
    * - `rejected`: the schema or a site's rights reject the earlier values, for example because one must be unique.
    * - `not-revertible`: an attribute has a custom merge type, whose values only grow.
-   * - `ambiguous`: disconnected nodes created its UUID more than once, and the revert cannot separate those creations.
+   * - `ambiguous`: disconnected nodes each created an entry with this UUID, and the revert cannot tell them apart.
    * - `unrecorded`: this node lacks the records that an exact revert needs.
-   * - `family`: it is deleted or restored only together with its parent, which the revert had to leave alone.
+   * - `family`: the entry can be deleted or restored only together with its parent, and the parent was skipped.
    */
   readonly reason:
     | "changed-since"
@@ -282,7 +291,7 @@ export interface SkippedEntry {
     | "ambiguous"
     | "unrecorded"
     | "family";
-  /** The stored names of the attributes that were left alone. It is empty if the whole entry was left alone. */
+  /** The stored names of the skipped attributes. The list is empty if the whole entry was skipped. */
   readonly attributes: readonly string[];
   /** A human-readable explanation. */
   readonly message: string;
@@ -307,7 +316,7 @@ export interface HistoryCalls<A = Attributes> {
    */
   setHistory(settings: HistorySettingsChange): Promise<void>;
   /**
-   * Returns a page of the recorded transactions of all nodes, newest first. Records are retained for as long as
+   * Returns a page of the transactions recorded on all nodes, newest first. Records are retained for as long as
    * tombstones are. A site has only the records that sites wrote in its areas.
    *
    * @throws ReplicaError `invalid_argument`, or `transaction_not_found` for an unknown ID in `transactions`.
@@ -327,7 +336,7 @@ export interface HistoryCalls<A = Attributes> {
    */
   history(options?: HistoryOptions): Promise<HistoryPage<A>>;
   /**
-   * Yields each transaction when its record reaches this node, whether it is local or replicated. The iteration ends
+   * Yields each local or replicated transaction as soon as this node has its history record. The iteration ends
    * when `signal` aborts or the replica closes.
    *
    * @example
@@ -357,12 +366,12 @@ export interface HistoryCalls<A = Attributes> {
    */
   deletedEntries(options?: DeletedEntriesOptions): Promise<DeletedEntriesPage<A>>;
   /**
-   * Undoes the transactions that match `filter`, on every node. Later changes by others are left alone, and their
+   * Undoes the transactions that match `filter`, on every node. Later changes by others are preserved, and the affected
    * entries are listed in the outcome. The filter must have at least one condition.
    *
    * A revert writes in steps of 500 entries. Rerunning an interrupted revert completes it, and rerunning a completed
    * revert writes nothing. A revert takes effect only once, even if several nodes run it. To undo a revert, pass its ID
-   * in `transactions`. The other conditions never select a revert.
+   * in `transactions`. No other filter condition matches a revert.
    *
    * @throws ReplicaError `invalid_argument`, `transaction_not_found`, `history_off` or `read_only`.
    *

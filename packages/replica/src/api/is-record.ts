@@ -1,11 +1,11 @@
-/** Returns whether `value` is an object with named members, and not an array, bytes, a `Map` or a promise. */
+/** Returns whether `value` is an object with named properties, and not an array, bytes, a `Map` or a promise. */
 export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   RECORDS.has(Object.prototype.toString.call(value)) || isTagged(value);
 
 /** A module namespace counts as a record, because a module may export the attributes of a kind. */
 const RECORDS: ReadonlySet<string> = new Set(["[object Object]", "[object Module]"]);
 
-/** Accepts an object with a custom `Symbol.toStringTag`, provided that it has members. */
+/** Accepts an object with a custom `Symbol.toStringTag`, provided that it has properties. */
 const isTagged = (value: unknown): boolean =>
   typeof value === "object" &&
   value !== null &&

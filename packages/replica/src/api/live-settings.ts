@@ -2,7 +2,10 @@
 export interface LiveSettings {
   /** How often to poll partners, in addition to pulling when they announce changes. The default is 15,000. */
   readonly pollIntervalMs: number;
-  /** Changes that are further ahead of the local clock than this are rejected. The default is 300,000. */
+  /**
+   * The maximum clock skew. A change is rejected if its timestamp is further than this ahead of the local clock. The
+   * default is 300,000.
+   */
   readonly clockSkewMaxMs: number;
   /**
    * How long tombstones of entries and elements are kept. A partner that was offline for longer has to pull everything
@@ -14,7 +17,7 @@ export interface LiveSettings {
   /**
    * The attribute that holds an entry's area. A node normally learns this attribute from its first site. Set it
    * explicitly to enable areas without a site, for example in tests. Child entries then follow their parent's area,
-   * `save` includes the area, and `put` preserves it.
+   * `save` takes the area into account, and `put` preserves the area.
    */
   readonly area?: string | undefined;
   /** How long a site waits for its full node before copying the data from another partner. The default is 600,000. */

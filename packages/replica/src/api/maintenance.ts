@@ -37,7 +37,7 @@ export interface BackupOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The progress of checking or restoring a backup, or of a compaction. */
+/** The progress of a backup check, a restore or a compaction. */
 export interface BackupProgress {
   /** The number of entries processed so far, including tombstones. */
   readonly entries: number;

@@ -9,8 +9,8 @@ import { ReplicaError } from "./replica-error.js";
  */
 export interface MergeKindDefinition<T> {
   /**
-   * Your own domain, a slash and a name, such as `example.com/max`. The name is stored with every value. If you change
-   * `join` or the encoding, choose a new name, such as `example.com/max.v2`.
+   * A DNS domain that you own, followed by a slash and a name, such as `example.com/max`. The name is stored with every
+   * value. If you change `join` or the encoding, choose a new name, such as `example.com/max.v2`.
    */
   readonly name: string;
   /** The value before the first write. `join(empty, x)` must equal `x`. */

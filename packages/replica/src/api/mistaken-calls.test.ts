@@ -96,7 +96,7 @@ test("rejects a misspelled rule with an error that names it, and keeps the curre
 test.each<unknown>(["title", 7, null, [["a"]], new Map([["title", "b"]]), new FormData(), Promise.resolve({})])(
   "rejects attributes that are not an object, and changes nothing: %s",
   async (none) => {
-    // The compiler rejects this unless the value is untyped, like a request body.
+    // The compiler would reject these values, but they can still come from untyped input such as a request body.
     const given = none as Record<string, never>;
     const kinds = defineKinds({ file: { sizes: { merge: "map" }, title: { index: true } } });
     const replica = await openReplica({ storage: memoryStorage(), kinds });
@@ -253,7 +253,7 @@ test("rejects an option value that would be misinterpreted", async () => {
   for (const [call, message] of calls) await expect(call()).rejects.toThrow(message);
 });
 
-test("openReplica accepts the application's other settings, and logs them", async () => {
+test("openReplica accepts unrelated options, and logs that it ignores them", async () => {
   const ignored: unknown[] = [];
   const log: Log = { ...SILENT_LOG, warn: (event, _, fields) => ignored.push([event, fields]) };
   const partners = [{ origin: "repl://x", type: "allow-pull", label: "Leeds" }];

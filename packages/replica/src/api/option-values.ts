@@ -1,6 +1,6 @@
 import { ReplicaError } from "./replica-error.js";
 
-/** Describes what an option takes, or returns `undefined` if `value` is acceptable. */
+/** Returns a description of the expected values, or `undefined` if `value` is acceptable. */
 type ValueCheck = (value: unknown) => string | undefined;
 
 const oneOf =
@@ -8,7 +8,9 @@ const oneOf =
   (value) =>
     choices.includes(value as string) ? undefined : `one of ${choices.map((one) => JSON.stringify(one)).join(", ")}`;
 
-/** Applications pass truthy values such as `1` on purpose, but the string `"false"` would count as true. */
+/**
+ * Accepts truthy values such as `1`, which applications pass on purpose, but not `"false"`, which would count as true.
+ */
 const flag: ValueCheck = (value) =>
   typeof value === "string" && /^(false|0|no|off)$/i.test(value) ? "true or false" : undefined;
 

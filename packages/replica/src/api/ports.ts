@@ -23,7 +23,7 @@ export interface Clock {
 
 /** The source of randomness for a replica. */
 export interface Random {
-  /** Returns unpredictable bytes, for UUIDs and commit names. */
+  /** Returns unpredictable bytes, for UUIDs and commit IDs. */
   bytes(length: number): Uint8Array;
   /** Returns a number that is at least 0 and less than 1. */
   fraction(): number;

@@ -30,8 +30,8 @@ export interface ForkEvidence {
   readonly server: ServerUuid;
   readonly partner: ServerUuid;
   /**
-   * The time of the newest change by `server` on this node, in microseconds. `theirsMicros` is the same for the
-   * partner, or 0 with `same-server`.
+   * The time of the newest change by `server` on this node, in microseconds. `theirsMicros` is the corresponding time
+   * on the partner, or 0 if `kind` is `same-server`.
    */
   readonly oursMicros: number;
   readonly theirsMicros: number;

@@ -5,7 +5,7 @@ import type { ListOptions } from "./reading.js";
 
 /**
  * Comparison operators for one attribute. A single value must satisfy all of them. For a set or an array, at least one
- * element must.
+ * element must satisfy all of them.
  */
 export interface ValueComparison<V = GivenValue> {
   readonly eq?: V;
@@ -52,8 +52,8 @@ export type SortOrder<N = string> = N | SortKey<N> | readonly (N | SortKey<N>)[]
 
 /**
  * Conditions by attribute, all of which must hold. The key `or` takes a list of such objects, at least one of which
- * must hold, unless the schema declares an attribute named `or`. The key `$meta` takes a `MetaWhere`. The condition
- * `{ where: … }` on a reference selects by the referenced entry.
+ * must hold, unless the schema declares an attribute named `or`. The key `$meta` takes a `MetaWhere`. On a reference,
+ * the condition `{ where: … }` filters by the attributes of the referenced entry.
  */
 export interface Where {
   readonly [attribute: string]:

@@ -5,8 +5,8 @@ import type { RefreshProgress } from "./replica-status.js";
 /** The options of `Replica.refresh`. */
 export interface RefreshOptions extends TaskOptions<RefreshProgress> {
   /**
-   * The origin of the partner to copy. The default is the full node that this site follows, or else the only full node
-   * that this node connects to and pulls from.
+   * The origin of the partner to copy. On a site, the default is the site's hub. Otherwise, the default is the full
+   * node that this node connects to and pulls from, if there is exactly one.
    */
   readonly from?: string | undefined;
   /** Keeps only the partner's data. Changes that only this node has are passed to `onDiscard`. */

@@ -3,7 +3,7 @@ import type { Uuid } from "@concordat/crdt";
 /** The stable code of a `ReplicaError`. */
 export type ReplicaErrorCode =
   /**
-   * No live entry has this UUID, or the entry belongs to a different kind than the one that the write was made through.
+   * No live entry has this UUID, or the write used the API of one kind and the entry belongs to another kind.
    */
   | "entry_not_found"
   /** The entry was deleted. Write it with `again: true` to bring it back. */

@@ -49,7 +49,7 @@ export interface Rollback {
   readonly origin: string;
   /** The time of the newest local write that was lost in the rollback. */
   readonly lostUntilMicros: number;
-  /** The number of entries for which partners have returned lost writes so far. */
+  /** The number of entries whose lost writes have been recovered from partners so far. */
   readonly recoveredEntries: number;
   readonly message: string;
 }
@@ -68,11 +68,11 @@ export interface ServerLimit {
   readonly remedy: string;
 }
 
-/** Describes a node that restarts so often without a boot marker that it approaches or exceeds the `writerBudget`. */
+/** Describes a node that approaches or exceeds its `writerBudget`, because it restarts often and has no boot marker. */
 export interface WriterWarning {
   /** The partner's origin. It is absent if the warning is about this node. */
   readonly origin?: string;
-  /** The number of the node's writer UUIDs that have written in the last week. */
+  /** The number of writer UUIDs that the node has used for writes in the last week. */
   readonly writers: number;
   /** Whether the budget is used up. This node then keeps its writer UUID, and is not protected against rollbacks. */
   readonly isReached: boolean;
@@ -163,7 +163,7 @@ export interface PartnerStatus {
   readonly connected: boolean;
   /** Whether the partner has an open connection on which it pulls from this node. */
   readonly isPulling?: boolean;
-  /** When this node last had everything that the partner had, in microseconds since the Unix epoch. */
+  /** When this node was last fully caught up with the partner, in microseconds since the Unix epoch. */
   readonly inSyncAtMicros?: number | undefined;
   /** The time of the last connection attempt, in microseconds since the Unix epoch. */
   readonly lastAttemptAtMicros: number | undefined;
@@ -205,8 +205,8 @@ export interface PartnerStatus {
   /** The progress of the pull that is running, if there is one. */
   readonly catchingUp: CatchingUp | undefined;
   /**
-   * When this node will need a full copy unless it pulls again, in microseconds since the Unix epoch. This is
-   * `changelogMaxAgeMs` after the last pull, or `undefined` if there has been no pull.
+   * The deadline for the next pull, in microseconds since the Unix epoch. After that time, this node needs a full copy.
+   * This is `changelogMaxAgeMs` after the last pull, or `undefined` if there has been no pull.
    */
   readonly forcedRefreshAtMicros: number | undefined;
   /** What the partner reported about itself. It is `undefined` before the partner's first hello. */
@@ -252,8 +252,8 @@ export interface Peer {
   /** How far the partner's clock was ahead of this node's clock. The value is negative if it was behind. */
   readonly clockAheadMicros: number;
   /**
-   * How far the partner's clock is ahead now. It differs from `clockAheadMicros` if this node's clock has been set
-   * since.
+   * How far the partner's clock is ahead now. It differs from `clockAheadMicros` if this node's clock has been adjusted
+   * since the hello.
    */
   readonly clockAheadNowMicros?: number;
   readonly saidAtMicros: number;

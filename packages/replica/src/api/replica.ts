@@ -177,7 +177,7 @@ export interface Replica<
    * ```
    */
   get(uuid: Uuid): Promise<Entry<A> | undefined>;
-  /** Reads an entry as of an earlier time like `get`, but also says whether the answer `absent` can be trusted. */
+  /** Reads an entry as of an earlier time like `get`, but also reports whether an `absent` result is reliable. */
   lookup(uuid: Uuid, options: PastOptions): Promise<PastLookup<A>>;
   /** Reads an entry like `get`, but distinguishes a deleted entry from one that is unknown. */
   lookup(uuid: Uuid): Promise<Lookup<A>>;
@@ -220,8 +220,8 @@ export interface Replica<
    */
   find(options: F): Promise<EntryPage<A>>;
   /**
-   * Returns a sorted page of the entries that match all conditions. A query with conditions needs an index for one of
-   * them or for `orderBy`: `index` for equality, or `ordered` for ranges and sorting.
+   * Returns a sorted page of the entries that match all conditions. A query with conditions needs an index on one of
+   * the filtered attributes or on `orderBy`: `index` for equality, or `ordered` for ranges and sorting.
    *
    * @throws ReplicaError `not_indexed`, `invalid_argument`.
    *
@@ -332,7 +332,7 @@ export interface Replica<
   ): Promise<Committed<Uuid | undefined>>;
 
   /**
-   * Counts and hashes all entries, including tombstones. Two replicas have the same digest exactly if they have the
+   * Counts and hashes all entries, including tombstones. Two replicas have the same digest if and only if they have the
    * same data. It reads every entry.
    */
   digest(): Promise<ContentDigest>;
@@ -348,8 +348,8 @@ export interface Replica<
   /** Checks every invariant of the stored database, and reports the problems that it finds. It reads every entry. */
   verify(options?: VerifyOptions): Promise<VerifyReport>;
   /**
-   * Returns the replica update vector (RUV), a version vector that records how far this node has received each server's
-   * changes.
+   * Returns the replica update vector (RUV), a version vector that records the time up to which this node has received
+   * each server's changes.
    */
   ruv(): Ruv;
   /**
@@ -381,8 +381,8 @@ export interface Replica<
    */
   waitFor(token: string, options?: WaitOptions): Promise<WaitOutcome>;
   /**
-   * Counts the entries with local writes that no full node has acknowledged. The answer is also correct after a restart
-   * while offline. After a crash it may include the last writes that were in fact sent.
+   * Counts the entries with local writes that no full node has acknowledged. The count is correct even if the node has
+   * restarted while offline. After a crash, it may include some recent writes that were in fact sent.
    *
    * @example
    * ```ts
@@ -430,8 +430,8 @@ export interface Replica<
    */
   resumePartner(origin: string): Promise<void>;
   /**
-   * Makes both sides send a new hello. It replaces this node's connection to the partner. If there is none, it closes
-   * the connection that the partner opened.
+   * Reopens this node's connection to a partner, so that both sides send a new `Hello`. If this node has no outgoing
+   * connection, it closes the connection that the partner opened.
    */
   reconnectPartner(origin: string, options?: ReconnectOptions): void;
   /**
@@ -545,8 +545,8 @@ export interface Replica<
 
   /**
    * Purges the tombstones of entries and elements that are older than `changelogMaxAgeMs`. The replica also does this
-   * automatically once an hour, or more often if `changelogMaxAgeMs` is under ten hours. Other writes can run between
-   * its steps.
+   * automatically once an hour, or more often if `changelogMaxAgeMs` is under ten hours. The purge runs in steps, and
+   * other writes can run between them.
    */
   purge(): Promise<PurgeOutcome>;
 

@@ -31,8 +31,8 @@ const describeIssue = ({ message, path = [] }: StandardIssue): string => {
 };
 
 /**
- * Returns the validator's messages, or an empty list if `value` is valid. A validator that throws or is asynchronous
- * rejects the value.
+ * Returns the validator's messages, or an empty list if `value` is valid. If the validator throws or is asynchronous,
+ * the value counts as invalid.
  */
 export const issuesOf = (schema: StandardSchema, value: unknown): readonly string[] =>
   verdictOn(schema, value).issues ?? [];

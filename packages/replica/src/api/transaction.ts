@@ -38,7 +38,7 @@ export interface Transaction<
    * attributes that a read returned.
    *
    * Unreadable attributes, and those that a typed schema does not declare, are kept. The entry's area is also kept,
-   * unless `attributes` specifies one. Hidden values are kept too, except in registers that are given a new value.
+   * unless `attributes` specifies one. Hidden values are kept too, unless the write sets a new value for that register.
    *
    * @throws ReplicaError `entry_deleted`, `version_mismatch`, `invalid_change`, `entry_too_large`.
    */
@@ -108,7 +108,7 @@ export interface ModifyOptions extends WriteOptions {
    */
   readonly seen?: GivenAttributes | undefined;
   /**
-   * With `seen`, says that each change is a complete value, even a map that looks like `{ set: … }`.
+   * If `seen` is set, treats each change as a complete value, even a map that looks like `{ set: … }`.
    *
    * @internal
    */

@@ -125,7 +125,7 @@ export type ChangeOf<R> =
 // The types below use only mapped types, with one conditional for each attribute. This lets an editor check 40 kinds in
 // less than a second.
 
-/** The rules of an attribute for which reads always return a value. */
+/** Matches the rules of an attribute that always has a value when it is read. */
 type Shown = { readonly required: true } | { readonly default: unknown };
 
 /** The attributes that reads return for a kind, as in `KindAttributes<(typeof kinds)["order"]>`. */
@@ -136,7 +136,7 @@ export type KindAttributes<K> = { readonly [N in keyof K as K[N] extends Shown ?
 /** Whether a new entry must be given a value for an attribute with the rules `R`. */
 type Needed<R> = R extends Supplied ? false : R extends { readonly required: true } ? true : false;
 
-/** The rules of an attribute that has a value even if a new entry omits it. */
+/** Matches the rules of an attribute that gets a value even if it is omitted from a new entry. */
 type Supplied = { readonly default: unknown } | { readonly initial: string };
 
 /** The attributes that `create`, `put` and `save` accept for a kind. */
@@ -166,7 +166,7 @@ export type ChangesOf<S> =
     : AttributeChanges &
         (IsLiteral<S> extends true ? { readonly [K in MergedNames<S>]?: ChangeOf<S[K]> | undefined } : unknown);
 
-/** The attributes of an untyped schema, none of which accepts a bare `null`. */
+/** The attributes of an untyped schema. Their values cannot be `null` at the top level. */
 type Free<V> = Readonly<Record<string, Exclude<V, null>>>;
 
 /** The names of the attributes whose merge type determines their value type, even in an untyped schema. */
@@ -176,8 +176,8 @@ type MergedNames<S> = NamesWith<S, { readonly merge: "set" | "map" | "counter" }
 export type NamesWith<S, Rule> = { [K in keyof S]: S[K] extends Rule ? K : never }[keyof S];
 
 /**
- * The options of `find`, limited to indexed attributes. A single value of a map never matches, but is allowed for
- * compatibility.
+ * The options of `find`, limited to indexed attributes. For compatibility, the type also allows searching a map for one
+ * of its values, although such a search never matches.
  */
 type FindOptionsOf<S> =
   IsTyped<S> extends true

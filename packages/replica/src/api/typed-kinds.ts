@@ -126,8 +126,8 @@ export interface PeriodGrouping<N = string> {
    */
   readonly per: "hour" | "day" | "week" | "month" | "quarter" | "year";
   /**
-   * An IANA time zone, such as "Europe/Zurich". Defaults to UTC. It has no effect on days and on timestamps without an
-   * offset.
+   * An IANA time zone, such as "Europe/Zurich". Defaults to UTC. It does not affect calendar days or timestamps without
+   * an offset.
    */
   readonly timeZone?: string | undefined;
 }
@@ -213,10 +213,9 @@ export interface KindWriter<All, K, Name = never> {
   /** Deletes an entry of this kind. */
   delete(uuid: Uuid, options?: WriteOptions): Promise<void>;
   /**
-   * Updates the entry that has the same unique key, or creates it (an upsert). The key is an attribute that is
-   * `unique`, or one with `uniqueWith` together with the attributes that it lists. If `attributes` contains several
-   * keys, `by` must name one. If two nodes concurrently create the same key in the same area, the result is a single
-   * entry.
+   * Updates the entry that has the same unique key, or creates it (an upsert). The key is either a `unique` attribute
+   * or a composite key declared with `uniqueWith`. If `attributes` contains several keys, `by` must name one. If two
+   * nodes concurrently create the same key in the same area, the result is a single entry.
    *
    * @example
    * ```ts
@@ -264,8 +263,8 @@ export interface KindWriter<All, K, Name = never> {
     options?: KindQuery<K, I, All>,
   ): Promise<KindPage<All, K, I>>;
   /**
-   * Returns the first entry that matches. If `where` asks for a unique value that several entries share, it returns the
-   * one that had the value first.
+   * Returns the first entry that matches. If `where` selects a unique value that several entries share, the result is
+   * the entry that had the value first.
    */
   first<const I extends KindInclude<K, All, Name> = Readonly<Record<never, never>>>(
     options?: KindQuery<K, I, All>,

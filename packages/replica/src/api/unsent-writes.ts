@@ -5,8 +5,8 @@ export interface UnsentWrites {
   /** The number of entries that have such a write. An entry that was written several times counts once. */
   readonly entries: number;
   /**
-   * The oldest last-write time among these entries, in microseconds since the Unix epoch.
-   * `undefined` if `entries` is 0.
+   * The time of the last write to the least recently written of these entries, in microseconds since the Unix epoch. It
+   * is `undefined` if `entries` is 0.
    */
   readonly sinceMicros: number | undefined;
 }

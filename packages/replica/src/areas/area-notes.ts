@@ -14,7 +14,7 @@ import { encodeValue, readValue } from "@concordat/protocol";
 import { writeNamed } from "../merge-type/merge-type-writes.js";
 import { withArea } from "./area-writes.js";
 
-/** Returns `child` moved into the area of `parent` by the change `at`. */
+/** Moves `child` into the area of `parent`, and returns the new state. `at` is the change ID of the move. */
 export const inAreaOf = (child: EntryState, parent: EntryState, attribute: string, at: ChangeId): EntryState => {
   const area = parent.attributes.get(attribute)?.register;
   const note = { kind: FOLLOWS, value: [parent.uuid, area?.changeId.ts ?? 0] };
@@ -22,8 +22,8 @@ export const inAreaOf = (child: EntryState, parent: EntryState, attribute: strin
 };
 
 /**
- * Returns the timestamp of the parent's area value that `child` last copied, in microseconds. It is 0 if the child's
- * current area was written by an earlier version, or for another parent.
+ * Returns when the parent was assigned the area that `child` last inherited from it, in microseconds. Returns 0 if the
+ * child's current area was written by an earlier version, or was inherited from a different parent.
  */
 export const followedMicros = (child: EntryState, parent: Uuid, attribute: string): number => {
   const { named, register } = child.attributes.get(attribute) ?? {};
@@ -34,15 +34,18 @@ export const followedMicros = (child: EntryState, parent: Uuid, attribute: strin
   return Array.isArray(note) && note[0] === parent ? Number(note[1]) : 0;
 };
 
-/** Marks `creation`, so that it is not merged with creations of the same UUID in other areas. */
+/**
+ * Marks the entry state `creation`, so that it is not merged with entries that were created with the same UUID in other
+ * areas.
+ */
 export const markedApart = (creation: EntryState, attribute: string, at: ChangeId): EntryState => {
   const area = creation.attributes.get(attribute)?.register?.value;
   return withNotedArea(creation, attribute, area, { kind: APART, value: true }, at);
 };
 
 /**
- * Writes the area and a note in one change. If the note were newer than the area, released versions would mistake it
- * for a value of an unknown merge type, and could no longer write the area.
+ * Writes the area and its metadata (`note`) in one change. If the metadata were newer than the area, older versions
+ * would mistake it for a value of an unknown merge type, and could no longer write the area.
  */
 const withNotedArea = (
   entry: EntryState,
