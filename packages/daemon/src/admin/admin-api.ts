@@ -62,7 +62,10 @@ export interface FeaturesAnswer {
   readonly features: readonly string[];
 }
 
-/** The groups of routes that older daemons lack. The web UI uses them to offer only what the running daemon can do. */
+/**
+ * The groups of routes that older daemons lack. The web UI uses this list to offer only the features that the running
+ * daemon supports.
+ */
 const FEATURES = ["backups", "site-rights", "tokens"];
 
 const NDJSON = "application/x-ndjson";
@@ -70,7 +73,9 @@ const NDJSON = "application/x-ndjson";
 /** Creates the admin API. It has no authentication, so it must be served only on the admin socket, never over TCP. */
 export const createAdminApi = (context: AdminContext): Hono => {
   const { replica, reload, certificates, membership, discardedFiles, imports, logger, stopping } = context;
-  /** Resolves a renamed member's former origin to its current one, unless server.toml still uses the former origin. */
+  /**
+   * Resolves a renamed member's former origin to its current origin, unless server.toml still uses the former origin.
+   */
   const named = (origin: string): string => {
     const isPartner = replica.status().partners.some((one) => one.origin === origin);
     return isPartner ? origin : (membership?.currentOrigin(origin) ?? origin);
@@ -157,8 +162,8 @@ export const createAdminApi = (context: AdminContext): Hono => {
 };
 
 /**
- * Rejects a comparison that involves a site. The replica rejects it too, but its message names library calls instead of
- * commands.
+ * Rejects a comparison that involves a site. The replica would reject the comparison too, but its error message refers
+ * to library calls instead of CLI commands.
  */
 const refuseSite = (replica: Replica, partner: string): void => {
   const { partners, site } = replica.status();

@@ -57,7 +57,7 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
     await next();
   });
   app.get("/imports", async (c) => c.json(await listImports(replica)));
-  // Version 0.2.0 lacks this route, which prevents an old node from mistaking a dry run for a real import.
+  // This route does not exist in version 0.2.0, so an old node cannot mistake a dry run for a real import.
   app.post("/imports/rows", async (c) => c.json(await write(c)));
   app.post("/imports/texts", async (c) => c.json(await textsAmong(replica, await c.req.json(), c.req.query("kind"))));
   app.post("/imports/:id/end", async (c) => {

@@ -26,7 +26,10 @@ export type JoinLine = JobLine<JoinProgress, JoinOutcome>;
 /** A line of the response to a refresh request. */
 export type RefreshLine = JobLine<RefreshProgress, RefreshOutcome & { readonly discardedFile?: string }>;
 
-/** The refresh changed nothing, because the operator has to decide what happens to local changes. */
+/**
+ * The response line for a refresh that changed nothing, because the operator must first decide what happens to local
+ * changes.
+ */
 export type WouldDiscardLine = Extract<RefreshLine, { readonly kind: "would-discard" }>;
 
 /** A line of the response to a verification request, for clients that accept NDJSON. */

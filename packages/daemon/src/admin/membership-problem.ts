@@ -5,7 +5,7 @@ import { CommandError } from "@concordat/system";
 /**
  * Runs a membership change, and throws a `Problem` if the change is rejected or a file cannot be written.
  *
- * @param otherwise the remedy for a `CommandError` that has none
+ * @param otherwise the remedy to use if a `CommandError` does not provide its own
  */
 export const asProblem = async <T>(
   work: () => Promise<T>,

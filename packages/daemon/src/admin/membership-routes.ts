@@ -31,7 +31,10 @@ import { contactJson } from "./site-json.js";
 
 /** The response of `GET /v1/admin/members`, and the output of `concordat members --json`. */
 export interface MembersAnswer {
-  /** The members in the order in which they joined. The list is empty until this node invites or joins another. */
+  /**
+   * The members in the order in which they joined. The list is empty until this node invites another node or joins a
+   * cluster.
+   */
   readonly members: readonly MemberJson[];
   /** The names of the nodes that are waiting for approval, in the form that `members approve` accepts. */
   readonly waiting: readonly string[];
@@ -42,15 +45,16 @@ export interface MembersAnswer {
   /** The nodes that were approved, and will join the next time they connect. */
   readonly approved?: readonly string[];
   /**
-   * The members that made themselves administrators because no administrator was left. This node accepts them once an
-   * operator runs `members approve`.
+   * The members that made themselves administrators because no administrator was left. This node accepts them as
+   * administrators once an operator runs `members approve`.
    */
   readonly recoveries: readonly string[];
   /**
-   * Whether other members know this node under a different origin or certificate, in which case it has to join again.
+   * Whether other members have a different origin or certificate on record for this node, in which case this node has
+   * to rejoin.
    */
   readonly isInUseElsewhere: boolean;
-  /** This node's origin, if this node is a clone and the original machine still answers there. */
+  /** This node's origin, if this node is a clone and the original machine still responds at that origin. */
   readonly original?: string;
   /** Present only if this node is no longer a member. */
   readonly removal?: {
@@ -64,8 +68,8 @@ export interface MembersAnswer {
 export interface MemberJson {
   readonly id: string;
   /**
-   * The member's origin, or its name if it is outbound-only. It is absent for a read-only member that has neither. It
-   * is also absent if an earlier member has the same origin.
+   * The member's origin, or its name if it is outbound-only. It is absent for a read-only member that has no origin or
+   * name. It is also absent if a member that joined earlier has the same origin.
    */
   readonly origin?: string;
   /** The member's previous origins, which commands still accept. Omitted if this node knows of none. */
@@ -73,7 +77,10 @@ export interface MemberJson {
   readonly role: SeenMember["role"];
   /** The member's areas. Present only for a site. */
   readonly site?: Areas;
-  /** The last group of the site's server UUIDs, which identifies the changes that it made. Present only for a site. */
+  /**
+   * The final group of hex digits that all of the site's server UUIDs share. It identifies the changes that the site
+   * made. Present only for a site.
+   */
   readonly siteTag?: string;
   /** Set for a site that was told to retire and has not left yet. */
   readonly isRetiring?: true;
@@ -100,7 +107,7 @@ export interface MemberJson {
 }
 
 /**
- * The response to a change of a site's rights, and the output of `members areas` and `members retire`.
+ * The response to a request that changes a site's rights, and the output of `members areas` and `members retire`.
  *
  * @internal
  */
@@ -149,8 +156,8 @@ export interface InviteAnswer extends InvitationJson {
   /** The secret join token. */
   readonly token: string;
   /**
-   * For a site invitation, the number of entries that have no area and so stay on full nodes. Omitted if the database
-   * is too large to count quickly.
+   * For a site invitation, the number of entries that have no area and are therefore stored only on full nodes. Omitted
+   * if the database is too large to count quickly.
    */
   readonly entriesWithoutArea?: number;
 }

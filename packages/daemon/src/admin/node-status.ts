@@ -21,7 +21,7 @@ import { learnedCertificatesJson, renewalJson } from "./renewal-json.js";
 export interface NodeDescription {
   readonly origin: string | undefined;
   readonly startedAtMs: number;
-  /** The configuration file, if commands need `-c` to find it. */
+  /** The path of the configuration file, if it must be passed to CLI commands with `-c`. */
   readonly file: string | undefined;
   readonly thresholds: Thresholds;
   readonly room: { readonly isFull: boolean };

@@ -22,7 +22,10 @@ export interface RuleJson {
   readonly isOverruled?: true;
 }
 
-/** A request to add settings to an attribute. `unique=false` removes one setting, and omitting `rules` removes all. */
+/**
+ * A request to add settings to an attribute. `unique=false` removes one setting, and omitting `rules` removes all
+ * settings.
+ */
 export interface RuleRequest extends Pick<RuleJson, "name"> {
   readonly rules?: readonly string[] | undefined;
 }
@@ -34,12 +37,12 @@ export interface RuleAnswer {
 }
 
 /**
- * The response to a change of the history settings.
+ * The response to a request that changes the history settings.
  *
  * @internal
  */
 export interface HistoryAnswer {
-  /** It is absent if history has never been turned on. */
+  /** The status of the history. Absent if history has never been turned on. */
   readonly history?: HistoryStatus | undefined;
 }
 
@@ -111,8 +114,8 @@ const rejectInvalidChange = (cause: unknown): never => {
 };
 
 /**
- * Rejects a change on a site or a read-only member. No partner accepts the schema from such a node, so the change would
- * only apply locally.
+ * Rejects a schema or settings change on a site or a read-only member. No partner accepts the schema from such a node,
+ * so the change would only apply locally.
  */
 const expectChangeIsShared = (subject: string, replica: Replica, membership: MembershipService | undefined): void => {
   const isSite = replica.status().site !== undefined || membership?.site !== undefined;

@@ -67,7 +67,7 @@ const remedyAt = (site: string, remedies: ReportedCondition["remedies"]): Remedy
 /**
  * Converts one of this node's conditions to the format used in its health report.
  *
- * @param file the configuration file, if this node's commands need `-c`
+ * @param file the path of the configuration file, if it must be passed to this node's commands with `-c`
  */
 export const reportedCondition = (condition: ConditionJson, file: string | undefined): ReportedCondition => ({
   code: condition.code,

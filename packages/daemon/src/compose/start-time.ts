@@ -3,7 +3,10 @@ export interface ClockReading {
   readonly monotonicMs: number;
 }
 
-/** A clock jump above this size counts as setting the clock. Normal time synchronisation makes smaller adjustments. */
+/**
+ * A clock jump larger than this means that the system clock was set. Normal time synchronisation makes smaller
+ * adjustments.
+ */
 const CLOCK_SET_MS = 10_000;
 
 /**

@@ -46,7 +46,7 @@ export const lastBackupIn = async (directory: string, domainUuid: string): Promi
   return times.length === 0 ? undefined : Math.max(...times);
 };
 
-/** Removes this database's incomplete backups, which killed processes leave behind. */
+/** Removes any incomplete backups of this database that were left behind by a killed process. */
 export const removeUnfinishedBackups = async (directory: string, domainUuid: DomainUuid): Promise<void> => {
   const isOwn = (header: BackupHeader): boolean => header.domainUuid === domainUuid;
   for (const path of await leftoversIn(directory)) {

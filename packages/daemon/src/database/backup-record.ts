@@ -129,8 +129,8 @@ const ABOUT =
   "The times of the latest backups of this node and of its cluster. If this file is missing, the node makes a backup when it starts.";
 
 /**
- * Excludes backups dated in the future. They were made with a wrong clock, and would hide the fact that backups have
- * stopped.
+ * Excludes backups dated in the future. They were made while the clock was wrong, and would hide the fact that backups
+ * have stopped.
  */
 const isPast = ({ atMs }: NodeBackup): boolean => atMs <= Date.now() + CLOCK_AHEAD_MAX_MS;
 

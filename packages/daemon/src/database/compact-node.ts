@@ -4,17 +4,20 @@ import { isReadOnly } from "./database-copy.js";
 import type { DiscardedFile } from "./discarded-files.js";
 import { formerContentOf, type LeftContent, type PlaceContext } from "./former-content.js";
 
-/** The result of compacting a node's database and the files next to it. */
+/** The result of compacting a node's database and the other files in its directory. */
 export type NodeCompactOutcome =
   | (Extract<CompactOutcome, { kind: "compacted" }> & {
-      /** The files that still contain discarded entries which were never deleted. */
+      /**
+       * The files of discarded entries that remain after compaction, because they contain entries that were never
+       * deleted.
+       */
       readonly discardedFiles: readonly DiscardedFile[];
       /** All locations that may still contain deleted data. */
       readonly left?: readonly LeftContent[];
     })
   | Extract<CompactOutcome, { kind: "refused" }>;
 
-/** Rewrites the database, and erases deleted entries from the files next to it. */
+/** Rewrites the database, and erases deleted entries from the other files in the database directory. */
 export const compactNode = async (
   replica: Replica,
   places: Omit<PlaceContext, "replica">,

@@ -6,7 +6,7 @@ import { memoryStorage } from "@concordat/storage";
 import { expect, test } from "vitest";
 import { DiscardedFiles } from "./discarded-files.js";
 
-test("saves entries that other nodes deleted to an export file that can fully restore them", async () => {
+test("exports entries that other nodes deleted, so that they can be fully restored from the file", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-"));
   const replica = await openReplica({ storage: memoryStorage() });
   const uuid = await replica.create({ name: "Anna" });

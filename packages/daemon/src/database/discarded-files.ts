@@ -15,7 +15,7 @@ export interface DiscardedFile {
 interface DiscardedEntryJson extends EntryJson {
   /** When the entry was deleted. Absent for a live entry. */
   readonly deletedAt?: string;
-  /** The complete stored entry, from which `import` recovers it. */
+  /** The entry's complete stored state, which `import` uses to recover the entry. */
   readonly state: string;
 }
 
@@ -89,7 +89,7 @@ const writeEntries = async (
   try {
     for await (const entry of entries) {
       // A file of removed entries holds only live entries, without their state. If the state were included, an import
-      // would recover only the values that the deletion had not seen.
+      // would recover only the values that were written concurrently with the deletion or after it.
       if (name === "removed" && entry.deletedAt) continue;
       const json = name === "removed" ? entryToJson(entry) : discardedToJson(entry);
       await file.write(`${JSON.stringify(json)}\n`);

@@ -12,15 +12,15 @@ interface Rejection {
   readonly freeBytes: number | undefined;
   /** The size of the largest commit that has failed since the disk became full. */
   readonly commitBytes: number;
-  /** Whether a smaller commit has succeeded since. */
+  /** Whether a smaller commit has succeeded since the failure. */
   hasSmallerFitted: boolean;
 }
 
 /**
  * Tracks whether the disk is full, based on the results of commits and on the space freed since the last failure.
  *
- * The disk still counts as full after a smaller commit succeeds. Replication's bookkeeping often fits into space that
- * is already allocated, while all of the application's writes fail.
+ * The disk still counts as full after a smaller commit succeeds. Small writes of replication metadata often fit into
+ * space that is already allocated, even while all application writes fail.
  */
 export class DiskSpace {
   readonly #directory: string | undefined;
@@ -55,7 +55,7 @@ export class DiskSpace {
     const now = this.#freeBytes();
     const isOld = this.#monotonicMs() - atMs > REJECTION_COUNTS_MS;
     if (now === undefined || before === undefined) return isOld;
-    // A disk can reject a commit although it has free space, because of a quota or because the commit is very large.
+    // A commit can fail even though the disk has free space, because of a quota or because the commit is very large.
     return now >= before + FREED_BYTES_MIN || (isOld && hasSmallerFitted && now >= FREED_BYTES_MIN);
   }
 

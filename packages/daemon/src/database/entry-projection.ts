@@ -2,7 +2,10 @@ import { entryToJson, valueToJson } from "@concordat/http-api/json";
 import { entryRowReader, statedDefaults } from "@concordat/replica";
 import { DEFAULTS_UUID, type EntryProjection, jsonbText, type ProjectedEntry } from "@concordat/storage-postgres";
 
-/** Projects entries into the SQL table in the API's JSON format, including values that constraints hide. */
+/**
+ * Projects entries into the SQL table in the API's JSON format, including values that are hidden because they violate a
+ * constraint.
+ */
 export const projectEntries: EntryProjection = async (store) => {
   const read = await entryRowReader(store);
   return (operations) => {

@@ -7,7 +7,7 @@ import { rewriteLines } from "../files/rewrite-lines.js";
 /** A location that `compact` could not clear, and that an operator has to deal with. */
 export interface LeftContent {
   readonly path: string;
-  /** A description with advice, phrased to follow the path in a sentence. */
+  /** A description of the location, with advice. It is printed after the path, to form a sentence. */
   readonly is: string;
   /** The number of remaining entries, if known. */
   readonly entries?: number;

@@ -1,7 +1,7 @@
 import type { Config } from "@concordat/config";
 import type { LiveChanges } from "@concordat/replica";
 
-/** The default is explicit, so that removing `switch_after` and reloading restores it. */
+/** The default is passed explicitly, so that removing `switch_after` and reloading restores the default value. */
 const SWITCH_AFTER_MS = 600_000;
 
 /** Returns the settings that can be changed while a replica is running. */

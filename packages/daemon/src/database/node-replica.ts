@@ -52,8 +52,8 @@ export const openNodeReplica = async ({
   const { dbPath, attributes, replication } = config;
   await ensureDirectory(dbPath);
   const isMarked = await hasNewClusterMark(dbPath);
-  // A restore may have created the database since `init`. That database keeps the history setting of the cluster that
-  // it came from.
+  // A restore may have created the database after `init` was run. That database keeps the history setting of the
+  // cluster that it came from.
   const isNewCluster = isMarked && !(await hasReplica(await nodeStorage(config)));
   const replica = await openReplica({
     storage: timedStorage(await nodeStorage(config), (seconds, error, batch) => {

@@ -2,7 +2,10 @@ import { readdir } from "node:fs/promises";
 import { openReplica, type Replica, type StoredSchema, storedSchema } from "@concordat/replica";
 import { CommandError, codeOf } from "@concordat/system";
 
-/** Opens the database in a stopped application's data directory, using the schema that it was last opened with. */
+/**
+ * Opens the database in a stopped application's data directory, using the schema with which the database was last
+ * opened.
+ */
 export const openFolder = async (folder: string): Promise<Replica> => {
   const names = await readdir(folder).catch((): string[] => []);
   // Check for database files first, because opening any other directory would create files in it.

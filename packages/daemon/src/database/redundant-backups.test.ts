@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000;
 const A = "a" as ServerUuid;
 const B = "b" as ServerUuid;
 
-/** Creates a backup. `seen` gives each server's position in days. */
+/** Creates a backup. `seen` is its version vector, with timestamps in days. */
 const backup = (day: number, seen: Readonly<Record<string, number>>, liveEntries = 5): FoundBackup => ({
   path: `day ${day}`,
   header: {
@@ -28,7 +28,7 @@ test("deletes the backup with the oldest content, regardless of its timestamp", 
   expect(gone(former.slice(2), backup(5, { [A]: 5 }), 2)).toEqual(["day 400"]);
 });
 
-test("if a backup's header has only a digest, reads the backup and keeps it unless the new one covers it", async () => {
+test("reads a backup whose header has only a digest, and deletes it only if the new backup has all its changes", async () => {
   const summarized = (day: number): FoundBackup => {
     const { header, path } = backup(day, {});
     return { path, header: { ...header, vector: { servers: 200_000 + day, newestMicros: day, digest: "" } } };
@@ -45,7 +45,7 @@ test("a second backup on the same day replaces the first rather than another day
   expect(gone(former, backup(3.1, { [A]: 3.1 }), 3)).toEqual(["day 3"]);
 });
 
-test("keeps a backup that has a change the new one lacks, or that has entries when the new one is empty", () => {
+test("keeps an old backup if the new backup lacks one of its changes, or if only the new backup is empty", () => {
   expect(gone([backup(1, { [A]: 1, [B]: 1 })], backup(2, { [A]: 2 }), 1)).toEqual([]);
   expect(gone([backup(1, { [A]: 1 })], backup(2, { [A]: 2 }, 0), 1)).toEqual([]);
   expect(gone([backup(1, { [A]: 1 }), backup(2, { [A]: 2 }, 0)], backup(3, { [A]: 3 }, 0), 1)).toEqual(["day 2"]);

@@ -8,8 +8,9 @@ export interface FoundBackup {
 /**
  * Selects the backups to delete now that `made` has been written and verified, so that `keepCount` remain.
  *
- * Backups that were followed by another within half an interval are deleted first, and then the oldest ones. A
- * backup is never deleted if it has a change that `made` lacks, or if it has entries and `made` is empty.
+ * A backup is deleted first if the next backup was made within half a backup interval. After that, the oldest backups
+ * are deleted. A backup is never deleted if it has a change that `made` lacks, or if it has entries and `made` is
+ * empty.
  *
  * @param isCovered returns whether `made` contains every change in another backup.
  */

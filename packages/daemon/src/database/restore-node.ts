@@ -4,7 +4,10 @@ import { DiscardedFiles } from "./discarded-files.js";
 import { nodeStorage } from "./node-storage.js";
 
 export interface RestoreNodeOptions extends RestoreOptions {
-  /** Called with the file that holds the entries missing from the backup, and their number. */
+  /**
+   * Called with the path of the file that holds the entries missing from the backup, and with the number of those
+   * entries.
+   */
   readonly onKept: (path: string, entries: number) => void;
 }
 

@@ -31,14 +31,14 @@ export interface BackedUpNode {
   /** Returns the options for a backup that includes this node's identity. */
   readonly identityBackup: () => Promise<BackupOptions>;
   /**
-   * Returns false while the node is not ready because it is waiting for its first pull or for a refresh. Its backup
-   * would not contain the cluster's data.
+   * Returns false while the node is not ready because it is waiting for its first pull or for a refresh. A backup made
+   * at that time would not contain the cluster's data.
    */
   readonly holdsEverything: () => boolean;
 }
 
 /**
- * Makes the backups configured in `[backup]` and those that an operator asks for, and deletes old ones beyond the
+ * Makes the scheduled backups configured in `[backup]` and on-demand backups. Deletes old backups that exceed the
  * retention count.
  */
 export class ScheduledBackups {
@@ -46,7 +46,7 @@ export class ScheduledBackups {
   readonly #timer: NodeJS.Timeout;
   #config: BackupConfig | undefined;
   #failure: { readonly message: string; readonly code: string | undefined } | undefined;
-  /** The foreign backups that were last reported in the log. */
+  /** The files in the backup directory that were last logged as not belonging to this node. */
   #named = "";
   #isClosed = false;
   #running: Promise<void> = Promise.resolve();
@@ -82,7 +82,7 @@ export class ScheduledBackups {
   }
 
   /**
-   * Makes a backup as soon as any running one has finished. If `[backup]` is configured, the backup counts as a
+   * Makes a backup as soon as any backup in progress has finished. If `[backup]` is configured, the backup counts as a
    * scheduled one. Otherwise, it is written to the default directory, and no older backup is deleted.
    *
    * @throws CommandError if the node is still waiting for its data, or the file cannot be written.
@@ -143,8 +143,8 @@ export class ScheduledBackups {
   }
 
   /**
-   * Looks for existing backups that are not on record, such as those from an older version or from the node that this
-   * one replaced.
+   * Looks for existing backups that are missing from the backup record, such as backups made by an older version or by
+   * a node that this node replaced.
    */
   async #findFormer({ directory, everyMs, keepCount }: BackupConfig): Promise<void> {
     const { record, replica } = this.#node;
@@ -203,8 +203,8 @@ export class ScheduledBackups {
   readonly #isOwn = ({ domainUuid, origin, serverUuid }: BackupHeader): boolean => {
     const { record, replica, origin: ownOrigin } = this.#node;
     if (domainUuid !== replica.domainUuid) return false;
-    // Prefer the origin, because a cloned disk has the original's server UUID but must not delete the original's
-    // backups.
+    // Identify a backup's owner by its origin if possible, because a cloned disk has the original's server UUID but
+    // must not delete the original's backups.
     if (origin !== undefined && ownOrigin() !== undefined) return origin === ownOrigin();
     return serverUuid === replica.serverUuid || record.isOwnServer(serverUuid);
   };

@@ -1,8 +1,8 @@
 import { type Batch, type Storage, StorageError, type Store } from "@concordat/storage";
 
 /**
- * Called after each commit with the time that it took to become durable or to fail. Also called when a read finds that
- * all further commits will fail, because a write that reads first would then never reach its commit. `batch` is
+ * Called after each commit with the time that it took to become durable or to fail. It is also called when a read fails
+ * with a fatal storage error, because a write that reads first would then fail before it attempts a commit. `batch` is
  * absent in that case.
  */
 export type ObserveCommit = (seconds: number, error?: unknown, batch?: Batch) => void;

@@ -31,8 +31,8 @@ export const machineOptions = (
 });
 
 /**
- * Returns the home directory for expanding `~`. Older releases did not expand it and created a directory named "~" next
- * to the file. If that directory exists it may hold the database, so `~` is not expanded.
+ * Returns the home directory for expanding `~`. Older releases did not expand `~`, and created a directory named "~"
+ * next to the file. If that directory exists it may hold the database, so `~` is not expanded.
  */
 const homeFor = (directory: string): { readonly home?: string } => {
   if (existsSync(join(directory, "~"))) return {};

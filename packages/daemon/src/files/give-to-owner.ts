@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 /**
  * When running as root, changes the ownership of everything in `directory` to the directory's owner, because the node
- * runs as that user and has to open the files. Does nothing for other users.
+ * runs as that user and has to open the files. Does nothing when running as any other user.
  */
 export const giveToOwner = async (directory: string): Promise<void> => {
   if (process.getuid?.() !== 0) return;

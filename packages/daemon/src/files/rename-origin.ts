@@ -16,7 +16,7 @@ export const renameOrigin = async (file: string, from: string, to: string): Prom
   });
 };
 
-/** Returns `text` with the new origin, or unchanged if its origin is not `from`. */
+/** Returns `text` with the origin replaced. Returns `text` unchanged if the origin in it is not `from`. */
 export const withOrigin = (text: string, from: string, to: string): string => {
   let section = "";
   let isRenamed = false;

@@ -19,7 +19,7 @@ const SCHEMA: Schema = {
   number: { index: true },
   ref: { reference: true },
 };
-/** Every other seed declares the same schema as a kind. */
+/** For every second seed, the same schema is declared as a kind instead. */
 const KINDS = { kinds: { thing: { ...SCHEMA, ref: { reference: "thing" } } }, unnamed: "thing" } as object;
 const NUMBERS = ["1", "2", "3", "9"];
 
@@ -54,7 +54,7 @@ interface Life {
 class PlainModel {
   readonly events: Event[] = [];
   readonly undone = new Set<string | undefined>();
-  /** The entry creations that remain even though the import that made them was undone. */
+  /** The create events that stay in effect even though their import was undone. */
   readonly whole = new Set<number>();
   readonly said = new Map<Uuid, { run: string; names: JsonObject; values: Values }[]>();
   /** The counter values that edited exports contained. */
@@ -112,7 +112,7 @@ class PlainModel {
     for (const uuid of now.keys()) if (!this.state().has(uuid) && !this.#isDeleted(uuid)) this.said.delete(uuid);
   }
 
-  /** Transfers an import's counter increments to the next import that corrected the number. */
+  /** Reassigns an import's counter increments to the next import that corrected the counter's value. */
   #handOver(run: string): void {
     for (const [at, one] of this.events.entries()) {
       const made = this.events.findLastIndex(({ uuid, op }) => uuid === one.uuid && op === "make");

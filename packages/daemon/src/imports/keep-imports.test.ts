@@ -10,7 +10,7 @@ import { keepImports } from "./keep-imports.js";
 
 const HOUR_MS = 3_600_000;
 
-it("forgets replaced values after a week, even if the same file is imported repeatedly", async () => {
+it("discards an import's undo data after a week, even if the same file is imported repeatedly", async () => {
   const [replica, stopping] = [await openReplica({ storage: memoryStorage() }), new AbortController()];
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "Date"] });
   onTestFinished(async () => {
@@ -57,7 +57,7 @@ const takeOver = async (replica: Replica, ...records: readonly (readonly object[
   return ids;
 };
 
-it("migrates an import that 0.2.0 undid, so that the file can be imported again", async () => {
+it("migrates the record of an import that was undone in 0.2.0, so that the file can be imported again", async () => {
   const replica = await openReplica({ storage: memoryStorage() });
   const uuid = await replica.create({ name: "Ann" });
   await replica.delete(uuid);

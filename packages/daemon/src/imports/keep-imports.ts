@@ -25,7 +25,7 @@ export const keepImports = async (replica: Replica, dbPath: string, signal: Abor
     const record = await readRecord(join(dbPath, "imports", name)).catch(() => undefined);
     if (record) records.push(record);
   }
-  // Migrate the newest import first, because the values that it replaced are the ones that an earlier import wrote.
+  // Migrate the newest import first, because the values that it replaced show what an earlier import wrote.
   records.sort((one, other) => (one.summary.startedAt < other.summary.startedAt ? 1 : -1));
   for (const record of records) await migrateRecord(replica, record).catch(() => undefined);
 };
@@ -46,7 +46,7 @@ interface ReleasedRecord {
   readonly summary: ImportSummary;
 }
 
-/** Parses a record file, skipping a last line that an interruption left incomplete. */
+/** Parses a record file, skipping the last line if it was truncated by an interruption. */
 const linesOf = async (path: string): Promise<ReleasedLine[]> =>
   (await readFile(path, "utf8")).split("\n").flatMap(parsedLine) as ReleasedLine[];
 

@@ -70,7 +70,7 @@ export const listenOnAdminSocket = async (
   return {
     ...server,
     drain: async (timeoutMs) => {
-      // A Unix socket's file also disappears when its server stops listening.
+      // Remove the file now, just as a Unix socket's file is removed when its server stops listening.
       await unlink(path).catch(() => undefined);
       await server.drain(timeoutMs);
     },

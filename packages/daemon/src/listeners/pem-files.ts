@@ -24,9 +24,9 @@ export interface PemFile {
 }
 
 /**
- * Reads a certificate and its key, tolerating the ways in which tools and users save them. It accepts DER, and PEM with
- * any surrounding text or line breaks. Both may be in one file, and the chain may be in any order. Throws a
- * `PemFileError`.
+ * Reads a certificate and its key, tolerating common variations in how the files are saved. It accepts DER, and PEM
+ * with any surrounding text or line breaks. The certificate and the key may be in one file, and the chain may be in any
+ * order. Throws a `PemFileError`.
  */
 export const readCertificateWithKey = (certificate: PemFile, key: PemFile): CertificateWithKey => {
   const chain = certificatesIn(certificate, key);

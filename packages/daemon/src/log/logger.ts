@@ -32,7 +32,7 @@ const WARN = levels.values.warn ?? 0;
 
 const warningsByLogger = new WeakMap<Logger, RecentWarnings>();
 
-/** Returns the latest warnings of a logger from `createLogger`. */
+/** Returns the most recent warnings written by a logger that `createLogger` created. */
 export const warningsOf = (logger: Logger): RecentWarnings | undefined => warningsByLogger.get(logger);
 
 const loggerWith = (

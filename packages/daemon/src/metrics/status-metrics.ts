@@ -23,8 +23,8 @@ const ofNode = (name: string, help: string, value: (status: NodeStatus) => numbe
 });
 
 /**
- * Defines a metric for something that a cluster needs only once. It is labelled by domain, because one Prometheus
- * server may monitor several clusters.
+ * Defines a metric that applies to the whole cluster rather than to each node. It is labelled by domain, because one
+ * Prometheus server may monitor several clusters.
  */
 const ofDomain = (name: string, help: string, value: (status: NodeStatus) => number | undefined): StatusMetric => ({
   ...ofNode(name, help, value),
@@ -88,8 +88,7 @@ const CONDITION: StatusMetric = {
 };
 
 /**
- * All metrics that are derived from the status. Every label has few possible values, such as partners, states and
- * codes.
+ * All metrics that are derived from the status. Every label has low cardinality, such as a partner, a state or a code.
  */
 export const STATUS_METRICS: readonly StatusMetric[] = [
   BUILD,

@@ -18,7 +18,7 @@ const CHANGES: Record<keyof AttributeConfig, readonly [from: string | boolean, t
   history: [true, false],
 };
 
-it.each(Object.entries(CHANGES))("reports a change of the attribute option %s", (key, [from, to]) => {
+it.each(Object.entries(CHANGES))("reports a change to the attribute option %s", (key, [from, to]) => {
   const changed = configOf(`[attributes.price]\n${key} = ${JSON.stringify(to)}`);
   expect(configDifference(configOf("[attributes.price]"), changed)).toEqual([
     { kind: "attribute-changed", name: "price", settings: [{ key, from, to }] },

@@ -72,7 +72,7 @@ const refuseUnusableFiles = async ({ dbPath, replication }: Config): Promise<voi
   }
 };
 
-/** Checks that this machine has the address, by binding to any free port on it. */
+/** Checks that the address belongs to this machine, by binding to a free port at that address. */
 const refuseForeignAddress = async (address: BindAddress | undefined): Promise<void> => {
   if (address === undefined) return;
   const server = createServer();

@@ -82,7 +82,7 @@ export class TokenDirectory {
   }
 
   async noteUse(name: string, at: Date): Promise<void> {
-    // A node that accepts only cluster tokens has no directory yet.
+    // A node that accepts only cluster tokens has no token directory yet.
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
     await writeFile(this.#usedFile(name), at.toISOString(), { mode: 0o600 });
   }

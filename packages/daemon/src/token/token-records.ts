@@ -41,7 +41,7 @@ export const clusterTokenOf = ({ name, scope, sha256, createdAt, expiresAt }: To
 });
 
 /**
- * Lists a node's own tokens and the cluster's tokens by name, with their last use on this node.
+ * Lists a node's own tokens and the cluster's tokens by name, with the time at which each was last used on this node.
  *
  * @internal
  */

@@ -3,8 +3,8 @@ import { type TokenCheck, type TokenRecord, tokenUseKey } from "@concordat/http-
 import type { TokenDirectory } from "./token-directory.js";
 
 /**
- * Lists the tokens that have an expiry date, with their last use. Unreadable tokens are omitted, because they grant no
- * access.
+ * Lists the tokens that have an expiry date, with the time at which each was last used. Unreadable tokens are omitted,
+ * because they grant no access.
  */
 export const tokensThatEnd = async (
   directory: TokenDirectory,
