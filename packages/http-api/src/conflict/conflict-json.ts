@@ -13,8 +13,8 @@ export type ConflictSideJson = v.InferOutput<typeof conflictSideShape>;
 export type ConflictPageJson = v.InferOutput<typeof conflictPageShape>;
 
 /**
- * Converts a page of conflicts to JSON. Conflicts with the same target are adjacent, and only the first includes the
- * target, because it may be large and the conflicts may be many.
+ * Converts a page of conflicts to JSON. Conflicts with the same target are adjacent, and only the first of them
+ * includes the target. This saves space, because a target may be large and may have many conflicts.
  */
 export const conflictPageToJson = ({ conflicts, next }: ConflictPage): ConflictPageJson => ({
   conflicts: conflicts.map(({ target, ...conflict }, at) =>

@@ -2,8 +2,8 @@ import { Problem } from "@concordat/json";
 import type { Entry } from "@concordat/replica";
 
 /**
- * The parsed value of `If-Match` or `If-None-Match` (RFC 9110, section 13.1), which matches any version or specific
- * ones.
+ * The parsed value of `If-Match` or `If-None-Match` (RFC 9110, section 13.1), which is either a wildcard or a list of
+ * entity tags.
  */
 export type EntityTags = "any" | readonly EntityTag[];
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { nameAttributeOf } from "./entry-name.js";
 
-it("names an entry by a conventional attribute such as title, else a unique one, else the first string", () => {
+it("prefers an attribute such as title as the display name, then a unique attribute, then the first string", () => {
   const declared = { state: {}, code: { unique: true } };
   expect(nameAttributeOf({ colour: "red", state: "open", code: 7, title: "Tea" }, declared)).toBe("title");
   expect(nameAttributeOf({ colour: "red", state: "open", code: 7 }, declared)).toBe("code");

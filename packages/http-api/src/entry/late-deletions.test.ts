@@ -17,7 +17,7 @@ const apart = async (storage = memoryStorage()) => {
 
 const statusOf = async ({ send }: ApiUnderTest, path: string): Promise<number> => (await send("GET", path)).status;
 
-it("applies a late deletion when its entry arrives", async () => {
+it("applies a deletion that arrived before its entry once the entry is replicated", async () => {
   const { a, b, path } = await apart();
   expect((await b.send("DELETE", path)).status).toBe(404);
   for (const _ of ["first", "again"]) expect((await b.send("DELETE", `${path}?late=true`)).status).toBe(202);
@@ -42,7 +42,7 @@ it("keeps a pending deletion across a restart, but does not apply it again to a 
   expect(await statusOf(again, path)).toBe(200);
 });
 
-it("a late deletion skips an entry that this node creates afterwards, but deletes an existing one at once", async () => {
+it("a pending deletion ignores an entry that this node creates later, but a new late deletion removes it", async () => {
   const { b, path } = await apart();
   await b.send("DELETE", `${path}?late=true`);
   await b.send("PUT", path, { attributes: { title: "anew" } });
@@ -51,7 +51,7 @@ it("a late deletion skips an entry that this node creates afterwards, but delete
   expect((await b.send("DELETE", `${path}?late=true`)).status).toBe(204);
 });
 
-it("a late deletion does not delete an entry that this node created before a reboot", async () => {
+it("a pending deletion ignores an entry that this node created, even after a reboot", async () => {
   const storage = memoryStorage();
   const { b, path } = await apart(storage);
   const uuid = path.slice(path.lastIndexOf("/") + 1) as Uuid;
@@ -67,7 +67,7 @@ it("a late deletion does not delete an entry that this node created before a reb
   expect(await statusOf(rebooted, path)).toBe(200);
 });
 
-it("rejects an invalid late parameter, and late combined with a precondition", async () => {
+it("rejects an invalid `late` parameter, and a `late` deletion that has a precondition", async () => {
   const { b, path } = await apart();
   const answers = [
     b.send("DELETE", `${path}?late=1`),

@@ -18,8 +18,8 @@ const ACTOR_NOTE = "late-deletion-by/";
 const WAIT_MICROS_MAX = 30 * 86_400 * 1_000_000;
 
 /**
- * Handles deletions that arrive before their entries, from clients that read those entries on another node. Each
- * deletion is stored in this node's database and applied when the entry arrives.
+ * Handles delete requests that arrive before the entry has been replicated to this node. This happens when a client has
+ * read the entry on another node. Each deletion is stored in this node's database and applied when the entry arrives.
  */
 export class LateDeletions {
   #following = new AbortController();
@@ -106,7 +106,7 @@ const carryOut = async (transaction: Transaction, uuids: readonly Uuid[]): Promi
     const found = await transaction.lookup(uuid);
     if (found.kind === "absent" && ts - Number(sinceMicros) < WAIT_MICROS_MAX) waiting.push(uuid);
     else for (const prefix of [NOTE, ACTOR_NOTE]) notes.write(prefix + uuid, undefined);
-    // An entry that this node has since created under that UUID is not the one that the client meant.
+    // An entry that this node has since created under that UUID is not the entry that the client intended to delete.
     if (found.kind === "live" && !isWriterOf(server, found.entry.createdAt.server)) await transaction.delete(uuid);
   }
   return waiting;

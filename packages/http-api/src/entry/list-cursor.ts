@@ -20,7 +20,10 @@ export const invalidCursor = (cause?: unknown): Problem =>
     { cause },
   );
 
-/** In versions up to 0.5.0, this prefix marked a cursor that points into the entries that have no sort value. */
+/**
+ * In versions up to 0.5.0, this prefix marked a cursor positioned among the entries that have no value for the sort
+ * attribute.
+ */
 export const AMONG_MISSING = ".";
 
 /**

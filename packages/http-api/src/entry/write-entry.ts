@@ -83,8 +83,8 @@ export const writeEntry = async (replica: Replica, request: Request, operation: 
 };
 
 /**
- * Returns the entry as readers see it, because a transaction also exposes values that constraints hide. If the entry
- * has since been written again, the transaction's version is returned.
+ * Returns the entry as a normal read would return it. The transaction's version of the entry also includes values that
+ * are hidden by constraints. If the entry has since been written again, the transaction's version is returned.
  */
 const asShown = async (replica: Replica, entry: Entry): Promise<Entry> => {
   if (!Object.values(replica.schema).some(({ unique, reference }) => unique || reference)) return entry;
@@ -104,9 +104,9 @@ export const entryResponse = (
 type HeaderValues = Readonly<Record<string, string>>;
 
 /**
- * Returns the headers of a response to a write. A client can use the consistency token on any node to wait for
- * everything that `replica` has seen. If the transaction was recorded in the history, the client can use the
- * transaction ID to revert the write.
+ * Returns the headers of a response to a write. A client can use the consistency token on any node to wait for all
+ * changes that `replica` has. If the transaction was recorded in the history, the client can use the transaction ID to
+ * revert the write.
  */
 export const writeHeaders = (replica: Replica, transactionId: string | undefined): HeaderValues => ({
   "Concordat-Token": replica.token(),
@@ -142,7 +142,8 @@ export const applyOperation = async (transaction: Transaction, operation: EntryO
   switch (operation.op) {
     case "put": {
       const { attributes, hiddenValues = {}, exported = false, again = false, seen } = operation;
-      // Values in `seen` show that the entry existed. If it is missing now, it may have been deleted and purged.
+      // If `seen` has values, the client has read the entry, so the entry once existed. If it is missing now, it may
+      // have been deleted and purged.
       const mustExist = seen !== undefined && Object.keys(seen).length > 0 && !again;
       if (seen && (mustExist || (await transaction.get(uuid)))) {
         const removed = mapMembers<Value, undefined>(seen, () => undefined);

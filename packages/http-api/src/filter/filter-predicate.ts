@@ -6,8 +6,8 @@ import { filterCondition } from "./filter-condition.js";
  * Compiles a filter to a predicate on attributes.
  *
  * An array matches if any element matches. A value of a different type than the operand does not match. `ne` negates
- * `eq`, so it does match such a value, and also a missing one. The operators `eq`, `ne`, `co`, `sw` and `ew` ignore
- * differences in Unicode normalisation. The other operators compare strings by UTF-16 code units.
+ * `eq`, so it matches a value of a different type, and also a missing value. The operators `eq`, `ne`, `co`, `sw` and
+ * `ew` ignore differences in Unicode normalisation. The other operators compare strings by UTF-16 code units.
  *
  * The predicate has no access to the schema or to other entries. It compares dates as strings, and a condition on
  * metadata or through a reference matches nothing.

@@ -16,7 +16,7 @@ export type Filter =
     }
   | { readonly kind: "compare"; readonly path: string; readonly operator: Comparison; readonly operand: FilterOperand };
 
-/** The metadata of an entry. Filters and sort orders write its name with a leading `@`. */
+/** A metadata field of an entry. In filters and sort orders, the field name has a leading `@`. */
 export type MetaField = "uuid" | "createdAt" | "modifiedAt";
 
 /**

@@ -22,9 +22,9 @@ export interface ApiGuard {
 }
 
 /**
- * Passes a request to `answer` if it is not a cross-origin browser request and its token allows it. `/livez`, `/readyz`
- * and `/openapi.json` need no token. A change feed is closed when its token expires or is revoked. The history
- * records the writes of the request under the actor `token NAME`.
+ * Passes a request to `answer` if the request's token has the required scope. Cross-origin browser requests are
+ * rejected. `/livez`, `/readyz` and `/openapi.json` need no token. A change feed is closed when its token expires or is
+ * revoked. The history records the writes of the request under the actor `token NAME`.
  *
  * @throws Problem `unauthenticated`, `insufficient_scope`, `foreign_host` or `foreign_origin`
  */

@@ -25,8 +25,8 @@ export const certificateConditions = (known: KnownCertificates, nowMs: number): 
   // If certificates from several machines are not valid yet, this node's clock is probably behind.
   const isClockBehind = known.own !== undefined && nowMs < known.own.notBeforeMs && early.length > 0;
   const ended = ofPins.filter(({ code }) => code === "pin-expired");
-  // If this node's own certificate has expired, its clock may be ahead. Expired pins are reported once it has been
-  // renewed.
+  // If this node's own certificate has expired, its clock may be ahead. Expired partner certificates are reported only
+  // after this node's certificate has been renewed.
   const isOwnEnded = known.own !== undefined && known.own.notAfterMs <= nowMs;
   // It is unlikely that every partner's certificate has expired, so suggest checking the clock first.
   const isClockDoubted = ended.length > 1 && ended.length === known.pins.size;
@@ -87,7 +87,7 @@ const pinConditions = (
     );
   const last = theirs.toSorted((one, other) => one.notAfterMs - other.notAfterMs).at(-1);
   if (last === undefined) return [];
-  // One valid certificate is enough, because the other is being replaced.
+  // One valid certificate is enough, because a partner has two certificates only during a renewal.
   const isAnyValid = theirs.some(({ notBeforeMs, notAfterMs }) => notBeforeMs <= nowMs && nowMs < notAfterMs);
   const life = stageOf(isAnyValid ? { ...last, notBeforeMs: 0 } : last, nowMs, EXPIRY_NOTICE_MS);
   if (life) {

@@ -76,7 +76,7 @@ describe("a node that is no longer a member", () => {
 describe("a node that returns after a long time offline", () => {
   const refresh = { origin: B, entries: 1, entriesEstimate: 9, bytes: 1, bytesEstimate: 9 };
 
-  it("a refreshing node is not ready unless it was recently in sync with another partner", () => {
+  it("a node is ready during a refresh only if it was recently in sync with another partner", () => {
     const returning = heard(B, "refreshing", MONTH);
     expect(reportedOf(status([returning], { refresh }))[0]?.slice(0, 2)).toEqual(["refreshing", "unready"]);
     const inTouch = status([returning, heard(C, "in-sync", MINUTE)], { refresh });
@@ -108,7 +108,7 @@ it("does not suggest refreshing a partner that never pulls from this node", () =
 describe("a partner in sync", () => {
   const silent = { lastSuppliedAtMicros: undefined };
 
-  it("reports an in-sync partner that does not pull, unless it receives all changes through other nodes", () => {
+  it("reports a partner that has stopped pulling, unless it receives all changes through other nodes", () => {
     expect(reportedOf(status([heard(B, "in-sync", 0, silent)]))[0]?.slice(0, 2)).toEqual([
       "partner-does-not-pull",
       "degraded",

@@ -22,11 +22,17 @@ import { writerConditions } from "./writer-conditions.js";
 /** All conditions of a node, most severe first. */
 export interface Health {
   readonly conditions: readonly Condition[];
-  /** For each partner whose link has a problem, the link's condition or the condition that causes it. */
+  /**
+   * Maps each partner whose link has a problem to the link's condition, or to the underlying condition that causes the
+   * problem.
+   */
   readonly ofLinks: ReadonlyMap<string, Condition>;
 }
 
-/** Derives all conditions from the facts. Every report about a node's health is based on this function. */
+/**
+ * Derives all health conditions from the node's current state. Every report about a node's health is based on this
+ * function.
+ */
 export const healthOf = (facts: HealthFacts): Health => {
   const { status, node } = facts;
   const me = node?.origin ?? "this node's origin";
@@ -47,7 +53,7 @@ export const healthOf = (facts: HealthFacts): Health => {
         ...silentSiteConditions(node),
       ])
     : [];
-  // The link's state already reports the expired pin.
+  // The link's condition already reports that the pinned certificate has expired.
   const isSaid = ({ code, partner }: Condition): boolean =>
     code === "pin-expired" && own.some((link) => link.partner === partner && link.code === "certificate-expired");
   const found = [...causes.filter((cause) => !isSaid(cause)), ...own, ...others];
@@ -93,8 +99,8 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
   const found: Condition[] = [];
   if (refresh) {
     const message = `Copying all data from ${refresh.origin}.`;
-    // Nodes that were up to date stay ready. Otherwise one returning node could take all the others out of service
-    // while they copy its data.
+    // Nodes that were up to date stay ready. Otherwise, a node that comes back online could take all other nodes out of
+    // service while they copy its data.
     found.push(conditionOf("node", "refreshing", message, WAIT, isInTouch(status) ? "note" : "unready"));
   } else if (pulled.length > 0 && isNew(status)) {
     const kept = links.find(({ about }) => pulled.some(({ origin }) => origin === about));

@@ -109,13 +109,13 @@ it.each<[string, Partial<PartnerStatus>, string[]]>([
   ],
 ])("reports %s", (_, more, expected) => expect(codes(more)).toEqual(expected));
 
-it("reports an expiring or unused pin, but not an old pin next to a valid one", () => {
+it("reports an expiring or unused pinned certificate, but not an old one if a valid one is also pinned", () => {
   expect(codes({}, pinned(certificate(-1), certificate(100)))).toEqual([]);
   expect(codes({}, pinned(certificate(29)))).toEqual(["pin-expiring"]);
   expect(codes({}, { ...pinned(certificate(100)), isOutdated: true })).toEqual(["pin-outdated"]);
 });
 
-it("reports expiring certificates, a pin of this node's own certificate, and a pin shared by two partners", () => {
+it("reports a certificate that is expiring, is pinned by its own node, or is pinned for two partners", () => {
   const found = (own: CertificateFacts | undefined, ...pins: readonly [string, PinFacts][]) =>
     certificateConditions({ me: "a", own, pins: new Map(pins) }, NOW_MS).map(({ code }) => code);
   const ofB = ["b", pinned(certificate(100, "same"))] as const;

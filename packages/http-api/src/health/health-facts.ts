@@ -7,7 +7,7 @@ export interface HealthFacts {
   readonly node?: NodeFacts;
 }
 
-/** The facts that a daemon knows in addition to its replica's status. */
+/** The state that a daemon provides in addition to its replica's status. */
 export interface NodeFacts {
   readonly nowMs: number;
   /** The uptime, measured by the monotonic clock. */
@@ -36,14 +36,15 @@ export interface NodeFacts {
   /** Whether a commit has failed for lack of disk space, and would probably fail again. */
   readonly isDiskFull: boolean;
   /**
-   * Whether other members know this node under a different origin or certificate, in which case it has to join again.
+   * Whether other members have a different origin or certificate on record for this node, in which case this node has
+   * to rejoin.
    */
   readonly isInUseElsewhere?: boolean;
   /** Whether another machine connects to the members under this node's name. */
   readonly isCopied?: boolean;
-  /** The member names under which two different machines connect to this node. */
+  /** The member names that are each used by two different machines that connect to this node. */
   readonly copiedCallers?: readonly string[];
-  /** This node's origin, if this node is a clone and the original machine still answers there. */
+  /** This node's origin, if this node is a clone and the original machine still responds at that origin. */
   readonly original?: string;
   /** Present only if this node knows of no administrator in its cluster. */
   readonly succession?: SuccessionFacts;
@@ -60,7 +61,7 @@ export interface NodeFacts {
   readonly backups?: BackupFacts;
   /** Present only if the node is a member of a cluster. */
   readonly topologyBackups?: TopologyBackupFacts;
-  /** The configuration file, if commands need `-c` to find it. */
+  /** The path of the configuration file, if it must be passed to CLI commands with `-c`. */
   readonly file?: string;
 }
 
@@ -76,7 +77,7 @@ export interface SiteFacts {
   /** The origin of the full node to which the site is or was last connected. */
   readonly follows: string | undefined;
   readonly version?: string | undefined;
-  /** The origins of the full nodes at which writes from the site are waiting for a decision. */
+  /** The origins of the full nodes that hold writes from the site which an operator has yet to accept or reject. */
   readonly writesWaitingAt?: readonly string[];
   readonly expectEveryMs: number | undefined;
   /** Whether the site has been offline for longer than `expectEveryMs`. */
@@ -155,7 +156,7 @@ export interface PinFacts {
   readonly isOutdated: boolean;
   /** Whether the partner joined with a token and has no table in server.toml. */
   readonly isMember?: boolean;
-  /** The member's current origin, if its table in server.toml still uses an earlier one. */
+  /** The member's current origin, if its table in server.toml still uses a previous origin. */
   readonly movedTo?: string;
 }
 
@@ -172,7 +173,7 @@ export interface RefusalFacts {
 
 /** The limits above which a condition is reported. */
 export interface Thresholds {
-  /** How long changes may be in transit. */
+  /** The longest tolerated replication lag. */
   readonly behindSeconds: number;
   /** A partner that is pulling sends at least one request within this time. */
   readonly silentSeconds: number;

@@ -27,7 +27,10 @@ export const isNew = ({ serverUuid, ruv, partners, totals }: ReplicaStatus): boo
   partners.every(({ lastPullAtMicros }) => lastPullAtMicros === undefined) &&
   !hasOtherWriters({ serverUuid, ruv });
 
-/** Stops at the first such writer, because a version vector can have millions of rows. */
+/**
+ * Returns whether the version vector has changes from another node. Stops at the first match, because a version vector
+ * can have millions of rows.
+ */
 const hasOtherWriters = ({ serverUuid, ruv }: Pick<ReplicaStatus, "serverUuid" | "ruv">): boolean => {
   for (const [server, { seen }] of ruv) if (seen > 0 && !isWriterOf(serverUuid, server)) return true;
   return false;

@@ -9,11 +9,14 @@ export interface Lifetime {
 
 export interface Stage {
   readonly stage: "not-yet-valid" | "expired" | "expiring";
-  /** A description of the stage, phrased to follow the subject of a sentence. */
+  /** A description of the stage, as a verb phrase to use in a message. */
   readonly text: string;
 }
 
-/** Returns the stage of a certificate or token, or `undefined` if it is valid and does not expire within `noticeMs`. */
+/**
+ * Returns whether a certificate or token is not yet valid, expiring or expired. Returns `undefined` if it is valid and
+ * does not expire within `noticeMs`.
+ */
 export const stageOf = ({ notBeforeMs, notAfterMs }: Lifetime, nowMs: number, noticeMs: number): Stage | undefined => {
   const clock = `(this node's clock shows ${timeText(nowMs)})`;
   if (nowMs < notBeforeMs)

@@ -62,13 +62,13 @@ const refreshThere = (link: Link): Step =>
       ? refreshHere(link)
       : runOn(link.partner.origin, REFRESH, "--from", link.me);
 
-/** A site holds only a part of the data, so a full node cannot be refreshed from it. */
+/** A site holds only part of the data, so a full node cannot be refreshed from it. */
 const repairedHub = ({ partner: { origin } }: Link): Step =>
   doing("replace-file", `restore a backup on ${origin}, or refresh it from another full node`, origin);
 
 /**
- * The remedy for two databases of one domain that cannot supply each other. The operator has to choose which database
- * to keep.
+ * The remedy for two databases in the same domain that cannot replicate with each other. The operator has to choose
+ * which database to keep.
  */
 const decided = (link: Link): Remedy =>
   link.partner.type === "pull"
@@ -92,7 +92,7 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
     const { partner, me, status } = link;
     const { origin, type, peer } = partner;
     if (isNew(status)) {
-      // One refresh is enough for all partners of one domain.
+      // One refresh is enough for all partners that belong to the same domain.
       const first = status.partners.find(
         ({ state, peer: other }) => state === "domain-mismatch" && other?.domainUuid === peer?.domainUuid,
       );
@@ -186,7 +186,10 @@ export const pinnedHere = (origin: string, isStopped = false): Remedy =>
     run(isStopped ? "server" : "reload"),
   );
 
-/** Returns the steps that pin this node's printed certificate on the given partners. */
+/**
+ * Returns the steps that pin this node's certificate on the given partners. An earlier step must have printed the
+ * certificate.
+ */
 export const pinnedThere = (origins: readonly string[], me: string): readonly Step[] => [
   ...origins.map((origin) => {
     const words = `copy the printed certificate into the server.toml of ${origin}, in the table of ${me}`;

@@ -11,7 +11,10 @@ const rejoined = (origin: string): Remedy => [
   },
 ];
 
-/** If administrators were replaced on both sides of a partition, the members on one side reject those on the other. */
+/**
+ * If administrators were replaced on both sides of a partition, the members on one side reject the members on the other
+ * side.
+ */
 const rejoinedOrJoins = (origin: string): Remedy => [
   ...rejoined(origin),
   {

@@ -3,8 +3,8 @@ import type { Condition } from "./condition.js";
 import { doing, oneWay, type Remedy } from "./remedy.js";
 
 /**
- * Determines whose clock is wrong by comparing with the other partners' clocks. Returns `undefined` if they are
- * inconclusive.
+ * Determines whose clock is wrong by comparing with the other partners' clocks. Returns `undefined` if the comparison
+ * is inconclusive.
  */
 const oddClock = (
   partners: readonly PartnerStatus[],

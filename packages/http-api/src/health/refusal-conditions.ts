@@ -19,7 +19,8 @@ const OF_CERTIFICATES: ReadonlySet<string> = new Set([
  * links.
  */
 export const refusalConditions = ({ nowMs, pins, refused }: NodeFacts, links: Iterable<Condition>): Condition[] => {
-  // If a partner presents the same certificate at its origin, the link's condition already reports it.
+  // If a partner presents the same certificate when this node connects to it, the link's condition already reports that
+  // certificate.
   const reported = [...links].filter(({ code }) => code === "certificate-not-pinned").map(({ message }) => message);
   return (
     refused

@@ -44,7 +44,7 @@ export interface Way {
   readonly steps: readonly Step[];
 }
 
-/** The ways to solve a problem. There are several only if the operator has to choose. */
+/** The ways to solve a problem. A remedy has several alternatives only if the operator has to choose between them. */
 export type Remedy = readonly Way[];
 
 /** Creates a step that runs a `concordat` command on this node. */
@@ -76,14 +76,17 @@ export const oneWay = (...steps: readonly Step[]): Remedy => [{ steps }];
 /**
  * Formats a step's command for a shell.
  *
- * @param file this node's configuration file, if its own commands need `-c`
+ * @param file the path of this node's configuration file, if it must be passed to local commands with `-c`
  */
 export const commandText = ({ argv = [], on }: Step, file?: string): string =>
   shellCommand(...argv, ...(isOwn(argv) && on === undefined && file !== undefined ? ["-c", file] : []));
 
 const isOwn = ([program = "concordat"]: readonly string[]): boolean => program === "concordat";
 
-/** Formats a remedy as one line of text. `file` is the configuration file, if commands need `-c`. */
+/**
+ * Formats a remedy as one line of text. `file` is the path of the configuration file, if it must be passed to commands
+ * with `-c`.
+ */
 export const remedyText = (remedy: Remedy, file?: string): string =>
   remedy
     .map(({ when, steps }) => {

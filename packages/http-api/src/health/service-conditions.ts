@@ -21,8 +21,8 @@ export const serviceConditions = (node: NodeFacts, hub?: string): readonly Condi
 ];
 
 /**
- * Treats an upcoming expiry as a note while more than a fifth of the lifetime remains, because regular renewal happens
- * before that.
+ * Gives an upcoming expiry the severity `note` while more than a fifth of the lifetime remains, because regular renewal
+ * happens before that.
  */
 const severityAt = ({ stage }: Stage, { notBeforeMs, notAfterMs }: Lifetime, nowMs: number): Severity =>
   stage === "expiring" && notAfterMs - nowMs >= (notAfterMs - notBeforeMs) / 5 ? "note" : "degraded";
@@ -36,8 +36,8 @@ const configConditions = ({ configIssues = [] }: NodeFacts): Condition[] => {
 };
 
 /**
- * Reports late backups. A failed backup is retried, so it is reported only after two intervals. The very first backup
- * is reported as soon as it fails.
+ * Reports late backups. A failed backup is retried, so a failure is reported only after two backup intervals. If no
+ * backup has ever succeeded, a failure is reported immediately.
  */
 const backupConditions = ({ backups, nowMs, topologyBackups }: NodeFacts, hub: string | undefined): Condition[] => {
   const { directory = "", everyMs = 0, failure, lastAtMs } = backups ?? {};
@@ -66,8 +66,9 @@ const systemdPath = (path: string): string => (/\s/.test(path) ? JSON.stringify(
 const BY_HAND_MS = 7 * DAY_MS;
 
 /**
- * Reports missing backups for the whole cluster. Every member checks this, because the node that made them may be gone.
- * A site holds only part of the data, so on a site the remedy applies to the site's hub (its full node).
+ * Reports missing backups for the whole cluster. Every member checks this, because the node that used to make the
+ * backups may be gone. A site holds only part of the data, so on a site the remedy applies to the site's hub (its full
+ * node).
  */
 const missingBackups = (
   { isKnown, last }: TopologyBackupFacts,
@@ -111,8 +112,8 @@ const tokenConditions = (token: TokenFacts, { administrator, nowMs }: NodeFacts)
 };
 
 /**
- * Returns the steps to rotate a token. The old token is revoked last, so the client can use it until it has the new
- * one.
+ * Returns the steps to rotate a token. The old token is revoked last, so that the client can keep using it until the
+ * new token is installed.
  */
 const renewed = (
   { name, nextName, scope, everywhere, notBeforeMs, notAfterMs }: TokenFacts,

@@ -10,13 +10,16 @@ export const areasText = ({ gives, reads, writes }: Pick<SiteOptions, "gives" | 
   return gives === undefined ? text : `${text}; gives to ${gives.join(", ") || "no other area"}`;
 };
 
-/** Returns whether a site has been told to retire. Its rights then name only reserved areas, which hold nothing. */
+/**
+ * Returns whether a site has been told to retire. A retiring site has access only to reserved areas, which contain no
+ * entries.
+ */
 export const isRetiring = ({ reads }: Pick<SiteOptions, "reads">): boolean =>
   reads.length > 0 && reads.every((area) => area.startsWith("x.concordat/"));
 
 /**
- * Returns a condition if this node is a site without a full node, or a full node on which writes from sites are waiting
- * for a decision.
+ * Returns a condition if this node is a site without a full node, or a full node that holds writes from sites which an
+ * operator has yet to accept or reject.
  */
 export const siteConditions = ({
   status: { partners, site, waitingWrites },

@@ -68,7 +68,7 @@ describe("on a site", () => {
 });
 
 describe("on a full node", () => {
-  it("asks the operator to accept or reject a site's waiting writes, instead of reporting lag", () => {
+  it("asks the operator to accept or reject a site's pending writes, instead of reporting lag", () => {
     const lag = { seconds: 9_999, secondsMax: 9_999, changes: undefined };
     const shop = partner("in-sync", { origin: "shop", site: AREAS, lag, hasOwnChanges: true });
     const found = reported(status([shop], { waitingWrites: { entries: 1, sites: ["shop"] } }), {});

@@ -20,7 +20,7 @@ interface TroubledSite {
  * Returns the conditions for the sites that report a problem. The conditions include only the reported codes. A site's
  * own messages and commands are untrusted, so they must not be presented as this node's advice.
  *
- * @param known the conditions that this node has found itself
+ * @param known the conditions that this node has detected on its own
  */
 export const siteTroubleConditions = ({ sites = [] }: NodeFacts, known: readonly Condition[]): readonly Condition[] => {
   const said = new Set(known.map(({ code, partner }) => `${partner} ${code}`));
@@ -35,7 +35,7 @@ const troubleOf = (
   const isSaid = (code: string): boolean =>
     said.has(`${name} ${code}`) ||
     // A site reports `unwilling` when this node has paused the link, and `partner-behind` while the site's writes are
-    // waiting for a decision.
+    // waiting to be accepted or rejected.
     (code === "unwilling" && said.has(`${name} paused`)) ||
     (code === "partner-behind" && writesWaitingAt.length > 0);
   const codes = (health?.conditions ?? []).flatMap(({ code, severity }) =>

@@ -7,7 +7,7 @@ const KEEP_MARKER =
 
 const WAIT = "wait until the writer UUIDs are a week old";
 
-/** Reports this node and its partners if they switch to a new writer UUID too often. */
+/** Reports a condition if this node or a partner switches to a new writer UUID too often. */
 export const writerConditions = ({ writerWarnings = [] }: ReplicaStatus): Condition[] =>
   writerWarnings.map(({ origin, isReached, message }) => {
     const remedy = oneWay(doing("replace-program", KEEP_MARKER, origin), doing("wait", WAIT));

@@ -33,7 +33,7 @@ export type TransactionNameJson = v.InferOutput<typeof transactionNameShape>;
  */
 export type RecordedTransactionJson = v.InferOutput<typeof recordedTransactionShape>;
 /**
- * What one transaction did to one entry.
+ * The changes that one transaction made to one entry.
  *
  * @internal
  */

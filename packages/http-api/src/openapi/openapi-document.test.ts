@@ -39,7 +39,7 @@ describe("the OpenAPI document", () => {
   });
 
   // Client generators turn such a schema into a type alias that refers to itself, which does not compile.
-  it("the OpenAPI document has no schema that is recursive through only arrays and unions", () => {
+  it("the OpenAPI document has no schema that refers to itself only through arrays and unions", () => {
     const { schemas } = document.components;
     const needs = (schema: unknown): string[] => {
       const { $ref, items, prefixItems, anyOf, oneOf, allOf } = schema as Record<string, unknown>;

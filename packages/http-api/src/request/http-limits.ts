@@ -3,7 +3,7 @@ export const HTTP_LIMITS = {
   bodyBytesMax: 16 * 1024 * 1024,
   /**
    * The maximum number of arrays and objects in a body. Each takes about fifty bytes of memory, but as few as two bytes
-   * in the body. A single value may contain 262,144 of them.
+   * in the body. A single value may contain 262,144 arrays and objects.
    */
   bodyContainersMax: 524_288,
   /** How many seconds a request waits by default for the write named in its consistency token. */
@@ -15,7 +15,7 @@ export const HTTP_LIMITS = {
   pageEntriesMax: 10_000,
   pageEntriesDefault: 100,
   pageConflictsMax: 1_000,
-  /** The maximum number of groups in totals, which is more than anyone would read. */
+  /** The maximum number of groups in a totals query. The limit is far above what a person would read. */
   groupsMax: 10_000,
   /** The maximum number of attributes by which totals are grouped. */
   groupingsMax: 8,
@@ -28,6 +28,6 @@ export const HTTP_LIMITS = {
   pageCharactersMax: 8 * 1024 * 1024,
   /** A page of the history or of conflicts ends early once its values reach roughly this size. */
   pageValueBytesMax: 4 * 1024 * 1024,
-  /** Proxies close an idle connection after 30 s at the earliest. */
+  /** The interval is well below 30 s, which is the shortest idle timeout that proxies use. */
   heartbeatIntervalMs: 15_000,
 } as const;

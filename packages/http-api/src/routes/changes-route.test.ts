@@ -71,7 +71,7 @@ const parseEvent = (block: string): Event => {
 };
 
 describe("the change feed over HTTP", () => {
-  it("the change feed starts now, and resumes after Last-Event-ID", async () => {
+  it("the change feed starts at the current position, and resumes after Last-Event-ID", async () => {
     const { send, create } = await openApi();
     await create({ title: "before" });
     const response = await send("GET", "/v1/changes");
@@ -99,7 +99,7 @@ describe("the change feed over HTTP", () => {
     await Promise.all([resumed.cancel(), last.cancel()]);
   });
 
-  it("the change feed starts with an ID from which a client can resume before any event", async () => {
+  it("the change feed sends an ID first, so that a client can resume before it has received any event", async () => {
     const { send, create } = await openApi();
     await create({ title: "before" });
     const quiet = eventsOf(await send("GET", "/v1/changes"));

@@ -7,15 +7,16 @@ import type { ApiContext } from "./api-context.js";
 /**
  * Serves the change feed as server-sent events: `put` with the entry, `delete` with the UUID, and `reset` when the
  * client has to read everything again. Each event's ID is its position in the feed. The feed resumes after the
- * `Last-Event-ID` header or the `after` parameter, and otherwise starts now. It sends an ID before any event.
+ * `Last-Event-ID` header or the `after` parameter, and otherwise starts at the current position. It sends an ID before
+ * any event.
  */
 export const registerChangesRoute = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
   app.get("/v1/changes", ({ req }) => {
     // Nothing would ever read or cancel the body of a HEAD request.
     if (req.method === "HEAD") return new Response(null, { headers: EVENT_STREAM_HEADERS });
     const ended = new AbortController();
-    // The header takes precedence, because an `EventSource` sends it only on reconnecting, when it is newer than the
-    // query.
+    // The header takes precedence, because an `EventSource` sends the header only when it reconnects, and the header is
+    // then newer than the query parameter.
     const after = req.header("Last-Event-ID") ?? req.query("after");
     const changes = replica.changes({ signal: ended.signal, ...(after && { after }) });
     const onEnd = (): void => ended.abort();

@@ -57,7 +57,7 @@ describe("references to a deleted entry", () => {
     return { a, b, tea, order, bringBack };
   };
 
-  it("a reference conflict includes the deleted entry once per page, and can restore it under its UUID", async () => {
+  it("reference conflicts include the deleted target once per page, and it can be restored under its UUID", async () => {
     const { a, b, tea, order, bringBack } = await openShop();
     await deleted(b, tea);
     await meet(a, b);
@@ -145,7 +145,7 @@ describe("/v1/conflicts", () => {
     expect(await (await b.send("GET", `/v1/conflicts/${conflict?.id}`)).json()).toEqual(conflict);
   });
 
-  it("marks a conflict side that removed the attribute as removed", async () => {
+  it("marks one side of a conflict as removed if that write removed the attribute", async () => {
     const { a } = await apart({ title: "first" }, patched("by a"), patched(null));
     const [conflict] = await listed(a);
     expect(conflict?.winner).toMatchObject({ removed: true });
@@ -176,7 +176,7 @@ describe("/v1/conflicts", () => {
     expect(await listed(b)).toEqual([]);
   });
 
-  it("merges two creations of the same UUID into one entry", async () => {
+  it("merges two entries that were created concurrently with the same UUID", async () => {
     const path = "/v1/entries/3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b";
     const put = (attributes: object) => (api: ApiUnderTest) => api.send("PUT", path, { attributes });
     const { a } = await apart({}, put({ title: "earlier", note: "kept" }), put({ title: "later" }));
@@ -188,7 +188,7 @@ describe("/v1/conflicts", () => {
     expect(entries).toHaveLength(2);
   });
 
-  it("resolves all conflicts from one write by their cause", async () => {
+  it("resolves all conflicts that share a `cause` ID with a single request", async () => {
     const both = (text: string) => (api: ApiUnderTest, uuid: string) =>
       api.send("PATCH", `/v1/entries/${uuid}`, { attributes: { title: text, note: text } });
     const { a, uuid } = await apart({ title: "first" }, both("a"), both("b"));

@@ -51,7 +51,7 @@ describe("listing", () => {
     expect(numbers.sort((left, right) => left - right)).toEqual([1, 3, 5, 7, 9, 11, 13, 15, 17, 19]);
   });
 
-  it("searches all values for words, including with a filter and in an export", async () => {
+  it("a word search covers all values, and also works with a filter and in an export", async () => {
     const api = await openApi();
     for (const name of ["Zoë Grün", "Zoe Blau", "Ann Grün"]) await api.replica.create({ name, size: name.length });
     const found = async (parameters: Readonly<Record<string, string>>): Promise<unknown[]> =>
@@ -220,7 +220,7 @@ it.each([
   expect(entries.map(({ attributes }) => attributes.at)).toEqual(expected);
 });
 
-it("finds a value of the wrong type through an index, without searching the other invalid entries", async () => {
+it("uses an index to find a value of the wrong type, without scanning the other invalid entries", async () => {
   const kinds = {
     task: { rank: { type: "integer", ordered: true }, title: { type: "string", required: true } },
   } as const;
@@ -247,7 +247,7 @@ it("exports entries filtered by a referenced entry, and rejects an invalid filte
   expect(await problemOf(await exported("note[town pr]"))).toMatchObject({ code: "invalid_parameter" });
 });
 
-it("sorts a wide range by UUID without losing entries, and ends a page early if very few entries match", async () => {
+it("returns every entry of a wide range in UUID order, and ends a page early if very few entries match", async () => {
   const api = await openApi({ attributes: { number: { ordered: true } } });
   await fill(api, 21_000);
   const found = async (parameters: Readonly<Record<string, string>>) => {

@@ -171,7 +171,7 @@ describe("an entry over HTTP", () => {
     expect(({} as Record<string, unknown>).polluted).toBeUndefined();
   });
 
-  it("a write returns a token that covers everything the node has seen", async () => {
+  it("a write returns a consistency token that covers all changes on the node", async () => {
     const { send, replica } = await openApi();
     const token = (await send("POST", "/v1/entries", { attributes: { a: 1 } })).headers.get("Concordat-Token");
     const bytes = Buffer.from(token ?? "", "base64url");

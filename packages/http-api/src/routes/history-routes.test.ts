@@ -152,7 +152,7 @@ describe("reading the history", () => {
 });
 
 describe("POST /v1/reverts", () => {
-  it("previews a revert, applies it only once, and can revert the revert", async () => {
+  it("a revert can be previewed, is applied only once, and can itself be reverted", async () => {
     const { create, send, replica } = await openWithHistory();
     const [tea, cup] = [await create({ price: 480, stock: 5 }), await create({ price: 9 })];
     await send("POST", `/v1/entries/${tea.uuid}/modify`, { attributes: { price: 0, stock: { increment: -5 } } }, JOB);

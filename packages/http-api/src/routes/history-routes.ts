@@ -80,7 +80,9 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs 
   });
 };
 
-/** Returns a handler that reports the replica's `invalid_argument` as the client's fault, and rethrows other errors. */
+/**
+ * Returns a handler that reports the replica's `invalid_argument` error as a client error, and rethrows other errors.
+ */
 export const rejectAs =
   (code: "invalid_parameter" | "invalid_body") =>
   (cause: unknown): never => {

@@ -41,7 +41,7 @@ describe("preconditions", () => {
     expect((await send("PUT", path, body, { "If-Match": "*" })).status).toBe(200);
   });
 
-  it("preconditions do not hide that an entry is missing", async () => {
+  it("a conditional request responds with 404 for a missing entry, and with 410 for a deleted entry", async () => {
     const { send, create } = await openApi();
     const headers = { "If-Match": '"0000000000000000"' };
     const absent = `/v1/entries/${randomUUID()}`;

@@ -7,7 +7,7 @@ import { openApi, problemOf } from "../testing/api-under-test.js";
 const VALID = { attributes: { a: 1 } };
 
 describe("problems", () => {
-  it("returns a problem for an unknown path or an unsupported method", async () => {
+  it("returns problem+json for an unknown path or an unsupported method", async () => {
     const { send } = await openApi();
     expect(await problemOf(await send("GET", "/v2/entries"))).toMatchObject({ status: 404, code: "route_not_found" });
     const put = await send("PUT", "/v1/entries", VALID);
@@ -27,7 +27,7 @@ describe("problems", () => {
     expect(await problemOf(await outer.request("/v1/entries/1"))).toMatchObject({ status: 400, code: "invalid_uuid" });
   });
 
-  it("returns a problem for an invalid UUID", async () => {
+  it("returns problem+json for an invalid UUID", async () => {
     const { send } = await openApi();
     expect(await problemOf(await send("GET", "/v1/entries/17"))).toMatchObject({ status: 400, code: "invalid_uuid" });
   });

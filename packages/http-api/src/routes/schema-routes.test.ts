@@ -47,7 +47,7 @@ describe("GET /v1/schema", () => {
     expect(Object.keys(schema.attributes)).toEqual(["title", "tags", "owner", "at"]);
   });
 
-  it("returns the defaults of a kind and the targets of its references, under their stored names", async () => {
+  it("returns a kind's defaults and reference targets, keyed by the stored attribute names", async () => {
     const kinds = defineKinds({
       customer: {},
       order: { buyer: { reference: "customer", stored: "customer" }, state: { type: "string", default: "open" } },
@@ -215,7 +215,7 @@ describe("GET /v1/export", () => {
 });
 
 describe("one entry", () => {
-  it("a single entry reports when and where each value was written, and can be written back", async () => {
+  it("an entry's response says when and on which node each value was written, and can be sent back as a write", async () => {
     const api = await openApi();
     const { uuid, createdAt } = await api.create({ title: "x", floor: 1 });
     const { modifiedAt } = (await (

@@ -3,7 +3,7 @@ import { memoryStorage } from "@concordat/storage";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { openApi, problemOf } from "../testing/api-under-test.js";
 
-/** Creates an entry, and returns its token and the entry. */
+/** Creates an entry, and returns the entry and the write's consistency token. */
 const written = async ({ send }: Awaited<ReturnType<typeof openApi>>, title = "hello") => {
   const response = await send("POST", "/v1/entries", { attributes: { title } });
   const { uuid } = (await response.json()) as { uuid: string };

@@ -16,7 +16,7 @@ export const PERIODS = ["hour", "day", "week", "month", "quarter", "year"] as co
 /** The parameters of `GET /v1/totals`. */
 export interface TotalsParameters {
   readonly filter: Filter | undefined;
-  /** The attributes of `by` and `thenBy`. */
+  /** The attributes to group by, from the `by` and `thenBy` parameters. */
   readonly by: readonly string[];
   readonly kind?: string;
   readonly of?: string;

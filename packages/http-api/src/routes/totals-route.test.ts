@@ -74,7 +74,7 @@ describe.each(SCHEMAS)("GET /v1/totals with %s", (_, options) => {
   });
 });
 
-it("reads only the index rows of the filter's range if a compound index covers the total", async () => {
+it("reads only the index rows in the filter's range if a compound index covers the totals query", async () => {
   const read: Uint8Array[] = [];
   const storage: Storage = memoryStorage();
   const openStore = storage.openStore.bind(storage);
@@ -107,7 +107,7 @@ it("reads only the index rows of the filter's range if a compound index covers t
   expect(read).toHaveLength(1);
 });
 
-it("includes the entries of the unnamed kind, and values of the wrong type that another node wrote", async () => {
+it("totals include entries without a `kind` attribute, and values of the wrong type from another node", async () => {
   const api = await openApi({ kinds: COMPOUND, unnamed: "order" });
   const other = await openReplica({ storage: memoryStorage() });
   await other.create({ shop: 7, cents: 5 });

@@ -108,7 +108,7 @@ describe("a transaction over HTTP", () => {
     expect((await send("POST", "/v1/entries", body)).status).toBe(422);
   });
 
-  it("does not create an entry for a late write whose `seen` has values", async () => {
+  it("a put with a non-empty `seen` does not create a missing or deleted entry", async () => {
     const { send, create, replica } = await openApi();
     const [absent, deleted] = [randomUUID(), (await create({ title: "a" })).uuid];
     await send("DELETE", `/v1/entries/${deleted}`);

@@ -9,7 +9,7 @@ const WAIT_TIMEOUT_HEADER = "Concordat-Wait-Timeout";
 
 /**
  * Implements read-your-writes consistency. A request under `/v1` that carries a token from any node waits until this
- * node has seen the changes that the token covers, or until its timeout.
+ * node has received the changes that the token covers, or until its timeout.
  */
 export const registerTokenWait = (app: Hono, { replica }: ApiContext): void => {
   app.use("/v1/*", async ({ req }: Context, next: Next) => {

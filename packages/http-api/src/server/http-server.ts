@@ -39,8 +39,8 @@ export interface HttpServer {
    */
   leave(timeoutMs: number): Promise<void>;
   /**
-   * Rejects new requests, and resolves when the running ones have finished or after `timeoutMs`. Event streams stay
-   * open.
+   * Rejects new requests, and resolves when the requests in progress have finished or after `timeoutMs`. Event streams
+   * stay open.
    */
   drain(timeoutMs: number): Promise<void>;
   /** Closes the remaining connections, after a short grace period for flushing streams that have ended. */

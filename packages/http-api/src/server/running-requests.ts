@@ -6,7 +6,10 @@ import type { Http2Bindings, HttpBindings } from "@hono/node-server";
 /** A request handler with the signature of Hono's `fetch`. */
 export type Fetch = (request: Request, bindings: HttpBindings | Http2Bindings) => Response | Promise<Response>;
 
-/** A client seen within this time is expected to return, because load balancers poll every few seconds. */
+/**
+ * A client that sent a request within this time is expected to send another, because load balancers poll every few
+ * seconds.
+ */
 const CLIENT_COUNTS_MS = 15_000;
 const QUIET_MS = 1_000;
 const LOOK_EVERY_MS = 50;

@@ -79,7 +79,7 @@ const ACKNOWLEDGED_PARTNERS_MAX = 255;
 /**
  * Converts a replica's status to JSON.
  *
- * @param node the daemon's additional facts. Without them, remedies name library calls instead of commands.
+ * @param node the daemon's additional state. If it is omitted, remedies refer to library calls instead of CLI commands.
  */
 export const statusJson = (
   status: ReplicaStatus,
@@ -131,7 +131,10 @@ export const statusJson = (
   };
 };
 
-/** Converts a condition to JSON. `file` is the configuration file, if commands need `-c`. */
+/**
+ * Converts a condition to JSON. `file` is the path of the configuration file, if it must be passed to commands with
+ * `-c`.
+ */
 const conditionJson = ({ remedy, headline: _, ...condition }: Condition, file?: string): ConditionJson => ({
   ...condition,
   remedy: remedyText(remedy, file),

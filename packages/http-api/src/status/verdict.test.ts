@@ -35,7 +35,7 @@ const nodeWith = (sites: readonly SiteFacts[]): NodeFacts => ({
 const ONLINE = [shop("basel", "in-sync"), shop("bern", "in-sync")];
 const ELSEWHERE = { isOnline: true, follows: "repl://other:8444" };
 
-describe("the verdict of a full node with sites", () => {
+describe("the status summary of a full node with sites", () => {
   it.each<[string, PartnerStatus[], SiteFacts[], string]>([
     ["all are online", [], [], "In sync with both partners"],
     ["one is offline", [shop("zug", "away")], [site("zug")], "In sync with 2 of 3 partners (zug is offline)"],

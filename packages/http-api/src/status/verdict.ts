@@ -54,14 +54,17 @@ const linksText = (partners: readonly PartnerStatus[], node: NodeFacts | undefin
     return `In sync with ${inSync.toLocaleString("en")} of ${total}${catchingUp}${remark}`;
   }
   if (pulled.length === 1) return `In sync with ${pulled[0]?.origin}${remark}`;
-  // A partner that this node only supplies, and that is not pulling, may be offline.
+  // A supply-only partner that is not currently pulling may be offline.
   const isAll =
     remark === "" && present.every(({ state, isPulling }) => state !== "supply-only" || isPulling !== false);
   if (isAll && pulled.length === 2) return "In sync with both partners";
   return `In sync with ${isAll ? "all " : ""}${total}${remark}`;
 };
 
-/** Returns whether a partner is outbound-only and not connected. A site that is fetching a new copy is connected. */
+/**
+ * Returns whether a partner is outbound-only and not connected. A site that is downloading a new copy of its data
+ * counts as connected.
+ */
 const isAbsent = ({ isPulling, origin, site, state }: PartnerStatus): boolean =>
   state === "away" ? !(site && isPulling) : state === "supply-only" && isPulling === false && isOutboundOnly(origin);
 

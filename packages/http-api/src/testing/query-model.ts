@@ -27,7 +27,7 @@ export interface Comparison {
 export interface Selection {
   readonly comparisons: readonly Comparison[];
   readonly or?: readonly Selection[] | undefined;
-  /** Selects by the entry that the attribute `customer` refers to. */
+  /** A filter on the entry that the `customer` attribute refers to. */
   readonly customer?: Selection | undefined;
 }
 
@@ -83,7 +83,7 @@ export const selects = (row: Row, selection: Selection, customers: readonly Row[
 /** Sorting compares at most this many leading bytes of a string. The long strings in the test are ASCII. */
 const SORTED_BYTES_MAX = 256;
 
-/** Sorts rows. An entry with a set sorts by the first of the elements that satisfy the comparisons. */
+/** Sorts rows. For a set attribute, the sort key is the first element in sort order that satisfies the comparisons. */
 export const sortedRows = (
   rows: readonly Row[],
   keys: readonly Key[],
