@@ -248,11 +248,11 @@ test.each<[string, string, (parsed: Pkijs) => void]>([
       extensionOf(parsed, EXTENSION.subjectAltName, new AltName({ altNames: [name] }).toSchema().toBER(false));
     },
   ],
-])("rejects a correctly self-signed certificate with %s as %s", (_, code, edit) => {
+])("rejects a correctly self-signed certificate that has %s, with the code %s", (_, code, edit) => {
   expect(codeOf(() => readCertificate(reissue(der, privateKeyPem, edit)))).toBe(code);
 });
 
-test("accepts a certificate that is signed again without modification", () => {
+test("accepts a certificate that is re-signed without modification", () => {
   expect(readCertificate(reissue(der, privateKeyPem, () => {}))).toEqual(certificate);
 });
 

@@ -40,7 +40,10 @@ export interface Certificate {
   readonly hosts: readonly string[];
 }
 
-/** Limits the work spent on untrusted input. The certificates that this package issues are about 500 bytes long. */
+/**
+ * The maximum size of a certificate, which limits the cost of parsing untrusted input. The certificates that this
+ * package issues are about 500 bytes long.
+ */
 const CERTIFICATE_BYTES_MAX = 16 * 1024;
 
 /**

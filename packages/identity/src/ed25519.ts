@@ -45,7 +45,10 @@ const SIGNATURE_BYTES = 64;
 /** The prime that defines the curve's field (RFC 8032, section 5.1). */
 const P = 2n ** 255n - 19n;
 
-/** A y coordinate of points of order 8. `SMALL_ORDER` has the y coordinates of all points whose order divides 8. */
+/**
+ * One of the y coordinates that the curve points of order 8 have. `SMALL_ORDER` has the y coordinates of all points
+ * whose order divides 8.
+ */
 const ORDER_8 = 0x05fc536d880238b13933c6d305acdfd5f098eff289f4c345b027b2c28f95e826n;
 const SMALL_ORDER: ReadonlySet<bigint> = new Set([1n, P - 1n, 0n, ORDER_8, P - ORDER_8]);
 

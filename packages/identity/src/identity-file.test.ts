@@ -281,7 +281,7 @@ test("a process killed while saving leaves a valid identity", async () => {
   }
 });
 
-test("stores a successor next to the current identity, with the same file mode, until it is adopted", async () => {
+test("stores a renewed identity next to the current one, with the same file mode, until it takes over", async () => {
   const identity = identityOf("a");
   await saveIdentity(directory, identity);
   expect(await loadSuccessor(directory)).toBeUndefined();

@@ -105,7 +105,7 @@ const loadOrCreate = async (path: string, create: () => Identity): Promise<Ident
   const kept = await load(path);
   if (kept !== undefined) return kept;
   const created = create();
-  // Unlike a rename, a link fails if another process has created the file.
+  // Unlike a rename, a hard link fails if another process has created the file.
   if (await publish(path, created, link)) return created;
   const winner = await load(path);
   if (winner !== undefined) return winner;

@@ -50,8 +50,8 @@ export interface CreateIdentityOptions extends RenewIdentityOptions {
 export const createIdentity = (options: CreateIdentityOptions): Identity => issue(options, [parseHost(options.origin)]);
 
 /**
- * Creates the successor of an identity, which may already have expired. The successor has a new key, certificate and
- * validity period, and the same hosts unless `origin` is given.
+ * Creates the successor of an identity, even if that identity has already expired. The successor has a new key,
+ * certificate and validity period, and the same hosts unless `origin` is given.
  *
  * Rotating the key costs nothing, because partners must pin the new certificate anyway. It also makes a stolen key
  * useless once the old certificate is no longer pinned.

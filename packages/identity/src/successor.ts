@@ -14,7 +14,10 @@ export interface SuccessorAnnouncement {
   readonly signature: Uint8Array;
 }
 
-/** Prevents signatures made for another purpose from being valid here, and vice versa. */
+/**
+ * A domain separation string, which prevents a signature made for another purpose from being valid as an announcement,
+ * and vice versa.
+ */
 const CONTEXT = "concordat successor v1";
 
 const SIGNATURE_BYTES = 64;

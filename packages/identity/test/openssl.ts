@@ -9,7 +9,7 @@ export const openssl = (args: readonly string[], input = ""): string => {
   return stdout;
 };
 
-/** Skips the test if there is no `openssl` command, and fails it in CI (CI=true). */
+/** Skips the test if there is no `openssl` command. In CI (CI=true), the test fails instead. */
 export const needOpenssl = (context: TestContext): void => {
   const { error } = spawnSync("openssl", ["version"]);
   if (error === undefined) return;
