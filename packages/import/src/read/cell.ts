@@ -4,7 +4,7 @@ import { type DecimalSign, localNumber } from "./local-number.js";
 /**
  * The types of value that a CSV cell can hold without JSON notation.
  *
- * `export --csv` and `import` share one notation. Numbers, booleans and most strings are written as they are.
+ * `export --csv` and `import` share one notation. Numbers, booleans and most strings are written as plain text.
  * Everything else is written as JSON: arrays, objects, and strings that a spreadsheet or `import` would misread. Such a
  * string starts with a quote, so every spreadsheet keeps it as text.
  */
@@ -118,8 +118,8 @@ export const hasTruths = (cells: readonly string[]): boolean =>
   TRUTHS.some((words) => words.every((word) => cells.includes(word)));
 
 /**
- * Returns a canonical form of a cell that is the same however a spreadsheet saved it. The second argument is the cell
- * parsed without `isText`.
+ * Returns a canonical form of a cell, which does not depend on how a spreadsheet saved the cell. The second argument is
+ * the cell parsed without `isText`.
  */
 export const canonicalCell = (cell: string, { type, json }: Cell): string => {
   if (typeof json !== "string") return type === "empty" ? "" : JSON.stringify(json);

@@ -67,7 +67,8 @@ export const decimalOf = (cells: readonly string[]): DecimalSign | undefined => 
 /**
  * Infers a column's type from its first value.
  *
- * @throws UnclearFile if another value does not fit that type, in which case the user has to clarify
+ * @throws UnclearFile if another value does not fit that type, in which case the user has to specify how to read the
+ * column
  */
 export const typeOf = (column: Column, cells: readonly string[]): CellType | undefined => {
   const unclear = (message: string, remedy: string): UnclearFile =>

@@ -14,8 +14,8 @@ interface ComparedFile {
 /**
  * Compares a file with the database, without writing anything.
  *
- * LDAP ignores the case of attribute names. An LDIF file therefore adopts the spellings that the database already has,
- * and is then compared again as a new attempt.
+ * LDAP ignores the case of attribute names. The attribute names in an LDIF file are therefore changed to the case that
+ * the database uses, and the comparison is then repeated as a new attempt.
  *
  * @internal
  */

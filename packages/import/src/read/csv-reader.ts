@@ -13,8 +13,8 @@ export interface CsvRow {
 export class CsvReader extends Parser {
   readonly rows: CsvRow[] = [];
   /**
-   * The incomplete last line, or `undefined` once the full parser has taken control. Until the first quote appears,
-   * lines are simply split, which is five times faster.
+   * The incomplete last line, or `undefined` once the reader has switched to the full parser. Until the first quote
+   * appears, lines are simply split, which is five times faster.
    */
   #unsplit: string | undefined = "";
   #linesSplit = 0;

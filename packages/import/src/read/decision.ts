@@ -7,7 +7,7 @@ import type { Doubt, SentRows } from "./sent-rows.js";
  * @internal
  */
 export type Decision =
-  /** The node already has all the data in the file. */
+  /** There is nothing to import, because the node already has all of the file's data. */
   | { readonly kind: "nothing" }
   /** No entry changes, but the node records the file's values as the baseline for the next import. */
   | { readonly kind: "note" }

@@ -36,8 +36,8 @@ const WRITE_JSON = 'Convert it to UTF-8 JSON with one entry per line, such as {"
 const WRITE_TABLE = "Export it as CSV from the application that created it.";
 
 /**
- * Builds the remedy that tells the user how to convert a file. Without a usable pipe, the user needs an intermediate
- * file.
+ * Builds the remedy that tells the user how to convert a file. If the shell cannot pipe the data, the remedy uses an
+ * intermediate file.
  */
 const converted = (command: string, piped: string, toFile: string): string =>
   forShell({

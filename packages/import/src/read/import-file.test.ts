@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { undoImport } from "../write/undo-import.js";
 import { type FileImportOptions, importFile } from "./import-file.js";
 
-it("an application previews, imports, updates and undoes a file without using the CLI", async () => {
+it("an application can preview, run, update and undo a file import without using the CLI", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   const replica = await openReplica({ storage: memoryStorage(), attributes: { name: { required: true } } });
   onTestFinished(async () => {
@@ -49,7 +49,7 @@ const openImporter = async (attributes = {}, kinds?: Kinds) => {
   return { replica, importing };
 };
 
-it("an LDIF import adopts the case of attribute names in existing entries and the schema, even for the key", async () => {
+it("an LDIF import matches the case of attribute names, including the key, to the entries and the schema", async () => {
   const { replica, importing } = await openImporter({ objectClass: { merge: "set" } });
   await importing("first.ldif", "dn: uid=u1\nmailBox: one\ngivenName: One\n");
   const second = "dn: uid=u1\nmailbox: one\ngivenname: Uno\n\ndn: uid=u2\nMAILBOX: two\nobjectclass: person\n";

@@ -27,7 +27,7 @@ export interface FileImportResult {
   readonly unchanged: number;
   /** The numbers of rows that were skipped because their entries were changed or deleted in the database. */
   readonly skipped: { readonly changed: number; readonly deleted: number };
-  /** The number of entries that earlier imports of the same data set created, and that are no longer in the file. */
+  /** The number of entries that were created by earlier imports of the same data set but are no longer in the file. */
   readonly missing: number;
   /** Set if a JSON file has names that differ only in case from existing attributes. */
   readonly warnings?: readonly string[];

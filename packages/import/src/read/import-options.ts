@@ -1,6 +1,6 @@
 import type { DecimalSign } from "./local-number.js";
 
-/** The options with which the user describes a file's format. */
+/** The user-supplied options that describe a file's format. */
 export interface ImportOptions {
   /** Whether each JSON object holds the attributes directly, without an `attributes` wrapper. */
   readonly bare?: boolean | undefined;

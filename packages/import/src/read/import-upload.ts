@@ -29,7 +29,7 @@ export interface UploadReport {
 export interface UploadFormat {
   readonly type: "CSV" | "JSON" | "LDIF";
   readonly encoding: string;
-  /** The columns of a CSV file. Other formats have none. */
+  /** The columns of a CSV file. The list is empty for other formats. */
   readonly columns: readonly { readonly name: string; readonly type: string; readonly sample: string }[];
   readonly notes: readonly string[];
 }
@@ -43,7 +43,7 @@ export interface UploadOutcome {
   readonly unchanged: number;
   /** The numbers of rows that are skipped because their entries were changed or deleted in the database. */
   readonly skipped: { readonly changed: number; readonly deleted: number };
-  /** The number of entries that earlier imports of the same data set created, and that are no longer in the file. */
+  /** The number of entries that were created by earlier imports of the same data set but are no longer in the file. */
   readonly missing: number;
   /** The column by which rows are matched to entries. */
   readonly key: string | undefined;
@@ -55,7 +55,7 @@ export interface UploadOutcome {
   readonly edits: readonly UploadedValue[];
   /**
    * In a dry run, a hash of all values that the file replaces, except counters. Two dry runs of one file have different
-   * hashes if someone has changed such a value between them.
+   * hashes if someone has changed one of those values in the meantime.
    */
   readonly replacedHash: number;
   /** The first few database values that are kept even though the file has different values. */

@@ -21,7 +21,8 @@ const DOCUMENTS = /^\s*(?:\[|\{(?:[^\n]*[{,])?[^\S\n]*\n\s*["}]|\{[^\n]*\[[^\S\n
 /**
  * Decides how to read a JSON file.
  *
- * @throws UnclearFile if the file is a single object that wraps the rows, as many databases and tools print them
+ * @throws UnclearFile if the file is a single object that wraps the rows, which is a common output format of databases
+ * and tools
  */
 export const planJson = (head: string, isWhole: boolean, { bare = false, rows }: ImportOptions): JsonPlan => {
   const { lists, isOneObject, beginning } = listsIn(head.trim(), isWhole);
@@ -58,7 +59,10 @@ export const planJson = (head: string, isWhole: boolean, { bare = false, rows }:
   return plan;
 };
 
-/** Throws `UnclearFile` if an object holds one record per property, which must not become a single entry. */
+/**
+ * Throws `UnclearFile` if an object holds one record per property, so that the object is not imported as a single
+ * entry.
+ */
 const expectNoKeyedRows = (json: Json | undefined, path = ""): void => {
   if (!isJsonObject(json) || keyedRows(json) === undefined) return;
   // MongoDB and DynamoDB wrap each plain value in an object.
@@ -68,7 +72,10 @@ const expectNoKeyedRows = (json: Json | undefined, path = ""): void => {
   throw oneObject("one property per entry", `Convert it to one entry per line${how}\n${AS_ONE_ENTRY}`);
 };
 
-/** Returns the end of a remedy that converts a file with a jq filter, and passes the result to a command. */
+/**
+ * Returns the last part of a remedy, which tells the user to convert the file with a jq filter and pass the result to a
+ * command.
+ */
 const withJq = (option: string, filter: string, command: string): string =>
   forShell({
     posix: `: jq ${option} '${filter}' FILE | concordat ${command} -`,
@@ -173,5 +180,5 @@ class MemberWalk {
   }
 }
 
-/** The maximum length of a tracked property name. Nobody would type a longer one as an option. */
+/** The maximum length of a tracked property name. A longer name is unlikely to be passed as an option. */
 const NAME_MAX = 1_000;

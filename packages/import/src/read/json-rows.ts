@@ -99,7 +99,7 @@ const rowOf = (json: JsonObject, text: string, line: number): Row => {
 /** An entry whose line is shorter than this can never exceed the size limit for writes. */
 const LARGE_CHARACTERS_MIN = 1 << 20;
 
-/** All properties that an exported entry can have. The node sets most of them itself. */
+/** All properties that an exported entry can have. Most of these properties are set by the node. */
 const MEMBERS: ReadonlySet<string> = new Set([...ENTRY_MEMBERS, "deletedAt", "state"]);
 
 const strayMember = (json: JsonObject): string | undefined => Object.keys(json).find((name) => !MEMBERS.has(name));

@@ -18,7 +18,7 @@ import { columnCalled } from "./table-plan.js";
 export interface PlannedBytes {
   readonly plan: ImportPlan;
   readonly encoding: string;
-  /** The columns given in --key and --text, translated to attribute names for the daemon. */
+  /** The columns given in `--key` and `--text`, translated to attribute names for the daemon. */
   readonly request: Pick<ImportRequest, "key" | "texts">;
   readonly text: AsyncGenerator<string>;
 }
@@ -48,7 +48,9 @@ export interface OpenedImport extends PlannedBytes {
 export interface OpenOptions extends ImportOptions {
   readonly encoding?: string | undefined;
   readonly key?: string | false | undefined;
-  /** Returns the columns in `names` that already hold strings in the database. These columns keep that type. */
+  /**
+   * Returns the columns in `names` that already hold strings in the database. These columns are imported as strings.
+   */
   readonly textsAmong?: (names: readonly string[]) => Promise<readonly string[]>;
 }
 

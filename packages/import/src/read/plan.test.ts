@@ -187,7 +187,7 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
   ["a number with a footnote marker", "a,b\n133883¹,x\n", { a: "133883¹", b: "x" }],
   ["a number with all its digits", "a,b\n3.2005E+03,x\n", { a: 3200.5, b: "x" }],
   ["years as column names", "country,2023,2024\nSE,1,2\n", { country: "SE", "2023": 1, "2024": 2 }],
-])("reads %s as the file's author intended", async (_, text, expected, options) => {
+])("correctly interprets %s", async (_, text, expected, options) => {
   expect(((await read(text, options)) as unknown[])[0]).toEqual(expected);
 });
 

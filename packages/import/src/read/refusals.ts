@@ -139,7 +139,8 @@ export const doubtWords = (file: string, { operation, key, differs }: Doubt): st
   `${file}: line ${formatCount(operation)} has the same ${key} as an existing entry, but a different ${differs}.`;
 
 /**
- * Returns the error for an import whose rows may be updates or inserts, when there is no terminal to ask the user.
+ * Returns the error for an import whose rows could be either updates or inserts. It is used when there is no terminal
+ * on which to prompt the user.
  *
  * @internal
  */
@@ -164,7 +165,7 @@ const withFullStop = (message: string): string => (message.endsWith(".") ? messa
 
 /** Describes the row that the daemon rejected, if its error identifies one. */
 const refusedLine = ({ batch, error }: NonNullable<SentRows["failure"]>): string | undefined => {
-  // The daemon's error has the index as a property, and a local `Problem` has it among its members.
+  // An error from the daemon has the row index as a property, whereas a local `Problem` has the index in `members`.
   const { operation = Object(error).members?.operation } = Object(error);
   const row = batch[operation ?? -1];
   // Strip references to the HTTP request, which the user never sees.
@@ -187,7 +188,7 @@ export const dryRunFailure = (file: string, { failure, badRow }: Pick<SentRows, 
     });
   const refused = failure && refusedLine(failure);
   if (failure) return refused ? wouldStop(refused, CORRECT, failure.error) : failure.error;
-  // Line 0 stands for the part of a long pipe that a dry run does not read.
+  // An error at line 0 only means that the piped input was too long for the dry run to read to the end.
   if (!badRow?.line) return undefined;
   return wouldStop(`line ${formatCount(badRow.line)} ${badRow.message}`, remedyOf(badRow), badRow);
 };

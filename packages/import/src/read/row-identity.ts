@@ -5,9 +5,9 @@ import { SeenUuids } from "../write/seen-uuids.js";
 import type { Row } from "./row.js";
 
 /**
- * Derives a UUID from the values of a row that has none. The same row therefore maps to the same entry in every import:
- * after an interruption, in another encoding or format, or when two people import it at once. Identical rows within one
- * file are numbered so that each gets its own UUID.
+ * Derives a UUID from a row's values, for rows that have no UUID of their own. The same row therefore maps to the same
+ * entry in every import: after an interruption, in another encoding or format, or when two people import it at once.
+ * Identical rows within one file are numbered so that each gets its own UUID.
  *
  * @internal
  */

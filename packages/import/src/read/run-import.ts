@@ -22,9 +22,11 @@ export interface RunOptions extends MatchOptions {
   /** The name under which the import is recorded. */
   readonly file: string;
   readonly dryRun?: boolean | undefined;
-  /** Whether to insert rows even if another file has already imported them. */
+  /** Whether to insert rows even if they were already imported from another file. */
   readonly restart?: boolean | undefined;
-  /** Whether an unedited export reverts its entries without `replace`. */
+  /**
+   * Whether importing an unedited export reverts the entries to their exported values, even if `replace` is not set.
+   */
   readonly putsBack: boolean;
 }
 
@@ -33,7 +35,7 @@ export interface ImportRun {
   readonly id: Uuid | undefined;
   readonly decision: Decision;
   readonly sent: SentRows;
-  /** The number of entries that earlier imports of the same data set created, and that are no longer in the file. */
+  /** The number of entries that were created by earlier imports of the same data set but are no longer in the file. */
   readonly missing: number;
   readonly warnings: readonly string[];
 }

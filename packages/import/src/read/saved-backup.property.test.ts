@@ -87,7 +87,7 @@ describe("a file that is not a usable backup", () => {
     ["a zip archive", "zip", "zip -q - -"],
   ];
   it.each(tools.filter(([, tool]) => spawnSync("sh", ["-c", `command -v ${tool}`]).status === 0))(
-    "suggests a command that unpacks the backup when the message is: %s",
+    "suggests a command to unpack the backup for the error: %s",
     async (message, _, pack) => {
       const packed = execFileSync("sh", ["-c", pack], { input: backup, cwd: directory });
       const error = (await read(packed).catch((cause: unknown) => cause)) as { message: string; remedy: string };

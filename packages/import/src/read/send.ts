@@ -32,8 +32,8 @@ const BATCH_ROWS_MAX = 500;
  */
 const BATCH_CHARACTERS_MAX = 1024 * 1024;
 /**
- * Rows with hidden values or additions depend on other rows, so they are held back until the end, up to this many
- * characters of JSON.
+ * The maximum size of the deferred rows, in characters of JSON. Rows that have hidden values or `isAddition` depend on
+ * other rows, so they are sent last.
  */
 const HELD_CHARACTERS_MAX = 64 * 1024 * 1024;
 
@@ -96,7 +96,10 @@ async function* batchesOf(
   yield* sent.badRow ? ready.all : [...ready.all, ...held.all];
 }
 
-/** Groups rows into batches. A large row gets its own batch, so that no other row fails if it is too large. */
+/**
+ * Groups rows into batches. A large row gets its own batch, so that other rows are not rejected with it if it exceeds
+ * the size limit.
+ */
 class Batches {
   readonly all: RowText[][] = [];
   characters = 0;

@@ -54,11 +54,13 @@ export class SentRows {
   readonly examples: Record<"contested" | "edits", RowExample[]> = { contested: [], edits: [] };
   /** The lines that refer to the same entry as an earlier line. */
   readonly doubled: { count: number; firstLine: number } = { count: 0, firstLine: 0 };
-  /** The first few lines whose entries were deleted, and the first few whose key used to belong to another entry. */
+  /**
+   * The first few lines whose entries were deleted, and the first few lines whose key used to belong to another entry.
+   */
   readonly lines: Record<"deleted" | "givenAgain", number[]> = { deleted: [], givenAgain: [] };
   /**
-   * The numbers of rows without a UUID (`listed`), of those that have a key (`keyed`), and of rows from an export
-   * (`exported`).
+   * Row counts: `listed` counts rows without a UUID, `keyed` counts listed rows that have a key, and `exported` counts
+   * rows from an export.
    */
   readonly rows: Record<"listed" | "keyed" | "exported", number> = { listed: 0, keyed: 0, exported: 0 };
   /** The kinds and areas of the matched entries. `lacking` holds a line number. */
@@ -67,7 +69,7 @@ export class SentRows {
   readonly misfits = new Map<string, ColumnMisfit>();
   /** Whether the node is too old to apply a kind or an area to the rows. */
   isNodeOld = false;
-  /** The number of entries that earlier imports of the same data set created, and that are no longer in the file. */
+  /** The number of entries that were created by earlier imports of the same data set but are no longer in the file. */
   missing = 0;
   /** In a dry run, a hash of the values that the file replaces. */
   replacedHash?: number;
@@ -132,9 +134,9 @@ export class SentRows {
 
   /**
    * Returns a new row that may instead be an update to an existing entry. The likely key is the column in which the
-   * largest number of new rows match a similar entry. Rows that already exist as entries count in favour of the first
-   * column, and so does an earlier import of the same file. If none of the rows exists as an entry yet, a row that
-   * starts with a different date is treated as a new event.
+   * largest number of new rows match a similar entry. The first column is more likely to be chosen if some rows already
+   * exist as entries, or if the same file was imported before. If none of the rows exists as an entry yet, a row that
+   * starts with a different date is treated as the next record in a time series rather than as an update.
    */
   doubt(isSameFile: boolean): Doubt | undefined {
     const known = this.imported - this.counts.created;

@@ -18,7 +18,8 @@ const SEPARATOR_LINE = /^"?sep=(.)"?[^\r\n]*/i;
 const UUIDS_ALONE = /^"?uuid"?\r?\n/i;
 
 /**
- * Returns the plausible layouts of a CSV file. There are several if the file is ambiguous, and none if it is not CSV.
+ * Returns the plausible layouts of a CSV file. The list has several layouts if the file is ambiguous, and is empty if
+ * the file is not CSV.
  */
 export const layoutsOf = (head: string, options: ImportOptions): readonly TableLayout[] => {
   const { columns, separator = SEPARATOR_LINE.exec(head)?.[1] ?? (UUIDS_ALONE.test(head) ? "," : undefined) } = options;
@@ -49,7 +50,7 @@ export const isSingleColumn = (head: string, { columns }: ImportOptions): boolea
 
 const COLUMN_NAME = /^[\p{L}\p{N}_ .#/()-]{0,40}$/u;
 
-/** A weight that exceeds the number of rows in any file head. */
+/** A weight for ranking layouts, which is larger than the number of rows in any sample. */
 const HEAD_ROWS_MAX = 1e9;
 
 const layoutOf = (head: string, separator: string, { columns, null: nulls }: ImportOptions): TableLayout => {
@@ -118,8 +119,8 @@ const filled = (record: readonly string[]): readonly string[] => record.filter((
 const isNames = (record: readonly string[]): boolean => filled(record).length > 1 && strangeName(record) === undefined;
 
 /**
- * Returns a cell that shows that a line is not a header row: a data value, or a label such as "As of:" followed by a
- * date or by the only other cell.
+ * Returns the first cell that rules out a line as the header row. That cell is either a data value or a label such as
+ * "As of:". A label counts if a date follows it, or if the line has only one other cell.
  */
 export const strangeName = (record: readonly string[]): string | undefined => {
   const isLabel = (name: string, next = ""): boolean =>
@@ -128,8 +129,8 @@ export const strangeName = (record: readonly string[]): string | undefined => {
 };
 
 /**
- * Returns whether a line precedes the table. Such a line is a title that a spreadsheet padded with empty cells, or a
- * label such as "As of:" with a date.
+ * Returns whether a line is a title line above the table. Such a line is a title that a spreadsheet padded with empty
+ * cells, or a label such as "As of:" with a date.
  */
 const isTitle = ({ record, line }: CsvRow, next: CsvRow, width: number): boolean => {
   const cells = filled(record);

@@ -127,7 +127,10 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
   return { kind: "table", separator, titles, linesAbove, hasShortRows, columns, decimal, nulls, hasUuids, notes };
 };
 
-/** A pattern with day and month swapped fits many rows, so test the whole sample before any row is imported. */
+/**
+ * A date pattern with day and month swapped still matches many dates, so test the whole sample before any row is
+ * imported.
+ */
 const expectDates = (cells: readonly string[], read: (cell: string) => unknown): void => {
   try {
     for (const cell of cells) read(cell);

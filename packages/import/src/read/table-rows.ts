@@ -31,7 +31,7 @@ export async function* tableRows(text: AsyncIterable<string>, plan: TablePlan): 
     );
   for await (const piece of withEnd(text)) {
     const mistake = csv.feed(piece);
-    // Hold back the last rows, because only the rows after them show whether they are titles.
+    // Buffer the last few rows, because they may turn out to be the title lines of a concatenated file.
     const count = Math.max(csv.rows.length - (mistake || piece === undefined ? 0 : plan.titles.length), 0);
     for (const [index, { record, line: end }] of csv.rows.slice(0, count).entries()) {
       const line = lineBefore + 1;

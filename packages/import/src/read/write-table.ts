@@ -74,7 +74,7 @@ async function* entriesIn(lines: AsyncIterable<Uint8Array>): AsyncGenerator<Expo
     for (const line of group) yield parseTypedJson(line) as unknown as ExportedEntry;
 }
 
-/** Above this number of columns, a map may have different keys in every entry, such as serial numbers. */
+/** If a map needs more columns than this, it may have different keys, such as serial numbers, in every entry. */
 const COLUMNS_MAX = 20;
 
 /**

@@ -9,7 +9,8 @@ import { otherReading } from "./typed-row.js";
 export type Verdict = "taken" | "kept" | "contested";
 
 /**
- * Decides which side changed a cell by comparing both with the base (a three-way merge).
+ * Decides whether the file or the database changed a cell, by comparing both values with the merge base (a three-way
+ * merge).
  *
  * @param keepsEmpty whether an empty cell is ignored when there is no base
  */
@@ -26,7 +27,7 @@ export const verdictOf = (cell: Cell, base: Base | undefined, keepsEmpty: boolea
 
 /**
  * Returns the other representations that the same value may have in the merge base. A cell adopts the type of the
- * stored value, and LDIF turns a single value into an array once another entry has several.
+ * stored value, and LDIF turns a single value into an array once another entry has several values for that attribute.
  */
 const otherForms = (json: Json): readonly Json[] =>
   Array.isArray(json) ? json.slice(0, json.length === 1 ? 1 : 0) : [otherReading(json) ?? json, [json]];

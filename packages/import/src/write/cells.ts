@@ -55,8 +55,8 @@ export const cellsOf = (schema: Schema, { attributes, isPart }: ImportRow, curre
 export const isWhole = ({ isDerived, isAddition, isPart }: ImportRow): boolean => !isDerived && !isAddition && !isPart;
 
 /**
- * Returns whether an entry definitely matches a row. Most rows have only plain values and take a fast path without
- * cells.
+ * Returns whether an entry definitely matches a row. Most rows have only plain values, and are compared directly
+ * without being split into cells.
  */
 export const isAsRow = (schema: Schema, row: ImportRow, { attributes, hiddenValues }: Entry): boolean => {
   if ((row.state ?? row.hiddenValues ?? hiddenValues) !== undefined) return false;
@@ -86,15 +86,15 @@ export const cellHashOf = (uuid: string, cell: string, json?: Json): string =>
  */
 export type Base = (cell: string, json?: Json) => boolean;
 
-/** Returns the merge base that is recorded in the hashes of an exported CSV row's `exported` column. */
+/** Returns the merge base of an exported CSV row, which is recorded as hashes in the row's `exported` column. */
 export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
   const prints = base === undefined ? undefined : new Set(base.split(/(?:=-?\d+)?(?: |$)/));
   return prints && ((cell, json) => prints.has(cellHashOf(uuid, cell, json)));
 };
 
 /**
- * Summarises a row without a UUID for the next comparison. It records each attribute name, a hash of each cell, and the
- * value of each counter.
+ * Summarises a row that has no UUID, for use as the merge base in the next import. The summary has each attribute name,
+ * a hash of each cell, and the value of each counter.
  */
 export const rowHashesOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
   const prints: Record<string, string> = {};
@@ -113,8 +113,8 @@ export const rowHashesOf = (schema: Schema, uuid: string, row: ImportRow): Recor
 
 /**
  * Returns the hashes that `export --csv` writes for one column, recording both that the column has a value and what
- * that value is. Arrays and objects are also hashed by element, because they may be sets or maps. An integer may be a
- * counter, so it is written in full.
+ * that value is. The elements of arrays and objects are also hashed individually, because they may be sets or maps. An
+ * integer may be a counter, so it is written in full.
  */
 export const printsOfColumn = (uuid: string, path: readonly string[], json: Json): readonly string[] => {
   const name = path.join(WITHIN);

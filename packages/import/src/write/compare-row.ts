@@ -42,7 +42,7 @@ export interface ComparedRow {
   readonly edits: readonly CounterEdit[];
   /** Whether the entry seems to be unrelated to the row. */
   readonly isUnlike: boolean;
-  /** Whether the row shows that its file is not an unedited export. */
+  /** Whether the row rules out that its file is an unedited export. */
   readonly isEdited: boolean;
 }
 
@@ -122,7 +122,7 @@ class RowComparison {
       if (prints && isCounter(schema, name)) prints[name] ||= notes.lastPrints(note, name)?.[name] ?? "";
     const { since, isDerived = false } = row;
     const had = Object.keys(this.#last ?? life.attributes);
-    // A row with a kind can match only entries of that kind, so there is nothing to guess.
+    // A row with a kind can match only entries of that kind, so it needs no check for an unrelated entry.
     const mayBeUnlike = isDerived && request.key !== undefined && (row.attributes.kind ?? null) === null;
     const isUnlike = mayBeUnlike && isAboutOthers(cells, had, request.isKeyRemembered);
     const isEdited =
@@ -131,7 +131,7 @@ class RowComparison {
   }
 
   /**
-   * Decides which side changed a cell.
+   * Decides whether the file or the database changed a cell.
    *
    * @param added the increment, if the cell is a counter
    */
@@ -142,7 +142,7 @@ class RowComparison {
     if (this.request.replaces) return verdictOf(cell, undefined, isDerived || isAddition);
     if (since !== undefined) return verdictByTime(since, cell, this.#lastWrite(cell));
     const verdict = verdictOf(cell, this.#baseOf(cell), isDerived || isAddition);
-    // If this same file wrote the current value, the user is correcting their own earlier edit.
+    // If the current value was imported from this same file, the user is correcting their own earlier edit.
     const isTaken =
       verdict === "taken" || (verdict === "contested" && this.#exported && this.#lastWrite(cell).isOfFile);
     if (!isTaken) return verdict;
@@ -191,7 +191,7 @@ class RowComparison {
   }
 }
 
-/** Returns whether this or any earlier version derives `uuid` from this exact row. */
+/** Returns whether `uuid` was derived from this exact row, by either the current or an earlier version of Concordat. */
 const isUuidOf = ({ uuid: own, former = [] }: ImportRow, uuid: Uuid): boolean =>
   uuid === own || former.some((one) => one === uuid || derivedUuid(one, "deleted") === uuid);
 

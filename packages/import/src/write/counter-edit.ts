@@ -26,8 +26,9 @@ export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportR
   });
 
 /**
- * Returns the base for a counter edit, so that the edit is added only once. The base is the last imported value,
- * unless the cell or the counter still has its exported value.
+ * Returns the value from which the increment for an edited counter is calculated, so that the edit is applied only
+ * once. This is the exported value if the cell or the counter still has that value, and otherwise the last imported
+ * value.
  */
 export const countedFrom = ({ from, to }: CounterEdit, here: number, last = from): number =>
   from === to || from === here ? from : last;

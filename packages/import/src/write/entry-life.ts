@@ -20,7 +20,7 @@ export interface ImportedLine {
 }
 
 /**
- * A part of an import record that is tied to one change. It is valid only while the database still contains that
+ * Import metadata that belongs to a single change. The metadata is valid only while the database still contains that
  * change.
  */
 export interface OfChange {
@@ -47,13 +47,16 @@ export interface EntryNote {
   places: Record<string, Record<string, Before>>;
   /** The increments that imports have added to counters. */
   counted: Count[];
-  /** The imported rows without a UUID that matched this entry, each as a hash per attribute and cell. */
+  /**
+   * The imported rows that had no UUID and matched this entry. Each row is stored as hashes of its attributes and
+   * cells.
+   */
   listed: (OfChange & { readonly prints: Readonly<Record<string, string>> })[];
   /** The counter values imported from edited exports, so that importing the same file again adds nothing. */
   edits?: (OfChange & { readonly cell: string; readonly to: number })[] | undefined;
   /** The lines from export files that were applied to the entry, keyed by import. */
   lines?: Record<string, ImportedLine> | undefined;
-  /** Hashes of the paths of the keyless files that contained this entry. */
+  /** Hashes of the file paths from which this entry was imported without a key column. */
   files?: string[];
   /** Set if the entry was deleted because the import that created it was undone. */
   isTakenBack?: true | undefined;
@@ -115,7 +118,7 @@ export const noteDifference = (
       note.counted.push({ run, change, name: place, by: Number(is ?? 0) - Number(was ?? 0), life });
     else if (change !== life && change !== before?.changeAt(place)) {
       note.places[place] ??= {};
-      // A recovered value keeps the change ID from the earlier import that wrote it.
+      // A recovered value keeps its original change ID, so an earlier import may already be recorded under that ID.
       if (note.places[place][change]?.run !== run)
         note.places[place][change] = { run, value: was, change: before?.changeAt(place) ?? "" };
     }

@@ -3,8 +3,8 @@ import { valueFromJson } from "@concordat/json";
 import { type DeclaredKind, declaredKinds, type Entry, type Replica, type Schema, type Uuid } from "@concordat/replica";
 
 /**
- * The maximum number of values per query, because a query looks up all of its values again for every few hundred
- * results.
+ * The maximum number of values per query. The limit is needed because a query repeats the lookup of all its values
+ * after every few hundred results.
  */
 const QUERY_VALUES_MAX = 200;
 

@@ -17,12 +17,13 @@ export interface LastWrite {
 
 /**
  * Uses timestamps to decide whether the file or the database changed a cell, when an exported line differs from its
- * entry. A value dates from when it was written, but an imported value dates from the time of its export.
+ * entry. The timestamp of a value is normally the time of its write. For an imported value, the timestamp of the
+ * exported line is used instead.
  */
 export const verdictByTime = (since: number, { file }: Cell, write: LastWrite): Verdict => {
   const { micros, isCreation, line, replaced, isOfFile } = write;
   if (!(micros > since)) return "taken";
-  // A value that dates from the entry's creation on this node also came from an export.
+  // A value that was written when the entry was created on this node also came from an export.
   if (line === undefined) return isCreation ? "taken" : "kept";
   if (line.since > since) return "kept";
   if (line.since < since || !line.isEdit) return "taken";
@@ -31,9 +32,9 @@ export const verdictByTime = (since: number, { file }: Cell, write: LastWrite): 
 };
 
 /**
- * Returns whether a cell shows that the export was edited. That is the case if the cell differs from a value that
- * predates the export, or from another edit. It is also the case if the cell equals a value that the entry received
- * after the export, other than by a revert.
+ * Returns whether a cell shows that the export was edited. A cell counts as edited if it differs from a stored value
+ * that predates the export, or that was imported from another edit of the export. A cell also counts as edited if it
+ * equals a value that was written after the export, unless a revert wrote that value.
  */
 export const showsEdit = (since: number, { file, here }: Cell, write: LastWrite): boolean => {
   const { micros, isCreation, line, replaced } = write;

@@ -124,7 +124,10 @@ export class ImportNotes {
     if (known?.slice(UUID_CHARACTERS) !== text) notes.write(name, run + text);
   }
 
-  /** Returns the remembered key for files with these columns, or else the key of a file with more or fewer columns. */
+  /**
+   * Returns the key column recorded for files with these columns. Falls back to the key recorded for a subset or
+   * superset of the columns.
+   */
   async keyOfList(columns: readonly string[]): Promise<string | undefined> {
     let similar: string | undefined;
     for await (const [name, text] of notesIn(this.transaction).list(KEYED)) {
@@ -135,7 +138,7 @@ export class ImportNotes {
     return similar;
   }
 
-  /** Forgets the key of an undone import, because that key may have been the mistake. */
+  /** Deletes the key column recorded by an undone import, because a wrong key may have been the reason for the undo. */
   async forgetKeyOf(run: string): Promise<void> {
     const notes = notesIn(this.transaction);
     for await (const [name, text] of notes.list(KEYED)) if (text.startsWith(run)) notes.write(name, undefined);
@@ -184,7 +187,10 @@ export class ImportNotes {
     return new EntryLife(schema, attributes, entry, await lastChangesIn(this.transaction, uuid));
   }
 
-  /** Returns whether the entry exists, is deleted, or was purged after a row without a UUID had matched it. */
+  /**
+   * Returns whether the entry is known to have existed. This includes a deleted entry, and a purged entry that once
+   * matched a row without a UUID.
+   */
   async wasThere(uuid: Uuid): Promise<boolean> {
     const { kind } = await this.transaction.lookup(uuid);
     return kind !== "absent" || (this.#entries.get(uuid)?.text !== "" && (await this.listedAs(uuid)) !== undefined);
@@ -200,9 +206,10 @@ export class ImportNotes {
   }
 
   /**
-   * Returns the note for an entry. Changes that the caller makes to it are saved.
+   * Returns the note for an entry. Changes that the caller makes to the note are saved.
    *
-   * @param recovery the import that is recovering an entry after a restore, and that inherits its recorded rows
+   * @param recovery the ID of an import that is recovering the entry after a restore. The entry's recorded rows whose
+   * changes were rolled back are reassigned to this import.
    */
   async of(uuid: Uuid, recovery?: string): Promise<EntryNote> {
     if (!this.#entries.has(uuid)) await this.load([uuid]);
@@ -224,16 +231,18 @@ export class ImportNotes {
     return { ...note, listed: held(note.listed, recovery), counted: held(note.counted), edits };
   }
 
-  /** Returns whether a restore rolled back a change that no partner has replicated back since. */
+  /** Returns whether a change was rolled back by a restore, and has not been received again from a partner. */
   #isLost(change: string): boolean {
     const [micros, server] = change.split(" ") as [string, ServerUuid];
     if (server === this.transaction.changeId.server) return false;
     this.#ruv ??= this.replica.status().ruv;
-    // A backup has no row for a writer UUID that the node started using after the backup was made.
+    // A restored version vector has no row for a writer UUID that the node started using after the backup was made.
     return Number(micros) > (this.#ruv.get(server)?.seen ?? 0);
   }
 
-  /** Returns the column hashes of the file that matched an entry, even if the entry has been purged. */
+  /**
+   * Returns the hashed column names of the file from which an entry was imported, even if the entry has been purged.
+   */
   async listedAs(uuid: Uuid): Promise<string | undefined> {
     if (!this.#entries.has(uuid)) await this.load([uuid]);
     return this.#entries.get(uuid)?.text.split("\n", 1)[0] || undefined;
@@ -311,8 +320,8 @@ const nameOfList = (columns: readonly string[], prefix: string): string => prefi
 const columnHashes = (names: readonly string[]): readonly string[] => names.map((name) => shortHashOf(name).slice(-2));
 
 /**
- * Builds the first line of a note. It remains after the entry is purged, so that reimporting the file does not
- * resurrect the entry. It contains only hashes of column names, and no values.
+ * Builds the first line of an entry's note. This line is kept after the entry is purged, so that reimporting the file
+ * does not resurrect the entry. It contains only hashes of column names, and no values.
  */
 const firstLineOf = (columns: readonly string[]): string => [hashOfNames(columns), ...columnHashes(columns)].join(" ");
 

@@ -14,8 +14,8 @@ export interface ImportRow {
    */
   readonly isPart?: boolean;
   /**
-   * Whether the row is a later creation of the same UUID. The row's values are written, but no existing values are
-   * removed.
+   * Whether the row comes from a later, independent creation of an entry with the same UUID. The row's values are
+   * written, but no existing values are removed.
    */
   readonly isAddition?: boolean;
   /**
@@ -50,7 +50,8 @@ export interface ImportRequest {
   readonly line: number;
   readonly rows: readonly ImportRow[];
   /**
-   * An ID shared by all requests of one command. Defaults to `id`, which an interrupted import keeps when it resumes.
+   * An ID shared by all requests of one command. Defaults to `id`. A resumed import keeps its `id`, but gets a new
+   * `attempt`.
    */
   readonly attempt?: string | undefined;
   /** The column that matches rows without a UUID to entries. If omitted, the node chooses one. */
@@ -62,8 +63,8 @@ export interface ImportRequest {
   /** Whether the file's values win even if the entry was changed or deleted in the meantime. */
   readonly replaces?: boolean | undefined;
   /**
-   * Which rows without a UUID or key are inserted. `new` inserts rows that equal no entry, and `all` inserts every row
-   * that is new to this file.
+   * Controls the insertion of rows that have neither a UUID nor a key. `new` inserts the rows that are not identical to
+   * an existing entry. `all` inserts every row that has not been imported from this file before.
    */
   readonly restarts?: "new" | "all" | undefined;
   /** The attributes whose cells are imported as strings, regardless of the values that they replace. */
@@ -78,7 +79,7 @@ export interface ImportRequest {
 
 /**
  * The outcome of one row. `same` means that the entry already matched the row. `kept` and `deleted` mean that the entry
- * was changed or deleted in the meantime, and was left that way.
+ * was changed or deleted in the meantime, and the import did not overwrite that change.
  */
 export type RowOutcome = "created" | "changed" | "same" | "kept" | "deleted";
 
@@ -87,7 +88,7 @@ export interface ImportedRows {
   readonly outcomes: RowOutcome[];
   /** The UUID of each row's entry. */
   readonly uuids: Uuid[];
-  /** The first few values that both sides changed, and for which the database's value was kept. */
+  /** The first few values that were changed in both the file and the database. The database's value was kept. */
   readonly contested: DifferentValue[];
   /** The first few values that the file changes. */
   readonly edits: DifferentValue[];
@@ -104,20 +105,20 @@ export interface ImportedRows {
   keyed: number;
   /** The number of entries that matched by key but seem unrelated to their rows. */
   unlike: number;
-  /** In a dry run, whether any row shows that the file is not an unedited export. */
+  /** In a dry run, whether any row rules out that the file is an unedited export. */
   isEdited: boolean;
   /** The kinds and areas of the matched entries and the new rows. Nodes up to version 0.4.0 omit this. */
   readonly scopes?: Readonly<Record<ScopeName, ScopeUse>>;
   /** In a dry run, the columns that do not fit the existing attributes. */
   readonly misfits?: ColumnMisfit[];
-  /** The number of entries that earlier imports of the same data set created, and that are no longer in the file. */
+  /** The number of entries that were created by earlier imports of the same data set but are no longer in the file. */
   missing?: number;
 }
 
 /** The two properties that can limit the scope of a key lookup. */
 export type ScopeName = "kind" | "area";
 
-/** How the rows of a batch use kinds, or areas. */
+/** A summary of either the kinds or the areas that occur in a batch of rows. */
 export interface ScopeUse {
   /** Up to two distinct kinds or areas among the matched entries. Null stands for an entry without a kind or area. */
   readonly matched: (string | null)[];

@@ -28,7 +28,7 @@ import { typedRow } from "./typed-row.js";
 const EXAMPLES_MAX = 10;
 
 /**
- * Matches the name of the file to which a rejoin saves the entries that other nodes have deleted. Version 0.2.0
+ * Matches the name of the file in which a rejoining node saves the entries that other nodes have deleted. Version 0.2.0
  * included a `state` in each line, so only the file name distinguishes such a file from a file of discarded changes.
  */
 const REMOVED_FILE = /(?:^|[\\/])removed-[^\\/]*$/;
@@ -105,7 +105,7 @@ class ImportStep {
     });
     this.at = undefined;
     if (isPlan) answer.misfits.push(...(await search.columns.misfitsOf(rows, texts)));
-    // When writing, rows with a UUID need no search, because the write reads their entries anyway.
+    // Outside a dry run, rows with a UUID need no search, because their entries are read during the write anyway.
     const found = await search.entriesOf(isPlan ? rows : rows.filter(({ isDerived }) => isDerived));
     const open = new Map<number, RowUuid>();
     for (const [at, row] of rows.entries()) {
@@ -176,7 +176,7 @@ class ImportStep {
    */
   #isUpToDate(rules: EntryRules, row: ImportRow, hasKey: boolean, entry: Entry): boolean {
     const { isPlan, restarts } = this.request;
-    // When writing, an earlier row may change the same entry, and rows that match by key have to be recorded.
+    // Outside a dry run, an earlier row may change the same entry, and rows that match by key have to be recorded.
     const needsNotes = row.isDerived && !hasKey ? row.uuid !== entry.uuid || restarts : !isPlan;
     if (needsNotes || entry.modifiedAt.ts > (row.since ?? Number.POSITIVE_INFINITY)) return false;
     return isAsRow(rules.of(row.attributes), row, entry);
@@ -210,7 +210,7 @@ class ImportStep {
     }
     this.at = undefined;
     const listed = request.isPlan ? undefined : all.find(({ row }) => row.isDerived)?.row;
-    // A key that the user did not specify either follows from the schema or is already remembered.
+    // Do not record a key that the node chose, because such a key comes from the schema or has already been recorded.
     if (listed && answer.key === request.key)
       await notes.noteList(Object.keys(listed.attributes), request.id, request.key);
     this.#noteRun(notes);
@@ -237,7 +237,8 @@ class ImportStep {
       const isDeleted = !note.isTakenBack;
       if (isDeleted && hasBase && !replaces) return "deleted";
       if (isPlan) return "created";
-      // The restored entry no longer contains the values from earlier imports, so forget those rows.
+      // The restored entry no longer contains the values from earlier imports, so clear the rows that those imports
+      // recorded.
       Object.assign(note, { listed: [], wasDeleted: isDeleted || undefined });
       return this.#put(notes, uuid, row, undefined);
     }
@@ -310,7 +311,8 @@ class ImportStep {
   async #overridesDeletion(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
     if (this.request.replaces) return true;
     if (!REMOVED_FILE.test(this.request.file)) return false;
-    // The rejoin left no tombstone. A tombstone means that the entry was restored and then deleted again.
+    // A rejoin removes entries without leaving tombstones, so a tombstone means that the entry was restored and then
+    // deleted again.
     return (await notes.transaction.lookup(uuid)).kind === "absent" || (await notes.of(uuid)).isTakenBack === true;
   }
 

@@ -12,7 +12,7 @@ export const listImports = (replica: Replica): Promise<readonly ImportSummary[]>
 const timeOf = ({ startedAt, wroteAt = startedAt }: ImportSummary): string => wroteAt;
 
 /**
- * Runs `work` on each entry and its note, in batches of one transaction each.
+ * Runs `work` on each entry and its note, using one transaction per batch.
  *
  * @param onRefused receives each entry whose change the schema rejects. The batch is then retried without that entry.
  */
@@ -39,8 +39,8 @@ export const forEachNote = async (
 };
 
 /**
- * Forgets the values replaced by imports older than `ms`. The hashes of imported rows are kept for as long as their
- * entries exist.
+ * Discards the undo data (the replaced values) of imports that are older than `ms`. The hashes of imported rows are
+ * kept for as long as their entries exist.
  */
 export const forgetImports = async (replica: Replica, ms: number): Promise<void> => {
   for (const summary of await listImports(replica)) {

@@ -7,7 +7,8 @@ import type { RowKey } from "./row-key.js";
 import { SeenUuids } from "./seen-uuids.js";
 
 /**
- * Tracks the entries in a keyed file, in order to count the entries that appeared only in earlier versions of the file.
+ * Tracks the entries in a file that has a key column, in order to count the entries that appeared only in earlier
+ * versions of the file.
  */
 export class ListedEntries {
   readonly #uuids = new SeenUuids();
@@ -31,7 +32,8 @@ export class ListedEntries {
       if (undoneAt !== undefined) continue;
       const written = await withNotes(replica, (notes) => notes.writtenBy(id), true);
       const others = [...written].filter((uuid) => !this.#uuids.has(uuid));
-      // Skip an import if its first entries come from an unrelated file, to avoid reading all of its entries.
+      // Skip the rest of an import if its first entries came from an unrelated file. This avoids reading all of the
+      // import's entries.
       for (let at = 0, isSameList = true; at < others.length && isSameList; at += STEP_ENTRIES) {
         const some = others.slice(at, at + STEP_ENTRIES);
         isSameList = await withNotes(

@@ -3,7 +3,7 @@ import { type AttributeChanges, mergeKindOf, type Place, type Schema } from "@co
 import { textOf } from "./print.js";
 
 /**
- * The values of an entry by place. A place is an independently merged unit: an attribute, a set element or a map key.
+ * An entry's values, keyed by place. A place is an independently merged unit: an attribute, a set element or a map key.
  */
 export type Places = ReadonlyMap<string, Json>;
 

@@ -11,8 +11,8 @@ export interface ReleasedWrite {
 }
 
 /**
- * Records the parts of a write by version 0.2.0 that are still current or were replaced only by imports. Call this for
- * the newest write first.
+ * Adds a write that version 0.2.0 recorded to the entry's note. A written value is included only if it is still
+ * current, or if only other imports have replaced it. Call this for the newest write first.
  */
 export const noteReleasedWrite = (note: EntryNote, life: EntryLife, { run, atMicros, before }: ReleasedWrite): void => {
   const former = allPlaces(life.schema, before?.attributes ?? {});

@@ -77,7 +77,7 @@ export class RowKey {
     return textAt(entry, this.column ?? "");
   }
 
-  /** Returns whether a row with a key value matches the entry. */
+  /** Returns whether a row matches the entry by key. */
   finds(row: ImportRow, entry: Entry | undefined): boolean {
     if (entry === undefined || this.textIn(entry) !== looseText(this.valueIn(row))) return false;
     if (!this.isUnique) return this.isNear(row, entry);
@@ -102,8 +102,8 @@ export class RowKey {
   }
 
   /**
-   * Returns the name under which the node records a row's entry. It is derived from the key value, or else from the
-   * whole row.
+   * Returns the name of the note that maps a row to its entry. The name is derived from the row's key value, or from
+   * the whole row if it has no key value.
    */
   nameOf(row: ImportRow): Uuid {
     const name = this.kindlessNameOf(row);
@@ -112,7 +112,7 @@ export class RowKey {
   }
 
   /**
-   * Returns the name that a row would have without its kind. Versions up to 0.4.0 recorded all rows under this name.
+   * Returns the note name for a row, ignoring the row's kind. Versions up to 0.4.0 recorded all rows under this name.
    */
   kindlessNameOf(row: ImportRow): Uuid {
     const value = this.valueIn(row);

@@ -32,7 +32,7 @@ export class RowSearch {
   #byKey: Promise<EntryTable> | undefined;
   #similar: Promise<SimilarEntries> | undefined;
 
-  /** @param isBlank true if the node is not known to have ever held an entry */
+  /** @param isBlank true if the node has no record of ever having held an entry */
   private constructor(
     private readonly replica: Replica,
     private readonly request: SearchRequest,
@@ -77,7 +77,7 @@ export class RowSearch {
     const key: RowKey = this.#key;
     const found: FoundEntries = new Map();
     const hasValue = (row: ImportRow): boolean => key.valueIn(row) !== undefined;
-    // Try the derived UUID first, because most entries got their UUID from their unique key value.
+    // Try the derived UUID first, because the UUIDs of most entries were derived from their unique key values.
     const guessed = rows.filter((row) => key.isUnique || !hasValue(row));
     const own = await this.replica.getMany(guessed.map((row) => key.uuidOf(row)));
     for (const [at, row] of guessed.entries())
@@ -131,7 +131,7 @@ export class RowSearch {
     if (entries === undefined) {
       this.#byKey ??= EntryTable.of(this.replica.entries(), (entry) => [key.textIn(entry)]);
       const table = await this.#byKey;
-      // Every kind and every area may have an entry with the same key.
+      // The same key value may occur once in each kind and each area.
       const uuids = new Set<Uuid>([...new Set(texts)].flatMap((text) => [...table.all(text)]));
       entries = (await this.replica.getMany([...uuids])).flatMap((entry) => entry ?? []);
     }

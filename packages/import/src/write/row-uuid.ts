@@ -10,9 +10,9 @@ import type { RowKey } from "./row-key.js";
 
 /** Resolves a row to its entry, even a deleted one, or to the UUID for a new entry. */
 export class RowUuid {
-  /** The lookup key under which the node records which entry this row last matched. */
+  /** The name of the note that maps this row to the entry that it last matched. */
   readonly name: Uuid;
-  /** The UUID for a new entry, unless it is already taken. */
+  /** The preferred UUID for a new entry. Another UUID is derived if this one is already taken. */
   readonly first: Uuid;
   /** Whether `uuid()` skipped an entry that used to have the same key. */
   isGivenAgain = false;
@@ -58,7 +58,7 @@ export class RowUuid {
       throw new Problem("invalid_body", message);
     }
     if (only) return only;
-    // Look for an entry that an earlier version created from this exact row.
+    // Look for an entry that an earlier version of Concordat created from this exact row.
     for (const uuid of (found && row.former) ?? [])
       if ((await notes.transaction.lookup(uuid)).kind !== "absent") return renamed(notes, uuid);
     if (found && (await notes.wasThere(row.uuid))) return row.uuid;
@@ -112,7 +112,7 @@ export class RowUuid {
   }
 
   /**
-   * Implements `--restart`. A row that other files have already imported becomes an additional entry, with a UUID
+   * Implements `--restart`. A row that was already imported from another file becomes an additional entry, with a UUID
    * derived from this file's path.
    */
   async apartFromOtherFiles(notes: ImportNotes, uuid: Uuid, file: string): Promise<Uuid> {

@@ -15,7 +15,8 @@ const SAMPLE_MAX = 1_000;
 const REPEATED_MAX = 0.25;
 
 /**
- * For the rows of a keyless file, finds identical entries, and similar entries that the rows may be intended to update.
+ * Finds entries for the rows of a file without a key column. It finds identical entries, and also similar entries that
+ * the rows may be intended to update.
  */
 export class SimilarEntries {
   /**
@@ -45,7 +46,7 @@ export class SimilarEntries {
       const isOfList = sample.length < SAMPLE_MAX && 2 * shared > names.length;
       if (isOfList && rowKey.isNear(rows[0] as ImportRow, entry)) sample.push(values);
       hasSimilar ||= shared > 1;
-      // An entry from unrelated data shares at most one attribute name with the rows.
+      // An entry that shares at most one attribute name with the rows is considered unrelated.
       return (shared > 1 ? columns : [names]).map((some) => textAt(values, some));
     });
     const unrepeated = keys.filter((key) => hasSimilar && !(repeatedShare(textsIn(sample, key)) > REPEATED_MAX));

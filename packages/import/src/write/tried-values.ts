@@ -5,8 +5,8 @@ import type { ImportRow } from "./import-request.js";
 import { textOf } from "./print.js";
 
 /**
- * The unique values that a dry run has written and rolled back. The database cannot detect a duplicate across two
- * batches, because each batch is rolled back.
+ * The values of unique attributes that a dry run has written and rolled back. The database cannot detect a duplicate
+ * across two batches, because each batch is rolled back.
  */
 export class TriedValues {
   readonly #owners = new Map<string, Uuid>();

@@ -80,8 +80,8 @@ const ENTRIES_MAX = 10_000;
 const VALUES_MAX = 100;
 
 /**
- * Returns the columns that hold strings. If the schema declares no type for a column, the majority of the first stored
- * values decides.
+ * Returns the columns that hold strings. If the schema declares no type for a column, the column counts if most of a
+ * sample of its stored values are strings.
  *
  * @param kind the only kind to consider
  */

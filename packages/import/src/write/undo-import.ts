@@ -15,8 +15,8 @@ export interface UndoAnswer {
   /** The number of entries whose previous values were restored. */
   readonly restored: number;
   /**
-   * The number of entries that were not fully reverted, because they were changed or deleted since or the schema
-   * prevents it.
+   * The number of entries that were not fully reverted, because they were changed or deleted after the import, or
+   * because reverting them would violate the schema.
    */
   readonly left: number;
   /** The first few entries that were not fully reverted. */
@@ -42,8 +42,8 @@ export const undoImport = async (replica: Replica, id: Uuid): Promise<UndoAnswer
 };
 
 /**
- * If any transaction of the import has been reverted, reverts the others too. The import notes do not record reverts,
- * so an undo based on the notes would subtract the import's increments a second time.
+ * Reverts the import's remaining transactions if any of its transactions has already been reverted. The import notes do
+ * not record reverts, so an undo based on the notes would subtract the import's increments a second time.
  */
 const finishRevert = async (replica: Replica, id: Uuid): Promise<UndoAnswer | undefined> => {
   if (!(await hasRevertedTransaction(replica, id))) return undefined;
@@ -133,7 +133,8 @@ class Undo {
     if (life === undefined) return;
     if (!this.#stays(uuid, life, note)) {
       await transaction.delete(uuid);
-      // If a user had deleted the entry before, later imports must keep treating it as deleted.
+      // If a user had deleted the entry before the import restored it, later imports must still treat the entry as
+      // deleted.
       Object.assign(note, blankNote(), note.wasDeleted ? { listed: note.listed } : { isTakenBack: true });
       this.removed.add(uuid);
       return;
@@ -161,8 +162,8 @@ class Undo {
   }
 
   /**
-   * Exempts the creating import from the undo, because an entry that survives keeps the values that it was created
-   * with.
+   * Returns a predicate for undone imports that excludes the import that created the entry. An entry that survives the
+   * undo keeps its initial values.
    */
   #undoneIn({ created }: EntryLife, { makers }: EntryNote): IsUndone {
     return (run) => this.isUndone(run) && run !== makers[created];
