@@ -15,7 +15,7 @@ export const problemOfError = (error: unknown): Problem => {
   return new Problem(code, detail, { cause: error, headers });
 };
 
-/** Maps an error to a problem code. Most replica and storage errors have a problem with the same name. */
+/** Maps an error to a problem code. Most replica and storage errors map to a problem code with the same name. */
 const codeOf = (error: unknown): ProblemCode => {
   if (DISK_FULL_CODES.has(Object(error).code)) return "storage_full";
   if (!(error instanceof ReplicaError || error instanceof StorageError)) return "internal_error";

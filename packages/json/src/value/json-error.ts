@@ -21,7 +21,7 @@ export class JsonError extends Error {
     /** The line of the error. Lines and columns start at 1. */
     readonly line: number,
     readonly column: number,
-    /** The message without the position, for callers that add their own. */
+    /** The message without the position, for callers that report the position themselves. */
     readonly reason: string = message,
   ) {
     super(message);

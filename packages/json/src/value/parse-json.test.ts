@@ -48,7 +48,7 @@ describe("parseJson", () => {
     expect(parseJson("1e300")).toBe(1e300);
   });
 
-  it("rejects duplicate names and values that could not be serialised again", () => {
+  it("rejects duplicate property names, and values that cannot be serialised back to JSON", () => {
     expect(refusal('{"a": 1, "a": 2}')).toMatchObject({ code: "ambiguous_json", offset: 9 });
     expect(refusal('{"__proto__": 1, "\\u005f_proto__": 2}')).toMatchObject({ code: "ambiguous_json", offset: 17 });
     expect(refusal('"\\ud800"').code).toBe("ambiguous_json");

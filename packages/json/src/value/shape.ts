@@ -22,7 +22,7 @@ export const listOf = <const Item extends v.GenericSchema>(item: Item) => v.pipe
  */
 export const schemaReference = (name: string) => ({ $ref: `#/components/schemas/${name}` });
 
-/** Declares a string whose known values have a TypeScript type. Later versions may add other values. */
+/** Declares a string that is typed as a union of its known values. Later versions may add other values. */
 export const textOf = <Text extends string>() =>
   v.pipe(
     v.custom<Text>((text) => typeof text === "string"),
