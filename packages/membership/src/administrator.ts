@@ -12,8 +12,8 @@ export const lacksAdministrators = (members: readonly Member[]): boolean =>
 /**
  * Checks that `key` belongs to an administrator.
  *
- * @param ownOrigin The origin of the node with that key. Another member with this origin is its lost predecessor, so
- * the error does not suggest it.
+ * @param ownOrigin The origin of the node with that key. Any other member with this origin is a lost node that this
+ * node has replaced, so the error does not suggest running the command there.
  * @throws MembershipError `not_administrator`, with the origins of some administrators.
  */
 export const assertAdministrator = (members: readonly Member[], key: MemberKey, ownOrigin?: string): void => {

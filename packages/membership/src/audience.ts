@@ -14,7 +14,7 @@ export interface Listener {
 
 /**
  * Splits the statements into two groups: statements that older versions can store, and statements about sites. The
- * removal of a site is in both groups, so that losing the second group cannot bring the site back.
+ * removal of a site is in both groups, so that a removed site cannot become a member again if the second group is lost.
  */
 export const statementsBySites = (
   membership: Membership,
@@ -28,8 +28,8 @@ export const statementsBySites = (
 };
 
 /**
- * Decides which members a peer may learn about. A site learns only about the full nodes and itself, and an older
- * version only about the full nodes.
+ * Decides which members a peer may learn about. A site learns only about the full nodes and itself, and a node running
+ * an older version learns only about the full nodes.
  */
 export class Audience {
   readonly #listener: Listener;

@@ -3,7 +3,7 @@ import { decodeValue, ProtocolError } from "@concordat/protocol";
 import { isCaller } from "./caller.js";
 import { MEMBER_KEY_BYTES, type MemberKey, memberKeyFromBytes, memberKeyToBytes } from "./member-key.js";
 
-/** The encoding of a value in a message, a statement or a token. */
+/** A codec for one value in a message, a statement or a token. */
 export interface Field<T> {
   write(value: T): Value;
   /** Decodes a value. Throws `Malformed` if it has the wrong shape. */
@@ -51,7 +51,7 @@ export const text = (lengthMax: number): Field<string> =>
     (value): value is string => typeof value === "string" && value.length <= lengthMax,
   );
 
-/** Returns the field for an outbound-only node's name, which must not be empty or look like an origin. */
+/** Returns the codec for an outbound-only node's name, which must not be empty or look like an origin. */
 export const callerName = (lengthMax: number): Field<string> =>
   scalar(
     "the name of an outbound-only node",
@@ -71,19 +71,22 @@ export const memberKey: Field<MemberKey> = {
   read: (value) => memberKeyFromBytes(bytes(MEMBER_KEY_BYTES).read(value)),
 };
 
-/** Returns a field for one of `words`, encoded as its index. */
+/** Returns a codec for one of `words`, which is encoded as its index. */
 export const oneOf = <T extends string>(words: readonly T[]): Field<T> => ({
   write: (word) => words.indexOf(word),
   read: (value) => words[integer.read(value)] ?? malformed(`expected one of ${words.join(", ")}`),
 });
 
-/** Returns an optional field. A missing value is encoded as `placeholder`, because the value encoding has no nil. */
+/**
+ * Returns a codec for an optional value. A missing value is encoded as `placeholder`, because the value encoding has no
+ * nil.
+ */
 export const optional = <T>({ write, read }: Field<T>, placeholder = false): Field<T | undefined> => ({
   write: (value) => (value === undefined ? placeholder : write(value)),
   read: (value) => (value === placeholder ? undefined : read(value)),
 });
 
-/** Returns a field for a list of at most `countMax` items. */
+/** Returns a codec for a list of at most `countMax` items. */
 export const list = <T>(countMax: number, { write, read }: Field<T>): Field<readonly T[]> => ({
   write: (all) => all.map(write),
   read: (value) =>
@@ -93,7 +96,7 @@ export const list = <T>(countMax: number, { write, read }: Field<T>): Field<read
 });
 
 /**
- * Returns a field for an object that is encoded as an array, with one element for each of `fields` in order. Additional
+ * Returns a codec for an object that is encoded as an array, with one element for each of `fields` in order. Additional
  * elements come from later versions and are ignored.
  *
  * @param countMin The number of elements that every version sends. Trailing elements beyond these are omitted if they
@@ -118,7 +121,7 @@ export const record = <T extends object>(
   };
 };
 
-/** Returns a field for a tagged union, which is encoded as an array of the `kind` followed by that kind's fields. */
+/** Returns a codec for a tagged union, which is encoded as an array of the `kind` followed by that kind's fields. */
 export const oneKindOf = <T extends { readonly kind: string }>(
   what: string,
   fields: { readonly [Kind in T["kind"]]: ArrayField<Omit<Extract<T, { readonly kind: Kind }>, "kind">> },

@@ -6,7 +6,7 @@ import { suppliersAfter } from "./pull-partners.js";
 /**
  * Returns the full nodes that a site can follow, in the site's order of preference. The order is determined by
  * rendezvous hashing. Each full node is the first choice of an equal fraction of the sites. When a full node is lost,
- * only its own sites move, and they spread evenly over the others.
+ * only the sites that followed it move, and they spread evenly over the remaining full nodes.
  */
 export const hubsOf = (members: readonly Member[], site: MemberKey): readonly Member[] =>
   suppliersAfter(members, site)

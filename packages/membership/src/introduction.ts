@@ -7,7 +7,7 @@ import { type Membership, profileOf, withStatements } from "./membership.js";
 import type { Statement } from "./statement.js";
 import { statementId } from "./statement-bytes.js";
 
-/** The credentials that a node sends when it or its peer does not know the other's certificate. */
+/** The credentials that a node sends when either end of a connection does not recognise the other's certificate. */
 export interface Introduction {
   readonly key: MemberKey;
   /** The sender's profile, and the chain of admissions back to the founder, which the receiver may not have yet. */
@@ -76,8 +76,8 @@ export const introduce = (membership: Membership, key: MemberKey): Introduction 
  * Answers an introduction based only on signatures, because the sender's certificate may be new or its admission may
  * not have arrived yet.
  *
- * @param shown The DER certificate with which the sender authenticated this connection. Its profile must list this
- * certificate.
+ * @param shown The DER certificate with which the sender authenticated this connection. The sender's profile must list
+ * this certificate.
  * @throws MembershipError `statement_malformed`, `statement_signature`.
  */
 export const answerIntroduction = (

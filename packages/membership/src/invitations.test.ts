@@ -37,7 +37,7 @@ it.each<[string, Partial<JoinContext>]>([
   ["certificate", { fingerprint: bytes(9) }],
   ["origin", { origin: "repl://c:1" }],
   ["member key", { key: memberSecret(bytes(9)).key }],
-])("rejects a proof that was made for a different %s, without using up the invitation", (_, other) => {
+])("rejects a proof that was made for a different %s, without consuming the invitation", (_, other) => {
   expect(invitations.redeem(id, proof, { ...context, ...other }, nowMs)).toBeUndefined();
   expect(invitations.redeem(id, proof, context, nowMs)).toBeDefined();
 });

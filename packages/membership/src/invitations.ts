@@ -28,7 +28,7 @@ export interface Invitation extends InvitationTerms {
 }
 
 /**
- * An invitation as its inviter stores it. It includes the token's secret.
+ * An invitation as it is stored on the inviting node. It includes the token's secret.
  *
  * @internal
  */
@@ -112,7 +112,7 @@ export class Invitations {
   revoke(id: string): boolean {
     const held = this.#held.get(id);
     if (held === undefined) return false;
-    // Mark the invitation as well, because a node may be joining with it right now.
+    // Mark the invitation as revoked before deleting it, because a join in progress may still hold a reference to it.
     held.isRevoked = true;
     this.#changed.add(id);
     return this.#held.delete(id);
@@ -123,7 +123,7 @@ export class Invitations {
    *
    * The result is `undefined` if the proof is invalid or the invitation is unknown, expired, revoked or used. These
    * cases are indistinguishable, so that guessing reveals nothing. It is also `undefined` for every proof while the
-   * rate limit on invalid proofs is in effect. Only `take` uses up a token. The node that used a token can redeem it
+   * rate limit on invalid proofs is in effect. Only `take` consumes a token. The node that used a token can redeem it
    * again until the token expires.
    */
   redeem(tokenId: Uint8Array, proof: Uint8Array, context: JoinContext, nowMs: number): Redeemed | undefined {

@@ -11,7 +11,7 @@ export interface JoinToken {
   readonly origin: string;
   /** The SHA-256 fingerprint of the inviter's certificate. */
   readonly fingerprint: Uint8Array;
-  /** 32 random bytes that let any node join. They are never sent over the connection. */
+  /** The 32 random bytes that authorise a node to join. The secret is never sent over the connection. */
   readonly secret: Uint8Array;
   /** The expiry time in milliseconds since the Unix epoch. The token stores it in whole seconds. */
   readonly expiresAtMs: number;
@@ -77,8 +77,8 @@ export const joinTokenId = (secret: Uint8Array): Uint8Array =>
 const TOKEN_LENGTH_MAX = 1_000;
 
 /**
- * Returns the token's fields from the start of `text`. Joins the pieces between spaces, line breaks and quotes until
- * the checksum matches, which ignores any words that follow.
+ * Returns the token's fields from the start of `text`. Splits the text at spaces, line breaks and quotes, and
+ * concatenates the pieces until the checksum matches. Any remaining words are ignored.
  */
 const fieldsIn = (text: string): Uint8Array | undefined => {
   let joined = "";

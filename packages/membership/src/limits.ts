@@ -8,9 +8,9 @@ export const MEMBERS_MAX = 2_000;
 export const FULL_NODES_MAX = 256;
 
 /**
- * The maximum number of statements, whose IDs must fit in one request. A member normally needs two statements, even
- * after it has been removed. A site needs an additional statement for each administrator that re-signs the site's
- * rights.
+ * The maximum number of statements. The limit ensures that all of their IDs fit in one request. A member normally needs
+ * two statements, even after it has been removed. A site needs an additional statement for each administrator that
+ * re-signs the site's rights.
  */
 export const STATEMENTS_MAX = 16_000;
 
@@ -25,7 +25,10 @@ export const RELEASED_STATEMENTS_MAX = 4_000;
 export const REPORTS_MAX = 256;
 export const REPORTED_LINKS_MAX = 512;
 
-/** The maximum number of keys that a removal can list as staying, including previously removed administrators. */
+/**
+ * The maximum number of keys in a removal statement's `stays` list, including the keys of previously removed
+ * administrators.
+ */
 export const STAYING_MAX = 1_024;
 
 /**

@@ -97,7 +97,7 @@ describe("an introduction", () => {
     ) as Statement,
   ]);
 
-  it("an introduction makes a member's new certificate known", () => {
+  it("a node learns a member's new certificate from that member's introduction", () => {
     const answer = answerIntroduction(three, introduce(renewed, third.key), certificateOf(third, 1));
     expect(answer).toMatchObject({ kind: "member", membership: { digest: renewed.digest } });
   });

@@ -45,7 +45,7 @@ export const recognizeAdministrator = (membership: Membership, key: MemberKey): 
 
 /**
  * Returns whether an operator may recognise `key` as an administrator. The key must have been admitted as a full node.
- * If the key was removed, only recognised administrators may have signed the removals.
+ * A removed key qualifies only if all of its removals were signed by locally recognised administrators.
  */
 export const mayRecognize = (membership: Membership, key: MemberKey): boolean => {
   const { founder, statements } = membership;
@@ -60,8 +60,8 @@ export const mayRecognize = (membership: Membership, key: MemberKey): boolean =>
 /**
  * Returns the membership with the given statements added, or the same object if nothing is new.
  *
- * The order of arrival does not matter. A statement whose author is not yet known to be a member is dropped, and is
- * accepted when it is offered again.
+ * The order of arrival does not matter. A statement whose author is not yet known to be a member is dropped. It can be
+ * accepted later, when a partner sends it again.
  */
 export const withStatements = (membership: Membership, arrived: Iterable<Statement>): Membership => {
   const news = [...arrived].filter((statement) => isNews(statement, membership));
@@ -70,7 +70,7 @@ export const withStatements = (membership: Membership, arrived: Iterable<Stateme
   for (const statement of news) {
     const place = placeOf(statement.content);
     const known = merged.get(place);
-    // The limit applies only to admissions and rights, so that a removal is never dropped.
+    // The limit applies only to admission and rights statements, so that a removal is never dropped.
     const admits = statement.content.kind === "admission" || statement.content.kind === "rights";
     if (known === undefined && admits && merged.size >= STATEMENTS_MAX) continue;
     if (known === undefined || replaces(statement, known)) merged.set(place, statement);
@@ -108,7 +108,8 @@ const rank = (content: StatementContent): number => {
     case "rights":
       return content.serial;
     case "removal":
-      // The removal that keeps fewer members wins. A member that the winning removal does not list must be readmitted.
+      // The removal with the shorter `stays` list wins. A member that the winning removal does not list must be
+      // readmitted.
       return -content.stays.size;
   }
 };

@@ -6,8 +6,8 @@ import type { Member } from "./members.js";
 const MESH_MAX = 5;
 
 /**
- * The number of nodes that an outbound-only node stays connected to, so that losing one connection does not interrupt
- * replication.
+ * The number of nodes that an outbound-only node stays connected to. With two connections, losing one does not
+ * interrupt replication.
  */
 const CALLED = 2;
 
@@ -18,8 +18,8 @@ const CALLED = 2;
 export const isMesh = (members: readonly Member[]): boolean => members.filter(isReachable).length <= MESH_MAX;
 
 /**
- * Returns the members that `self` pulls from, which are never readers. `canReach` tells whether a member has responded
- * recently.
+ * Returns the members that `self` pulls from. Read-only members are never included. `canReach` returns whether a member
+ * has responded recently.
  *
  * Up to five members form a full mesh. A larger cluster forms a ring, ordered by key. Each member pulls from the next
  * member that it can reach and from two more distant members, so that a change crosses fifty nodes in about nine hops.

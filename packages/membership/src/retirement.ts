@@ -2,8 +2,8 @@ import type { Areas, AskedAreas } from "./areas.js";
 import { withoutHandover } from "./sites.js";
 
 /**
- * The only area that a retiring site reads. No entry belongs there, so the site's next copy is empty. Retirement is
- * expressed as ordinary rights so that nodes running version 0.4 can understand it.
+ * The only area that a retiring site reads. No entry is in this area, so the site is empty after it next copies its
+ * data. Retirement is expressed as ordinary rights so that nodes running version 0.4 can understand it.
  */
 const EMPTY_AREA = "x.concordat/retired";
 
@@ -20,5 +20,6 @@ export const RETIRED_RIGHTS: AskedAreas = { reads: [EMPTY_AREA], writes: [] };
  * @internal
  */
 export const isRetiring = ({ reads }: Pick<Areas, "reads">): boolean =>
-  // A full node running version 0.4 does not hide the handover area from its sites.
+  // Ignore the internal handover area, which a full node running version 0.4 includes in the rights that it sends to a
+  // site.
   reads[0] === EMPTY_AREA && withoutHandover(reads).length === 1;

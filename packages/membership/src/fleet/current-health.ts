@@ -1,6 +1,6 @@
 import { isOfConnection, isTransient, type ReportedCondition, type SiteHealth } from "./site-health.js";
 
-/** A site's latest health report, excluding any conditions that the full nodes know have ended. */
+/** A site's latest health report, without the conditions that the full nodes know to be resolved. */
 export interface CurrentHealth extends SiteHealth {
   /** When a full node received the report, in milliseconds since the Unix epoch on that node's clock. */
   readonly atMs: number;
@@ -31,7 +31,8 @@ interface Judgement {
 }
 
 /**
- * Checks a site's report against the site's state as observed by the full nodes. Every view of a site uses this result.
+ * Checks a site's report against the site's state as observed by the full nodes. All status output about a site is
+ * based on this result.
  *
  * A local problem, such as a full disk, remains listed until the site reports that the problem has ended.
  */

@@ -51,7 +51,7 @@ export const observeSites = (
   sightings.setHeartbeat(heartbeat);
 };
 
-/** Returns the state of a link that no longer exists, as happens while the node shuts down. */
+/** Returns the state to record for a link that no longer exists, for example because the node is shutting down. */
 const endedLink = ({ isInSync, inSyncAtMs, hasWaitingWrites }: Sighting, lastAtMs: number): SiteLink => ({
   isOnline: false,
   isInSync: false,

@@ -43,7 +43,7 @@ export interface Expectation {
   readonly kind: "expectation";
   readonly author: MemberKey;
   readonly subject: MemberKey;
-  /** When the expectation was set, in milliseconds since the Unix epoch. The highest serial wins. */
+  /** When the interval was set, in milliseconds since the Unix epoch. The statement with the highest serial wins. */
   readonly serial: number;
   /** The longest expected time offline, or 0 if there is no limit. */
   readonly everyMs: number;
@@ -78,7 +78,8 @@ export const settingCodec = signedCodec(
 );
 
 /**
- * Returns whether an encoded setting is an expectation, without the cost of verifying its signature.
+ * Returns whether an encoded setting is an `Expectation` (a site's expected connection interval), without the cost of
+ * verifying its signature.
  *
  * @internal
  */

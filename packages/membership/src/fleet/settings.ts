@@ -6,8 +6,9 @@ import { standingIn } from "../standing.js";
 import { type Expectation, type Setting, type SettingContent, settingCodec, type TokenGrant } from "./setting.js";
 
 /**
- * The maximum number of settings, whose IDs must fit in one frame. A site needs at most one setting, and a token needs
- * one setting for each administrator that has signed it. A revoked token occupies one setting permanently.
+ * The maximum number of settings. The limit ensures that all of their IDs fit in one frame. A site needs at most one
+ * setting, and a token needs one setting for each administrator that has signed it. A revoked token occupies one
+ * setting permanently.
  */
 export const SETTINGS_MAX = 24_000;
 
@@ -63,8 +64,8 @@ export class Settings {
 
   /**
    * Returns a new set that includes the valid settings in `arrived`, or the same object if nothing is new. The order of
-   * arrival does not matter. A setting whose author or site is not known yet is dropped, and is accepted when it is
-   * offered again.
+   * arrival does not matter. A setting whose author or site is not known yet is dropped. It can be accepted later, when
+   * a partner sends it again.
    */
   with(arrived: readonly Setting[], membership: Membership): Settings {
     if (arrived.length === 0) return this;

@@ -27,7 +27,7 @@ export interface Sighting {
 }
 
 /**
- * The time at which all of a hub's sightings were last known to be correct.
+ * The last time at which a hub confirmed that all of its site status records (sightings) were current.
  *
  * @internal
  */
@@ -40,7 +40,7 @@ export interface Heartbeat {
 }
 
 /**
- * The content of a `Sightings` object, as it is stored.
+ * The stored form of a `Sightings` object.
  *
  * @internal
  */
@@ -49,7 +49,7 @@ export interface SightingList {
   readonly heartbeats: readonly Heartbeat[];
 }
 
-/** The maximum number of sightings, which allows every site to have visited sixteen hubs. */
+/** The maximum number of sightings, which is enough for every site to have connected to sixteen hubs. */
 export const SIGHTINGS_MAX = 16 * MEMBERS_MAX;
 
 /** The maximum length of a version string. The limit is needed because the site supplies the string. */
@@ -61,7 +61,8 @@ interface Row {
 }
 
 /**
- * Holds the latest sighting of each site by each hub, and numbers the changes so that a peer can ask for the new ones.
+ * Stores the latest connection status (sighting) that each hub has recorded for each site. Changes have sequence
+ * numbers, so that a peer can request only newer changes.
  */
 export class Sightings {
   readonly #bySite = new Map<MemberKey, Map<MemberKey, Row>>();

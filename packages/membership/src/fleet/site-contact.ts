@@ -18,7 +18,7 @@ export interface SiteContact {
   /** The origin of the full node to which the site is or was last connected. */
   readonly follows: string | undefined;
   readonly version: string | undefined;
-  /** The origins of the full nodes at which writes from the site are waiting for a decision. */
+  /** The origins of the full nodes that hold writes from the site which an operator has yet to accept or reject. */
   readonly writesWaitingAt: readonly string[];
   /** How often the site is expected to connect, if an administrator has set that. */
   readonly expectEveryMs: number | undefined;
@@ -45,8 +45,8 @@ export interface ContactSources {
 }
 
 /**
- * Combines all sightings of a site. The connected hub takes precedence, or the hub that saw the site last if no hub is
- * connected.
+ * Combines the status that each hub has recorded for a site. The hub to which the site is connected takes precedence.
+ * If the site is offline, the hub that last heard from the site takes precedence.
  */
 export const siteContact = (
   site: Member,
@@ -78,7 +78,7 @@ export const siteContact = (
   };
 };
 
-/** Returns the current view of a sighting, with timestamps derived from the hub's latest heartbeat. */
+/** Returns a copy of a sighting whose online status and timestamps are updated from the hub's latest heartbeat. */
 const viewOf = (sighting: Sighting, heartbeat: Heartbeat | undefined, nowMs: number): Sighting => {
   const confirmedAtMs = heartbeat?.atMs ?? sighting.atMs;
   return {
@@ -89,6 +89,6 @@ const viewOf = (sighting: Sighting, heartbeat: Heartbeat | undefined, nowMs: num
   };
 };
 
-/** Two hubs can both report a site as online if the first has not noticed yet that the site is gone. */
+/** Two hubs can both report a site as online if the previous hub has not yet noticed that the site disconnected. */
 const latestFirst = (a: Sighting, b: Sighting): number =>
   Number(b.isOnline) - Number(a.isOnline) || (a.isOnline ? b.atMs - a.atMs : b.seenAtMs - a.seenAtMs);

@@ -21,7 +21,7 @@ export interface ReportedCondition {
   /** The severity, which is `note` if no operator action is needed. */
   readonly severity: "unready" | "degraded" | "note";
   readonly message: string;
-  /** The ways to solve the problem. There are several if the operator has to choose. */
+  /** The ways to solve the problem. There are several alternatives if the operator has to choose between them. */
   readonly remedies: readonly ReportedRemedy[];
 }
 
@@ -41,7 +41,7 @@ export interface ReportedStep {
   readonly words?: string | undefined;
 }
 
-/** A warning or an error in a site's log. Repetitions of one event are counted. */
+/** A warning or an error in a site's log. Repeated occurrences of an event are combined, with a count. */
 export interface ReportedWarning {
   readonly event: string;
   /**
@@ -50,7 +50,9 @@ export interface ReportedWarning {
    */
   readonly ageMs: number;
   readonly count: number;
-  /** The log message. If the message could quote an entry, this is only the error code, or empty. */
+  /**
+   * The log message. If the message could contain entry data, it is replaced with the error code or an empty string.
+   */
   readonly message: string;
 }
 
@@ -64,7 +66,7 @@ const OF_CONNECTIONS = [
   "certificate-missing",
 ];
 
-/** The conditions that a healthy site has for a moment when it joins, reconnects or changes its hub. */
+/** The conditions that a healthy site reports briefly when it joins, reconnects or changes its hub. */
 const TRANSIENT: ReadonlySet<string> = new Set([
   ...OF_CONNECTIONS,
   "domain-mismatch",

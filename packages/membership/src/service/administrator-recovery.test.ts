@@ -44,7 +44,7 @@ const answerToEarlierVersion = async (inviter: ServiceNode): Promise<Message | u
   return answer;
 };
 
-it("recovery is rejected while an administrator is responding", async () => {
+it("a member cannot promote itself while an administrator is still responding", async () => {
   const [a, , c] = nodes;
   expect(await codeOf(c.service.recover())).toMatch(
     /^recovery_refused: The administrator repl:..a:1 .*promote repl:..c:1/,
@@ -52,12 +52,12 @@ it("recovery is rejected while an administrator is responding", async () => {
   expect(await codeOf(a.service.recover())).toMatch(/^recovery_refused/);
 });
 
-it("recovery makes a member an administrator, but each other node must approve it", async () => {
+it("recovery promotes a member to administrator, but every other node must approve the promotion", async () => {
   const [a, b, c, d, e] = nodes;
   for (const lost of [a, b]) network.nodes.delete(lost.origin);
   await c.service.recover();
   expect(c.service.role).toBe("administrator");
-  // The other members ignore admissions and removals that the recovered administrator signs.
+  // The other members ignore admissions and removals that the self-promoted administrator signs.
   const f = network.node("f");
   await f.service.join((await c.service.invite()).token);
   await c.service.remove(e.origin);
@@ -74,7 +74,7 @@ it("recovery makes a member an administrator, but each other node must approve i
   expect(f.origins).toEqual(d.origins);
 });
 
-it("recovery needs no further approvals once an earlier administrator returns and approves it", async () => {
+it("a self-promoted administrator needs no more approvals once a returning administrator approves it", async () => {
   const [a, b, c, d] = nodes;
   for (const lost of [a, b]) network.nodes.delete(lost.origin);
   await c.service.recover();

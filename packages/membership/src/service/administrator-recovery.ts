@@ -15,7 +15,10 @@ export interface RecoveryServices {
   readonly promote: (name: string) => Promise<void>;
 }
 
-/** Replaces lost administrators. A member promotes itself, and an operator approves that on each of the other nodes. */
+/**
+ * Replaces lost administrators. A member promotes itself, and an operator approves the promotion on each of the other
+ * nodes.
+ */
 export class AdministratorRecovery {
   readonly #services: RecoveryServices;
 
@@ -73,8 +76,8 @@ export class AdministratorRecovery {
   }
 
   /**
-   * The keys that are waiting for approval. Other nodes report them without a signature, so only admitted keys are
-   * included.
+   * The keys that are waiting for approval. The reports from other nodes are not signed, so a key is included only if
+   * it was once admitted to the cluster.
    */
   get #waiting(): readonly MemberKey[] {
     const { kept, meetings } = this.#services;

@@ -98,7 +98,7 @@ export const answerJoin = async (meeting: Meeting, request: JoinRequest, inviter
     await inviter.admit(({ membership, secret }) => {
       // The new node replaces any member that has the same origin.
       const staying = membersOf(membership).members.filter((member) => member.origin !== origin);
-      // An outbound-only node cannot be an administrator, because no node could connect to it to join.
+      // An outbound-only node cannot be an administrator, because joining nodes could not connect to it.
       const role = calls ? weakerRole(redeemed.terms.role ?? "writer", "writer") : roleFor(redeemed.terms, staying);
       // Validate the areas again, because another administrator may have admitted the first site since this invitation
       // was created.
@@ -141,8 +141,8 @@ const outdated = (request: JoinRequest, membership: Membership, { site }: Invita
     "version_outdated",
     `The new node's version cannot ${what}. Upgrade the node and join again.`,
   ];
-  // After being offline, an older version would treat entries that left its areas as deleted, and delete them
-  // everywhere.
+  // An older version must not become a site. After being offline, it would mistake entries that moved out of its areas
+  // for deleted entries, and delete them on every node.
   if (site !== undefined && request.knowsSites !== true) return cannot("act as a site, which this token requires");
   if (site === undefined && request.takesLargeClusters !== true && outgrowsReleased(membership, 1))
     return cannot(`be a full node in a cluster of more than ${RELEASED_MEMBERS_MAX} members`);
@@ -204,8 +204,8 @@ const problemWith = (
 };
 
 /**
- * Rejects a name that another member has. The inviter cannot connect back to an outbound-only node to confirm that the
- * new node has replaced that member.
+ * Rejects a name that is already used by another member. The inviter cannot connect back to an outbound-only node to
+ * confirm that the new node has replaced that member.
  */
 const takenName = (name: string, { peerCertificate }: Meeting, members: readonly Member[]): Problem | undefined => {
   const holder = isCaller(name) ? members.find(({ origin }) => origin === name) : undefined;

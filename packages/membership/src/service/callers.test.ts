@@ -85,7 +85,7 @@ test("an outbound-only node cannot take another member's name until that member 
   expect(first.service.isMember).toBe(false);
 });
 
-test("an outbound-only node that repeats a join after a lost response becomes only one member", async () => {
+test("an outbound-only node that retries a join after a lost response is admitted only once", async () => {
   const network = new ServiceNetwork();
   const a = network.node("a");
   const { token } = await a.service.invite();

@@ -49,7 +49,7 @@ describe("cluster tokens", () => {
     for (const node of nodes) expect(namesAt(node)).toEqual(["new"]);
   });
 
-  it("a node whose disk is rolled back does not bring a revoked token back", async () => {
+  it("a revoked token stays revoked after a node's disk is rolled back", async () => {
     const { nodes } = await fiveMembers();
     const [a, b] = nodes;
     await a.service.tokens.issue(tokenOf("leaked", a));
