@@ -28,7 +28,7 @@ it.each([
   [{ ...delay, value: 136 }, 1],
   [{ ...rate, what: "something new", value: 1 }, 0],
 ] satisfies [Measurement, number][])(
-  "reports a regression only if more than a third of the ratio is lost: %j, %s",
+  "reports a regression only if a result is more than a third worse than the baseline: %j, %s",
   (measurement, count) => {
     expect(regressedFrom(baseline, "W1", [measurement])).toHaveLength(count);
   },

@@ -13,7 +13,7 @@ const CHECKED_WORKLOADS = WORKLOADS.filter(({ id }) => ["W1", "W2", "W8", "W11",
  * attempt.
  */
 const TRIES = 3;
-/** The fraction of its baseline ratio that a measurement may lose before it counts as a regression. */
+/** A measurement counts as a regression if it is worse than its baseline by more than this fraction. */
 const LOSS_MAX = 1 / 3;
 const FILE = new URL("../baseline.json", import.meta.url);
 
@@ -52,7 +52,7 @@ export const withWorst = (baseline: Baseline, id: string, measurements: readonly
   return worst;
 };
 
-/** Returns a description of each measurement that has lost more than a third of its baseline ratio. */
+/** Returns a description of each measurement that is more than a third worse than its baseline. */
 export const regressedFrom = (
   baseline: Baseline,
   id: string,

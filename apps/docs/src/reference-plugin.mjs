@@ -52,7 +52,7 @@ const showAsFunction = (reflection) => {
   reflection.comment = undefined;
 };
 
-/** Puts the named children into their groups. */
+/** Assigns the children of `parent` to the groups that `namesByGroup` specifies. */
 const groupChildren = (parent, namesByGroup) => {
   for (const [group, names] of Object.entries(namesByGroup))
     for (const child of parent.children.filter(({ name }) => names.includes(name))) addToGroup(child, group);

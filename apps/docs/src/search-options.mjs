@@ -10,7 +10,7 @@ export const INDEX_OPTIONS = {
   },
 };
 
-/** The options of each search. */
+/** The options that apply to every search. */
 export const SEARCH_OPTIONS = {
   fuzzy: 0.15,
   prefix: true,

@@ -12,7 +12,7 @@ export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
  * @property {string} group The heading under which the navigation lists the page.
  */
 
-/** The two READMEs that would otherwise take the place of the front page. */
+/** Custom routes for the two READMEs, which would otherwise replace the front page. */
 const ROUTES = { "README.md": "overview.md", "docs/README.md": "contents.md" };
 
 /** @type {(path: string, group: string) => SitePage} */
@@ -23,7 +23,7 @@ const pageAt = (path, group) => {
   return { path, route, group, title: heading.replaceAll("`", "") };
 };
 
-/** The pages of the manual, in the order and under the headings of its table of contents. */
+/** Returns the pages of the manual, ordered and grouped as in its table of contents. */
 const manual = () =>
   readFileSync(join(ROOT, "docs/README.md"), "utf8")
     .split(/^##+ /m)

@@ -58,7 +58,7 @@ describe("the API reference", () => {
     expect(page).not.toMatch(/notesIn|storedChange/);
   });
 
-  it("puts every member of Replica into a group of reference-groups.mjs", () => {
+  it("assigns every member of Replica to a group defined in reference-groups.mjs", () => {
     const groups = groupsIn(pageAt("interfaces/Replica.md"));
     expect(groups).toContain("Writing");
     expect(groups.filter((group) => /^(Methods|Properties)$/.test(group))).toEqual([]);

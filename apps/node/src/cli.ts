@@ -8,7 +8,7 @@ import { Script } from "node:vm";
 
 /** The name of the bundle that contains all commands. The build defines this constant. */
 declare const ALL_COMMANDS: string;
-/** The names of the smaller bundles, by the first word of the command. The build defines this constant. */
+/** The names of the smaller bundles, keyed by the first word of the command. The build defines this constant. */
 declare const QUICK_COMMANDS: Readonly<Record<string, string>>;
 
 const [, , word = ""] = process.argv;

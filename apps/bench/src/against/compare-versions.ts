@@ -19,8 +19,8 @@ export interface AgainstOptions {
 }
 
 /**
- * This metric barely varies between runs, so even a harmless change exceeds its noise. A difference is flagged, but
- * does not fail the comparison.
+ * The number of bytes written barely varies between runs, so even a harmless change exceeds the measurement noise. A
+ * difference is flagged, but does not fail the comparison.
  */
 const WRITTEN = "bytes written by the whole workload";
 
@@ -29,7 +29,7 @@ const RUNS_MIN = 3;
 
 /**
  * Runs the workloads alternately with another version and with this version, and prints a row for each metric that both
- * report. Returns whether any metric has regressed by more than its noise.
+ * report. Returns whether any metric has regressed by more than the measurement noise.
  */
 export const compareVersions = async ({ against, workloads, runs, entries }: AgainstOptions): Promise<boolean> => {
   if (!(Number.isInteger(runs) && runs >= RUNS_MIN))

@@ -2,7 +2,7 @@ import { median } from "../report/measurement.js";
 
 /** The comparison of one metric between two versions. */
 export interface Difference {
-  /** The medians of the runs. */
+  /** The median result for each version. */
   readonly theirs: number;
   readonly ours: number;
   /** The spread between the best and the worst run, for the noisier version, as a fraction of `theirs`. */

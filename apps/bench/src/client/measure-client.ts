@@ -70,7 +70,7 @@ const bundleClient = async (): Promise<string> => {
   return outputFiles[0]?.text ?? "";
 };
 
-/** Creates an area that is named after its number of entries. */
+/** Fills an area with `size` entries. The size also serves as the area's name. */
 const fill = async (db: Db, size: number): Promise<void> => {
   for (let from = 0; from < size; from += 1_000)
     await db.transact(async (transaction) => {
@@ -204,7 +204,10 @@ const measureTraffic = async (site: Site, user: string): Promise<Row[]> => {
   return rows;
 };
 
-/** Measures one change that wakes many clients. The CPU time includes the client side of the HTTP connections. */
+/**
+ * Measures the cost of delivering one change to many waiting clients. The CPU time includes the client side of the HTTP
+ * connections.
+ */
 const measureWaiting = async (site: Site): Promise<Row[]> => {
   const post = (user: string, tags: readonly unknown[]): Promise<{ parts: { tag: string }[] }> =>
     new Promise((resolve, reject) => {

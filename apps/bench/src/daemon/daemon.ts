@@ -24,7 +24,7 @@ export class Daemon {
     return daemon;
   }
 
-  /** Creates two daemons that are partners. */
+  /** Creates two daemons that replicate with each other. */
   static async createPair(directory: string): Promise<readonly [Daemon, Daemon]> {
     const [left, right] = await Promise.all([
       Daemon.create(join(directory, "left")),

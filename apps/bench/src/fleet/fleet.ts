@@ -53,8 +53,8 @@ export class Fleet {
   }
 
   /**
-   * Kills the hub and starts it again. The hub is limited to the fraction `share` of a CPU core until it is in sync
-   * with all sites.
+   * Kills the hub and starts it again. Until it is in sync with all sites, the hub is limited to a fraction of one CPU
+   * core, given by `share`.
    */
   async restart(share: number): Promise<void> {
     await this.#restartHub(async () => undefined);

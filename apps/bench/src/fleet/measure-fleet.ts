@@ -6,7 +6,7 @@ import { standingBytes } from "./traffic.js";
 
 /** The heartbeat interval. All measurement windows of this length contain the same amount of idle traffic. */
 const HEARTBEAT_MS = 30_000;
-/** After the hub restarts, each site exchanges membership statements with it (a meeting) within this time. */
+/** Each site exchanges membership statements with the hub within this time after the hub restarts. */
 const ROUND_MS = 10_000;
 /** Sites acknowledge a change within this time. */
 const SETTLE_MS = 1_500;
@@ -19,7 +19,7 @@ const JOINS = 5;
 
 /** The options of `measureFleet`. */
 export interface FleetOptions {
-  /** The number of former writers in the version vector. */
+  /** The number of version vector rows for writer UUIDs that are no longer in use. */
   readonly formerWriters: number;
   /** The fraction of one CPU core that the hub gets while it restarts on a busy machine. */
   readonly busyShare: number;
@@ -30,7 +30,7 @@ interface Restart {
   readonly processorMs: number;
   readonly connections: number;
   readonly refused: number;
-  /** The average traffic of one membership exchange (a meeting) after the restart. */
+  /** The average number of bytes transferred in one membership exchange after the restart. */
   readonly meetingBytes: number;
 }
 
@@ -137,8 +137,8 @@ const measureAt = async (fleet: Fleet, sites: number, busyShare: number): Promis
   await fleet.sellEverywhere();
   const token = await fleet.hub.token();
   const catchUps = await measured(fleet, () => fleet.catchUp(fleet.names.slice(0, WRITERS), token), SETTLE_MS);
-  // Count the bytes twice, because the site and the hub each send the updated version vector rows once more, on the
-  // hub's pull connection.
+  // Double the measured bytes, because both nodes send the updated version vector rows again when the hub pulls from
+  // the site.
   const catchUpBytes = 2 * costOf(catchUps, idle, WRITERS).bytes;
   return {
     sites,
@@ -187,8 +187,8 @@ const measured = async ({ hub }: Fleet, work: () => Promise<void>, windowMsMin =
 };
 
 /**
- * Returns the cost of each of `count` events in a window. Heartbeats come in bursts, so the idle cost is subtracted
- * only from a window that is long enough to contain all of them.
+ * Returns the average cost per event in a measurement window with `count` events. Heartbeats come in bursts, so the
+ * idle cost is subtracted only for complete heartbeat intervals.
  */
 const costOf = (window: Window, idle: Window, count: number): Cost => {
   const periods = Math.floor(window.windowMs / HEARTBEAT_MS);

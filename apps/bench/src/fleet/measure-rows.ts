@@ -29,7 +29,7 @@ const [HUB, SITE] = ["repl://hub", "repl://site"];
 
 interface RowFigures {
   readonly rows: number;
-  /** Whether a site still takes a new writer UUID after a reboot. */
+  /** Whether a site is still protected against disk rollbacks, which requires a new writer UUID after each reboot. */
   readonly isProtected: boolean;
   readonly memoryBytes: number;
   readonly startMs: number;
@@ -57,7 +57,10 @@ const LINES: readonly (readonly [label: string, cell: (figures: RowFigures) => s
   ["A restore: CPU time", ({ backup }) => (backup ? `${(backup.restoreMs / 1e3).toFixed(1)} s` : "")],
 ];
 
-/** Measures a version vector of each size, and a backup of the last one. Returns a Markdown table. */
+/**
+ * Runs the measurements for each version vector size, and also measures a backup at the last size. Returns a Markdown
+ * table.
+ */
 export const measureRows = async (sizes: readonly number[]): Promise<string> => {
   const all: RowFigures[] = [];
   for (const [at, rows] of sizes.entries()) {
@@ -114,7 +117,10 @@ const measureSize = async (directory: string, rows: number, withBackup: boolean)
   }
 };
 
-/** Opens the hub with one site as its partner. The site connects only when the benchmark tells it to. */
+/**
+ * Opens the hub, and configures one site as its replication partner. The site connects only when the benchmark tells it
+ * to.
+ */
 const openHub = async (path: string): Promise<Replica> => {
   const hub = await openReplica({ storage: lmdbStorage(path) });
   const site = { reads: ["all", "site"], writes: ["site"] };
@@ -143,7 +149,7 @@ const addBoots = async (
     const operations = Array.from({ length }, (_, at): Operation => {
       const key = Buffer.allocUnsafe(9).fill(ROW_KEY_PREFIX);
       key.writeBigUInt64BE(BigInt(first + done + at), 1);
-      // The first half of the writer UUID and the hash of the lineage stay random.
+      // Keep the random bytes for the first half of the writer UUID and for the lineage hash.
       const value = values.subarray(at * PACKED_ROW_BYTES, (at + 1) * PACKED_ROW_BYTES);
       const seen = BigInt(untilMicros - ((count - done - at) * DAY_MICROS) / SITES);
       nodeKeys[(done + at) % SITES]?.copy(value, 8);

@@ -16,7 +16,7 @@ export interface TrafficSample {
   readonly refused: number;
   /** The bytes sent and received on all closed connections. */
   readonly closedBytes: number;
-  /** The number of finished membership exchanges (meetings), and the bytes that they sent and received. */
+  /** The number of completed membership exchanges, and the bytes that they sent and received. */
   readonly meetings: { readonly count: number; readonly bytes: number };
   /** The bytes transferred on each open connection, keyed by connection number. */
   readonly open: ReadonlyMap<number, Bytes>;

@@ -6,7 +6,7 @@ const figure = (readsAll: boolean, smallMs: number, largeMs: number): GrowthFigu
   return { what: "a job", readsAll, small: { ms: smallMs, ...rest }, large: { ms: largeMs, ...rest } };
 };
 
-it("allows a job to take ten times as long only if it reads all entries", () => {
+it("allows a job's time to grow with the database size only if the job reads all entries", () => {
   expect(growthOf(figure(true, 10, 100))).toBeCloseTo(1);
   expect(growthOf(figure(false, 10, 100))).toBeCloseTo(10);
   expect(growsTooFast(figure(true, 10, 120))).toBe(false);
@@ -14,6 +14,6 @@ it("allows a job to take ten times as long only if it reads all entries", () => 
   expect(growsTooFast(figure(false, 10, 14))).toBe(true);
 });
 
-it("ignores times below two milliseconds", () => {
+it("ignores growth in times that are below two milliseconds", () => {
   expect(growsTooFast(figure(false, 0.1, 1.9))).toBe(false);
 });

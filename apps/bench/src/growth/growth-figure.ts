@@ -4,7 +4,7 @@ import { markdownTable } from "../report/table.js";
 /** The measurements of one job on a small database and on a database ten times as large. */
 export interface GrowthFigure {
   readonly what: string;
-  /** Whether the job reads every entry, and may therefore take ten times as long. */
+  /** Whether the job reads every entry, and may therefore take ten times as long on the larger database. */
   readonly readsAll: boolean;
   readonly small: JobFigures;
   readonly large: JobFigures;
@@ -46,8 +46,8 @@ const GROWTH_MAX = 1.3;
 const NOISE_MS = 2;
 
 /**
- * Returns the time on the large database divided by the time on the small one, per entry if the job reads all entries.
- * The ideal result is 1.
+ * Returns the time on the large database divided by the time on the small one. If the job reads all entries, the times
+ * are compared per entry. The ideal result is 1.
  */
 export const growthOf = ({ readsAll, small, large }: GrowthFigure): number =>
   Math.max(large.ms, NOISE_MS) / Math.max(small.ms, NOISE_MS) / (readsAll ? GROWTH : 1);

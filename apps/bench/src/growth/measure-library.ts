@@ -9,7 +9,9 @@ import { LIBRARY_JOBS, type LibraryJob } from "./library-jobs.js";
 
 const NANOSECONDS = 1e6;
 
-/** Measures the jobs whose names contain `only` on this process's node, in the order of `LIBRARY_JOBS`. */
+/**
+ * Measures each job in `LIBRARY_JOBS` whose name contains `only`. The jobs run in order, on the node in this process.
+ */
 export const measureLibrary = async (only: string): Promise<readonly JobFigures[]> => {
   const figures: JobFigures[] = [];
   for (const job of LIBRARY_JOBS.filter(({ what }) => what.includes(only)))

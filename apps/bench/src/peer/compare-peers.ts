@@ -16,7 +16,9 @@ interface PeerProfile {
   /** The number of entries in the other workloads. */
   readonly entries: number;
   readonly changes: number;
-  /** The number of changes in the merge workload, or `undefined` if the library cannot merge without its store. */
+  /**
+   * The number of changes in the merge workload, or `undefined` if the library cannot merge changes purely in memory.
+   */
   readonly mergedChanges?: number;
 }
 

@@ -41,7 +41,7 @@ export const openPouchdb = async (): Promise<Peer<undefined, string>> => {
     take: async (url) => {
       await database.replicate.from(url, { batch_size: BATCH_DOCUMENTS });
     },
-    // Include conflicting revisions, so that two replicas compare as equal only if those match too.
+    // Include conflicting revisions, so that two replicas compare as equal only if their conflicts match too.
     entries: async () => {
       const { rows } = await database.allDocs({ include_docs: true, conflicts: true });
       return rows.map(stored).map((document): PeerEntry => [document._id, document]);

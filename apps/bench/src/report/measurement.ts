@@ -12,7 +12,7 @@ export interface Measurement {
   readonly limit?: { readonly subject: string; readonly value: number };
   /** The target ratio of `value` to the reference. */
   readonly goal?: number;
-  /** The resources that one round of the measured job used, including its setup. */
+  /** The resources used by one round of the job, including its setup. */
   readonly usage?: Usage | undefined;
 }
 

@@ -5,7 +5,7 @@ import { sampleAttributes, sampleUuid } from "./sample-entries.js";
 const HERE = randomUuid<ServerUuid>(new Uint8Array(16).fill(1));
 const THERE = randomUuid<ServerUuid>(new Uint8Array(16).fill(2));
 
-/** The server table of the sample records. */
+/** The server UUIDs that the sample records refer to. */
 export const SAMPLE_SERVERS: readonly ServerUuid[] = [HERE, THERE];
 
 const CREATED_MICROS = 1_000_000;

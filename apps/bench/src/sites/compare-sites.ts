@@ -12,7 +12,10 @@ const SITES = 20;
 const ROUNDS = 8;
 const WRITES = 2_000;
 
-/** Measures the CPU cost of sites, with all nodes in this process on LMDB and TLS. Returns a Markdown table. */
+/**
+ * Measures the CPU overhead of serving sites (partial replicas). All nodes run in this process, and use LMDB and TLS.
+ * Returns a Markdown table.
+ */
 export const compareSites = async (entries: number): Promise<string> => {
   const hq = await openNode("hq");
   for (let done = 0; done < entries; done += 1_000)
@@ -42,7 +45,7 @@ export const compareSites = async (entries: number): Promise<string> => {
   ].join("\n");
 };
 
-/** A result without sites, followed by the result with sites. */
+/** Two results for the same measurement: the first without any sites, and the second with sites. */
 type Pair = readonly [number, number];
 
 const articleOf = (at: number) => ({

@@ -23,7 +23,7 @@ const SLOW_LINK_MEGABITS = 10;
 /** A refresh of this many entries takes about five seconds over the slow link. */
 const SLOW_LINK_ENTRIES = 30_000;
 
-/** Measures the disk space and memory of a node, and a refresh over a slow link. Returns a Markdown table. */
+/** Measures a node's disk and memory use, and a refresh over a slow link. Returns a Markdown table. */
 export const measureSizes = async (): Promise<string> => {
   const rows: Row[] = [];
   for (const measure of [measureEntries, measureCommitHistory, measureVersionVector, measureSlowLink])

@@ -102,7 +102,7 @@ const TABLE = `
 const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, one) => total + one, 0);
 
 /**
- * Refreshes a new node from `source`, and returns its size on disk after `prepare`. `prepare` changes only the copy.
+ * Refreshes a new node from `source`, calls `prepare` on the new node, and returns that node's size on disk.
  */
 const bytesOfCopy = async (
   source: Pick<Replica, "accept">,

@@ -7,7 +7,7 @@ import { markdownTable } from "../report/table.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import type { OrderFigures } from "./measure-orders.js";
 
-/** The target for each job after warm-up, as a maximum multiple of SQLite's CPU time. */
+/** The maximum CPU time for each job after warm-up, as a multiple of SQLite's CPU time. */
 const GOALS: Readonly<Record<string, number>> = {
   "create, 1,000 per transaction": 10,
   "modify, 1,000 per transaction": 14,
@@ -38,7 +38,10 @@ export const compareSqlite = async (): Promise<string> => {
   return ["| | warm | after 1,000 calls | Concordat, warm | goal |", "|---|---|---|---|---|", ...rows].join("\n");
 };
 
-/** Compares the reports of a retail chain with better-sqlite3, for each number of orders. Returns a Markdown table. */
+/**
+ * Compares a retail chain's reporting queries on Concordat and on better-sqlite3, for each number of orders. Returns a
+ * Markdown table.
+ */
 export const compareReports = async (sizes: readonly number[]): Promise<string> => {
   const figures = await startSubject("reports").measureReports(installed(), sizes);
   await endSubjects();

@@ -94,7 +94,7 @@ export const measureOrders = async (sqliteFolder: string): Promise<readonly Orde
     const [early = 0, earlySqlite = 1] = await timesOf(1);
     await skip(warmUp);
     const [warm = 0, warmSqlite = 1] = await timesOf(ROUNDS);
-    // The first job creates the entries, so its number of calls is the number of entries.
+    // The first job creates the entries, so its call count gives the number of entries.
     entries ||= done;
     const microseconds = (warm * 1_000) / (what === "read all" ? entries : calls);
     figures.push({ what, early: early / earlySqlite, warm: warm / warmSqlite, microseconds });

@@ -4,7 +4,7 @@ import { cpuMs } from "./measure-orders.js";
 
 export interface ReportFigure {
   readonly what: string;
-  /** The target, as a maximum multiple of SQLite's figure. */
+  /** The highest acceptable result, as a multiple of SQLite's result. */
   readonly goal: number;
   readonly ours: number;
   readonly sqlite: number;

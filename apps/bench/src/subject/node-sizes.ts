@@ -6,7 +6,7 @@ import { opened, replicaIn } from "./node.js";
 import { change } from "./node-writes.js";
 import { usedPageBytesIn } from "./used-pages.js";
 
-/** The disk space of a database, in bytes. */
+/** The disk space that a database uses, in bytes. */
 export interface DiskSpace {
   readonly bytes: number;
   /**
@@ -15,7 +15,7 @@ export interface DiskSpace {
   readonly usedBytes: number;
 }
 
-/** Returns the disk space of the database. The node is restarted, so that its write-ahead log does not count. */
+/** Returns the disk space that the database uses. The node is restarted, so that its write-ahead log does not count. */
 export const diskSpace = async (): Promise<DiskSpace> => {
   const node = opened();
   await node.replica.close();
@@ -52,13 +52,15 @@ export const startupMs = async (directory: string): Promise<number> => {
 
 let sampleTraffic: (() => TrafficSample) | undefined;
 
-/** Limits the connections that this node accepts from now on, as `bandwidth_max` does, and counts their bytes. */
+/**
+ * Limits the bandwidth of new inbound connections, as `bandwidth_max` does, and counts the bytes that they transfer.
+ */
 export const limitBandwidth = (bytesPerSecond: number): void => {
   opened().bandwidth = new Bandwidth(bytesPerSecond);
   sampleTraffic = watchTraffic();
 };
 
-/** Returns the bytes on the limited connections in both directions, including TLS. */
+/** Returns the bytes sent and received on the bandwidth-limited connections, including TLS overhead. */
 export const trafficBytes = (): number => {
   if (sampleTraffic === undefined) throw new Error("The traffic is not being counted. Call limitBandwidth() first.");
   const { closedBytes, open } = sampleTraffic();

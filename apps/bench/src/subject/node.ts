@@ -51,7 +51,7 @@ export const open = async (schema: Schema = {}, directory = temporaryDirectory("
     partners: new Map(),
     limits: DEFAULT_LIMITS,
     onChannel: (channel) => void opened().replica.accept(opened().bandwidth?.limit(channel) ?? channel),
-    // Ignore refusals, because starting a refresh can close a link during its handshake.
+    // Ignore refused connections, because starting a refresh can close a link during its handshake.
     onRefusal: () => undefined,
   });
   const { port } = listener.address;

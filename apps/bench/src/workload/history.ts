@@ -6,7 +6,7 @@ import { text } from "./workload.js";
 const ROUNDS = 8;
 const BULK = { count: 5_000, perTransaction: 500, writers: 1 };
 
-/** The writes of one round, in order. Each round has its own entries. */
+/** The write workloads that each round runs, in order. Each round uses a separate set of entries. */
 const WRITES: readonly (Omit<EntryWrites, "from"> & { readonly what: string; readonly goal: number })[] = [
   { what: "creations, 500 per transaction", action: "create", ...BULK, goal: 1.15 },
   { what: "changes, 500 per transaction", action: "change", ...BULK, goal: 1.15 },

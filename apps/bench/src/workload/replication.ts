@@ -179,7 +179,7 @@ export const schemaRefresh = async (entries = 20_000): Promise<readonly Measurem
   return [figure("an indexed attribute", "indexed"), figure("a unique attribute", "unique")];
 };
 
-/** The target duration of a rejoin, as a maximum multiple of the duration of a refresh. */
+/** A rejoin should take at most this many times as long as a refresh. */
 const REJOIN_TIMES_MAX = 8;
 
 /**

@@ -6,7 +6,7 @@ import type { Workload } from "./workload.js";
 interface RunOptions {
   /** Overrides the default number of entries. */
   readonly entries?: number | undefined;
-  /** The reference for measurements that do not have their own. */
+  /** The default reference value, for measurements that do not define one. */
   readonly limit?: Measurement["limit"];
 }
 

@@ -3,7 +3,7 @@ import type { Measurement } from "../report/measurement.js";
 export interface Workload {
   /** The ID that `--only` accepts. */
   readonly id: string;
-  /** Whether users wait for this operation. `--quick` runs only these workloads. */
+  /** Whether `--quick` includes this workload. A quick run covers only the operations that users wait for. */
   readonly isInQuickRun?: boolean;
   /** Runs the workload. `entries` overrides the default size, if the workload has one. */
   run(entries?: number): Promise<readonly Measurement[]>;

@@ -1,6 +1,6 @@
 /** The Markdown from which `pnpm generate` writes a code's section in `docs/errors/README.md`. */
 export interface Explanation {
-  /** Only for errors. The meaning of a finding is the one that `doctor` prints. */
+  /** What an error code means. Findings omit this field, and use the description that `doctor` prints. */
   readonly meaning?: string;
   readonly cause: string;
   readonly remedy: string;

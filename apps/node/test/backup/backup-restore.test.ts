@@ -36,7 +36,7 @@ const ENTRIES = 1_000;
 
 describe("concordat restore", () => {
   it.skipIf(process.getuid?.() !== 0)(
-    "keeps the node's user as the owner of the files when root runs a restore",
+    "preserves file ownership when root runs a restore",
     async () => {
       const node = await createNode();
       await node.start();
@@ -196,7 +196,7 @@ describe("concordat restore", () => {
     for (let delayMs = 0; !found.has(ENTRIES); delayMs = delayMs * 2 || 40) {
       const before = new Set(await databases(node));
       const command = startCommand(["restore", file, "--discard-local-changes"], node.directory);
-      // Start the timer when the new database appears, and wait a little longer in each round.
+      // Start the kill timer when the new database appears, and increase the delay in each round.
       const appeared = eventually(
         () => databases(node),
         (names) => names.some((name) => !before.has(name)),

@@ -25,7 +25,7 @@ const createPeople = async (node: TestNode, name: string): Promise<string[]> => 
   return uuids;
 };
 
-/** Compacts until all tombstones are purged, which happens once they are a second old, and then compacts once more. */
+/** Runs `compact` until all tombstones are purged, and then runs it once more. Tombstones expire after one second. */
 const compactAfterPurge = async (node: TestNode): Promise<void> => {
   const compact = async () => expect(await node.run("compact")).toMatchObject({ exitCode: 0 });
   await eventually(

@@ -23,7 +23,7 @@ afterEach(async () => {
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-it("kill -9 at random moments under load loses no acknowledged write, corrupts no database, and does not prevent convergence", {
+it("kill -9 at random moments under load causes no data loss or corruption, and the nodes converge", {
   timeout: 8 * 3_600_000,
 }, async () => {
   const random = new Random(seed);

@@ -13,7 +13,7 @@ useProcesses();
 
 const seed = Number(process.env.CONCORDAT_CHAOS_SEED ?? 1);
 const cuts = Number(process.env.CONCORDAT_CHAOS_CUTS ?? 6);
-/** The time allowed for each dropped connection on a busy machine. Most take about a second. */
+/** The time allowed for each connection drop on a busy machine. A drop usually takes about a second. */
 const CUT_WITHIN_MS = 20_000;
 
 /** Matches the timeout errors: 90 seconds for an idle connection, and 30 seconds for a pending response. */
@@ -56,7 +56,7 @@ beforeEach(async () => {
 it("a node reconnects its links after the machine has been asleep", async () => {
   const [a, b] = setting.pair;
   b.process.signal("SIGSTOP");
-  // Stay suspended for longer than any pause that a running node would have.
+  // Keep the node suspended for longer than any pause that could occur in normal operation.
   await sleep(3_000);
   b.process.signal("SIGCONT");
   await b.daemon.logged("woken_up");

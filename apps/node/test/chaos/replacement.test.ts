@@ -31,7 +31,7 @@ afterEach(async () => {
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-it("refreshes, restores and disk losses under load lose no write and count no increment twice, even if the node is killed", {
+it("no write is lost or applied twice across refreshes, restores, disk losses and kills under load", {
   timeout: 8 * 3_600_000,
 }, async () => {
   const random = new Random(seed);
@@ -69,7 +69,7 @@ it("refreshes, restores and disk losses under load lose no write and count no in
     done[act] += 1;
     await sleep(random.below(200));
     for (const load of running) await load.stop();
-    // An automatic refresh may still be running, and write discarded entries later.
+    // Wait for any automatic refresh to finish, because it may still save discarded entries to a file.
     await b.linkIs(a, "in-sync");
     await reimportDiscarded(b, again);
     await expectAll([a, b], writes, counts, counter, again);

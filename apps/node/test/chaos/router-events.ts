@@ -12,8 +12,8 @@ export interface Caller {
 }
 
 /**
- * The faults that can hit a node behind NAT or one of its two partners. A lasting fault returns a function that ends
- * it.
+ * The faults to inject into a node behind NAT or one of its two partners. Injecting a persistent fault returns a
+ * function that clears the fault.
  */
 export const EVENTS = {
   "a node is dead": async (_: Caller, node: TestNode) => {

@@ -86,7 +86,7 @@ it("three sites behind NAT keep their own data and lose no write through reboots
       for (const load of running) load.start();
       await other.put({ title: "for whole nodes alone" });
       await sleep(random.below(300));
-      // Move the entry on the node that stays up, so that the move is never known only to a dead node.
+      // Move the entry on the node that stays up, so that a dead node never holds the only copy of the move.
       await other.patch(parcel, { area: random.pick(shops).origin });
       await sleep(random.below(300));
       const end = await happen(site, own);

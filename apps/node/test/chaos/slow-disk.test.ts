@@ -11,7 +11,7 @@ import { HeldFile } from "../testing/held-file.js";
 
 const THREADS = Number(process.env.UV_THREADPOOL_SIZE ?? 4);
 const FAST_WRITES = 50;
-/** Each round of reads lets the event loop run, so that the write gets as far as it can. */
+/** Each round of reads lets the event loop run, so that the pending write makes as much progress as possible. */
 const READ_ROUNDS = 100;
 
 let directory: string;
@@ -31,7 +31,7 @@ afterEach(async () => {
 });
 
 /**
- * Stalls all file operations that leave the main thread, by blocking every thread of Node.js's pool on a named pipe.
+ * Stalls all asynchronous file operations by blocking every thread in the Node.js thread pool on a named pipe.
  * Returns a function that unblocks the threads. A write that flushed on the main thread would not be stalled.
  */
 const stallDisk = async (): Promise<() => Promise<void>> => {

@@ -26,7 +26,7 @@ const rows = Array.from({ length: ENTRIES }, (_, index) =>
   }),
 ).join("\n");
 
-/** Creates a stopped node of the first release on a 40 MiB disk that has `freeMib` MiB free. */
+/** Creates a stopped node with data from the first release, on a 40 MiB disk that has `freeMib` MiB free. */
 const releasedNode = async (freeMib: number): Promise<TestNode | undefined> => {
   const node = await createNode();
   const data = join(node.directory, "data");

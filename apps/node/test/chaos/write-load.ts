@@ -9,7 +9,7 @@ const CREATE_EVERY = 6;
 /** A client that writes to one node and expects every acknowledged write to be durable. */
 class Writer {
   readonly uuid = randomUUID();
-  /** The latest acknowledged number. The stored number may be higher, but never lower. */
+  /** The number in the latest acknowledged write. The stored number may be higher, but never lower. */
   acknowledged = 0;
   readonly created: string[] = [];
   #next = 1;

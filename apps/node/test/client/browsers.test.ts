@@ -29,7 +29,7 @@ beforeAll(() => site.start());
 afterAll(() => site.stop());
 
 let scenarios = 0;
-/** The area of the current scenario, which is also the name of its user. */
+/** The area that the current scenario uses. The scenario's user has the same name. */
 let area: string;
 let id: Uuid;
 
@@ -183,8 +183,8 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     if (state !== "unconfirmed") await ann.isSynced();
     await ann.route(undefined);
     if (state === "partly replicated") {
-      // A pull sends entries in the order of their last change, so the write's receipt arrives, but the two tasks do
-      // not.
+      // A pull sends the least recently changed entries first. Modify both tasks last, so that the interrupted pull
+      // delivers the write's receipt but not the tasks.
       for (let at = 0; at < 60; at += 1) await site.a.db.kinds.salary.create({});
       for (const uuid of [id, order]) await site.a.db.kinds.task.modify(uuid, { status: "seen" });
       await site.pullPartly(40);
@@ -224,7 +224,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
     expect(hidden.filter((uuid) => ann.line.heard.join().includes(uuid))).toEqual([]);
   });
 
-  it("writes that the user has no permission for are rejected", async () => {
+  it("writes are rejected if the user lacks permission", async () => {
     await modify(ann, id, { area: "secret" });
     await ann.run((db, team) => db.kinds.salary.create({ area: team }), area);
     await ann.isSynced();

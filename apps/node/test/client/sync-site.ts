@@ -38,13 +38,13 @@ export interface SiteNode {
   readonly sync: (request: Request) => Promise<Response>;
 }
 
-/** The connection of one device to the site. */
+/** One device's connection to the web server. */
 export interface Line {
-  /** The node that the requests reach, or `undefined` while the device is offline. */
+  /** The node that receives the device's requests, or `undefined` while the device is offline. */
   node: SiteNode | undefined;
   /** The user who is signed in. */
   session: string;
-  /** Decides whether the response to a request with operations is lost. */
+  /** Decides whether to drop the response to a request that contains writes. */
   losesResponse?: (() => boolean) | undefined;
   readonly heard: string[];
   readonly open: Set<() => void>;

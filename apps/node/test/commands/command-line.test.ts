@@ -67,7 +67,7 @@ describe("the command line", () => {
     expect(stdout).toContain("78 bad configuration");
   });
 
-  it.each(COMMANDS)("shows an example in the help of %s", async (command) => {
+  it.each(COMMANDS)("shows an example in the help for %s", async (command) => {
     const { exitCode, stdout } = await runCommand([command, "--help"], { cwd });
     expect(exitCode).toBe(0);
     expect(stdout).toContain(`Example:\n  concordat ${command}`);
@@ -88,7 +88,7 @@ describe("the command line", () => {
     },
   );
 
-  it.each(["import", "members areas"])("points to the help of %s when an argument is missing", async (command) => {
+  it.each(["import", "members areas"])("points to the help for %s when an argument is missing", async (command) => {
     const { stderr } = await runCommand(command.split(" "), { cwd });
     expect(stderr).toContain(`Run \`concordat ${command} --help\``);
   });

@@ -9,7 +9,7 @@ import { eventually } from "../testing/eventually.js";
 import { createNode, createPair, createSyncedPair } from "../testing/nodes.js";
 
 describe("configtest rejects configurations that the server would reject", () => {
-  it("rejects a directory at the socket path and a file at the database path", async () => {
+  it("rejects a socket path that is a directory, and a database path that is a file", async () => {
     const node = await createNode();
     await mkdir(join(node.directory, "folder"));
     await writeFile(join(node.directory, "file"), "");
@@ -100,7 +100,7 @@ describe("configtest rejects configurations that the server would reject", () =>
     await expect(node.start()).rejects.toThrow();
   });
 
-  it("rejects the node's own certificate as a partner certificate, as reload does", async () => {
+  it("configtest and reload both reject the node's own certificate as a partner certificate", async () => {
     const node = await createNode();
     await node.start();
     const before = await node.config();

@@ -181,7 +181,7 @@ describe("doctor", () => {
     expect(codesOf(missing.findings)).toEqual(["config-unreadable"]);
   });
 
-  it("reports the problems on a running node that need an operator's decision", async () => {
+  it("reports problems that need an operator's decision while the node is running", async () => {
     const [a, b] = await createSyncedPair("task_poll_interval = 1\n");
     await a.put({ title: "without a name" });
     await a.editConfig((text) => `read_only = true\n${text}\n[attributes.name]\nrequired = true\n`);
@@ -206,7 +206,7 @@ describe("doctor", () => {
 });
 
 describe("concordat doctor --upgrade", () => {
-  it("reports whether a running node of the first release is ready to be upgraded", async () => {
+  it("reports whether a node running the first release is ready to be upgraded", async () => {
     const program = await unpackProgram("06b3216");
     onTestFinished(() => rm(program, { recursive: true }));
     const node = await createNode();

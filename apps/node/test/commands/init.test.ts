@@ -22,7 +22,7 @@ describe("concordat init", () => {
     await rm(cwd, { recursive: true });
   });
 
-  it("creates the database and the identity only in the directory of --db-path", async () => {
+  it("creates the database and the identity only in the directory given by --db-path", async () => {
     const cwd = await mkdtemp(join(tmpdir(), "concordat-test-"));
     const args = ["init", "--origin", "repl://localhost:8444", "-c", "etc/server.toml", "--db-path", join(cwd, "var")];
     expect((await runCommand(args, { cwd })).exitCode).toBe(0);

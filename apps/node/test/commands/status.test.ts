@@ -72,7 +72,7 @@ describe("concordat status", () => {
 });
 
 describe("concordat status --watch", () => {
-  it("prints each state change once without a terminal, even across a restart, and exits with 0 on Ctrl-C", async () => {
+  it("without a terminal, prints each state change once, survives a node restart, and exits with 0 on Ctrl-C", async () => {
     const [a, b] = await createSyncedPair();
     const watch = startCommand(["status", "--watch"], a.directory);
     const json = startCommand(["status", "--watch", "--json"], a.directory);

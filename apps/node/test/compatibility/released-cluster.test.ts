@@ -47,7 +47,7 @@ describe.each(CLUSTER_RELEASES)("a cluster stored by version %s", (release) => {
     for (const node of [hq, laptop, shop]) await node.start();
   };
 
-  it.each(["hq", "laptop", "shop"] as const)("%s opens with its entries, schema and members", async (name) => {
+  it.each(["hq", "laptop", "shop"] as const)("the stored node %s opens with its entries, schema and members intact", async (name) => {
     const node = { hq, laptop, shop }[name];
     await node.start();
     expect(await shownMember(async (...args) => (await node.run(...args)).stdout)).toMatchObject(shown.nodes[name]);

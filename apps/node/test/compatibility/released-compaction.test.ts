@@ -18,7 +18,7 @@ describe.each(HISTORY_RELEASES)("release %s", (release) => {
 
   afterAll(() => rm(directory, { recursive: true }));
 
-  it("opens a database that this version has compacted, finds all its data, and writes to it", async () => {
+  it("an older release can read and write a database that this version has compacted", async () => {
     const node = await createNode();
     await node.editConfig((text) => `${text}\n[attributes.name]\nunique = true\n[attributes.city]\nindex = true\n`);
     await node.start();

@@ -26,8 +26,8 @@ const withOrigin = <T>(shown: T, { origin }: TestNode): T =>
 const entriesIn = (ndjson: string): EntryJson[] => parsedLines(ndjson) as EntryJson[];
 /**
  * Converts entries to the form in which they appear on a node that lacks the exporting node's schema. A hidden value
- * becomes visible if there is no other value, and two creations of the same UUID merge into one entry with the newer
- * values.
+ * becomes visible if there is no other value, and two entries that were created with the same UUID merge into one entry
+ * with the newer values.
  */
 const contentOf = (entries: readonly EntryJson[]) =>
   joinedEntries(entries).map(({ uuid, attributes, hiddenValues }) => ({
@@ -118,8 +118,8 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
       await readFile(new URL(`../released/${release}/commands.json`, import.meta.url), "utf8"),
     );
     const missing = missingIn(await shownCommands((...args) => runCommand(args, { cwd: node.directory })), released);
-    // Two differences are intended. Import now restores a deleted entry that the release rejected, and two creations of
-    // the same UUID no longer produce a conflict.
+    // Two differences are intended. Import now restores a deleted entry that the release rejected, and creating the
+    // same UUID on two nodes no longer produces a conflict.
     const explained = ["import --restart export.ndjson", "conflicts show creation.", "conflicts resolve creation."];
     const unexplained = missing.filter((one) => !explained.some((part) => one.includes(part)));
     expect(unexplained, unexplained.join("; ")).toEqual([]);
@@ -151,7 +151,7 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
   });
 
   it.each(["killed-node", "stopped-node"])(
-    "an application reads the database of a %s with custom merge types, and resumes its change feed",
+    "an application with custom merge types reads the %s database and resumes its change feed",
     async (name) => {
       const directory = await unpackReleased(release, name);
       const clock = { ...systemClock, wallMicros: () => Date.now() * 1_000 };

@@ -12,7 +12,7 @@ import { joinShop, shopToken, siteIs } from "../testing/sites.js";
 /** The first release does not support cluster membership. */
 const WITH_MEMBERS = [...EARLY_RELEASES.filter((release) => release !== "06b3216"), ...CLUSTER_RELEASES];
 
-describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
+describe.each(WITH_MEMBERS)("a full node running release %s", (release) => {
   let directory: string;
 
   beforeAll(async () => {
@@ -30,7 +30,7 @@ describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
     return { hq, released, atReleased };
   };
 
-  it("stays a member when cluster tokens are in use, and accepts the tokens after an upgrade", async () => {
+  it("an older node keeps replicating when cluster tokens are in use, and accepts them after an upgrade", async () => {
     const { hq, released, atReleased } = await startMixedCluster();
     const created = await hq.json<CreatedTokenAnswer>("token", "create", "job", "--scope", "monitor", "--everywhere");
     // Cluster tokens were introduced in the same release as the history.
@@ -38,7 +38,7 @@ describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
     expect(created.uninformed).toEqual({ unreached: [], outdated: hasTokens ? [] : [released.origin] });
     expect(await atReleased(created.token)).toBe(hasTokens ? 200 : 401);
 
-    // The released node can still admit members, and they get the token from a newer node.
+    // The older node can still admit new members, which get the cluster token from a newer node.
     const third = await createNode();
     const atThird = await withApiPort(third);
     await third.start();
@@ -53,7 +53,7 @@ describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
     await expect.poll(() => atReleased(created.token), { timeout: 30_000 }).toBe(200);
   });
 
-  it.runIf(release === "700e82c")("lets a site retire, and the site logs its retirement", async () => {
+  it.runIf(release === "700e82c")("a site can retire through an older full node, and logs its retirement", async () => {
     const { hq, released } = await startMixedCluster();
     const shop = await joinShop(released, "shop-1");
     await eventually(
@@ -67,7 +67,7 @@ describe.each(WITH_MEMBERS)("a full node of release %s", (release) => {
   });
 
   it.runIf((CLUSTER_RELEASES as readonly string[]).includes(release))(
-    "reports its sites to a newer node, and starts with files that a newer node wrote",
+    "an older node reports its sites to a newer node, and can start with files written by this version",
     async () => {
       const { hq, released } = await startMixedCluster();
       const shop = await createCaller("shop-1");

@@ -40,7 +40,7 @@ describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (rel
     expect([await scrape(stored.token), await scrape(stored.token, "/v1/entries")]).toEqual([200, 403]);
   };
 
-  it("opens with its entries, its history, its cluster token and the changes of all its writers", async () => {
+  it("opens with its entries, history, cluster token and the changes from all writer UUIDs intact", async () => {
     await startAndExpectContent();
     expect((await node.entry(tea)).attributes).toMatchObject({ price: 480, stock: 10 });
     expect(Object.keys((await node.status()).ruv).length).toBeGreaterThanOrEqual(3);

@@ -1,4 +1,5 @@
-// Two nodes of this version record history. They are not partners, so every record passes through a released node.
+// Two nodes of this version record history. They are not partners, so every history record passes through a node
+// running an older release.
 import { rm } from "node:fs/promises";
 import type { HistoryPageJson } from "@concordat/http-api/json";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -8,10 +9,10 @@ import { converge } from "../testing/node.js";
 import { createLine } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
-describe.each(RELEASES)("a node of release %s in a cluster that records history", (release) => {
+describe.each(RELEASES)("a node running release %s in a cluster that records history", (release) => {
   const records = HISTORY_RELEASES.includes(release);
 
-  it("relays history records and reverts, never lists a record as an entry, and is flagged if it cannot record", async () => {
+  it("an older node relays history records and reverts, hides records from lists, and is flagged if it lacks history", async () => {
     const directory = await unpackProgram(release);
     onTestFinished(() => rm(directory, { recursive: true }));
     const nodes = await createLine();

@@ -8,7 +8,7 @@ import { converge, type TestNode } from "../testing/node.js";
 import { createNode, createPair } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
-describe.each(RELEASES)("a node of release %s with a node of this version", (release) => {
+describe.each(RELEASES)("a cluster that mixes release %s and this version", (release) => {
   let directory: string;
   let program: string;
 
@@ -24,7 +24,7 @@ describe.each(RELEASES)("a node of release %s with a node of this version", (rel
     await b.linkIs(a, "in-sync");
   };
 
-  it("replicates with a released node, refreshes, accepts a renewed certificate, and responds to commands", async () => {
+  it("replication, refresh, certificate renewal and commands work between the two versions", async () => {
     const [released, current] = await createPair();
     released.program = program;
     await released.addPartner(current);
@@ -64,7 +64,7 @@ describe.each(RELEASES)("a node of release %s with a node of this version", (rel
     }
   });
 
-  it("a released node keeps its configured partners while other nodes join and are removed", async () => {
+  it("an older node keeps its configured partners while other nodes join and are removed", async () => {
     const [released, current] = await createPair();
     released.program = program;
     await released.addPartner(current);
@@ -83,7 +83,7 @@ describe.each(RELEASES)("a node of release %s with a node of this version", (rel
     await bothInSync(released, current);
   });
 
-  it("a released node exchanges status reports with the other members", async ({ skip }) => {
+  it("an older node exchanges status reports with the other members", async ({ skip }) => {
     if (release === "06b3216") return skip("This release has no membership.");
     const [released, current] = await createPair();
     released.program = program;
@@ -99,7 +99,7 @@ describe.each(RELEASES)("a node of release %s with a node of this version", (rel
     expect((await current.status()).conditions?.map(({ code }) => code)).not.toContain("no-backups");
   });
 
-  it("a released node either opens this version's data or rejects it without changing anything", async () => {
+  it("an older node either opens this version's data or rejects it without changing anything", async () => {
     const node = await createNode();
     node.isProcess = true;
     await node.start();

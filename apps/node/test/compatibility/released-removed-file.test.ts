@@ -39,7 +39,8 @@ it("import restores the entries that version 0.2.0 moved to a file during a rejo
 
   b.program = CLI;
   await b.start();
-  // Without the file name, the lines look like discarded changes, which override a deletion only with --replace.
+  // When import reads the lines from stdin, it cannot see the file name and treats them as discarded changes. Discarded
+  // changes restore a deleted entry only with --replace.
   expect((await b.runWith(text, "import", "-")).stderr).toContain("Add --replace");
   expect(await b.has(uuid)).toBe(false);
 

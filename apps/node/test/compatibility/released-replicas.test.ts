@@ -57,13 +57,14 @@ const expectEqual = async (...nodes: readonly Node[]): Promise<void> => {
   const released = nodes.find(({ library }) => library !== CURRENT) as Node;
   const content = withOneEntryPerUuid((await shownContent(released.replica)) as ShownReplica);
   expect(content).toMatchObject({ problems: [] });
-  // The released version counts a removal as the last change until it purges the removal.
+  // Ignore `version` and `modifiedAt`, because the older release counts a removal as the entry's last change until the
+  // removal is purged.
   const entries = content.entries.map(({ version: _, modifiedAt: __, ...entry }) => entry);
   for (const node of nodes) {
     const shown = withOneEntryPerUuid((await shownContent(node.replica)) as ShownReplica);
     expect(shown, node.name).toMatchObject({ ...content, entries });
     if (node.library !== CURRENT) continue;
-    // A version read from one replica is valid for a write on the other.
+    // An entry version (ETag) read from one replica is valid for a conditional write on the other replica.
     await node.replica.transact(async (transaction) => {
       for (const { uuid, version } of content.entries)
         if (version) expect(await transaction.isAt(uuid as Uuid, version), uuid).toBe(true);
@@ -71,7 +72,7 @@ const expectEqual = async (...nodes: readonly Node[]): Promise<void> => {
   }
 };
 
-describe.each(RELEASES)("a replica of release %s with a replica of this version", (release) => {
+describe.each(RELEASES)("replication between release %s and this version", (release) => {
   let program: string;
   let released: Library;
 
@@ -82,7 +83,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
 
   afterAll(() => rm(program, { recursive: true }));
 
-  it("both replicas converge on an entry that was restored twice while the released replica wrote to it", async () => {
+  it("both replicas converge on an entry that was restored twice while the older replica wrote to it", async () => {
     nowMicros = Date.parse("2026-01-01") * 1_000;
     const [a, between, b] = [await open("a", CURRENT), await open("between", released), await open("b", CURRENT)];
     await refresh(between, a);
@@ -96,7 +97,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     await a.replica.modify(uuid, { tags: { remove: ["admin"] } });
     await b.replica.modify(uuid, { hits: { increment: 100 } });
     await between.replica.modify(uuid, { title: "paid", hits: { increment: -3 } });
-    // All changes replicate through the released replica.
+    // All changes replicate through the replica that runs the older release.
     for (let round = 0; round < 5; round += 1)
       for (const node of [a, b]) {
         await pull(between, node);
@@ -106,7 +107,8 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     for (const { name, library, replica } of [a, between, b]) {
       expect((await replica.verify()).problems, name).toEqual([]);
       expect((await replica.digest()).sha256, name).toEqual((await a.replica.digest()).sha256);
-      // The early releases store the same data, but do not read two live copies as one entry with one counter.
+      // The early releases store the same data, but their reads do not merge the two restored copies into one entry
+      // with one counter.
       if (library !== CURRENT && EARLY_RELEASES.includes(release)) continue;
       const { entries } = await replica.list();
       expect(entries, name).toEqual([expect.objectContaining({ attributes })]);
@@ -160,7 +162,8 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
         words: "from-a from-b",
       });
 
-      // The released replica also lists the second creation of the UUID, which is not a conflict in this version.
+      // The older replica also lists a conflict because the UUID was created twice. This version does not treat that as
+      // a conflict.
       for (const { replica: here } of [b, a]) {
         for (const { id, resolutions } of (await here.conflicts()).conflicts)
           if (resolutions.includes("keep-winner")) await here.resolveConflict(id, { action: "keep-winner" });
@@ -183,7 +186,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     },
   );
 
-  it("a released replica receives each change exactly once, even if the writer's clock was a year ahead", async () => {
+  it("an older replica receives each change exactly once, even if the writer's clock was a year ahead", async () => {
     nowMicros = Date.parse("2026-01-01") * 1_000;
     let aheadMicros = 0;
     const a = await open("a", CURRENT, { ...clock, wallMicros: () => clock.wallMicros() + aheadMicros });
@@ -209,7 +212,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     for (const { replica: here } of [a, b]) await here.close();
   });
 
-  it("a released replica reads counters that clients update by running totals, and can increment them", async () => {
+  it("an older replica can read and increment counters that clients update with running totals", async () => {
     nowMicros = Date.parse("2026-01-01") * 1_000;
     const [a, b, c] = [await open("a", CURRENT), await open("b", released), await open("c", CURRENT)] as const;
     const shared = await a.replica.create({ class: "note", title: "shared", hits: 5 });
@@ -223,12 +226,12 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     for (const { replica: here } of [a, c]) await here.modify(shared, { hits: { by: "page", step: 3, total: 4 } });
     for (const other of [b, c, a, c]) for (const one of [a, b, c]) if (one !== other) await pull(one, other);
     const hits = [a, b, c].map(async (node) => (await node.replica.get(shared))?.attributes.hits);
-    // Early releases count a step twice if two nodes applied it.
+    // Early releases count a client's increment twice if two nodes applied it.
     expect(await Promise.all(hits)).toEqual([19, EARLY_RELEASES.includes(release) ? 20 : 19, 19]);
     for (const { replica: here } of [a, b, c]) await here.close();
   });
 
-  it("a released replica handles recreated entries and defaults as this version does", async () => {
+  it("an older replica handles recreated entries and defaults as this version does", async () => {
     nowMicros = Date.parse("2026-01-01") * 1_000;
     const [a, b, c] = [await open("a", CURRENT), await open("b", released), await open("c", CURRENT)] as const;
     const [settings, deleted] = [1, 2].map((n) => `6a1d3f0e-0000-4000-8000-00000000000${n}` as Uuid) as [Uuid, Uuid];
@@ -262,7 +265,7 @@ describe.each(RELEASES)("a replica of release %s with a replica of this version"
     nowMicros += 8 * DAY_MICROS;
     await meet(a, b, c);
     for (const { replica: here } of [a, b, c]) await here.purge();
-    // The first two releases keep the entry under its conflict UUID.
+    // Leave out the first two releases, which keep the recreated entry under a separate conflict UUID.
     await meet(...(RELEASES.indexOf(release) >= 2 ? [a, b, c] : [a, c]));
     expect((await a.replica.get(deleted))?.attributes).toMatchObject({ title: "back", hits: 5 });
     for (const { replica: here } of [a, b, c]) await here.close();

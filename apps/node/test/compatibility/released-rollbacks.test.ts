@@ -69,7 +69,10 @@ const copyOf = async (source: storage.Storage): Promise<storage.Storage> => {
   return target;
 };
 
-/** Reboots a node, on a copy of `snapshot` if one is given. Returns the disk that the node had before. */
+/**
+ * Reboots a node, and rolls its disk back to `snapshot` if one is given. Returns the node's disk from before the
+ * reboot.
+ */
 const reboot = async (node: Node, snapshot?: storage.Storage): Promise<storage.Storage> => {
   const before = node.disk;
   await node.replica.close();
@@ -98,7 +101,7 @@ const expectNothingLost = async (uuid: Uuid): Promise<void> => {
   }
 };
 
-describe.each(RELEASES)("in a cluster with nodes of release %s", (release) => {
+describe.each(RELEASES)("in a cluster with nodes running release %s", (release) => {
   let directory: string;
   let released: ReleasedLibrary;
 
@@ -115,7 +118,7 @@ describe.each(RELEASES)("in a cluster with nodes of release %s", (release) => {
     return { current, uuid, witness: await join("witness", released), relay: await join("relay", released) };
   };
 
-  it("a rolled-back node recovers its lost writes from a partner, even if its newer writes are relayed there first", async () => {
+  it("a rolled-back node recovers lost writes from a partner that has already received its newer writes", async () => {
     const { current, witness, relay, uuid } = await cluster();
     await reboot(current);
     await count(current, uuid, 10);
@@ -161,7 +164,7 @@ describe.each(RELEASES)("in a cluster with nodes of release %s", (release) => {
     const { current, witness, uuid } = await cluster();
     await pull(witness, current);
     for (let boot = 0; boot < 250; boot += 1) {
-      // One boot an hour stays within the writer budget.
+      // One boot an hour stays within the limit on new writer UUIDs.
       nowMicros += 3_600_000_000;
       await reboot(current);
       await count(current, uuid, 1);
@@ -169,7 +172,7 @@ describe.each(RELEASES)("in a cluster with nodes of release %s", (release) => {
     expect(current.replica.status().serverLimit).toMatchObject({ serversMax: 1_000, isReached: false });
   });
 
-  it.skipIf(EARLY_RELEASES.includes(release))("the release opens a database with several writers", async () => {
+  it.skipIf(EARLY_RELEASES.includes(release))("the older release opens a database that has several writer UUIDs", async () => {
     const { current, witness, uuid } = await cluster();
     const snapshot = await reboot(current);
     await count(current, uuid, 10);

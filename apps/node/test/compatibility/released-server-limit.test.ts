@@ -9,9 +9,9 @@ import { dialBetween } from "../testing/dial-between.js";
 import { libraryOf, type ReleasedLibrary, unpackProgram } from "../testing/released-program.js";
 
 /*
- * Released nodes replicate with a cluster whose version vector is too large to be sent whole, both before and after the
- * server limit is raised. Once the vector exceeds the size that released nodes support, they are rejected, and deliver
- * their writes after an upgrade.
+ * Nodes running older releases can replicate with a cluster whose version vector is too large to send in one piece,
+ * both before and after the server limit is raised. Once the vector exceeds the size that the older nodes support,
+ * those nodes are rejected. They deliver their writes after an upgrade.
  */
 
 const CURRENT: ReleasedLibrary = { protocol, replica, storage };
@@ -56,7 +56,7 @@ const copyOf = async (supplier: Node, name: string, library: ReleasedLibrary): P
   return node;
 };
 
-/** Stores the rows of `count` former writers in the database of a current node. */
+/** Adds `count` version vector rows for unused writer UUIDs to a node that runs this version. */
 const addWriters = (node: Node, count: number): Promise<void> => {
   const first = node.replica.ruv().size;
   const operations = Array.from({ length: count }, (_, at) => {
@@ -133,7 +133,7 @@ describe.each(CLUSTER_RELEASES)("release %s with sites and a large version vecto
       })),
     );
 
-  it.each(["hub", "site"])("replicates a large version vector when the released node is the %s", async (role) => {
+  it.each(["hub", "site"])("replicates a large version vector when the older node is the %s", async (role) => {
     const a = await open("a", CURRENT);
     await addWriters(a, 150);
     await a.replica.raiseServerLimit();
@@ -174,7 +174,7 @@ describe("version 0.5", () => {
     expect((await b.replica.verify()).problems).toEqual([]);
   });
 
-  it("is rejected once the version vector exceeds 100,000 rows, and delivers its writes after an upgrade", async () => {
+  it("a 0.5 node is rejected above 100,000 version vector rows, and delivers its writes after an upgrade", async () => {
     const a = await open("a", CURRENT);
     const old = await copyOf(a, "old", released);
     await a.replica.raiseServerLimit({ force: true });

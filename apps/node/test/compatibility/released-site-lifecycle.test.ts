@@ -10,7 +10,9 @@ import { createCaller, createNode } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { holdsItsPart, shopToken } from "../testing/sites.js";
 
-/** A released site exchanges membership statements every ten seconds, and may need several exchanges. */
+/**
+ * A site running an older release exchanges membership statements every ten seconds, and may need several exchanges.
+ */
 const MEMBERSHIP_DEADLINE_MS = 90_000;
 
 const arrives = (uuid: string, at: TestNode) => eventually(() => at.has(uuid), Boolean, MEMBERSHIP_DEADLINE_MS);
@@ -49,7 +51,7 @@ describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s
   it.each([
     { released: "shop", rolledBack: "hub" },
     { released: "hub", rolledBack: "shop" },
-  ] as const)("a released $released sends back the orders that a rolled-back $rolledBack has lost", async (roles) => {
+  ] as const)("an older $released sends back the orders that a rolled-back $rolledBack has lost", async (roles) => {
     const chain = await startChain(roles.released);
     const { hub, shop } = chain;
     const before = await shop.put({ title: "before the snapshot" });
@@ -69,7 +71,7 @@ describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s
     await holdsItsPart(shop, hub);
   });
 
-  it("a released site delivers its writes when it retires, and erases its files and leaves after an upgrade", async () => {
+  it("an older site delivers its writes when it retires, but erases its files and leaves only after an upgrade", async () => {
     const { hub, shop } = await startChain("shop");
     await hub.stop();
     const order = await shop.put({ title: "written offline" });
@@ -97,7 +99,7 @@ describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s
       expect((await readFile(join(data, name))).includes("written offline"), name).toBe(false);
   });
 
-  it("a released site reconnects to a full node that was rebuilt from a backup with the same identity", async () => {
+  it("an older site reconnects to a full node that was rebuilt from a backup with the same identity", async () => {
     const { hub, shop } = await startChain("shop");
     await hub.json("backup", "hq.backup", "--with-identity");
     const order = await shop.put({ title: "after the backup" });
@@ -111,7 +113,7 @@ describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s
     await holdsItsPart(shop, hub);
   });
 
-  it("a site counts its unsent writes while its released full node is offline", async () => {
+  it("a site counts its unsent writes while its older full node is offline", async () => {
     const { hub, shop } = await startChain("hub");
     await hub.stop();
     for (const order of [1, 2]) await shop.put({ order });

@@ -42,7 +42,7 @@ describe.each(CLUSTER_RELEASES)("release %s", (release) => {
 
   afterAll(() => rm(directory, { recursive: true }));
 
-  /** Starts a full node of this version with a parent rule and a composite key. */
+  /** Starts a full node that runs this version. Its schema has a parent reference and a composite key. */
   const startHub = async (): Promise<TestNode> => {
     const hub = await createNode();
     await hub.start();
@@ -62,7 +62,7 @@ describe.each(CLUSTER_RELEASES)("release %s", (release) => {
     return shop;
   };
 
-  it("a released site works with cascading moves, held or rejected moves, and permission changes", async () => {
+  it("an older site works with cascading moves, held or rejected moves, and permission changes", async () => {
     const hub = await startHub();
     const shop = await startShop(hub, true, "--gives", "south");
     const patient = await shop.put({ kind: "patient", name: "Pat" });
@@ -92,7 +92,7 @@ describe.each(CLUSTER_RELEASES)("release %s", (release) => {
     expect((await shop.verify()).problems).toEqual([]);
   });
 
-  it("a released full node replicates moved children and composite keys, and serves a site of this version", async () => {
+  it("an older full node replicates moved children and composite keys, and serves a newer site", async () => {
     const hub = await startHub();
     const released = await createNode();
     released.program = commandLineOf(directory);

@@ -11,7 +11,7 @@ import { holdsItsPart, shopToken, startShop } from "../testing/sites.js";
 
 const arrives = (uuid: string, at: TestNode): Promise<unknown> => eventually(() => at.has(uuid), Boolean);
 
-describe.each(EARLY_RELEASES)("a node of release %s in a cluster with sites", (release) => {
+describe.each(EARLY_RELEASES)("a node running release %s in a cluster with sites", (release) => {
   const hasMembers = release !== "06b3216";
   let directory: string;
   let program: string;
@@ -23,7 +23,7 @@ describe.each(EARLY_RELEASES)("a node of release %s in a cluster with sites", (r
 
   afterAll(() => rm(directory, { recursive: true }));
 
-  it("a released node does not see the sites as members, but exchanges data with them through a newer node", async () => {
+  it("an older node does not see the sites as members, but exchanges data with them through a newer node", async () => {
     const [released, hq] = await createPair();
     released.program = program;
     if (!hasMembers) {
@@ -60,7 +60,7 @@ describe.each(EARLY_RELEASES)("a node of release %s in a cluster with sites", (r
   });
 
   it.runIf(hasMembers)(
-    "a released node starts with membership files that list sites, and does not accept the sites",
+    "an older node can start with membership files that list sites, but does not accept those sites",
     async () => {
       const hq = await createNode();
       await hq.start();

@@ -11,7 +11,7 @@ let data: string;
 let current: string;
 let backup: string;
 
-/** Sets up a stopped node that has one write more than its backup. */
+/** Sets up a stopped node that has made one write since its backup. */
 beforeEach(async () => {
   node = await createNode();
   [data, backup] = [join(node.directory, "data"), join(node.directory, "a.backup")];

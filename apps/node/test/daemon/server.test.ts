@@ -23,7 +23,7 @@ const withApi = async (node: TestNode, address: string): Promise<void> =>
   node.editConfig((text) => `bindaddress = "${address}"\n${text}`);
 
 describe("concordat server", () => {
-  it("prints the ready line with its addresses first on stdout, and logs JSON with stable event names", async () => {
+  it("prints a ready line with its addresses before any other output, and logs JSON with stable event names", async () => {
     const node = await createProcess();
     const apiPort = await freePort();
     await withApi(node, `127.0.0.1:${apiPort}`);
@@ -60,7 +60,7 @@ describe("concordat server", () => {
     expect((await node.daemon.logged("admin_directory_open")).msg).toContain("chmod 700");
   });
 
-  it("warns about an empty server.toml, whose defaults may hide an existing database", async () => {
+  it("warns about an empty server.toml, because the default settings may miss an existing database", async () => {
     const node = await createNode();
     await writeFile(node.configFile, "");
     await node.start();
@@ -242,7 +242,7 @@ describe("graceful shutdown", () => {
     expect((await node.run("stop")).stderr).toContain("The daemon is not running");
   });
 
-  it("finishes running requests, ends change feeds, rejects new requests, keeps its writes, and exits with 0", async () => {
+  it("shutdown completes in-flight requests, rejects new ones, ends change feeds, keeps all writes and exits with 0", async () => {
     const node = await createProcess();
     await node.start();
     const socketPath = node.socketPath;
@@ -273,7 +273,7 @@ describe("graceful shutdown", () => {
     });
   });
 
-  it("first reports not ready, then finishes running requests, and closes the API port last", async () => {
+  it("shutdown fails the readiness check, then completes in-flight requests, and closes the API port last", async () => {
     const node = await createProcess();
     const port = await freePort();
     await node.editConfig((text) => `bindaddress = "127.0.0.1:${port}"\n${text}`);

@@ -118,7 +118,7 @@ describe("concordat conflicts", () => {
     expect(await succeeds(a, "conflicts", "list")).toContain("There are no conflicts");
   });
 
-  it("keeps an update that lost to a deletion, and can restore the entry with it", async () => {
+  it("keeps an update that lost to a concurrent deletion, and can restore the updated entry", async () => {
     const uuid = await a.put({ title: "first", note: "kept" });
     await converge(a, b);
     await apart(
@@ -182,7 +182,7 @@ describe("concordat conflicts", () => {
     await goneOnBoth();
   });
 
-  it("keeps a duplicate unique value on the entry that had it first, and moves it to the other entry on request", async () => {
+  it("resolves a uniqueness conflict in favour of the first entry, and can reassign the value to the other entry", async () => {
     let first = "";
     let second = "";
     await apart(
@@ -264,7 +264,7 @@ describe("concordat conflicts", () => {
     for (const group of groups) expect((await b.entry(group)).attributes).toEqual({});
   });
 
-  it("lists an entry without a required attribute on both nodes until a write adds it", async () => {
+  it("both nodes list a missing required attribute as a conflict until a write sets the attribute", async () => {
     const uuid = await a.put({ title: "of no kind" });
     await converge(a, b);
     for (const node of pair) {

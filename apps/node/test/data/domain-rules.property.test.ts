@@ -8,8 +8,8 @@ import { RELEASES } from "../released/releases.js";
 import { dialBetween } from "../testing/dial-between.js";
 import { libraryOf, type ReleasedLibrary, unpackProgram } from "../testing/released-program.js";
 
-// Mixes application versions, daemons, manual schema changes and a node of each release, and checks that the schema
-// converges.
+// Mixes application versions, daemons, manual schema changes and a node running each release, and checks that the
+// schema converges.
 
 const CURRENT: ReleasedLibrary = { protocol, replica, storage };
 let folders: string[] = [];

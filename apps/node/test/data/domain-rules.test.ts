@@ -31,7 +31,7 @@ test("schema rules in one node's configuration reach the other node, including a
 });
 
 test.each(EARLY_RELEASES)(
-  "schema rules replicate through a node of release %s once it is upgraded, and both versions can open its data",
+  "schema rules replicate through a node upgraded from release %s, and both versions can open its data",
   async (release) => {
     const directory = await unpackProgram(release);
     const [a, middle] = await createPair();
@@ -90,7 +90,7 @@ test("an operator can set a schema rule, see which entries violate it, and remov
   expect(await put()).toMatchObject({ exitCode: 0 });
 });
 
-test("a rule that would make the schema too large is rejected with the limit", async () => {
+test("a rule that would make the schema too large is rejected with an error that states the limit", async () => {
   const node = await createNode();
   await node.start();
   const rule = `default=${"Terms and conditions. ".repeat(4_500)}`;

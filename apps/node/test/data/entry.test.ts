@@ -66,7 +66,7 @@ describe("concordat entry", () => {
     expect(JSON.parse(filtered.stdout).attributes).toEqual({ name: "two" });
   });
 
-  it("lists, counts, explains and totals the entries of a kind", async () => {
+  it("lists, counts and totals the entries of a kind, and explains the query plan", async () => {
     const node = await startedNode();
     await node.run("schema", "set", "order.shop", "type=string");
     await node.run("schema", "set", "order.issued", "type=string", "format=day");

@@ -24,7 +24,10 @@ const filesWith = async (directory: string): Promise<string[]> => {
 const { pid: gone } = spawnSync("true");
 const MARK = `${createHash("sha256").update(hostname()).digest("hex").slice(0, 4)}${gone.toString(16).padStart(6, "0")}00`;
 
-/** For each place that can hold old data, a function that puts the person's name there and returns the path prefix. */
+/**
+ * One function for each location that can retain old data. Each function causes the person's name to be stored there,
+ * and returns the location's path prefix.
+ */
 const PLANTS: Readonly<
   Record<keyof typeof PLACES_OF_FORMER_CONTENT, (node: TestNode, uuid: string, backup: string) => Promise<string>>
 > = {
@@ -63,7 +66,7 @@ it("no personal data remains after a deletion, a purge and `compact`, except in 
   const uuid = await node.put({ name: PERSON, town: "Zug" });
   // The history records the old and the new name.
   for (const name of [`Dr. ${PERSON}`, PERSON]) await node.patch(uuid, { name });
-  // An import stores the values that it replaced next to the entry.
+  // An import keeps a copy of the replaced values alongside the entry.
   const changed = JSON.stringify({ uuid, attributes: { town: "Bern" } });
   expect(await node.runWith(changed, "import", "--yes", "-")).toMatchObject({ exitCode: 0 });
   expect(

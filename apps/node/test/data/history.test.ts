@@ -15,7 +15,7 @@ import { createLine, createNode, createPair, createSyncedPair } from "../testing
 
 const SCHEMA = '\n[attributes.stock]\nmerge = "counter"\n[attributes.tags]\nmerge = "set"\n';
 
-/** Replaces the node's files with those of `concordat init`. */
+/** Replaces the node's files with new ones created by `concordat init`. */
 const init = async (node: TestNode, ...options: string[]): Promise<void> => {
   for (const name of ["server.toml", "data"]) await rm(join(node.directory, name), { recursive: true });
   expect(await node.run("init", "--origin", node.origin, ...options)).toMatchObject({ exitCode: 0 });
@@ -135,7 +135,7 @@ it("one revert undoes a script's mistake on three nodes, and keeps all later cha
   expect((await historyOf(a, "limit=1"))[0]?.by).toMatch(/^cli \S+/);
 });
 
-it("an existing cluster records nothing until one command turns history on, even if a new node joins it", async () => {
+it("history stays off in an existing cluster when a new node joins, and one command turns it on everywhere", async () => {
   const [old, added] = await createPair();
   await old.start();
   await old.put({ title: "before" });
@@ -168,7 +168,7 @@ it("an existing cluster records nothing until one command turns history on, even
   expect((await historyOf(added)).flatMap(({ entries }) => entries)).toMatchObject([{ uuid }]);
 });
 
-it("history=false keeps an attribute out of the records, whether it is set by command or in server.toml", async () => {
+it("history=false excludes an attribute from the history, whether it is set by command or in server.toml", async () => {
   const [a, b] = await createSyncedPair("", "[attributes.pin]\nhistory = false\n");
   await a.json("history", "on");
   await a.json("schema", "set", "password", "history=false");

@@ -27,7 +27,7 @@ it("writes, refreshes, changes and pulls an entry of 1 MiB with the default limi
   expect(totals.recordBytes).toBeGreaterThan(2 * MIB);
 });
 
-it("replicates an entry that grew beyond the write limit through writes on two disconnected nodes", async () => {
+it("replicates an entry that exceeds the size limit after writes from two disconnected nodes are merged", async () => {
   const [a, b] = await createSyncedPair();
   const uuid = await a.put({ title: "album" });
   await converge(a, b);

@@ -51,7 +51,7 @@ const INDEXES: Readonly<Record<string, readonly Rules[]>> = {
   "all indexes": [SINGLE, COMPOUND],
 };
 
-/** The calls under test, without the types that would reject generated queries. */
+/** The methods under test, loosely typed so that they accept generated queries. */
 interface Orders {
   query(options: object): Promise<{ entries: readonly { uuid: Uuid }[]; next: string | undefined }>;
   count(where: object): Promise<number>;
@@ -65,7 +65,10 @@ interface Orders {
 
 const ordersOf = ({ kinds }: { readonly kinds: object }): Orders => (kinds as { order: Orders }).order;
 
-/** Opens a replica with the given indexes. Its entries come from a peer without a schema, which writes anything. */
+/**
+ * Opens a replica with the given indexes. Its entries come from a peer that has no schema, and can therefore write
+ * invalid values.
+ */
 const openWith = async (storage: Storage, indexes: readonly Rules[], count: number) => {
   const order = Object.fromEntries(
     Object.entries(ORDER).map(([name, rules]) => [name, Object.assign({}, rules, ...indexes.map((one) => one[name]))]),
@@ -144,7 +147,7 @@ const follow = <T>(results: AsyncIterable<T>, shown: (result: T) => unknown) => 
 const CASES = [
   ...Object.keys(INDEXES).map((indexes) => ["memory", indexes, 700, 50] as const),
   ["memory", "all indexes", 40, 120] as const,
-  // LMDB returns views of its rows instead of copies.
+  // LMDB needs its own case, because it returns views into its buffers instead of copies.
   ["LMDB", "compound indexes", 700, 40] as const,
   ...(server ? [["PostgreSQL", "all indexes", 700, 20] as const] : []),
 ];

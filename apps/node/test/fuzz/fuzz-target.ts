@@ -3,7 +3,7 @@ import type { Random } from "./random.js";
 /** A parser of untrusted input that is to be fuzzed. */
 export interface FuzzTarget {
   readonly name: string;
-  /** The target's relative share of the cases, out of about a thousand. */
+  /** The target's weight when cases are distributed. The weights add up to about a thousand. */
   readonly share: number;
   /** Generates an input from a sample, which may be mutated. */
   readonly input: (random: Random) => Uint8Array | string;

@@ -6,7 +6,7 @@ export class Random {
     this.#state = seed | 0;
   }
 
-  /** Returns the generator for one case, which does not depend on earlier cases. */
+  /** Returns a generator for one fuzz case. Its output does not depend on earlier cases. */
   static ofCase(seed: number, index: number): Random {
     return new Random(Math.imul(seed, 0x9e3779b1) ^ Math.imul(index + 1, 0x85ebca6b));
   }

@@ -72,7 +72,7 @@ const damagedOf =
   (random: Random): string =>
     damagedText(random.pick(texts), random, words, texts);
 
-/** Checks that accepted JSON has the same meaning as it has for `JSON.parse`. */
+/** Checks that any accepted JSON parses to the same value as with `JSON.parse`. */
 const readJson = (text: string): boolean => {
   const json = parseJson(text);
   if (JSON.stringify(json) !== JSON.stringify(JSON.parse(text)))

@@ -98,8 +98,8 @@ const expectSame = (encoded: Uint8Array, input: Uint8Array, message: string): vo
 };
 
 /**
- * Checks a message's round trip. Unknown trailing elements are ignored, so only a message without them encodes to the
- * same bytes.
+ * Checks that a message survives a round trip. The decoder ignores unknown trailing elements, so the bytes must be
+ * identical only if the message has no such elements.
  */
 const readMessage = (input: Uint8Array, direction: Direction): boolean => {
   const message = decodeMessage(input, direction, DEFAULT_LIMITS);

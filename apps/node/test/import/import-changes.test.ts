@@ -66,7 +66,7 @@ describe("an edit that does not match its column's type", () => {
 });
 
 describe("importing an unedited export", () => {
-  it("reverts entries only on the first import, regardless of row order, and previews that in a dry run", async () => {
+  it("an unedited export reverts entries only on its first import, in any row order, as the dry run predicts", async () => {
     const { desk, text, phone } = await exported();
     expect(await desk.import(text, "--dry-run")).toMatch(/would revert.*phone new → old/s);
     await desk.import(text);
@@ -93,7 +93,7 @@ describe("importing an unedited export", () => {
     },
   );
 
-  it("applies an export from another database, even if an older export was imported after it was made", async () => {
+  it("applies an export from another database, even if it was made before the previous export was imported", async () => {
     const source = await ImportingNode.start("stock merge=counter");
     const tea = await source.node.put({ name: "tea" });
     const rum = await source.node.put({ name: "rum" });
@@ -168,7 +168,7 @@ describe.each(["table", "lines"] as const)("a cell that was edited in an export 
 });
 
 describe("importing a file again", () => {
-  it("keeps a manual correction to an entry that survived an undo", async () => {
+  it("keeps a manual correction when the import is undone and the file is imported again", async () => {
     const desk = await ImportingNode.start("name unique");
     await desk.import("name,town\nAnn,Bern\n");
     await desk.node.patch(await desk.uuidOf("Ann"), { town: "Zug" });
@@ -198,7 +198,7 @@ describe("importing a file again", () => {
     ["", "Genf", 'town keeps the value "Genf"'],
     ["Zug", null, "town stays empty"],
   ])(
-    "reports the difference on every import when the cell is %j and a colleague has written %j",
+    "reports on every import that the cell %j differs from the value %j that a colleague wrote",
     async (cell, town, words) => {
       const desk = await ImportingNode.start("name unique");
       await desk.import("name,town,phone\nAnn,Bern,a\n");
@@ -208,7 +208,7 @@ describe("importing a file again", () => {
     },
   );
 
-  it("remembers a file's values when the file is reimported after a different version of it", async () => {
+  it("applies a file's changes after an earlier version of the file has been imported again", async () => {
     const desk = await ImportingNode.start("name unique");
     for (const town of ["Bern", "Zug"]) await desk.import(`name,town\nAnn,${town}\n`);
     await desk.node.patch(await desk.uuidOf("Ann"), { town: "Bern" });
@@ -276,7 +276,7 @@ describe("importing a file again", () => {
     ["LDIF", "dn: cn=Ann\nname: Ann\nrole: admin\n", "dn: cn=Ann\nname: Ann\n", []],
     ["JSON", '{"name":"Ann","role":"admin"}\n', '{"name":"Ann","role":null}\n', ["--bare"]],
   ])(
-    "removes an attribute that is gone from the %s file, but keeps attributes from other sources",
+    "removes an attribute that is no longer in the %s file, but keeps attributes from other sources",
     async (_, first, next, options) => {
       const desk = await ImportingNode.start("name unique");
       await desk.import(first, ...options);

@@ -80,7 +80,7 @@ describe("matching rows to entries by key", () => {
     expect(await desk.content()).toMatchObject([{ sku: "A", price: 3 }]);
   });
 
-  it("matches an unchanged row to an entry whose key has changed, but treats a changed row as a new entry", async () => {
+  it("after an entry's key is changed, its original row still matches it, but an edited row creates a new entry", async () => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(JANUARY);
     await desk.node.patch(await desk.uuidOf("Bob"), { number: 20 });
@@ -94,7 +94,7 @@ describe("matching rows to entries by key", () => {
   it.each([
     ["all numbers and dates are new", "price,stock,day\n1,10,5,2026-01-01", "price,stock,day\n1,11,4,2026-01-02"],
     ["a string has changed and a column is new", "status\n1,open", "status,tracking\n1,shipped,X1"],
-  ])("matches rows in a new version of a file in which %s", async (_, first, next) => {
+  ])("matches the rows of an updated file even if %s", async (_, first, next) => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(`number,${first}\n`);
     expect(await desk.import(`number,${next}\n`)).toContain("0 created, 1 updated");
@@ -133,7 +133,7 @@ describe("rejected imports", () => {
     expect(await desk.import(things, "--replace")).toContain("0 created, 2 updated");
   });
 
-  it("rejects a file in which every key belongs to a completely different row", async () => {
+  it("rejects a file whose keys all match entries with unrelated content", async () => {
     const desk = await ImportingNode.start();
     await desk.import("number,name,place\n1,Ann,Bern\n", ...BY_NUMBER);
     expect(await desk.refusal("number,name,place\n1,chair,store\n", ...BY_NUMBER)).toContain("with unrelated content");
@@ -143,7 +143,7 @@ describe("rejected imports", () => {
     [["--no-key"], ["Ann", "Xia"]],
     [BY_NUMBER, ["Xia"]],
   ])(
-    "rejects a file if the remembered key matches only unrelated entries, and accepts it with %j",
+    "rejects a file if the previous import's key matches only unrelated entries, but accepts it with %j",
     async (options, names) => {
       const desk = await ImportingNode.start();
       await desk.import("number,name,class\n1,Ann,4a\n", ...BY_NUMBER);
@@ -155,7 +155,7 @@ describe("rejected imports", () => {
   );
 
   it.each(["number,name\n1,Kitchen\n", "number,name,town,seats\n1,Kitchen,,4\n"])(
-    "does not reuse the key from an import of people for the list of rooms %j",
+    "does not reuse the key from a list of people when importing the list of rooms %j",
     async (rooms) => {
       const desk = await ImportingNode.start();
       await desk.import("number,name,town\n1,Ann,\n", ...BY_NUMBER);
@@ -180,7 +180,7 @@ describe("rejected imports", () => {
     ["next to rows without a number", `${FEBRUARY},Dora,Genf,\n,Dora,Sion,\n`],
     ["after many new rows", `number,name,town,phone\n${many}2,Bob,Davos,b\n`],
     ["with more columns", "number,name,born,mail,since\n1,Ann,1970,a@x,2001\n"],
-  ])("rejects a row that may be a changed entry (%s), and reports it in a dry run", async (_, list) => {
+  ])("asks for a key if a row looks like an update to an existing entry (%s), even in a dry run", async (_, list) => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
     const advice = /has the same number as an existing entry.*--key number/s;
@@ -221,7 +221,7 @@ describe("importing without a key", () => {
     ["--no-key", "february", "Ann,Bob,Bob,Cy"],
     ["--restart", "file", "Ann,Bob,Bob,Cy"],
     ["--restart", "february", "Ann,Ann,Bob,Bob,Cy,Cy"],
-  ])('%s inserts a changed row of "%s" only once: %s', async (option, name, names) => {
+  ])('%s inserts a changed row only once when "%s" is imported twice, leaving %s', async (option, name, names) => {
     const desk = await ImportingNode.start();
     await desk.import(JANUARY);
     expect(await desk.refusal(FEBRUARY)).toContain(option);
@@ -358,7 +358,7 @@ describe("imports on disconnected nodes", () => {
     },
   );
 
-  it("rows with the same key for two areas create separate entries at a full node", async () => {
+  it("on a full node, rows with the same key in two different areas create separate entries", async () => {
     const hq = await ImportingNode.start();
     await shopToken(hq.node, "shop-1");
     for (const area of ["shop-1", "shop-2"]) await hq.import(`number,name,area\n1,tea,${area}\n`, ...BY_NUMBER);

@@ -39,7 +39,7 @@ describe("kinds and areas", () => {
   it.each([
     ["--kind product --area all", { kind: "product", area: "all" }],
     ["--no-kind --no-area", {}],
-  ])("stops if new rows lack the kind and area of the matched entries, and accepts %s", async (flags, scope) => {
+  ])("requires flags such as %s if the matched entries have a kind and area, but new rows do not", async (flags, scope) => {
     const desk = await ImportingNode.start();
     await desk.node.put({ kind: "product", area: "all", sku: "A-1", name: "Assam", price: 1 });
     expect(await desk.refusal(JANUARY, ...BY_SKU)).toContain(flags);
@@ -68,7 +68,7 @@ it("treats an unquoted NULL as empty, keeps a quoted NULL, and accepts other nul
   expect(await desk.content()).toEqual([{ name: "Alpha", gross: 256 }, { name: "Beta" }, { name: "NULL" }]);
 });
 
-it("reports the equivalent explicit command, the number of missing entries, and a summary of all rows", async () => {
+it("prints the command with all inferred options, the number of entries missing from the file, and a summary", async () => {
   const desk = await ImportingNode.start();
   await desk.import("sku,name,price\nA,a,1\nB,b,1\nC,c,1\nD,d,1\nE,e,1\n", ...BY_SKU);
   await desk.node.patch(await desk.uuidOf("c"), { price: 5 });
@@ -98,7 +98,7 @@ describe("--dry-run", () => {
     expect([dry.exitCode, (await desk.tryImport(text, ...options)).exitCode]).toEqual([1, 1]);
   });
 
-  it("leaves no entry, unique value or import record behind", async () => {
+  it("a dry run leaves no entry, unique value or import record behind", async () => {
     const desk = await ImportingNode.start("name unique");
     await desk.import(JANUARY, "--dry-run");
     expect(await desk.node.ask("GET", "/v1/admin/imports")).toEqual([]);
@@ -107,7 +107,7 @@ describe("--dry-run", () => {
   });
 });
 
-it("imports an LDIF attribute as an array if only the last entry has several values", async () => {
+it("imports an LDIF attribute as an array in all entries, even if only the last entry has several values", async () => {
   const desk = await ImportingNode.start();
   const long = `dn: cn=a\nname: a\nmember: x\ndescription: ${"x".repeat(400_000)}\n\n`;
   await desk.import(`${long}dn: cn=b\nname: b\nmember: x\nmember: y\n`);

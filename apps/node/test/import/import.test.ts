@@ -145,7 +145,7 @@ describe("import previews and safeguards", () => {
     expect(await entries()).toBe(0);
   });
 
-  it("previews the changes and reports contradictions before writing", async () => {
+  it("previews the changes, and reports duplicate keys and unrelated rows before writing", async () => {
     const file = join(node.directory, "list.csv");
     const list = (...rows: readonly string[]) => writeFile(file, `number,name,town,phone\n${rows.join("\n")}\n`);
     await list("1,Zoë,Basel,555", "2,Bo,Chur,556");

@@ -56,7 +56,7 @@ it("outbound-only nodes join with a token and replicate in both directions", asy
   for (const caller of callers)
     for (const node of [a, b]) await Promise.all([caller.linkIs(node, "in-sync"), node.linkIs(caller, "in-sync")]);
 
-  // Commands accept the node's name, even while its link is in use.
+  // Commands can address the outbound-only node by name, even while its link is in use.
   expect(await a.run("digest", "--with", "anna-laptop")).toMatchObject({ exitCode: 0 });
   expect(await a.run("pause", "anna-laptop")).toMatchObject({ exitCode: 0 });
   await laptop.linkIs(a, "unwilling");
@@ -173,7 +173,7 @@ it("an application joins without an origin, keeps its name, and can be addressed
 });
 
 it.each(EARLY_RELEASES.filter((release) => release !== "06b3216"))(
-  "a node of release %s stays in the cluster, while an outbound-only node connects to a newer one",
+  "a node running release %s stays in the cluster while an outbound-only node connects to a newer node",
   async (release) => {
     const directory = await unpackProgram(release);
     const program = commandLineOf(directory);
@@ -189,7 +189,7 @@ it.each(EARLY_RELEASES.filter((release) => release !== "06b3216"))(
     await expectLive(released, a, laptop);
     const knows = () => released.ask<MembersAnswer>("GET", "/v1/admin/members");
     await eventually(knows, ({ members }) => members.some(({ origin }) => origin === "laptop"));
-    // The node starts with the membership information that it has already received.
+    // Check that the older node can restart with the membership information that it has received.
     await released.restart();
     await released.linkIs(a, "in-sync");
     await eventually(

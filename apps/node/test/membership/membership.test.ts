@@ -182,7 +182,7 @@ it("if no administrator is left, an operator can promote a new one and approve i
     ({ recoveries }) => recoveries.includes(c.origin),
   );
   expect((await d.run("members")).stdout).toContain(`concordat members approve ${c.origin}`);
-  // The other nodes ignore the new administrator's decisions until they have approved that administrator.
+  // The other nodes ignore the new administrator's decisions until an operator approves the promotion on each of them.
   await c.run("members", "remove", a.origin);
   expect((await members(d)).members).toHaveLength(4);
   expect(await d.run("members", "approve", c.origin)).toMatchObject({ exitCode: 0 });
@@ -192,7 +192,7 @@ it("if no administrator is left, an operator can promote a new one and approve i
   await haveEachOther([c, d]);
 });
 
-it("a cloned machine reports that it is a copy, and can join with the command that it prints", async () => {
+it("a cloned machine reports that it is a copy, and can join using the printed command", async () => {
   const a = await createNode();
   await a.start();
   const b = await addNode(a);
@@ -247,7 +247,7 @@ describe("renaming a member", () => {
     await b.editConfig((text) => text.replace(`origin = "${b.origin}"`, `origin = "${other}"`));
     await b.reload();
     await haveEachOther([a, b], [a.origin, other]);
-    // Commands accept the old name of a partner.
+    // Commands still accept a partner's old name.
     expect(await a.run("pause", b.origin)).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(other) });
     expect(await a.run("resume", b.origin)).toMatchObject({ exitCode: 0 });
     await b.stop();
@@ -347,7 +347,7 @@ describe("a rejected join", () => {
     }
   });
 
-  it("join requires a decision about data that the node already has", async () => {
+  it("join asks whether to keep or discard the data that the node already has", async () => {
     const [a, b] = await createPair();
     for (const node of [a, b]) {
       await node.start();

@@ -128,7 +128,7 @@ it("renews a certificate automatically before it expires, and waits for offline 
   await converge(a, b);
 });
 
-it("both sides report a partner that missed the announcement or does not accept renewals", async () => {
+it("both nodes report the problem if a partner has missed or rejected a certificate renewal", async () => {
   const [a, b] = await createPair();
   await a.addPartner(b);
   await b.addPartner(a, { automaticRefresh: true });

@@ -84,7 +84,7 @@ describe.runIf(promtool !== undefined)("Prometheus alerts", () => {
     await fires([sample("node_load1", 1)], "ConcordatDown");
   });
 
-  it("fires an alert for a condition that needs an operator, and for a node that is not ready", async () => {
+  it("fires an alert for a condition that needs an operator's attention, and for a node that is not ready", async () => {
     const condition = sample("concordat_condition", 1, { code: "config-invalid", severity: "degraded", partner: "" });
     await fires([up, ...healthy, condition], "ConcordatNeedsAttention");
     const unready = healthy.map((one) => (one.name === "concordat_ready" ? { ...one, value: 0 } : one));

@@ -151,7 +151,7 @@ describe.runIf(server !== undefined)("a node on PostgreSQL", () => {
     await node.stop();
   });
 
-  it.runIf(POSTGRES_PROGRAMS)("runs the guide's chain-wide reports on a second full node", async () => {
+  it.runIf(POSTGRES_PROGRAMS)("runs the guide's SQL reports across all shops on a second full node", async () => {
     const hq = await createNode("");
     await hq.start();
     expect(await hq.run("schema", "set", "order.state", "default=paid")).toMatchObject({ exitCode: 0 });

@@ -19,7 +19,7 @@ import { shownCommands } from "./shown-commands.js";
 import { shownContent } from "./shown-content.js";
 import { shownFiles, shownNode } from "./shown-node.js";
 
-/** Creates the data of a released version. This script is bundled with the packages of that version. */
+/** Generates test data with a released version. This script is bundled with that version's packages. */
 const [program = "", target = "", packages = ""] = process.argv.slice(2);
 writeFileSync(join(target, "program.br"), packFolder(program));
 const work = mkdtempSync(join(tmpdir(), "concordat-released-"));

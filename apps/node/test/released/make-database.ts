@@ -9,7 +9,8 @@ import { SCHEMA } from "./released-schema.js";
 
 /**
  * This script fills the database of a stopped node with every kind of data, and kills its own process during a pull.
- * Nothing is closed, so the last commits are only in the write-ahead log. It prints this object first.
+ * Nothing is closed, so the last commits are only in the write-ahead log. Before it kills itself, the script prints a
+ * `MadeDatabase` object.
  */
 
 export interface MadeDatabase {
@@ -112,7 +113,8 @@ const b = await copyFrom("b", a);
 const c = await copyFrom("c", a, { attributes: { ...SCHEMA, class: {}, name: {}, member: { merge: "set" } } });
 const note = { class: "note" };
 
-// Create purged entry and element tombstones, and a counter that all replicas agree on.
+// Delete an entry, a set element and a map key, and purge their tombstones. Also create a counter that all replicas
+// agree on.
 const purged = await a.replica.create({ ...note, title: "purged" });
 const counted = await a.replica.create({
   ...note,
@@ -129,8 +131,8 @@ aheadMs += 8 * DAY_MS;
 await sync(a, b, c);
 for (const { replica } of [a, b, c]) await replica.purge();
 
-// Roll the disk back together with its boot marker, as a snapshot with memory would. The replica then recovers from the
-// fork under a new server UUID.
+// Roll the disk back together with its boot marker, as resuming a VM snapshot that includes memory would. The replica
+// then recovers from the fork under a new server UUID.
 await a.replica.close();
 const marker = await exchangeBootMarker(directory);
 const snapshot = `${directory}.snapshot`;
@@ -218,7 +220,7 @@ await refresh(a, () => endingAfter(dial(a, b), 70, lost)).then(
   },
 );
 
-// Interrupt a pull, so that the version vector does not cover its changes.
+// Interrupt a pull, so that some changes are stored but not yet recorded in the version vector.
 for (let index = 0; index < 6; index += 1) await c.replica.create({ ...note, title: `delivered early ${index}` });
 const { liveEntries } = a.replica.status().totals;
 const killed = async (): Promise<never> => {

@@ -45,7 +45,7 @@ const buildTree = () => {
 const tree = process.env.CONCORDAT_RELEASED_TREE ?? buildTree();
 const esbuild = createRequire(createRequire(join(REPOSITORY, "package.json")).resolve("tsup"))("esbuild");
 
-/** Imports the packages of the released version instead of those of this repository. */
+/** Resolves imports to the released version's packages instead of this repository's. */
 const releasedPackages = {
   name: "released-packages",
   setup: ({ onResolve, resolve }) => {
@@ -110,7 +110,7 @@ execFileSync(process.execPath, [join(scripts, "make-data.mjs"), program, target,
   },
 });
 
-// Run the surface test in the released version's own sources.
+// Run the test that describes the public interface in the released version's own source tree.
 const surface = join(tree, "apps/node/test/surface");
 writeFileSync(
   join(surface, "written.test.ts"),

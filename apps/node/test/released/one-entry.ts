@@ -61,7 +61,10 @@ export const joinedEntries = <E extends ShownEntry>(entries: readonly E[]): E[] 
     });
 };
 
-/** Converts conflicts to the form that later versions list. A creation conflict becomes an overwrite of the title. */
+/**
+ * Converts conflicts to the form that later versions list. A `creation` conflict becomes an `overwrite` conflict on the
+ * `title` attribute.
+ */
 const joinedConflicts = <C extends ShownConflict>(conflicts: readonly C[]): object[] => {
   const others = conflicts.filter(({ kind }) => kind !== "creation");
   const titles = conflicts.flatMap(({ kind, winner, losers, ...rest }) => {

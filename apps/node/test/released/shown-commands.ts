@@ -82,7 +82,7 @@ const parsedStream = (text: string): unknown[] => {
 
 /**
  * Returns the field names and types of a value. Fields with user-defined names, such as attributes, servers and
- * partners, share one type. For a list, returns the fields that all its objects have in common.
+ * partners, are described by a single common type. For a list, returns the fields that all its objects have in common.
  */
 const shapeOf = (value: unknown): Surface => {
   if (Array.isArray(value)) return value.length === 0 ? [] : [value.map(shapeOf).reduce(sharedShape)];

@@ -25,7 +25,8 @@ const notYetValid = async (wrong: "clock" | "certificate"): Promise<Situation & 
   const [a, b] = await createPair();
   const madeMs = Date.now() + (wrong === "clock" ? 0 : HOURS_SECONDS * 1_000);
   await saveIdentity(join(a.directory, "data"), identityOf(a.origin, madeMs));
-  // This certificate is valid on both clocks. Otherwise, the node could tell that its own clock is behind.
+  // Give this node a certificate that is valid under both the wrong and the correct clock. Otherwise, the node could
+  // detect that its own clock is behind.
   await saveIdentity(join(b.directory, "data"), identityOf(b.origin, Date.now() - 2 * HOURS_SECONDS * 1_000));
   for (const node of [a, b]) await node.addReplicationLines(QUICK);
   await a.addPartner(b);
@@ -52,7 +53,7 @@ const unpinnedPartner = async (): Promise<Situation> => {
   await b.addReplicationLines(QUICK);
   await b.addPartner(a, { type: "pull", automaticRefresh: true });
   const stranger = identityOf(b.origin).certificate.base64;
-  // Use allow-pull, because otherwise the state of this node's own link would report the problem.
+  // Use allow-pull, so that this node has no outbound link whose state would report the problem.
   await a.addPartner(b, { type: "allow-pull", certificate: stranger });
   await Promise.all([a.start(), b.start()]);
   await a.daemon.logged("connection_refused");
@@ -79,7 +80,7 @@ export const servingWithCertificate = async (
   return { node, acts: { "replace-file": () => write(Date.now()), ...(wrong && { "set-clock": set }) } };
 };
 
-/** Problems with the certificates of nodes, partners and the data API. */
+/** Test setups for problems with node, partner and data API certificates. */
 export const CERTIFICATE_SITUATIONS = {
   "refused-connections": [unpinnedPartner],
   "own-certificate-expired": [

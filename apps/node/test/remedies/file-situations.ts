@@ -96,7 +96,7 @@ const inUse = async (): Promise<Situation> => {
   return { node, acts: { "edit-configuration": () => node.writeConfig(before), "replace-program": stop } };
 };
 
-/** Sets up a node whose local entries were discarded to a file by a refresh. */
+/** Sets up a node on which a refresh has discarded local entries and saved them to a file. */
 const discarded = async (): Promise<Situation> => {
   const situation = await strangers();
   const [partner] = situation.others;

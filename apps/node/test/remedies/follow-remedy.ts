@@ -11,7 +11,7 @@ import type { TestNode } from "../testing/node.js";
 
 /** A node with a problem, together with the manual steps that its remedy may require. */
 export interface Situation {
-  /** The node that is asked for the remedy. */
+  /** The node that reports the problem and prints the remedy. */
   readonly node: TestNode;
   /** The other nodes, which a remedy may name. They must be healthy and converged at the end. */
   readonly others?: readonly TestNode[];
@@ -40,7 +40,7 @@ const pin = async (into: TestNode, of: string, printed: string): Promise<void> =
   );
 };
 
-/** Follows a remedy exactly as it is printed, from a working directory that does not belong to the node. */
+/** Follows a remedy exactly as it is printed, from a working directory outside the node's directory. */
 export const followRemedy = async (remedy: Remedy, way: number, situation: Situation): Promise<void> => {
   const { node, others = [], acts = {} } = situation;
   const elsewhere = await mkdtemp(join(tmpdir(), "concordat-elsewhere-"));
@@ -83,13 +83,13 @@ export const findingsOf = async ({ configFile }: TestNode): Promise<readonly Fin
   return (JSON.parse(stdout) as Examination).findings;
 };
 
-/** Follows the first remedy that `doctor` reports on `node`, which is one of the situation's nodes. */
+/** Runs `doctor` on `node`, and follows the first remedy that it reports. */
 export const followFindings = async (situation: Situation, node: TestNode): Promise<void> => {
   const all = [situation.node, ...(situation.others ?? [])];
   const [first] = (await findingsOf(node)).filter(({ degrades, remedies = [] }) => degrades && remedies.length > 0);
   if (first === undefined) return;
   const { remedies = [] } = first;
-  // Skip a remedy that sets the clock, unless the situation really has a wrong clock.
+  // Skip a remedy that sets the clock, unless the clock really is wrong in this test.
   const isChosen = ({ steps }: Way): boolean =>
     steps[0]?.act !== "set-clock" || situation.acts?.["set-clock"] !== undefined;
   await followRemedy(remedies, Math.max(0, remedies.findIndex(isChosen)), {

@@ -82,8 +82,8 @@ const namesakes = async (): Promise<Situation> => {
 };
 
 /**
- * Creates a database with a fixed domain UUID. The first random draws become the domain UUID, and the third becomes the
- * server UUID.
+ * Creates a database with a fixed domain UUID. The first two calls to the random source return fixed bytes for the
+ * domain UUID. The third call returns a random server UUID.
  */
 const createNamesake = async ({ directory }: TestNode): Promise<string> => {
   let drawn = 0;
@@ -216,7 +216,7 @@ const withWithdrawnChanges = async (): Promise<Situation> => {
   await Promise.all([a.stop(), b.stop()]);
   await rm(data, { recursive: true });
   await rename(copy, data);
-  // Only a snapshot that includes the machine's memory causes a fork.
+  // Restore the boot marker too, because only a snapshot that includes the machine's memory forks the node's history.
   await exchangeBootMarker(data, memory);
   await Promise.all([a.start(), c.start()]);
   precious.push(await a.put({ title: "written after it went back" }));
@@ -311,7 +311,9 @@ export const LINK_SITUATIONS: Readonly<Record<LinkCode, Plants>> = {
   "protocol-error": [() => impostor("tls")],
 };
 
-/** The remaining codes, so that the compiler requires every code to have a situation in one of the files. */
+/**
+ * The codes that are not about links. This type lets the compiler check that every code has a test setup in some file.
+ */
 export type OtherCode = Exclude<Reported, LinkCode>;
 
 export { skewedBy };

@@ -83,7 +83,8 @@ export const MEMBER_SITUATIONS: Readonly<Record<MemberCode, Plants>> = {
   "pin-not-yet-valid": [
     async () => {
       const behindSeconds = 3 * 3_600;
-      // This certificate is valid on both clocks. Otherwise, the node could tell that its own clock is behind.
+      // This certificate is valid under both the wrong and the correct clock. Otherwise, the node could detect that its
+      // own clock is behind.
       const old = (origin: string) => identityOf(origin, Date.now() - 2_000 * behindSeconds);
       const situation = await joined(([a]) => saveIdentity(join(a.directory, "data"), old(a.origin)));
       const { node } = situation;

@@ -92,8 +92,8 @@ const silentShop = async (): Promise<Situation> => {
 };
 
 /**
- * Sets up a node with a budget of four writer UUIDs. The node restarts several times without a boot marker, and writes
- * after each start.
+ * Sets up a node that is limited to four writer UUIDs. The node restarts several times without a boot marker, and
+ * writes after each start.
  */
 const restartLoop = async (writers: number): Promise<Record<"ofJob" | "ofPartner", Situation>> => {
   const { node: job, others, precious = [] } = await synced(`${QUICK}writer_budget = 4\n`);
@@ -154,7 +154,10 @@ export const usedToken = async (days: number, given?: TestNode): Promise<Situati
 /** Returns the conditions from the status, because `doctor` does not report transient conditions. */
 const conditionsOf = async (node: TestNode) => (await node.status()).conditions ?? [];
 
-/** `writes-left-out` has no situation, because it takes a tampered site or a full node of version 0.4 to cause it. */
+/**
+ * There is no setup for `writes-left-out`, because only a tampered site or a full node running version 0.4 can cause
+ * that condition.
+ */
 export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-out">, Plants>> = {
   ...CERTIFICATE_SITUATIONS,
   "changes-missing": [
@@ -397,7 +400,7 @@ export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-ou
       await a.start();
       const precious = [await a.put({ title: "of tomorrow" })];
       clock.secondsAhead = 0;
-      // The node's clock is now correct, and the partner confirms that once it starts.
+      // The node's clock is now correct. The partner will confirm the time when it starts.
       return { node: a, others: [b], precious, acts: { "set-clock": () => b.start() } };
     },
   ],
@@ -426,8 +429,8 @@ export const NODE_SITUATIONS: Readonly<Record<Exclude<OtherCode, "writes-left-ou
 };
 
 /**
- * Sets up a write that waits for a decision. Node `a` moves an entry into a shop's area, and the shop changes the
- * entry. The shop then fails over to node `b`, which has not received the move.
+ * Sets up a write that is held for an operator's decision. Node `a` moves an entry into a shop's area, and the shop
+ * changes the entry. The shop then fails over to node `b`, which has not received the move.
  */
 const withWaitingWrite = async () => {
   const [a, b] = await startHeadquarters();

@@ -38,7 +38,7 @@ export const SITE_CERTIFICATE_SITUATIONS = {
   "own-certificate-not-yet-valid": async () =>
     withClock(await startChain({ beforeHub: agedCertificate(DAY_MS) }), -HOURS_SECONDS),
   "own-certificate-expiring": async () => {
-    // The join would renew a certificate that is already in its last 30 days.
+    // Leave a margin, because joining renews a certificate that expires within 30 days.
     const marginMs = 100_000;
     const chain = await startChain({ beforeJoin: agedCertificate(LIFETIME_MS - 30 * DAY_MS - marginMs) });
     advanceChainClock(marginMs);
@@ -51,8 +51,8 @@ export const SITE_CERTIFICATE_SITUATIONS = {
     return withClock(await startChain({ hasTwoHubs: true, beforeHeadquarters: old, beforeJoin: old }), -HOURS_SECONDS);
   },
   "pin-expired": async () => {
-    // Expire the second full node's certificate. For the hub that the shop follows, the link would report
-    // certificate-expired instead.
+    // Expire the second full node's certificate. If the hub's certificate expired, the shop's link would report
+    // `certificate-expired` instead of `pin-expired`.
     const leftMs = 120_000;
     const chain = await startChain({ hasTwoHubs: true, beforeHeadquarters: agedCertificate(LIFETIME_MS - leftMs) });
     const { headquarters, hub, shop } = chain;

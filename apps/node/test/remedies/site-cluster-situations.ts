@@ -6,7 +6,7 @@ import type { TestNode } from "../testing/node.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 import { advanceChainClock, type Chain, type SitePlant, type SiteSituation, startChain } from "./site-situation.js";
 
-/** Lets the remedy schedule backups, which only a full node can make for the cluster. */
+/** Adds the remedy step that schedules backups on the hub. Only a full node can back up the cluster. */
 const withBackupRemedy = (chain: Chain): SiteSituation => {
   const schedule = ({ on }: Step): Promise<void> => {
     expect(on).toBe(chain.hub.origin);

@@ -35,8 +35,8 @@ const shownAtHeadquarters = async (situation: SiteSituation, code: string): Prom
 };
 
 /**
- * Advances the clock during the wait. A site reports a transient condition only after 15 seconds, and the sites of a
- * stopped hub count as online for a minute.
+ * Waits until headquarters shows the condition, and advances the clock meanwhile. A site reports a transient condition
+ * only after 15 seconds, and sites count as online for a minute after their hub stops.
  */
 const appearsAtHeadquarters = async (situation: SiteSituation, code: string): Promise<Shown> => {
   await eventually(() => conditionAt(situation.shop, code), Boolean);

@@ -20,7 +20,7 @@ export interface Chain {
 
 /** A shop with a problem, together with the manual steps that its remedy may require. */
 export interface SiteSituation extends Chain, Pick<Situation, "acts" | "others" | "release" | "words"> {
-  /** Removes the fault that keeps the shop from recovering until the test has observed the condition. */
+  /** Runs after the test has observed the condition. It removes the fault that has kept the shop from recovering. */
   readonly beforeRemedy?: () => Promise<unknown>;
   readonly afterRemedy?: () => Promise<unknown>;
   /** The index of the remedy to follow, if the site offers several. */
@@ -33,7 +33,7 @@ export interface SiteSituation extends Chain, Pick<Situation, "acts" | "others" 
 export type SitePlant = () => Promise<SiteSituation | undefined>;
 
 export interface ChainOptions {
-  /** Adds a second full node, which receives the shop's reports while the hub cannot. */
+  /** Adds a second full node, which receives the shop's reports while the hub is unavailable. */
   readonly hasTwoHubs?: true;
   /** Prepares the hub before its first start. */
   readonly beforeHub?: (hub: TestNode) => Promise<unknown>;
@@ -88,7 +88,7 @@ export const startChain = async ({
 
 let attach: MockInstance<NodeMembership["attach"]>;
 
-/** Lets `hurry` find the nodes that start in this process during the test. */
+/** Tracks the nodes that start in this process during the test, so that `hurry` can find them. */
 export const watchMemberships = (): void => {
   attach = vi.spyOn(NodeMembership.prototype, "attach");
   onTestFinished(() => attach.mockRestore());
@@ -104,8 +104,8 @@ export const hurry = ({ origin, clock, lastWords }: TestNode): void => {
 };
 
 /**
- * Returns a condition as the shop itself reports it. Also triggers a membership exchange, because that is the only way
- * in which the shop learns some facts.
+ * Returns a condition as the shop itself reports it. Also triggers a membership exchange, because the shop detects some
+ * conditions only during such an exchange.
  */
 export const conditionAt = async (shop: TestNode, code: string): Promise<ConditionJson | undefined> => {
   hurry(shop);

@@ -39,7 +39,7 @@ const atShop =
     return situation && { ...situation, shop, hub, headquarters: hub, way };
   };
 
-/** Stops the shop's hub, while the shop can still report to headquarters. */
+/** Sets up a shop whose hub is stopped. The shop can still report to headquarters. */
 const withoutHub = async (beforeShop = async (_: TestNode): Promise<unknown> => undefined): Promise<SiteSituation> => {
   const chain = await startChain({ hasTwoHubs: true, beforeShop });
   await chain.hub.stop();
@@ -78,7 +78,7 @@ const stalledTransfer = async (
 };
 
 /**
- * Sets up a shop or a hub with a budget of four writer UUIDs. The node restarts several times, and takes a new writer
+ * Sets up a shop or a hub that is limited to four writer UUIDs. The node restarts several times, and takes a new writer
  * UUID each time.
  */
 const restartLoop = async (writers: number, role: "shop" | "hub" = "shop"): Promise<SiteSituation> => {
@@ -112,7 +112,8 @@ const forkedShop = async (): Promise<SiteSituation> => {
   await rm(data, { recursive: true });
   await rename(snapshot, data);
   await exchangeBootMarker(data, memory);
-  // The first pull reveals the fork. The comparison that would heal it is blocked, and is not retried for an hour.
+  // The first pull reveals the forked history. The comparison that would repair the fork is blocked, and is not retried
+  // for an hour.
   await shop.editConfig((text) => text.replace(QUICK, "task_poll_interval = 3600\n"));
   Object.assign(relay, { blockedProtocol: "concordat-supply", pullsLeft: 1 });
   await shop.start();
@@ -121,8 +122,8 @@ const forkedShop = async (): Promise<SiteSituation> => {
 };
 
 /**
- * Sets up a shop whose disk was cloned, with the clone running under another name. A node corrects its membership
- * profile only once.
+ * Sets up a shop whose disk was cloned, with the clone running under another name. If the clone overwrites the shop's
+ * membership profile, the shop republishes its own profile only once.
  */
 const shopWithRenamedCopy = async (): Promise<SiteSituation> => {
   // TLS checks the certificate that the remedy creates against the real clock, so the simulated clock must not get
@@ -250,7 +251,7 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, SiteP
     await shop.put({ title: "of tomorrow" });
     shop.clock = undefined;
     await shop.restart();
-    // The shop's clock is now correct, and the hub confirms that once it starts.
+    // The shop's clock is now correct. The hub will confirm the time when it starts.
     return { ...situation, acts: { "set-clock": () => hub.start() } };
   },
   "storage-full": async () => {

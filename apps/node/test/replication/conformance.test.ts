@@ -23,7 +23,8 @@ const createCalled = async (): Promise<[TestNode, TestNode]> => {
 };
 
 /**
- * The requirements to test over outbound-only connections. The remaining requirements would use the same connections.
+ * The requirements to test over outbound-only connections. The other requirements are skipped, because they would
+ * exercise the same connections again.
  */
 const OVER_CALLS = ["--only", "transport", "call", "hello.due", "frames", "consumer.applies", "merge.set", "--json"];
 
@@ -39,7 +40,7 @@ describe("concordat conformance", () => {
     const { exitCode, stdout } = await scratch.run("conformance", node.origin, "--json");
     const report = JSON.parse(stdout) as Report;
     expect(report.requirements.filter(({ outcome }) => outcome === "failed")).toEqual([]);
-    // This version does not accept changes before they are durable on the supplier.
+    // `consumer.ahead` is not tested, because this version accepts changes only after they are durable on the supplier.
     const untested = ["consumer.ahead", "incremental.refresh-required"];
     expect(idsOf(report, "not tested")).toEqual(["call.waits", "call.again", "call.pulls", ...untested]);
     expect(exitCode).toBe(0);

@@ -32,7 +32,7 @@ const shownBy = async (node: TestNode): Promise<string> =>
 const NOBODY = "repl://localhost:1";
 const SUPPLIED = "repl://localhost:2";
 
-/** Returns the origin of a server that accepts connections and never responds. */
+/** Returns the address of a server that accepts connections and never responds. */
 const silentOrigin = async (): Promise<string> => {
   const server = createServer(() => undefined).listen(0, "127.0.0.1");
   await once(server, "listening");

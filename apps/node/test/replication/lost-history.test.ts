@@ -17,7 +17,7 @@ const startedTogether = async (): Promise<[TestNode, TestNode]> => {
 };
 
 describe("a data directory that was rolled back", () => {
-  it("keeps the changes from before and after a rollback with their author, and reports the rollback", async () => {
+  it("keeps and correctly attributes the changes from before and after a rollback, and reports the rollback", async () => {
     const [a, b] = await startedTogether();
     const before = (await a.status()).serverUuid;
     const data = join(a.directory, "data");

@@ -84,7 +84,7 @@ describe("one-way partners", () => {
     expect((await supplier.run("digest")).stdout).toContain("2 entries");
   });
 
-  it("refuses to supply a node from which it only pulls", async () => {
+  it("does not send changes to a partner that is configured as pull-only", async () => {
     const [supplier, consumer] = await createPair();
     await supplier.addPartner(consumer);
     await consumer.addPartner(supplier, { type: "pull" });

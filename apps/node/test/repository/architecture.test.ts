@@ -29,7 +29,7 @@ it("ARCHITECTURE.md lists every package", () => {
   expect(packages.filter((folder) => !page.includes(`](${folder}) |`))).toEqual([]);
 });
 
-it("ARCHITECTURE.md lists the replica's folders in the order in which they may import each other", () => {
+it("ARCHITECTURE.md lists the replica's folders in dependency order", () => {
   const ordered = forbidden.filter(({ name }) => name.endsWith("-imports-to-the-left")).map(({ from }) => from.path);
   expect(rows.map(({ folder }) => `^${SOURCE}/${folder}/`)).toEqual(ordered);
 });
@@ -41,7 +41,7 @@ it.each(rows)("ARCHITECTURE.md lists the entry points of $folder", ({ doors, fol
   if (rule) expect([...doors].sort()).toEqual(rule.to.pathNot?.match(/[\w-]+(?=[|)])/g)?.sort());
 });
 
-it("ARCHITECTURE.md lists each scenario in the row of the folder that it tests", () => {
+it("ARCHITECTURE.md lists every scenario test in its table of folders", () => {
   const scenarios = REPOSITORY_FILES.flatMap(
     (file) => /replica\/src\/scenario\/([\w-]+)\..*test\.ts$/.exec(file)?.[1] ?? [],
   );

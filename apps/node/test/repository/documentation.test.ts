@@ -63,7 +63,7 @@ describe("errors/README.md", () => {
     expect(explained.map(([code]) => code).sort()).toEqual(codes.sort());
   });
 
-  it("takes the meaning of each finding from doctor", () => {
+  it("describes each finding with the same text as doctor", () => {
     expect(explained.filter(([code, { meaning }]) => code in FINDINGS && meaning !== undefined)).toEqual([]);
   });
 

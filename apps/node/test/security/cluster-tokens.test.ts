@@ -61,7 +61,7 @@ it("the token for the documented Prometheus job works on every full node, but no
   expect([await atA(token), await atB(token), await atLater(token)]).toEqual([401, 200, 200]);
 });
 
-it("revoking a token lists the offline node, takes effect there later, and survives a restore", async () => {
+it("a token revocation survives a restore, and reaches an offline node when that node reconnects", async () => {
   const { a, b, atA, atB } = await startCluster();
   const { token } = await create(a, "leaked", "--everywhere");
   const own = await create(b, "own");

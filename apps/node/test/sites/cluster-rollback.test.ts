@@ -1,5 +1,5 @@
 // Follows "Roll back the whole cluster" in the backup guide, with two hubs and three shops. One shop is offline during
-// the mistake and the rollback, and has unsent sales.
+// the bad writes and the rollback, and has unsent sales.
 import { mkdir, readdir, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -40,7 +40,7 @@ it("the guide's steps roll back a cluster with sites, and keep the sales", async
   const backup = join(a.directory, "nightly.concordat");
   await a.json("backup", backup);
 
-  // The mistake affects a shared area and one shop's area, and replicates to every shop.
+  // The bad writes affect a shared area and one shop's area, and replicate to every shop.
   await a.patch(tea, { price: 0 });
   await a.remove(shelf);
   const junk = await a.put({ kind: "product", area: "all", price: -1 });
@@ -64,7 +64,7 @@ it("the guide's steps roll back a cluster with sites, and keep the sales", async
 
   for (const shop of shops) {
     if (shop === offline) {
-      // The offline shop reconnects long after the others, and must not reintroduce the mistake.
+      // The offline shop reconnects long after the other shops, and must not reintroduce the bad writes.
       await shop.start();
       await shop.resume(a);
       await eventually(

@@ -33,7 +33,7 @@ const filesContaining = async ({ directory }: TestNode, text: string) => {
 };
 
 describe("members areas", () => {
-  it("changes an offline site's areas, and still accepts its pending writes to an area that it has lost", async () => {
+  it("changes an offline site's areas, and still accepts its pending writes to a revoked area", async () => {
     const hub = await startHub();
     const shop = await startShop(hub, "shop-7");
     const offer = await hub.put({ area: "offers" });
@@ -105,7 +105,7 @@ describe("members retire", () => {
   });
 });
 
-it("areas lists each area with its entries and sites, and names the areas that no site reads", async () => {
+it("`concordat areas` lists each area with its entries and sites, and names the areas that no site reads", async () => {
   const hub = await startHub();
   await startShop(hub, "shop-7");
   for (const attributes of [{ area: "all" }, { area: "all" }, { area: "shop7" }, { title: "payroll" }])
@@ -229,7 +229,7 @@ describe("a backup with the node's identity", () => {
     expect(await filesContaining(hub, "PRIVATE KEY")).toContainEqual(expect.stringContaining("backups"));
   });
 
-  it("restore --with-identity rejects a running node, a member, another origin and a backup without an identity", async () => {
+  it("restore --with-identity requires a backup with an identity, and a stopped non-member with the same origin", async () => {
     const [hub, other] = [await startHub(), await startHub()];
     const [plain, full] = [join(hub.directory, "plain.backup"), join(hub.directory, "full.backup")];
     await hub.json("backup", plain);

@@ -238,7 +238,7 @@ it("applications can invite sites and act as sites in a cluster with daemons", a
     await shop.close();
   }
 
-  // An outbound-only full node has no site among its partners, but still keeps the entry's area.
+  // An outbound-only full node does not replicate with any site, but its `put` still preserves the entry's area.
   const laptop = await openReplica({ storage: memoryStorage() });
   const { members } = await serve(laptop, { directory: join(directory, "laptop") });
   await members.join((await hq.json<{ token: string }>("invite")).token);
@@ -268,7 +268,7 @@ it("a replica does not accept connections from a site that is not among its part
   await rm(directory, { recursive: true });
 });
 
-it("a site that has lost its access rights reports that, and can rejoin under the same name", async () => {
+it("a site reports that it has lost its permissions, and can rejoin under the same name", async () => {
   const hq = await startNode();
   const shop = await startShop(hq, "shop-1");
   await shop.stop();

@@ -124,7 +124,7 @@ export class ComparableDeclarations {
     return this.#edited(edits);
   }
 
-  /** Returns the deprecated type names by their new names, from aliases of the form `type Old = New`. */
+  /** Maps each new type name to its deprecated name, using aliases of the form `type Old = New`. */
   #formerNames(): ReadonlyMap<string, string> {
     const names = new Map<string, string>();
     this.#visit(({ type, id, typeAnnotation }) => {
@@ -136,7 +136,8 @@ export class ComparableDeclarations {
   }
 
   #dropFromUnion({ types = [], span }: Node, known: ReadonlySet<string> | undefined, edits: Edit[]): void {
-    // A renamed member is compared by its structure.
+    // If a released member's name is missing, it may have been renamed. Leave the union intact, so that the compiler
+    // compares it structurally.
     const names = new Set(types.map((member) => this.#nameOf(member) ?? ""));
     if ([...(known ?? [])].some((name) => !names.has(name))) return;
     const isKept = (name: string | undefined): boolean => name === undefined || known === undefined || known.has(name);
@@ -174,7 +175,7 @@ export class ComparableDeclarations {
     const pieces: Buffer[] = [];
     let done = 0;
     for (const { start, end, text } of [...edits].sort((a, b) => a.start - b.start || b.end - a.end)) {
-      // Skip an edit inside replaced text.
+      // Skip an edit that falls inside text that an earlier edit has already replaced.
       if (start - this.#start < done) continue;
       pieces.push(this.#source.subarray(done, start - this.#start), Buffer.from(text));
       done = end - this.#start;
@@ -183,7 +184,10 @@ export class ComparableDeclarations {
   }
 }
 
-/** Returns whether a value is a syntax node. A parameter may have a span only on its pattern. */
+/**
+ * Returns whether a value is a syntax node. For some parameters, the source span is stored on the binding pattern
+ * instead of the node itself.
+ */
 const isNode = (one: unknown): one is Node => {
   const { span, pat } = Object(one) as { readonly span?: Span; readonly pat?: { readonly span?: Span } };
   return (span ?? pat?.span) !== undefined;

@@ -22,9 +22,9 @@ const OPTIONS = {
 };
 
 /**
- * Helper types that express what an application relies on: every member of an object and every variant of a union. A
- * type must still be accepted where applications construct it, and must still be sufficient where they receive it. The
- * released functions determine which case applies.
+ * Helper types that express what an application relies on: every member of an object and every variant of a union. An
+ * input type must still accept every value that it accepted in the release, and an output type must still provide every
+ * member. The release's function signatures determine whether a type is an input or an output.
  */
 const PRELUDE = `
 type Either<O, N> = [O] extends [N] ? O : N;

@@ -26,7 +26,7 @@ export const programSurface = async (): Promise<Surface> => ({
   exitCodes: EXIT_CODE,
   configurationKeys: knownKeys,
   metrics: Object.fromEntries((await metricsOf()).map(({ name, kind }) => [name, kind])),
-  // Released surfaces list the alerts together with the log events.
+  // Include the alerts, because the snapshots from earlier releases list them together with the log events.
   logEvents: [...(await logEvents()), ...(await alerts())],
   errorCodes: {
     commandsAndLibraries: namesIn(await errorCodeTables()),

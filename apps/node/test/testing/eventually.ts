@@ -5,7 +5,10 @@ import { setTimeout as sleep } from "node:timers/promises";
  * the nodes.
  */
 const INTERVAL_MS = { least: 10, most: 250 } as const;
-/** The next delay is at least this fraction of the time waited so far, and `OF_LOOK` times the duration of one poll. */
+/**
+ * The next delay is at least this fraction of the time waited so far. It is also at least `OF_LOOK` times as long as
+ * the last poll took.
+ */
 const OF_WAITED = 1 / 5;
 const OF_LOOK = 2;
 

@@ -11,7 +11,7 @@ import { type MetricFamily, parsePrometheusText } from "./prometheus-text.js";
 
 export interface ExpectedLink {
   readonly state: LinkState;
-  /** Whether the link makes the node unready. */
+  /** Whether the link causes the node to fail its readiness check. */
   readonly blocks?: true;
   /** Fragments expected in the link's message. `mends` is a fragment expected in its remedy. */
   readonly says?: readonly (string | RegExp)[];
@@ -73,7 +73,7 @@ const checkLinks = async (node: TestNode, page: Page | undefined, expected: Expe
   return status;
 };
 
-/** Checks that the log reports the same as the status. */
+/** Checks the link's message and remedy in both the status and the log. */
 const expectWords = async (node: TestNode, partner: NodePartnerJson | undefined, link: ExpectedLink): Promise<void> => {
   const { state, says = [], mends = "" } = link;
   const { origin, message, remedy } = partner as NodePartnerJson;

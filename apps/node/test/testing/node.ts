@@ -214,7 +214,7 @@ export class TestNode {
     return exitCode;
   }
 
-  /** Removes the database of a stopped node, but keeps its certificate. */
+  /** Removes the database of a stopped node, but keeps the node's certificate. */
   async loseDatabase(): Promise<void> {
     const directory = join(this.directory, "data");
     for (const name of await readdir(directory))

@@ -145,7 +145,8 @@ export class PatroniCluster {
           ...(!HAS_DEFAULT_TIMEOUTS && LONG_TIMEOUTS),
           synchronous_mode: isSynchronous,
           synchronous_mode_strict: isSynchronous,
-          // Patroni then promotes the standby that is furthest ahead, so the other one can follow without a rewind.
+          // Patroni then promotes the standby that is furthest ahead, so the other standby can follow it without
+          // `pg_rewind`.
           synchronous_node_count: 2,
           // Promote a standby no matter how far it lags behind.
           maximum_lag_on_failover: 2 ** 40,

@@ -10,7 +10,7 @@ const ALWAYS_ALLOWED = ["@default", "execve"];
  * Returns a launcher that applies the unit's `SystemCallFilter` and `RestrictAddressFamilies` without systemd.
  *
  * `systemd-analyze` expands the lists, and python3 loads them through libseccomp, which is installed with systemd. A
- * forbidden call kills the program, even though the unit would only return an error. This ensures that no test passes
+ * forbidden call kills the program, even though the unit would only return an error. Otherwise, a test could pass just
  * because Node.js ignored the error.
  */
 export const unitFilterLauncher = async (unit: string): Promise<string[]> => {

@@ -87,7 +87,7 @@ describe.runIf(hasChromium)("areas and sites in the data browser", () => {
     await expect.poll(() => area.getByRole("option").allInnerTexts()).toEqual(["basel"]);
   });
 
-  it("shows what a waiting write would change, and applies it", async () => {
+  it("previews a write that is held for review, and applies it", async () => {
     const { hq, shop, assam } = await openShop();
     const backup: Uint8Array[] = [];
     for await (const piece of hq.backup()) backup.push(piece);

@@ -10,7 +10,10 @@ import type { Step } from "./concurrent-scene.js";
 
 const invite = (node: TestNode, terms: object) => node.ask<InviteAnswer>("POST", "/v1/admin/invitations", terms);
 
-/** The controls that change the settings and the cluster. Each step continues where the previous step left off. */
+/**
+ * The test steps for the controls that change the settings and the cluster. Each step continues where the previous step
+ * left off.
+ */
 export const CLUSTER_STEPS: readonly Step[] = [
   {
     title: "The schema dialogs ask again if the attribute has changed, and do not replace a new one.",

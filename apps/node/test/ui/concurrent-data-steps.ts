@@ -4,7 +4,7 @@ import { eventually } from "../testing/eventually.js";
 import type { Step } from "./concurrent-scene.js";
 import { disagreeOnPrice } from "./demo-cluster.js";
 
-/** The controls that write entries. Each step continues where the previous step left off. */
+/** The test steps for the controls that write entries. Each step continues where the previous step left off. */
 export const DATA_STEPS: readonly Step[] = [
   {
     title: "A cell keeps the focus after a conflict, and leaving it does not confirm the overwrite.",

@@ -5,7 +5,7 @@ import type { TestNode } from "../testing/node.js";
 import { openPage } from "../testing/page.js";
 import { startDemoCluster } from "./demo-cluster.js";
 
-/** One control of the web UI, used while a second client changes the same data. */
+/** A test step that uses one web UI control while a second client changes the same data. */
 export interface Step {
   readonly title: string;
   /** The write calls that the step covers. Each is identified by a file name in `apps/ui/src` and a function name. */
@@ -50,7 +50,7 @@ export const openScene = async () => {
     expect(await stateOf(hq), String(result)).toEqual(expected);
   };
 
-  /** Delays the requests to a URL, so that the web UI shows old data. Returns a function that ends the delay. */
+  /** Delays the requests to a URL, so that the web UI shows stale data. Returns a function that ends the delay. */
   const freeze = async (url: string): Promise<() => void> => {
     let thaw = (): void => {};
     const isThawed = new Promise<void>((resolve) => {

@@ -1,6 +1,6 @@
 // An operator uses every web UI control that writes data. Each time, a second client changes the same data
-// after the web UI has shown it and before the operator confirms. After each step, the entries and the settings must be
-// as the second client left them, plus the part of the operator's action that is still valid.
+// after the web UI has shown it and before the operator confirms. After each step, the second client's changes must be
+// intact, and only the still valid part of the operator's action may have been applied.
 import { readdirSync, readFileSync } from "node:fs";
 import { join, parse } from "node:path";
 import { fileURLToPath } from "node:url";

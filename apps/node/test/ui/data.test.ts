@@ -215,7 +215,7 @@ describe.runIf(hasChromium)("the data browser", () => {
     expect(await a.entry(shownUuid(page))).toMatchObject({ attributes: { kind: "customer", name: "Customer 6" } });
   });
 
-  it("creates and duplicates entries, validating each attribute by its type", async () => {
+  it("creates and duplicates entries, and validates each attribute against its type", async () => {
     if (!page || !a) return;
     await chooseKind(page, "customer");
     await page.getByRole("link", { name: "New entry" }).click();

@@ -69,7 +69,7 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     expect(texts.toSorted()).toEqual(["A cup of white tea", "A large cup of green tea"]);
   });
 
-  it("names and links both entries that have the same unique value", async () => {
+  it("shows links to both entries in a uniqueness conflict", async () => {
     let box = "" as Uuid;
     const { here, page } = await openShop(
       async (replica) => {

@@ -53,7 +53,7 @@ describe.runIf(hasChromium)("the history in the web UI", () => {
     expect(await prices()).toEqual([0, 13, undefined, 1]);
   });
 
-  it("shows the history of an entry and of a transaction, and restores a deleted entry with its unrecorded values", async () => {
+  it("shows entry and transaction history, and restores a deleted entry including values excluded from history", async () => {
     const { replica, assam } = await openShop();
     await replica.modify(assam, { price: 10 });
     await replica.delete(assam);

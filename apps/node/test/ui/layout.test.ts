@@ -15,7 +15,10 @@ const SCREENS = [
 ] as const;
 const SCHEMES = ["light", "dark"] as const;
 
-/** Commands use a system font. The bundled font replaces it, so that screenshots are identical on every machine. */
+/**
+ * The web UI displays commands in a system font. This rule forces the bundled font instead, so that screenshots are
+ * identical on every machine.
+ */
 const FONT = '* { font-family: "Inter Variable" !important; }';
 
 const BACKUPS = { directory: "/var/backups", files: [], last: { at: "2026-01-02T03:00:00.000Z", entries: 2_400 } };

@@ -162,7 +162,7 @@ describe.runIf(hasChromium)("the Overview, Nodes and Settings sections", () => {
     await b.writeConfig(before);
   });
 
-  it("counts the entries that violate a setting before saving it, then edits and removes the attribute", async () => {
+  it("shows how many entries violate a schema setting before saving it, and can edit and remove the attribute", async () => {
     const settings = async () =>
       (await b?.ask<RuleJson[]>("GET", "/v1/admin/rules"))?.map((one) => [one.name, ...one.rules]);
     if (b) await create(b, { kind: "shirt" });
@@ -332,7 +332,10 @@ const create = async (node: TestNode, attributes: object): Promise<string> =>
 const readEntry = async ({ socketPath }: TestNode, uuid: string): Promise<unknown> =>
   JSON.parse((await fetchOnce({ socketPath, path: `/v1/entries/${uuid}` })).body);
 
-/** Waits until both nodes have the same content, like `converge` but without verifying. The last test verifies. */
+/**
+ * Waits until both nodes have the same content, like `converge` but without verifying the databases. The last test
+ * verifies the databases.
+ */
 const equal = (...nodes: readonly TestNode[]): Promise<unknown> =>
   eventually(
     () => Promise.all(nodes.map((node) => node.digest())),

@@ -51,7 +51,7 @@ describe.runIf(hasChromium)("the URL of the web UI", () => {
     expect(await second.stop()).toBe(0);
   });
 
-  it("gives a second concordat ui command a new link to the same URL", async () => {
+  it("running concordat ui a second time prints a new one-time link to the same URL", async () => {
     const first = await startUi(node, "--no-open");
     const second = await startUi(node, "--no-open");
     expect([second.port, second.path]).toEqual([first.port, first.path]);

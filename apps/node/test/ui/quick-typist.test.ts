@@ -83,7 +83,7 @@ describe.runIf(hasChromium)("typing faster than the web UI renders", () => {
     await page.locator(".editor").waitFor({ state: "detached" });
   });
 
-  it("undoes each cell edit when Ctrl+Z follows it immediately", async () => {
+  it("undoes a cell edit even if Ctrl+Z is pressed immediately after it", async () => {
     await cell("Assam", "price").focus();
     await hurry(..."12", "Enter", "Control+Z", "ArrowUp", "ArrowDown", ..."34", "Enter", "Control+Z");
     await page.getByText("Undone: Changed price of Keemun").waitFor();

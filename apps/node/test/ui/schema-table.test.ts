@@ -52,8 +52,8 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
       await expect.poll(async () => `${(await valuesOf(name))[0]}`).toBe(corrected);
     }
 
-    // Delay the node's rejection of one value until the next cell has been rejected too. The two cells then get focus
-    // in turn.
+    // Delay the request for the first cell until the web UI has rejected the value in the next cell. The node then
+    // rejects the first value, and the two cells get focus in turn.
     let answer = (): void => {};
     const isTyped = new Promise<void>((resolve) => {
       answer = resolve;
@@ -98,7 +98,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
     expect(await page.getByRole("complementary", { name: "Last action" }).getByRole("button").count()).toBe(0);
   });
 
-  it("offers every declared attribute in the declared order, with its default, and edits a map by key", async () => {
+  it("shows all declared attributes in schema order with their defaults, and edits a map one key at a time", async () => {
     const { replica, uuids, valuesOf } = await openShop();
     const page = await open(replica, "/data?kind=product");
     await cellOf(page, "Assam", "state").getByText("draft").waitFor();

@@ -16,7 +16,7 @@ const show = async (page: Page, route: string, text: string | RegExp): Promise<v
   await page.getByRole("main").getByText(text).first().waitFor();
 };
 
-/** Returns the labels of the buttons that do something to the node. */
+/** Returns the labels of the buttons that perform an action on the node. */
 const actionsOn = async (page: Page): Promise<string[]> => {
   const labels = await page.getByRole("main").locator("button:not(.sort), a[download]").allInnerTexts();
   return [...new Set(labels.map((label) => label.split("\n")[0]?.trim() ?? "").filter(Boolean))];

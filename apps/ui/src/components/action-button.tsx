@@ -7,7 +7,9 @@ export interface ActionButtonProps
     Pick<ActionDialogProps, "title" | "command" | "action" | "isForm" | "isWide"> {
   /** Whether the action deletes data or cannot be undone. */
   readonly isDangerous?: boolean;
-  /** Performs the action, and may resolve with sentences to display. If there are no sentences, the dialog closes. */
+  /**
+   * Performs the action, and may resolve with result messages to display. If there are no messages, the dialog closes.
+   */
   readonly run: () => Promise<readonly string[]> | Promise<void>;
   /** Called after the action has succeeded or failed. */
   readonly onDone?: () => void;

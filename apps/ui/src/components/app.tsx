@@ -20,7 +20,8 @@ import { Sidebar } from "./sidebar.js";
 export const App = ({ daemon: client }: { readonly daemon: Daemon }) => {
   // This state is kept at the root, so that the user can still undo an edit after visiting another section.
   const acts = useActs(httpData, databaseFeed);
-  // Ctrl+Z cannot undo a change to the cluster, and must not undo an earlier edit instead.
+  // Clear the undo history after a change to the cluster. Ctrl+Z cannot undo such a change, and would otherwise undo an
+  // earlier edit.
   const daemon = useMemo(() => reportingWrites(client, acts.dismiss), [client]);
   const [view, askAgain] = useView(daemon);
   const refresh = useRefresh(daemon, askAgain);

@@ -10,7 +10,7 @@ export const ConnectionNotice = ({
 }: {
   readonly connection: Connection;
   readonly suffix: string;
-  /** The replica's name, if the web UI is served for an embedded replica instead of a node. */
+  /** The replica's name, if the web UI is connected to an embedded replica instead of a daemon. */
   readonly replicaName: string | undefined;
 }) => (
   <div role="alert" class="connection">

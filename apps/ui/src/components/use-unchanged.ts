@@ -1,7 +1,7 @@
 import { useRef } from "preact/hooks";
 
 /**
- * Makes the action of a dialog conditional on the state that the dialog was opened with. The returned function takes
+ * Prevents a dialog's action from running if the state has changed since the dialog opened. The returned function takes
  * the current state, and throws if the state has changed. The error shows the user the new state, so a retry is then
  * accepted.
  *

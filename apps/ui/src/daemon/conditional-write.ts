@@ -14,7 +14,7 @@ export type SelectedFrom = Pick<ListQuery, "kind" | "search" | "filter">;
 
 export interface WriteOutcome {
   readonly written: EntryChange[];
-  /** The ID of each transaction, or `undefined` for one that the history has not recorded. */
+  /** The ID of each transaction, or `undefined` if the transaction was not recorded in the history. */
   readonly transactions: (string | undefined)[];
   readonly skipped: SkippedChange[];
   /** The error that ended the write, and the changes that remain. */
@@ -25,9 +25,9 @@ export interface WriteOutcome {
 const ATTEMPTS_MAX = 5;
 
 /**
- * Applies changes to the entries that are still as the user saw them, and skips the other entries. All entry writes in
- * the web UI go through this function. It reads the entries first, and makes the write conditional on the values that
- * it read.
+ * Applies changes to the entries that have not been modified since the user saw them, and skips the other entries. All
+ * entry writes in the web UI go through this function. It reads the entries first, and makes the write conditional on
+ * the values that it read.
  *
  * @param list if given, entries that no longer match this list are skipped too
  */

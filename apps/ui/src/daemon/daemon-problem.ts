@@ -23,7 +23,7 @@ export const isOutdated = (error: unknown): boolean =>
 export const problemOf = async (response: Response): Promise<DaemonProblem> => {
   const body: unknown = await response.json().catch(() => ({}));
   const { type, title, detail, remedy } = Object(body) as Record<string, unknown>;
-  // The detail of this problem comes from the library, and already says what the title says.
+  // Omit the title for `transaction_not_found`, because the library's detail message already repeats it.
   const parts = type === "urn:concordat:error:transaction_not_found" ? [detail] : [title, detail];
   const message = parts.filter((part) => typeof part === "string").join(": ");
   return new DaemonProblem(

@@ -68,7 +68,7 @@ export interface DataApi {
   transact(operations: readonly object[]): Promise<string | undefined>;
   /** Resolves a conflict, or all conflicts with the same cause. Returns the transaction ID, as `transact` does. */
   resolve(id: string, resolution: object): Promise<string | undefined>;
-  /** Lists transactions, each with the change to its first entry. */
+  /** Lists transactions. Each result includes only the first changed entry. */
   history(query: HistoryQuery, signal: AbortSignal): Promise<HistoryPageJson>;
   /** Fetches one transaction with the changes to its first 200 entries. */
   transaction(id: string, signal?: AbortSignal): Promise<HistoryPageJson>;
@@ -86,7 +86,8 @@ export const httpData: DataApi = {
         signal ? { signal } : {},
       );
     if (query.sort === undefined) return read();
-    // A daemon of version 0.4.0 rejects the parameter, and omits the entries without a value.
+    // A daemon of version 0.4.0 rejects the `missing` parameter, so retry without it. The result then omits entries
+    // that lack the sort attribute.
     return read("last").catch((error: unknown) => (Object(error).status === 400 ? read() : Promise.reject(error)));
   },
   entries: async (uuids, signal) => {

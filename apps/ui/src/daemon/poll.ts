@@ -10,7 +10,7 @@ export const startPolling = (
   let wake = (): void => {};
   const run = async (): Promise<void> => {
     while (!signal.aborted) {
-      // A request that is already running may have been answered before the change that `wake` announces.
+      // If `wake` is called during a request, poll again immediately, because the response may predate the change.
       let isWoken = false;
       wake = () => {
         isWoken = true;

@@ -110,7 +110,8 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
   };
   const undo = async (failedBefore: number): Promise<DoneAct | undefined> => {
     const last = newest.current.at(-1);
-    // If a write has failed since the user asked for the undo, the user meant that write and not the one before it.
+    // If a write has failed since the user asked for the undo, the user meant to undo the failed write, so do not undo
+    // the previous one.
     if (last === undefined || failedWrites.current > failedBefore) return undefined;
     try {
       const left = await takeBack(last);

@@ -38,7 +38,7 @@ export interface Cells {
   readonly leave: (entry: EntryJson, name: string, isConfirmed?: boolean) => void;
   /**
    * Returns the key of the most recently rejected cell, so that the cell can be focused. Each rejection is returned
-   * only once. Returns `undefined` while the open cell has input, because whatever the user types next belongs there.
+   * only once. Returns `undefined` while the user is typing in another cell, so that focus stays in that cell.
    */
   readonly takeRejected: () => string | undefined;
   readonly cancel: (entry: EntryJson, name: string) => void;

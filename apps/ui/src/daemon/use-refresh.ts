@@ -16,7 +16,7 @@ export interface RefreshControl {
 export const useRefresh = (daemon: Daemon, onEnd: () => void): RefreshControl => {
   const [run, setRun] = useState<RefreshRun | undefined>();
   const running = useRef<AbortController | undefined>(undefined);
-  /** The decision that was sent with the request that triggered the current confirmation prompt. */
+  /** The keep-or-discard option in the refresh request that triggered the current confirmation prompt. */
   const raisedBy = useRef<RefreshDecision | undefined>(undefined);
   const send = async (origin: string, decision: RefreshDecision | undefined, signal: AbortSignal) => {
     let last: RefreshRun | undefined;
@@ -30,8 +30,8 @@ export const useRefresh = (daemon: Daemon, onEnd: () => void): RefreshControl =>
   };
   const decide = async (origin: string, decision: RefreshDecision | undefined, signal: AbortSignal) => {
     if (run?.kind !== "would-discard") return send(origin, decision, signal);
-    // A decision applies to all local changes, so first check whether the node's local changes are still the ones that
-    // the user saw.
+    // The user's choice applies to all of the node's local changes, so first check that those are still the changes
+    // that the user saw.
     const now = await send(origin, raisedBy.current, signal);
     if (now?.kind !== "would-discard") return now;
     return isSameQuestion(run, now) ? send(origin, decision, signal) : { ...now, hasChanged: true };

@@ -8,7 +8,7 @@ import type { Acts } from "./use-acts.js";
 
 /** The entries that bulk actions apply to: the checked rows on the page, or all matching entries. */
 export interface Selection {
-  /** The entries as they were when the user selected them, with the user's own changes since then. */
+  /** A snapshot of the entries from when the user selected them, updated with the user's own later changes. */
   readonly entries: readonly EntryJson[];
   readonly list: SelectedFrom;
   /** The UUIDs of the selected rows of the page. */

@@ -8,7 +8,10 @@ vi.setConfig({ testTimeout: 60_000 });
 
 const entries = Array.from({ length: 25_000 }, (_, at) => ({ uuid: `u${at}`, attributes: { price: 1 } }));
 
-/** Creates a writer whose node rejects the transactions with the given numbers, and records the sizes of the others. */
+/**
+ * Creates a writer whose node rejects the transactions with the given numbers, and records the sizes of the accepted
+ * transactions.
+ */
 const writerWith = (isRecorded: boolean, ...rejected: readonly number[]) => {
   const sizes: number[] = [];
   const stored = new Map(entries.map((entry) => [entry.uuid, entry]));

@@ -12,7 +12,7 @@ import type { DataApi } from "./data-api.js";
 
 export interface CommandForm {
   readonly suffix: string;
-  /** Whether the web UI is served for an embedded replica instead of a node. */
+  /** Whether the web UI is connected to an embedded replica instead of a daemon. */
   readonly isProgram: boolean;
 }
 

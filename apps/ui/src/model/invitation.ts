@@ -7,7 +7,7 @@ export type InvitedType = "site" | "full" | "reader";
 /** The fields of the invitation form. */
 export interface InvitationForm extends AreaTexts {
   readonly type: InvitedType;
-  /** Whether a full or read-only node accepts no connections. A site never accepts connections. */
+  /** Whether the invited full or read-only node is outbound-only. A site is always outbound-only. */
   readonly isOutboundOnly: boolean;
   readonly name: string;
   /** The attribute that holds an entry's area. If this field is empty, the node chooses the default attribute. */

@@ -6,7 +6,10 @@ import type { FieldProblem } from "./entry-finder.js";
 export interface AreaControlProps extends Partial<FieldProblem> {
   readonly id: string;
   readonly areas: Areas;
-  /** Whether the area is for a new entry. A site can create entries in fewer areas than it can move them to. */
+  /**
+   * Whether the area is for a new entry. A site may be allowed to move entries to an area in which it cannot create
+   * entries.
+   */
   readonly isNew: boolean;
   /** The label of the empty choice. If it is set, that choice is always offered. */
   readonly none?: string;
@@ -64,7 +67,7 @@ export const AreaControl = ({ areas, isNew, none, text, onText, ...names }: Area
 export interface AreaReachProps {
   readonly areas: Areas;
   readonly area: string | undefined;
-  /** A label that says which entries are meant, if that is not clear from the context. */
+  /** A label that identifies the entries, for use when the context does not. */
   readonly about?: string;
 }
 

@@ -106,7 +106,7 @@ export const BulkEditDialog = (props: BulkEditDialogProps) => {
   );
 };
 
-/** As in a cell, Enter confirms a string instead of adding an invisible line break. Shift+Enter adds a line. */
+/** As in a table cell, Enter submits the text instead of adding an invisible line break. Shift+Enter adds a line. */
 const submitOnEnter = (event: KeyboardEvent): void => {
   const { target, key, shiftKey, isComposing } = event;
   if (key !== "Enter" || shiftKey || isComposing || !(target instanceof HTMLTextAreaElement)) return;

@@ -22,8 +22,8 @@ export interface CellEditorProps {
 }
 
 /**
- * Renders an open cell: the input control, any validation error, and a button to filter by the value. A cell that this
- * node may not write shows the reason instead of an input.
+ * Renders a cell that is being edited: the input control, any validation error, and a button to filter by the value. A
+ * cell that this node may not write shows the reason instead of an input.
  */
 export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnly, children }: CellEditorProps) => {
   const data = useData();
@@ -35,7 +35,7 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
   const locked = useRef<HTMLDivElement>(null);
   useEffect(() => locked.current?.focus(), []);
   const editor = useRef<HTMLDivElement>(null);
-  // Focusing scrolls only one input into view, but a map editor has several inputs.
+  // Scroll the whole map editor into view. The browser would only scroll to the focused input.
   useEffect(() => {
     editor.current?.querySelector(".of-map")?.scrollIntoView({ block: "nearest", inline: "nearest" });
   }, []);

@@ -16,7 +16,7 @@ export interface DataContext {
   readonly feed: ChangeFeed;
   readonly schema: SchemaJson;
   readonly names: ServerNames;
-  /** Whether the node accepts any writes. At a site, `areas` restricts them further. */
+  /** Whether the node accepts any writes. On a site, `areas` further restricts which entries can be written. */
   readonly canWrite: boolean;
   /** The cluster's areas, or `undefined` if it has no sites. */
   readonly areas: Areas | undefined;
@@ -37,7 +37,7 @@ export const useSchemaFor = (kind: string | undefined): SchemaJson => {
   return useMemo(() => schemaFor(schema, kind), [schema, kind]);
 };
 
-/** Returns the reason why the user cannot edit one attribute of an entry, or `undefined` if the user can. */
+/** Returns the reason why the user cannot edit one attribute of an entry, or `undefined` if it is editable. */
 export const lockOf = (
   { canWrite, areas, schema }: DataContext,
   { attributes }: Pick<EntryJson, "attributes">,

@@ -34,7 +34,7 @@ const FOUND_SHOWN = 8;
  */
 export const EntryFinder = (props: EntryFinderProps) => {
   const { api, label, kind, text, onText, onChoose } = props;
-  // The dialog that jumps to an entry is outside the sections that load the schema.
+  // The schema may be unavailable, because the Ctrl+K dialog is rendered outside the sections that load it.
   const schema = useContext(DataContext)?.schema;
   const [isOpen, setOpen] = useState(false);
   const [isAwaited, setAwaited] = useState(false);

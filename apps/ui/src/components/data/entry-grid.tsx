@@ -102,9 +102,10 @@ export const EntryGrid = (props: EntryGridProps) => {
     if (event.key === "Tab" && !event.shiftKey && target.matches("select:has(+ input)")) return;
     const step = gridStep(event, isEditing, target.matches('select, textarea:not([rows="1"])'));
     const isLink = target.matches("a, button, input") && !isEditing;
-    // Leave Enter to the browser when a link, button or checkbox has focus.
+    // Let the browser handle Enter when a link, button or checkbox has focus.
     if (step === undefined || (isLink && event.key === "Enter") || (step.act === "type" && name === undefined)) return;
-    // Do not cancel a typed character, because the browser delivers it to the input that is about to get focus.
+    // Do not prevent the default action for a typed character, so that the browser delivers it to the input that is
+    // about to get focus.
     if (step.act !== "type") event.preventDefault();
     if (step.act === "cancel") cells.cancel(entry, name ?? "");
     else if (isEditing) cells.leave(entry, name, event.key === "Enter");

@@ -180,7 +180,7 @@ const Attribute = ({
 const Conflicts = ({ conflicts }: { readonly conflicts: readonly ConflictJson[] }) => (
   <>
     {conflicts.map((conflict) => {
-      // Among conflicts with the same cause, only the first includes the deleted target.
+      // If several conflicts have the same cause, only the first one includes the deleted entry that they refer to.
       const target = conflicts.find(({ cause }) => cause === conflict.cause)?.target;
       const whole = { ...conflict, ...(target && { target }) };
       return <DecisionCard key={conflict.id} decision={{ id: conflict.id, conflicts: [whole] }} />;
@@ -216,8 +216,8 @@ const EntryActions = ({ read: { entry }, onEdit }: { readonly read: ReadEntry; r
 };
 
 /**
- * Deletes the entry as it was when the dialog opened. If the entry has changed since, the dialog lists the changed
- * attributes and asks again.
+ * Deletes the entry if it has not changed since the dialog opened. Otherwise, the dialog lists the changed attributes
+ * and asks again.
  */
 const DeleteEntry = ({ entry, onClose }: { readonly entry: EntryJson; readonly onClose: () => void }) => {
   const { api, writer, acts, command, schema } = useData();

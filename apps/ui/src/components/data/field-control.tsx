@@ -34,7 +34,7 @@ export const FieldControl = (props: FieldControlProps) => {
   const place = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (!hasFocus) return;
-    // In a map, typing starts a new key.
+    // In a map, focus the blank last row, so that typing adds a new key.
     const selector = type === "map" ? ".map-rows > :last-child > input" : "input, textarea, select";
     const input = place.current?.querySelector<HTMLInputElement | HTMLTextAreaElement>(selector);
     input?.focus();

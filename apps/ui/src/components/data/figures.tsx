@@ -1,6 +1,6 @@
 import { formatCount } from "../../model/quantity.js";
 
-/** Renders the numbers of entries that a plan affects, side by side. */
+/** Renders the entry counts from an import or revert preview side by side. */
 export const Figures = ({ counts }: { readonly counts: Readonly<Record<string, number>> }) => (
   <dl class="figures">
     {Object.entries(counts).map(([label, count]) => (

@@ -104,7 +104,8 @@ const ComparisonForm = ({ column, example, place, onOnly }: HeadingFilterProps &
         aria-label="Comparison"
         value={operator}
         onChange={({ currentTarget }) => {
-          // The input may disappear now. If it still had focus, the form would close.
+          // Move focus to the dropdown, because the new operator may hide the value input. Removing a focused input
+          // would close the form.
           currentTarget.focus();
           setOperator(currentTarget.value);
         }}

@@ -57,8 +57,8 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   const list = { kind, search, filter: meantFilter(filter, declared) };
   const found = { search, filter: ofKind(kind, list.filter) };
   const orderBy = order?.isNewestFirst ? "-@createdAt" : undefined;
-  // The node sorts a declared kind only by its declared attributes, but it can sort the results of a filter by any
-  // attribute.
+  // A query on a declared kind can be sorted only by declared attributes. To sort by any other attribute, select the
+  // kind with a filter instead.
   const scope = isUndeclared(whole.kinds, kind, order?.sort) ? found : list;
   const reading = useTable(api, feed, order && { ...scope, sort: order.sort, orderBy, cursor, limit: PAGE_ENTRIES });
   const previous = useRef(new Map<string, TableRoute>());
@@ -80,8 +80,8 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   const targets = useTargets(api, referred, "");
   const name = kind ?? "All entries";
   const loaded = { rows: useSamples(rows), targets };
-  // The display format of an undeclared attribute is known only from the loaded entries, so conditions on such an
-  // attribute are translated immediately.
+  // The display format of an undeclared attribute is known only from the loaded entries, so a condition on such an
+  // attribute is converted to stored values as soon as the user enters it.
   const observed: DisplayOf = (path) => (declared(path) ? undefined : observedDisplay(whole, kind, loaded)(path));
   const show = (more: TableRoute): void =>
     goTo({ view: "table", kind, sort, ...more, filter: meantFilter(more.filter, observed) });
@@ -201,7 +201,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   );
 };
 
-/** Returns whether `sort` names an attribute that is missing from the declaration of a kind. */
+/** Returns whether `sort` names an attribute that the kind does not declare. */
 const isUndeclared = (kinds: SchemaJson["kinds"], kind: string | undefined, sort: string | undefined): boolean =>
   kind !== undefined &&
   sort !== undefined &&

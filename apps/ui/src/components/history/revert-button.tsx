@@ -22,7 +22,7 @@ export interface RevertButtonProps {
   /** A description of what is being reverted, such as "the import of prices.csv". */
   readonly name: string;
   readonly filter: RevertFilter;
-  /** The areas in which a site made the transaction. */
+  /** The areas that the transaction wrote to, if a site made it. */
   readonly areas?: readonly string[] | undefined;
   readonly isSmall?: boolean;
 }
@@ -48,7 +48,7 @@ export const RevertButton = ({ label, name, filter, areas: written, isSmall }: R
   const revert = (): Promise<void> =>
     acts.perform(async () => {
       // A filter may match more transactions by now, so revert only the previewed transactions. Still pass the filter,
-      // because its start time tells the revert which earlier values may be part of the mistake.
+      // because its start time tells the revert which earlier values may also be wrong.
       const previewed = { ...filter, transactions: filter.transactions ?? plan?.transactions.map(({ id }) => id) };
       const { revert, skipped, recordsSince } = await api.revert(previewed, { isPlan: false });
       if (revert === undefined)

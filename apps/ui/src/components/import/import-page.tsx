@@ -33,7 +33,7 @@ export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
   const choose = async (file: File): Promise<void> => {
     setResult(undefined);
     setUpload(undefined);
-    // Options such as "replace" were chosen for the previous file.
+    // Reset the options, because options such as "replace" were chosen for the previous file.
     setChoices(first);
     if (file.size > UPLOAD_BYTES_MAX) {
       const text = `${file.name} is larger than ${formatBytes(UPLOAD_BYTES_MAX)}. Import it with “concordat import” instead.`;

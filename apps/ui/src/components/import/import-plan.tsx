@@ -40,7 +40,7 @@ export const ImportPlan = ({ file, choices, report, isStale, isRunning, onChoice
   const { command } = useData();
   const id = useId();
   const heading = useRef<HTMLHeadingElement>(null);
-  // A remedy's button is removed once the error is fixed, so move the lost focus to the heading.
+  // A remedy's button is removed once the error is fixed, so move focus to the heading.
   useEffect(() => {
     if (document.activeElement === document.body) heading.current?.focus();
   }, [report]);

@@ -148,7 +148,7 @@ const Invited = ({ answer, form }: { readonly answer: InviteAnswer; readonly for
   const { invitations, members } = useShell().overview;
   const { id, token, expiresAt, site, entriesWithoutArea = 0 } = answer;
   const usedBy = invitations?.find((one) => one.id === id)?.usedBy;
-  // An invitation counts as used only once its node has been approved.
+  // An invitation counts as used only after the invited node has been approved.
   const waiting = members?.waiting.find((name) => answer.requiresApproval && name === (answer.name ?? name));
   return (
     <>

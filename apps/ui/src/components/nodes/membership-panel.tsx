@@ -91,7 +91,7 @@ interface ChangeButtonProps {
   readonly act: MemberAct;
   readonly row: NodeRow;
   readonly verb: string;
-  /** The label of the confirmation button, if the verb alone is not enough. */
+  /** The label of the confirmation button, if the action's verb is not a sufficient label. */
   readonly action?: string;
   readonly title: string;
   readonly children: ComponentChildren;

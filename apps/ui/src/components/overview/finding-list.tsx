@@ -15,7 +15,7 @@ export interface FindingListProps {
   readonly hasLinks?: boolean;
 }
 
-/** The number of findings shown at first, so that the rest of the page stays within reach. */
+/** The number of findings shown at first, so that a long list does not push the rest of the page out of view. */
 const SHOWN_MAX = 4;
 
 /** Lists the problems that `concordat doctor` reports, most severe first. Only the first is expanded. */

@@ -64,7 +64,7 @@ export const AttributeDialog = ({ rule, kinds, onClose }: AttributeDialogProps) 
   const [before] = useState(settingsOf(rule?.rules ?? []));
   const [settings, setSettings] = useState(before);
   const [{ kind, attribute }, setName] = useState(splitName(rule?.name ?? ""));
-  /** The number of entries that violate the settings, with the command for which they were counted. */
+  /** The number of entries that violate the settings. `command` identifies the settings that were checked. */
   const [counted, setCounted] = useState<{ readonly command: string; readonly breaks: number } | undefined>();
   const name = rule?.name ?? joinName({ kind: kind.trim(), attribute: attribute.trim() });
   const hasKind = kind.trim() !== "";

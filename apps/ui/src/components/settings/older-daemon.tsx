@@ -3,7 +3,7 @@ import { CommandLine } from "../command-line.js";
 import { EmptyState } from "../empty-state.js";
 import { useShell } from "../shell-context.js";
 
-/** Explains that the running daemon is too old for a part of the web UI, and names a command that works with it. */
+/** Explains that the running daemon is too old for a part of the web UI, and suggests a command to use instead. */
 export const OlderDaemon = ({ command }: { readonly command?: string }) => {
   const { suffix } = useShell();
   return (

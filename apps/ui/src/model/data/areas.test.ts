@@ -56,7 +56,7 @@ it("offers a site only the areas that it may create entries in or move them to",
   expect(areaChoices(shop(["shop-*"]), false)).toMatchObject({ known: ["basel"], allowsOthers: true });
 });
 
-it("proposes the initial area, or the area that the other entries share", () => {
+it("suggests the schema's initial area for a new entry, or else the area that the other entries share", () => {
   const areas = headquarters("basel") as Areas;
   const among = (...names: readonly string[]) => names.map((area) => ({ attributes: { area } }));
   expect(proposedArea(areas, NO_SCHEMA, among("all", "all"))).toBe("all");

@@ -10,7 +10,7 @@ export interface Areas {
   readonly attribute: string;
   /** The names of the sites that hold each area. It is empty on a site, which does not see the other sites. */
   readonly holders: ReadonlyMap<string, readonly string[]>;
-  /** This node's rights, if it is a site. */
+  /** This node's permissions, if it is a site. */
   readonly own: SiteRights | undefined;
 }
 
@@ -110,7 +110,7 @@ export interface Reach {
 
 const SITES_NAMED = 5;
 
-/** Describes which sites hold the entries of `area`. A site describes its own rights instead. */
+/** Describes which sites hold the entries of `area`. On a site, it describes the site's own permissions instead. */
 export const reachOf = ({ holders, own }: Areas, area: string | undefined): Reach => {
   if (own) {
     if (own.writes.some((one) => one === area))

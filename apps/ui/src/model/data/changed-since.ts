@@ -7,8 +7,8 @@ import { changedKeys, isEqual, isObject, ownValue } from "./value.js";
 
 /**
  * Returns the attributes in which a change would overwrite a value that the user has not seen. `now` is the entry's
- * current content. Increments and set elements merge, and so do different keys of a map. A deletion overwrites every
- * attribute.
+ * current content. Counter increments, set elements and changes to different map keys are merged, so they overwrite
+ * nothing. A deletion overwrites every attribute.
  */
 export const overwrittenBy = (change: EntryChange, now: EntryContent, schema: SchemaJson): readonly string[] => {
   const { before, after } = change;
@@ -26,8 +26,8 @@ export const overwrittenBy = (change: EntryChange, now: EntryContent, schema: Sc
 };
 
 /**
- * Compares two values of a merge type. The node may reorder a set's elements, and does not store an empty set, map or
- * counter.
+ * Compares two values according to their merge type. The node may reorder a set's elements, and does not store an empty
+ * set, map or counter.
  */
 const isSameAs = (merge: string | undefined, one: Json | undefined, other: Json | undefined): boolean => {
   if (merge === "counter") return isEqual(one ?? 0, other ?? 0);
@@ -39,8 +39,8 @@ const isSameAs = (merge: string | undefined, one: Json | undefined, other: Json 
 };
 
 /**
- * Returns the values of `now` that must not change between this read and the write. The node itself compares the
- * registers that a change replaces.
+ * Returns the values of `now` that must not change between this read and the write. Last-writer-wins attributes that
+ * the change replaces need no guard here, because the node checks those itself.
  *
  * @param filtered the attributes that decide whether the entry is in the list from which it was selected
  */
@@ -57,15 +57,16 @@ export const guardedValues = (
       ? [...Object.keys(now.attributes), ...Object.keys(own.attributes), ...filtered]
       : [
           ...changedNames(change).filter((name) => mergeOf(name) === "map"),
-          // A counter that is incremented all the time would otherwise make every attempt fail.
+          // Exclude counters, because a frequently incremented counter would make every attempt fail.
           ...filtered.filter((name) => mergeOf(name) !== "counter"),
         ];
-  // A transaction sees hidden values as part of the attribute, so they cannot be compared with what a read returns.
+  // Exclude attributes with hidden values. A transaction sees those values but a read does not, so the comparison would
+  // always fail.
   const comparable = names.filter((name) => !now.hidden?.includes(name));
   return Object.fromEntries(comparable.map((name) => [name, ownValue(now.attributes, name) ?? null]));
 };
 
-/** A change that was not written, because its entry is no longer what the user saw. */
+/** A change that was not written, because the entry has changed since the user saw it. */
 export interface SkippedChange {
   readonly change: EntryChange;
   readonly reason: "changed" | "deleted" | "unmatched";

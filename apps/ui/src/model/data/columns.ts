@@ -89,7 +89,7 @@ export const nameFirst = (columns: readonly Column[]): readonly Column[] => {
 
 /**
  * Returns a display name for an entry: its name, its title or another text attribute. Falls back to the start of its
- * UUID. A duplicate of a unique value is hidden, but is still used as its entry's label.
+ * UUID. A value that is hidden because it violates a unique constraint can still serve as the label.
  */
 export const labelOf = (
   { uuid, attributes, hiddenValues }: Pick<EntryJson, "uuid" | "attributes" | "hiddenValues">,

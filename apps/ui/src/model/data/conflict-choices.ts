@@ -44,7 +44,7 @@ interface Situation {
   readonly decision: Decision;
   readonly entries: Entries;
   readonly schema: SchemaJson;
-  /** The index of the loser that `keep-loser` and `restore` would use. */
+  /** The index of the losing value that `keep-loser` and `restore` would use. */
   readonly loser: number;
 }
 
@@ -54,7 +54,7 @@ type Outcomes = (situation: Situation) => Readonly<Record<string, Outcome | unde
 /** Longer values are not quoted in a label, because the card shows them in full. */
 const LABEL_CHARACTERS = 32;
 
-/** Returns a short name for the value of each side, the winner first. */
+/** Returns a short label for each conflicting value, starting with the winning value. */
 const valueNames = (conflict: ConflictJson, entries: Entries): readonly string[] => {
   const texts = sideTexts(sidesOf(conflict), entries);
   const areShort = texts.every((text) => text.trim() !== "" && text.length <= LABEL_CHARACTERS && !text.includes("\n"));
@@ -128,7 +128,7 @@ const referenceOutcomes: Outcomes = ({ decision: { conflicts }, entries, schema 
   const [{ uuid, attribute = "", target }] = conflicts;
   const referrer = entries.get(uuid);
   const isRequired = rulesOf(schemaFor(schema, referrer && kindIn(referrer.attributes)), attribute)?.required;
-  // The node removes only a reference that is hidden and optional.
+  // The node removes a dangling reference only if the reference is hidden and the attribute is optional.
   const stays = isRequired || (referrer !== undefined && !referrer.hidden?.includes(attribute));
   const references = conflicts.length === 1 ? "reference" : "references";
   const name = target && labelOf({ attributes: {}, ...target }, schema);

@@ -108,7 +108,7 @@ it("labels a deleted entry using its last values", () => {
   ]);
 });
 
-it("describes removals and long values without quoting them", () => {
+it("labels the choices for removed values and long values without quoting the value", () => {
   const attribute = "note";
   expect(labels(conflict({ attribute, losers: [{ ...side, removed: true }] }))[1]).toBe("Remove note");
   expect(labels(conflict({ attribute, winner: { ...side, removed: true } }))[0]).toBe("Keep note removed");
@@ -127,7 +127,7 @@ it("names both entries that have the same unique value", () => {
   expect(labels(unique, named("Box", "Box"))).toEqual(["Keep T-2 on Box (first)", "Move T-2 to Box (second)"]);
 });
 
-it("does not promise to remove a reference that the node keeps", () => {
+it("does not offer to remove a reference that the node would keep", () => {
   const reference = conflict({ kind: "reference", attribute: "product", resolutions: ["keep-winner"] });
   const referrer = (hidden: readonly string[]): Entries => new Map([["u", { attributes: {}, hidden }]]);
   expect(labels(reference, referrer(["product"]))).toEqual(["Remove the reference"]);

@@ -8,7 +8,7 @@ import { isEqual, ownValue, shownValue } from "./value.js";
 
 /** A group of conflicts that have the same cause and are resolved together. */
 export interface Decision {
-  /** The ID of the cause, or of the conflict if there is only one. */
+  /** The ID of the shared cause, or the conflict's own ID if the group has only one conflict. */
   readonly id: string;
   readonly conflicts: readonly [ConflictJson, ...ConflictJson[]];
 }

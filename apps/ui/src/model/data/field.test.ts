@@ -50,7 +50,7 @@ describe("entry forms", () => {
     );
   });
 
-  it("treats a different type with the same text as a change", () => {
+  it("treats switching a field's type as a change, even if the text stays the same", () => {
     const field = { ...fieldOf("name", "5", undefined), type: "number" as const };
     expect(readForm([field], { name: "5" })).toEqual({ kind: "read", attributes: { name: 5 } });
   });

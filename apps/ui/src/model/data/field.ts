@@ -27,7 +27,7 @@ export interface Field {
    * set.
    */
   readonly types: readonly FieldType[];
-  /** Whether the entry has no value here, so that an empty field is not written as an empty string. */
+  /** Whether the attribute has no value. An empty field is then omitted instead of being written as an empty string. */
   readonly isUnset?: boolean;
 }
 
@@ -138,8 +138,8 @@ const readMap = (rows: readonly MapRow[]): Reading => {
 };
 
 /**
- * Rebases a field that the user has edited, after someone else has changed the stored value from `before` to `now`. A
- * map adopts the other person's keys, except those that the user has changed.
+ * Rebases a field that the user has edited, after someone else has changed the stored value from `before` to `now`. For
+ * a map, the other person's changes are applied to every key that the user has not edited.
  */
 export const rebasedField = (field: Field, before: Json | undefined, now: Json | undefined): Field => {
   const reading = readField(field);
@@ -178,8 +178,8 @@ export const plainNumber = (text: string, decimalSign = DECIMAL_SIGN): string =>
   if (last === undefined) return compact;
   const isGrouped = /^-?\d{1,3}(?:[.,]\d{3})+(?:[.,]\d*)?$/.test(compact);
   const areEqual = signs.every((sign) => sign === last);
-  // A repeated separator groups thousands. A single one before three digits does too, unless it is the decimal
-  // separator.
+  // A separator that occurs more than once is a thousands separator. So is a single separator before three digits,
+  // unless it is the locale's decimal separator.
   const isThousands = isGrouped && areEqual && (signs.length > 1 || last !== decimalSign);
   if (isThousands) return compact.replaceAll(last, "");
   if (areEqual && signs.length > 1) return text;

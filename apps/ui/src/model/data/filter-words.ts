@@ -17,7 +17,7 @@ const valuesIn = (rows: Loaded["rows"], name: string): readonly Json[] =>
 const targetsOf = ({ rows, targets }: Loaded, name: string): Loaded["rows"] =>
   valuesIn(rows, name).flatMap((uuid) => targets.get(String(uuid)) ?? []);
 
-/** Returns how the table displays attributes, judging by the loaded entries. */
+/** Infers each attribute's display format from the loaded entries. */
 export const observedDisplay =
   (schema: SchemaJson, kind: string | undefined, loaded: Loaded): DisplayOf =>
   (path) => {

@@ -36,7 +36,7 @@ export const withDeclared = (fields: readonly Field[], schema: SchemaJson): read
   return fields.toSpliced(fields.at(-1)?.name === KIND ? -1 : fields.length, 0, ...added);
 };
 
-/** Returns whether a field gives its attribute a value. An emptied text field holds an empty string. */
+/** Returns whether a field has a value to write. A text field that the user has cleared counts as an empty string. */
 export const hasValue = ({ type, text, isUnset }: Field): boolean => text !== "" || (type === "text" && !isUnset);
 
 /** A form, together with the entry values that the user's edits are based on. */
@@ -56,7 +56,7 @@ export const rebasedForm = (schema: SchemaJson, { base, fields }: EditedForm, la
       : (find(now, field.name) ?? []),
   );
   const added = now.filter(({ name }) => !find(fields, name) && !find(old, name));
-  // Set elements and increments merge, so such an edit stays relative to the value that the user started from.
+  // Edits to sets and counters are written as differences, so keep the value that the user started from as their base.
   const merging = fields.filter((field) => {
     const merge = rulesOf(schemaFor(schema, kindIn(base)), field.name)?.merge;
     return isEdited(field) && hasValue(field) && (merge === "set" || merge === "counter");

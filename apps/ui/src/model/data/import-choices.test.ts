@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { importAction, importCommand, remediesIn, withChoice, withRemedy } from "./import-choices.js";
 
-it("converts remedy lines that end with flags into import options", () => {
+it("converts the flags that an error's remedy suggests into import options", () => {
   const remedy = [
     'To create the new entries like the others:  --kind product --area "all shops"',
     "To create them as they are in the file:  --no-kind --no-area",

@@ -17,7 +17,7 @@ const ALTERNATIVES = [
 export const choiceOf = (choices: ImportChoices, flag: string): string | undefined =>
   choices.find(([one]) => one === flag)?.[1];
 
-/** Sets a flag, and removes the flags that conflict with it. If no values are given, flags are only removed. */
+/** Sets a flag, and removes the flags that conflict with it. If no values are given, the flag itself is removed too. */
 export const withChoice = (choices: ImportChoices, flag: string, ...values: readonly string[]): ImportChoices => {
   const replaced = ALTERNATIVES.find((group) => group.includes(flag)) ?? [flag];
   const added = values.filter((value) => value !== "").map((value) => [flag, value] as const);

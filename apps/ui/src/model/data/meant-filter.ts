@@ -70,7 +70,7 @@ const overPeriod = (filter: Comparing): Filter => {
 const byName = (filter: Comparing, { attribute, isNumber }: Extract<Display, { readonly as: "name" }>): Filter => {
   const { path, operator, operand } = filter;
   if (operand === null || (typeof operand === "string" && UUID.test(operand))) return filter;
-  // An entry without a reference also counts as "is not Ann".
+  // Negate the equality test, so that a condition such as "is not Ann" also matches entries without a reference.
   if (operator === "ne")
     return { kind: "not", filter: byName({ ...filter, operator: "eq" }, { as: "name", attribute, isNumber }) };
   const isDigits = isNumber && typeof operand === "string" && /^-?\d{1,15}$/.test(operand);

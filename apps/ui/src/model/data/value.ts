@@ -30,7 +30,10 @@ export const shownValue = (json: Json, rules?: AttributeRulesJson): ShownValue =
 const isTime = (text: string, rules: AttributeRulesJson | undefined): boolean =>
   TIME.test(text) && (rules?.type ?? "date") === "date" && !Number.isNaN(Date.parse(text));
 
-/** Formats an object. A value that JSON cannot represent is encoded as an object with a single tag member. */
+/**
+ * Formats an object. A value that JSON cannot represent is encoded as an object with a single property, whose name
+ * indicates the type.
+ */
 const shownObject = (json: JsonObject): ShownValue => {
   const { $bytes, $integer, $double } = json;
   if (isTagged(json)) {
