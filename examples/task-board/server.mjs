@@ -22,7 +22,7 @@ const TEAMS = new Map([
   ["cleo", ["Support"]],
 ]);
 
-// Sessions are entries too, so every node of a cluster would know them. No client receives this kind.
+// Sessions are stored as entries, so they would replicate to every node in a cluster. They are never sent to clients.
 const session = { token: { type: "string", unique: true, history: false }, user: { type: "string" } };
 const db = await openReplica({ storage: lmdbStorage(directory), kinds: { ...kinds, session }, history: true });
 

@@ -4,7 +4,7 @@ import type { Tone } from "./tone.js";
 export const NODE_STATES = ["online", "offline", "attention"] as const;
 export type NodeStateFilter = (typeof NODE_STATES)[number];
 
-/** The search, the filters and the order of the node table. */
+/** The search text, filters and sort order of the node table. */
 export interface NodeQuery {
   readonly search?: string | undefined;
   readonly role?: NodeRole | undefined;

@@ -18,7 +18,7 @@ const report = (at: string, more = {}) => ({
 });
 
 describe("nodeRows", () => {
-  it("has one row for a node that is both a member and a partner, even under a former origin", () => {
+  it("returns one row for a node that is both a member and a partner, even if the partner uses a former origin", () => {
     const members = [memberAnswer(B), memberAnswer("repl://new:1", { formerOrigins: ["repl://old:1"] })];
     const partners = [B, "repl://old:1", "repl://pinned:1"].map((origin) => partnerAnswer(origin));
     expect(nodeRows(overviewAnswer(members, partners)).map(({ label, partner }) => [label, partner?.origin])).toEqual([
@@ -57,11 +57,11 @@ describe("nodeRows", () => {
     ["Not connected", "neutral", memberAnswer(B, report(EARLIER)), partnerAnswer(B, AWAY)],
     ["Domain mismatch", "trouble", undefined, partnerAnswer(B, { state: "domain-mismatch" })],
     ["Catching up", "under-way", undefined, partnerAnswer(B, { state: "catching-up" })],
-  ])("reports the state %s", (state, tone, member, partner) => {
+  ])("reports a node's state as %s", (state, tone, member, partner) => {
     expect(rowOf(member, partner)).toMatchObject({ state, tone });
   });
 
-  it("shows the larger of the two directions' lags, and the version of a partner that is not a member", () => {
+  it("shows the larger of the incoming and outgoing lag, and the version of a partner that is not a member", () => {
     const lags = { lag: { seconds: 2 }, behindBy: { seconds: 5, changes: 1 } };
     const row = rowOf(undefined, partnerAnswer(B, { ...lags, peer: peerAnswer("x") }));
     expect(row).toMatchObject({ lagMs: 5_000, version: "0.1.0" });

@@ -15,7 +15,9 @@ export const ROLE_LABELS: Readonly<Record<NodeRole, string>> = {
   site: "Site",
 };
 
-/** Everything that this node knows about one node of the cluster, from the membership and from its own link. */
+/**
+ * Everything that this node knows about one node of the cluster, from the membership and from the link to that node.
+ */
 export interface NodeRow extends NodeState {
   /** The name that identifies the node in commands: its origin, its name, or its member ID. */
   readonly name: string;
@@ -42,7 +44,7 @@ export interface NodeState {
   readonly isOnline: boolean | undefined;
 }
 
-/** Full nodes exchange reports more often than this, so an older report does not show that a node is running. */
+/** Full nodes exchange reports more often than this, so an older report is no evidence that a node is running. */
 const REPORT_FRESH_MS = 60_000;
 
 /** Returns one row for each node: this node, the other members, and the partners that are not members. */
@@ -64,7 +66,7 @@ export const nodeRows = ({ status, members, at }: Overview): readonly NodeRow[] 
   return [ownRow(status, self), ...others, ...pinned];
 };
 
-/** Returns whether a node accepts no connections. Such a node has a name instead of an origin. */
+/** Returns whether a node is outbound-only. Such a node has a name instead of an origin. */
 export const isOutboundOnly = ({ member, name }: Pick<NodeRow, "member" | "name">): boolean =>
   (member === undefined || member.origin !== undefined) && !name.includes("://");
 

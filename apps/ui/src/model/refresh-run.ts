@@ -6,7 +6,8 @@ import { withStop } from "./sentence.js";
 /** The local changes that require a decision from the user before the refresh can continue. */
 export interface RefreshQuestion extends WouldDiscardLine {
   /**
-   * Whether the user is being asked again because the set of local changes is no longer the one that they decided on.
+   * Whether the user is being asked again because the local changes are different from those that the user last
+   * reviewed.
    */
   readonly hasChanged?: boolean;
 }

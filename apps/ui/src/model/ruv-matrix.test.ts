@@ -31,7 +31,7 @@ it("lists this node first, then the servers with the newest changes, and names p
   ]);
 });
 
-it("shows how much of each server's changes every replica has", () => {
+it("shows how far each replica has caught up with each server's changes", () => {
   expect(ruvMatrix(status).rows.map(({ cells }) => cells.map(({ text }) => text))).toEqual([
     ["all", "all"],
     ["5.0 s behind", "all"],

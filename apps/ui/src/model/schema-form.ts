@@ -58,7 +58,10 @@ export const splitName = (name: string): AttributeName => {
   return { kind: name.slice(0, Math.max(0, dot)), attribute: name.slice(dot + 1) };
 };
 
-/** Returns the name that commands use. Without a kind, an attribute that contains a dot gets a leading dot. */
+/**
+ * Returns the attribute name as commands take it, such as `product.price`. If there is no kind and the attribute name
+ * contains a dot, the result starts with a dot.
+ */
 export const joinName = ({ kind, attribute }: AttributeName): string =>
   kind === "" && !attribute.includes(".") ? attribute : `${kind}.${attribute}`;
 
@@ -83,6 +86,6 @@ const LABELS = new Map<string, (value: string) => string>([
 export const constraintLabels = ({ type: _type, merge: _merge, ...others }: Settings): readonly string[] =>
   Object.entries(others).map(([name, value]) => LABELS.get(name)?.(value) ?? `${name}=${value}`);
 
-/** Returns the settings that the shared schema has for an attribute, as in `type=number required`. */
+/** Returns an attribute's settings from the shared schema, such as `type=number required`. */
 export const settingsText = (rules: readonly Pick<RuleJson, "name" | "rules">[] | undefined, name: string): string =>
   rules?.find((one) => one.name === name)?.rules.join(" ") || "not in the schema";

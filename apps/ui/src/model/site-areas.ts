@@ -7,7 +7,7 @@ export type SiteAreas = NonNullable<MemberJson["site"]>;
 export interface AreaTexts {
   readonly reads: string;
   readonly writes: string;
-  /** An empty string allows no other area, and `*` allows every area. */
+  /** The other areas to which the site may move entries. An empty string means none, and `*` means all areas. */
   readonly gives: string;
 }
 
@@ -16,7 +16,7 @@ export type AreaChange = Partial<Readonly<Record<keyof AreaTexts, readonly strin
 
 const LISTS = ["reads", "writes", "gives"] as const;
 
-/** The areas to which a site may move entries, unless it was given a list. */
+/** By default, a site may move entries to any area. */
 const ANY_AREA = ["*"];
 
 /** Parses a comma-separated list. An area that contains a comma is written in double quotes, as in CSV. */
@@ -45,8 +45,8 @@ export const areasIn = ({ reads, writes, gives }: AreaTexts): Required<AreaChang
 });
 
 /**
- * Returns the lists that the user has changed. Only the areas that the user has added or removed are applied to `now`,
- * so that someone else's changes since `before` are kept.
+ * Returns the area lists that the user has changed. Only the user's additions and removals are applied to the current
+ * lists (`now`), so that other users' changes since `before` are kept.
  */
 export const areaChange = (before: SiteAreas, texts: AreaTexts, now = before): AreaChange => {
   const [was, current, typed] = [areasIn(areaTextsOf(before)), areasIn(areaTextsOf(now)), areasIn(texts)];
@@ -62,7 +62,9 @@ export const areaChange = (before: SiteAreas, texts: AreaTexts, now = before): A
 /** Adds an area to the comma-separated list in a text field. */
 export const withArea = (text: string, area: string): string => formatAreas([...listIn(text), area]);
 
-/** Returns the command-line options for the lists, or `undefined` if the command line cannot express an area. */
+/**
+ * Returns the command-line options for the lists, or `undefined` if an area name cannot be written on the command line.
+ */
 export const areaOptions = (change: AreaChange): readonly string[] | undefined => {
   if (LISTS.some((list) => change[list]?.some((area) => /,|^\s|\s$|^none$/.test(area)))) return undefined;
   return LISTS.flatMap((list) => (change[list] ? [`--${list}`, change[list].join() || "none"] : []));

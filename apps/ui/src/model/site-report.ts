@@ -6,7 +6,10 @@ import { formatDuration } from "./quantity.js";
 /** What a site last reported about itself. */
 export type SiteHealth = NonNullable<NonNullable<MemberJson["contact"]>["health"]>;
 
-/** A finding from this node, or a condition that a site has reported. A site's code may be unknown to this version. */
+/**
+ * A finding from this node, or a condition that a site has reported. A site may report a code that this version does
+ * not know.
+ */
 export interface ListedFinding extends Pick<ShownFinding, "about" | "origin" | "message" | "degrades" | "ways"> {
   readonly code: string;
   readonly meaning?: string;

@@ -1,6 +1,6 @@
 /**
  * The severity of a state: `well` is healthy, `neutral` is neither good nor bad, `under-way` is transient, `warning`
- * deserves a look, and `trouble` requires action.
+ * needs attention, and `trouble` requires action.
  */
 export type Tone = "well" | "neutral" | "under-way" | "warning" | "trouble";
 
@@ -14,7 +14,7 @@ export const toneOfState = (state: string): Tone => {
   return UNDER_WAY.includes(state) ? "under-way" : "trouble";
 };
 
-/** A certificate that expires within this time deserves a warning. */
+/** A certificate that expires within this time is shown with a warning. */
 const EXPIRES_SOON_MS = 30 * 86_400_000;
 
 /** Returns the severity of a certificate that is valid for another `leftMs`. */

@@ -43,7 +43,7 @@ export const EMPTY_VIEW: View = {
   activity: [],
 };
 
-/** The number of nodes in the cluster per second of polling interval. */
+/** The polling interval in seconds is the cluster size divided by this number, clamped to the range 1 to 5. */
 const NODES_PER_SECOND = 200;
 
 /** Returns the pause between polls. It grows with the cluster, so that an open tab puts little load on a large hub. */

@@ -5,6 +5,6 @@ import inter from "@fontsource-variable/inter/files/inter-latin-wght-normal.woff
 export const loadTypeface = async (): Promise<void> => {
   const face = new FontFace("Inter Variable", `url(${inter})`, { weight: "100 900" });
   document.fonts.add(face);
-  // Without the file, the browser uses the system font.
+  // If the font file fails to load, the browser uses the system font.
   await face.load().catch(() => undefined);
 };

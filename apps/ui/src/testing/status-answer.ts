@@ -60,7 +60,7 @@ export const memberAnswer = (origin: string, more: Partial<MemberJson> = {}): Me
 export const siteAnswer = (name: string, more: Partial<MemberJson> = {}): MemberJson =>
   memberAnswer(name, { role: "reader", site: { attribute: "area", reads: ["all", name], writes: [name] }, ...more });
 
-/** Returns the overview of a node with these other members and partners. */
+/** Returns the overview of a node whose cluster has the given other members and partners. */
 export const overviewAnswer = (members: readonly MemberJson[], partners: readonly NodePartnerJson[]): Overview => ({
   at: "2026-11-27T12:00:00.000Z",
   status: statusAnswer({ partners }),

@@ -10,8 +10,9 @@ import { mebibytes } from "../../src/story.js";
 
 const SMALL = 10_000;
 /**
- * The allowed extra memory for the larger refresh. Node.js frees buffers only after about 64 MiB, which a refresh of
- * 10,000 entries never reaches. A refresh that kept everything in memory would need 250 MiB more.
+ * The allowed extra memory for the larger refresh. Node.js frees buffers only after about 64 MiB have accumulated, and
+ * a refresh of 10,000 entries never allocates that much. A refresh that kept everything in memory would need 250 MiB
+ * more.
  */
 const GROWTH_BYTES_MAX = 128 * 2 ** 20;
 
