@@ -141,8 +141,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Lis
       load: async () => (await import("./commands/verify.js")).addVerify,
     },
   },
-  // Most of these long names are Kanidm's. They are in a separate group so that they do not widen the name column for
-  // the other commands.
+  // Most of these long command names come from Kanidm. They are in a separate group so that they do not widen the name
+  // column for the other commands.
   "Replication commands": {
     "show-replication-certificate": {
       summary: "Print this node's certificate",

@@ -25,7 +25,7 @@ export const createProgram = async (options: ProgramOptions, word = ""): Promise
       formatHelp: (command, help) =>
         command.parent ? Help.prototype.formatHelp.call(help, command as Commander, help as Help) : programHelp(),
       subcommandDescription: (command) => firstSentence(command.description()),
-      // Commander's default would stop wrapping next to Kanidm's long option names.
+      // With Commander's default, descriptions next to Kanidm's long option names would not be wrapped.
       minWidthToWrap: 20,
     })
     .configureOutput({

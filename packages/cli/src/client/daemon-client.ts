@@ -142,7 +142,7 @@ const get = async (place: DaemonPlace, path: string): Promise<string> => {
 };
 
 /**
- * Sends a request without a timeout, because requests that cover the whole database are slow. The user can interrupt
+ * Sends a request without a timeout, because requests that process the whole database are slow. The user can interrupt
  * them.
  */
 const responseTo = (
@@ -165,7 +165,8 @@ const responseTo = (
       ...(signal && { signal }),
     });
     request.on("error", reject).once("response", (response) => {
-      // Errors reach whoever reads the response. This listener prevents a crash when nothing is reading it any more.
+      // The code that reads the response handles its errors. This listener prevents a crash if an error occurs after
+      // that code has stopped reading.
       resolve(response.on("error", () => undefined));
     });
     request.end(bytes);

@@ -6,7 +6,10 @@ import { DaemonProblem } from "./problem-of.js";
 /** The display names of entries, by UUID. An entry without a name is absent. */
 export type EntryNames = ReadonlyMap<string, string>;
 
-/** An entry whose display name is needed. Its values are included if the caller already has them, as for a deletion. */
+/**
+ * An entry whose display name is needed. Its values are included if the caller already has them, for example from the
+ * record of a deletion.
+ */
 export interface EntryToName {
   readonly uuid: string;
   readonly attributes?: JsonObject | undefined;
@@ -20,7 +23,7 @@ const UUIDS_MAX = 200;
  */
 const DELETED_MAX = 20;
 
-/** Reads the names of entries. Names are a convenience, so a request that an older daemon rejects is ignored. */
+/** Reads the names of entries. The names are optional, so it is not an error if an older daemon rejects the request. */
 export const readEntryNames = async (daemon: DaemonClient, wanted: readonly EntryToName[]): Promise<EntryNames> => {
   if (wanted.length === 0) return new Map();
   const read = <T>(path: string): Promise<T | undefined> =>

@@ -2,7 +2,10 @@ import type { MemberJson, MembersAnswer, NodeStatus } from "@concordat/daemon";
 import type { DaemonClient } from "./daemon-client.js";
 import { DaemonProblem } from "./problem-of.js";
 
-/** Reads the members for a command that also works without them. The list is empty if the daemon cannot provide it. */
+/**
+ * Reads the member list for a command that can also work without the list. Returns an empty list if the daemon cannot
+ * provide one.
+ */
 export const membersOf = async (daemon: DaemonClient, { origin }: NodeStatus): Promise<readonly MemberJson[]> => {
   if (origin === undefined) return [];
   try {

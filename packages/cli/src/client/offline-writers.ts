@@ -77,10 +77,10 @@ const freshReport = (member: MemberJson | undefined, nowMs: number): MemberJson[
 
 /** Returns whether a node is running, given that another member has reported a working link to it. */
 const isRunning = ({ member, link }: KnownNode, nowMs: number): boolean => {
-  // An idle site sends no reports, so use its connection state as the full nodes see it.
+  // An idle site sends no reports, so use the connection state that the full nodes report for it.
   if (member?.contact) return member.contact.isOnline;
   // If this node's own link has just failed, a fresh report may date from before the failure. The state `away` is not a
-  // failure, because an outbound-only node may have moved to other full nodes.
+  // failure, because an outbound-only node may be connected to other full nodes instead.
   const silentMs = (link?.lag?.secondsMax ?? Number.POSITIVE_INFINITY) * 1_000;
   const hasJustFailed = link?.state !== "away" && silentMs < REPORT_FRESH_MS;
   return !hasJustFailed && (member === undefined || freshReport(member, nowMs) !== undefined);

@@ -9,7 +9,7 @@ it("rejects an argument that contains Unicode replacement characters", () => {
   expect(() => expectWholeArguments(["put", '{"title":"Größe"}'])).not.toThrow();
 });
 
-it("reads a UTF-16 file from PowerShell, and reports the line of invalid UTF-8", async () => {
+it("reads a UTF-16 file from PowerShell, and reports the line number of invalid UTF-8", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const file = join(directory, "token");

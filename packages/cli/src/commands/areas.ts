@@ -6,7 +6,9 @@ import { formatTable } from "../terminal/table.js";
 import { defineCommand } from "./command-context.js";
 import { withMembers } from "./with-members.js";
 
-/** A shared area may be read by hundreds of sites. `--json` lists all of them. */
+/**
+ * The maximum number of site names to show, because hundreds of sites may read a shared area. `--json` lists them all.
+ */
 const NAMES_SHOWN_MAX = 3;
 
 export const addAreas = (program: Command): void => {

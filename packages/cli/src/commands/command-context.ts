@@ -55,7 +55,7 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
     });
 };
 
-/** Returns the words that start a command, such as `concordat members areas`. */
+/** Returns a command's full name as the user types it, such as `concordat members areas`. */
 const typedName = (command: CommandUnknownOpts): string =>
   command.parent ? `${typedName(command.parent)} ${command.name()}` : command.name();
 

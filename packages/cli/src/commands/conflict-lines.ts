@@ -37,7 +37,7 @@ export const conflictListLines = (
     const age = lostAt ? formatDuration(nowMs - Date.parse(lostAt)) : "";
     return [age, printable(isClear ? short : id), withShortUuids(summary)] as const;
   });
-  // Cap the width of the ID column, so that a long ID shifts only its own summary instead of narrowing all of them.
+  // Cap the width of the ID column, so that one long ID does not reduce the space for the summaries in all other rows.
   const [ageWidth = 0, idWidth = 0] = columnWidths([["AGE", "ID"], ...rows]);
   const lineOf = ([age, id, summary]: readonly [string, string, string]): string => {
     const start = `${age.padEnd(ageWidth)}  ${id.padEnd(Math.min(idWidth, ID_WIDTH_MAX))}  `;
@@ -66,7 +66,7 @@ const summaryOf = (conflict: ConflictJson, entryNames: EntryNames): string => {
   return `${nameOf(uuid)}: ${printable(reasons ?? message)}`;
 };
 
-/** Returns the entries that a conflict mentions, with any of their values that the conflict contains. */
+/** Returns the entries that a conflict mentions, with their attribute values if the conflict includes them. */
 export const entriesOfConflict = ({ uuid, winner, losers, target }: ConflictJson): readonly EntryToName[] => {
   const sides = [winner, ...losers, target].filter((side) => side !== undefined);
   const referred = sides.flatMap(({ value }) => (typeof value === "string" ? uuidsIn(value) : []));

@@ -82,7 +82,7 @@ const addShow = (conflicts: Command): void => {
 };
 
 /**
- * Expands an ID whose UUIDs `conflicts list` has shortened. Any other ID is returned as it is.
+ * Expands a short ID, as printed by `conflicts list`, to the full ID. Any other ID is returned as it is.
  *
  * @throws CommandError if the short ID matches several conflicts or causes
  */
@@ -106,7 +106,10 @@ async function* allConflicts(daemon: DaemonClient, limit: string): AsyncGenerato
   } while (after !== "");
 }
 
-/** Fetches the conflict with this ID, or else the first 1,000 conflicts with this cause. */
+/**
+ * Fetches the conflict with this ID. If the ID identifies a cause instead, fetches the first 1,000 conflicts with that
+ * cause.
+ */
 const foundBy = async (daemon: DaemonClient, id: string): Promise<readonly [ConflictJson, ...ConflictJson[]]> => {
   try {
     return [await daemon.json({ method: "GET", path: pathOf(id) })];
@@ -166,7 +169,7 @@ const addResolve = (conflicts: Command): void => {
   });
 };
 
-/** The ID of a conflict or of a cause that is about to be resolved, with its first conflict if it has one. */
+/** A conflict ID or cause ID that is about to be resolved, with the first conflict that matches the ID, if any. */
 interface Chosen {
   readonly id: string;
   readonly conflict: ConflictJson | undefined;

@@ -81,7 +81,7 @@ const shorteningNotes = ({ omitted, isTruncated }: EntryTable): string[] => {
   ];
 };
 
-/** Formats the options that are set as a query string. A list repeats its parameter. */
+/** Builds a query string from the options that have a value. An array becomes a repeated parameter. */
 export const queryString = (
   parameters: Readonly<Record<string, string | true | readonly string[] | undefined>>,
 ): string => {

@@ -26,7 +26,7 @@ it("gives each attribute a column, with the most common attribute first", () => 
   });
 });
 
-it("puts the attribute that the entries are sorted by first", () => {
+it("puts the sort attribute before the other attributes", () => {
   expect(entryTable([entry({ title: "Tea", price: 480 })], 100, "price").lines[0]).toMatch(/^UUID +price +title$/);
 });
 

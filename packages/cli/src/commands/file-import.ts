@@ -66,7 +66,8 @@ export class FileImport {
   ) {
     const name = nameOfImport(file);
     const last = imports.find((one) => one.file === name);
-    // An interrupted import continues under its old ID, so that an undo covers both parts.
+    // An interrupted import continues under its old ID, so that an undo reverts both the original run and the resumed
+    // run.
     const isResumed = last && !last.isComplete && last.undoneAt === undefined && file !== "-" && !options.restart;
     const attempt = randomUUID() as Uuid;
     const request = { ...opened.request, id: isResumed ? last.id : attempt, attempt, file: name };
@@ -228,7 +229,7 @@ export const importsOf = (daemon: DaemonClient): Promise<readonly ImportSummary[
 
 export const undoCommand = (id: Uuid): string => commandText(run("import", "--undo", id.slice(0, 8)));
 
-/** Removes the progress file that version 0.1.0 left next to a file whose import was interrupted. */
+/** Removes the progress file that version 0.1.0 left next to the input file after an interrupted import. */
 const forgetReleasedImport = async (file: string): Promise<void> => {
   const text = await readFile(`${file}.import`, "utf8").catch(() => "");
   if (file !== "-" && text.includes('"importUuid"')) await rm(`${file}.import`, { force: true });

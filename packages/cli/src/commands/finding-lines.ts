@@ -32,7 +32,7 @@ const linesOf = (
   file: string | undefined,
 ): string[] => [
   style.bold(`${code}  ${printable(about)}`),
-  // A message with several lines quotes the configuration file and has carets below it, so it is not wrapped.
+  // Do not wrap a multi-line message, because its carets must line up with the quoted configuration line.
   ...message
     .split("\n")
     .flatMap((line) => wrapped(printable(line), message.includes("\n") ? undefined : style.width, "  ")),

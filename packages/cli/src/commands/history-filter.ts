@@ -14,7 +14,7 @@ export interface HistoryFilter {
 
 /** Converts the options to the format of the data API. */
 export const historyFilterOf = ({ by, since, until }: HistoryFilter, now: Date): HistoryFilter => {
-  // An unset shell variable must not widen a revert to every actor.
+  // Reject an empty `--by`, so that an unset shell variable cannot revert every actor's transactions.
   if (by?.trim() === "") throw usageError("--by must not be empty.", "Omit it to select every actor.");
   return {
     ...(by !== undefined && { by }),

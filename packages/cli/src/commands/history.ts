@@ -106,7 +106,7 @@ const namesIn = (
 ): Promise<EntryNames> =>
   readEntryNames(daemon, terminal.json ? [] : entriesIn(transactions.flatMap(({ entries }) => entries)));
 
-/** Formats a list, and says where to find the rest if its lines had to be shortened. */
+/** Formats the history table. If any line was shortened, adds a hint on how to see the full transaction. */
 const listOf = (rows: readonly HistoryRow[], { style }: Terminal): Pick<Answer, "lines" | "says"> => {
   const lines = historyTable(rows, style.width);
   const isShortened = lines.join() !== historyTable(rows, undefined).join();

@@ -97,7 +97,7 @@ export const addInvite = (program: Command): void => {
   addRevoke(invite);
 };
 
-/** Warns of an invitation that allows more than the operator may expect, or that no new node can use. */
+/** Returns warnings if the invitation grants more permissions than the operator may expect, or if its name is taken. */
 const warningsOf = ({ id, name, site }: InviteAnswer, members: MembersAnswer["members"]): readonly string[] => [
   ...(site !== undefined && site.writes.length > 0 && site.gives === undefined
     ? [

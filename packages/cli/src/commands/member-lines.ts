@@ -70,12 +70,12 @@ const CERTIFICATE_KEYS = {
   "allow-pull": "consumer_cert",
 } as const;
 
-/** Formats the other members as tables for `server.toml`. */
+/** Formats the other members as partner tables for `server.toml`. */
 export const partnerTables = (members: readonly MemberJson[]): string[] => {
   const isReader = members.some(({ isSelf, role }) => isSelf && role === "reader");
   return members.flatMap(({ isSelf, origin, role, certificates }) => {
     const [certificate] = certificates;
-    // An outbound-only node has no address, so it cannot be configured as a table.
+    // An outbound-only node has no address, so it cannot have a partner table.
     if (isSelf || !origin?.includes("://") || certificate === undefined || (isReader && role === "reader")) return [];
     const type = role === "reader" ? "allow-pull" : isReader ? "pull" : "mutual-pull";
     return [`[replication."${origin}"]`, `type = "${type}"`, `${CERTIFICATE_KEYS[type]} = "${certificate}"`, ""];

@@ -30,7 +30,7 @@ export const addMemberShow = (members: Command): void => {
 const ID_LENGTH_MIN = 4;
 
 const detailsOf = (name: string, members: readonly MemberJson[], status: NodeStatus): NodeDetails => {
-  // Tables omit the scheme of the full node that a site follows.
+  // Accept an origin without `repl://`, because the table of sites prints each site's hub that way.
   const isName = (origin: string | undefined): boolean =>
     [name, `repl://${name}`].some((one) => one.toLowerCase() === origin);
   const member =

@@ -12,8 +12,9 @@ export interface Resolution {
 type Attributes = EntryJson["attributes"];
 
 /**
- * Returns a message for each attribute in which a restored entry or a copy lacks a value. A node omits the unique
- * values that other entries have. Returns no messages for a resolution that neither restores nor copies an entry.
+ * Returns a message for each attribute that lost a value when an entry was restored or copied. The node omits unique
+ * values that already belong to other entries. Returns no messages for a resolution that neither restores nor copies an
+ * entry.
  *
  * @param conflict the conflict as it was before the resolution
  * @param uuid the entry that the resolution returned

@@ -4,7 +4,7 @@ import { formatCount, formatDuration } from "@concordat/system";
 /**
  * Returns the warnings about what the other nodes will do after a restore.
  *
- * @param config the node's configuration, with the members of its cluster among the partners
+ * @param config the node's configuration, whose partners include the cluster's members
  * @param ageMs the age of the backup
  */
 export const restoreWarnings = ({ replication }: Config, ageMs: number): string[] => {

@@ -57,7 +57,7 @@ export const addRestore = (program: Command): void => {
         const restoreContent = () => restore(context, path, discardLocalChanges || !context.terminal.interactive);
         if (!withIdentity) return await restoreContent();
         const answer = await restoreWithIdentity(context, path, restoreContent);
-        // A new machine learns of the other members only from the backup.
+        // Check again, because on a new machine the other members are known only after the backup is restored.
         await warn();
         return answer;
       } catch (error) {

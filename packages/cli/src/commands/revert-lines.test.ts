@@ -67,7 +67,7 @@ describe("the warning about offline nodes", () => {
     expect(named(partners, reporting(A, { shop: "in-sync" }), shop(false))).toEqual(["shop"]);
   });
 
-  it("warns about an outbound-only node that uses another full node only after it disconnects", () => {
+  it("warns about an outbound-only node that uses another full node only if it has disconnected", () => {
     const partners = [toA, link("laptop", "away", { lag: { seconds: 0, secondsMax: 12 } })];
     expect(named(partners, reporting(A, { laptop: "in-sync" }), reporting("laptop"))).toEqual([]);
     expect(named(partners, reporting(A, { laptop: "away" }), reporting("laptop"))).toEqual(["laptop"]);
@@ -78,7 +78,7 @@ describe("the warning about offline nodes", () => {
     expect(named([toA, link(C, "unreachable")], reporting(A, { [C]: "in-sync" }), c, reporting("laptop"))).toEqual([]);
   });
 
-  it("warns about a node that has stopped reporting or whose link has just failed, even if a relay lists it", () => {
+  it("warns about a node whose report is stale or whose link just failed, even if a relay reports it in sync", () => {
     const relay = reporting(A, { [C]: "in-sync" });
     expect(named([toA], relay, reporting(C, {}, 90))).toEqual([C]);
     const failed = link(C, "unreachable", { lag: { seconds: 0, secondsMax: 3 } });
@@ -90,7 +90,7 @@ describe("the warning about offline nodes", () => {
     expect(named([link(A, "paused")], ...others)).toEqual([A, C, "shop"]);
   });
 
-  it("does not warn about a read-only node, or about a member that is linked under its former origin", () => {
+  it("does not warn about a read-only node, or about a member whose link uses its former origin", () => {
     expect(named([toA], member(C, { formerOrigins: [A] }), member("kiosk", { role: "reader" }))).toEqual([]);
   });
 });

@@ -38,7 +38,8 @@ export const revertLines = (outcome: RevertOutcomeJson, stage: "plan" | "done"):
 };
 
 /**
- * Warns if the selected period starts before the oldest history record, because part of the mistake may then remain.
+ * Warns if the selected period starts before the oldest history record, because some of the unwanted changes may then
+ * not be reverted.
  */
 export const gapLines = ({ recordsSince }: RevertOutcomeJson, now: Date): string[] =>
   recordsSince === undefined

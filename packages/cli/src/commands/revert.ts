@@ -53,8 +53,8 @@ export const addRevert = (program: Command): void => {
         );
         return EXIT_CODE.confirmationNeeded;
       }
-      // More transactions may match by now, but the user has confirmed only these. The filter is still sent, because
-      // its start time tells the revert which earlier values may be part of the mistake.
+      // More transactions may match by now, but the user has confirmed only those in the plan. The filter is still
+      // sent, because its start time tells the revert which earlier values may also have been written by mistake.
       const outcome = await revert(daemon, { ...filter, transactions: plan.transactions.map(({ id }) => id) });
       return doneAnswer(outcome, []);
     });

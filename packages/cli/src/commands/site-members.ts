@@ -101,7 +101,10 @@ const addRetire = (members: Command): void => {
 const change = <T = SiteAnswer>(context: CommandContext, action: string, body: object): Promise<T> =>
   withMembers(context, (daemon) => daemon.json({ method: "POST", path: `/v1/admin/members/${action}`, body }));
 
-/** A site's new copy lacks the withdrawn areas, but the site keeps its previous database next to that copy. */
+/**
+ * Returns a note that the data of the removed areas is still on the site's disk. The site downloads a new copy without
+ * those areas, but also keeps its previous database.
+ */
 const withdrawalNote = (before: readonly MemberJson[], { id, origin, site }: MemberJson): string[] => {
   const former = before.find((member) => member.id === id && !member.isRetiring)?.site?.reads ?? [];
   const withdrawn = former.filter((area) => !site?.reads.includes(area));
@@ -113,7 +116,7 @@ const withdrawalNote = (before: readonly MemberJson[], { id, origin, site }: Mem
 
 const silenceWarning = ({ contact, origin, report }: MemberJson, consequence: string): string[] => {
   if (contact?.isOnline) return [];
-  // Older daemons know only the site's own last report.
+  // Older daemons provide no contact information, so use the time of the site's last report.
   const seenAt = contact ? contact.lastSeenAt : report?.at;
   if (seenAt === undefined) return [`Warning: this node has not heard from ${origin}. ${consequence}`];
   const silentMs = Date.now() - Date.parse(seenAt);

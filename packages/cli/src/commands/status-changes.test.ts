@@ -33,7 +33,7 @@ it("reports added and removed partners", () => {
   ]);
 });
 
-it("reports a stopped daemon once, without reporting changes to its partners", () => {
+it("reports a stopped daemon once, and does not report its partners as changed", () => {
   const stopped = { stopped: "The daemon is not running" };
   expect(changes(status("ok", { b: "in-sync" }), stopped)).toEqual([["node", "ok", "stopped"]]);
   expect(changes(stopped, stopped)).toEqual([]);

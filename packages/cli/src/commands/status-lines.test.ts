@@ -25,7 +25,7 @@ describe("a domain that has had many servers", () => {
       900,
       ["The domain has had 900 servers, and repl://old:8444 supports at most 1,000. Upgrade Concordat on that node."],
     ],
-  ])("warns about an older partner's server limit only once 90 percent of it is used (%i servers)", (servers, lines) =>
+  ])("warns only when the server count reaches 90 percent of an older partner's limit (%i servers)", (servers, lines) =>
     expect(serverLines({ partners, servers })).toEqual(lines),
   );
 

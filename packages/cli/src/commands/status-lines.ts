@@ -60,8 +60,8 @@ const nodeLines = (status: NodeStatus, nowMs: number): string[] => {
 const SERVERS_WARNED_PART = 0.9;
 
 /**
- * Warns about partners that are close to their server limit. A version vector keeps every server that the domain has
- * ever had, and older versions support only a limited number.
+ * Warns about partners that are close to their server limit. A version vector has a row for every server that the
+ * domain has ever had, and older versions support only a limited number.
  */
 export const serverLines = ({ partners, servers }: Pick<NodeStatus, "partners" | "servers">): string[] =>
   partners.flatMap(({ origin, peer }) => {
@@ -74,7 +74,10 @@ export const serverLines = ({ partners, servers }: Pick<NodeStatus, "partners" |
     ];
   });
 
-/** Reports a rollback of this node's disk, and warns if the protection against rollbacks is about to end. */
+/**
+ * Reports a rollback of this node's disk, and warns if the version vector is approaching its size limit, at which
+ * rollback protection stops.
+ */
 const rollbackLines = ({ rollback, serverLimit }: NodeStatus): string[] => [
   ...(rollback ? [printable(withLocalTimes(rollback.message))] : []),
   ...(serverLimit ? [printable(`${serverLimit.message} ${serverLimit.remedy}`)] : []),

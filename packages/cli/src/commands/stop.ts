@@ -8,7 +8,7 @@ export const addStop = (program: Command): void => {
       "Shut the running daemon down gracefully, and wait until it has closed its database. This works like SIGTERM, but also on Windows.",
     );
   defineCommand(command, "concordat stop -c server.toml", async ({ withDaemon }) => {
-    // The response ends when the database is closed.
+    // The daemon ends the response only after it has closed the database.
     await withDaemon(async (daemon) => {
       for await (const _ of daemon.bytes({ method: "POST", path: "/v1/admin/stop" }));
     });

@@ -4,7 +4,7 @@ import { doing, oneWay, run, runOn, type Way } from "@concordat/http-api/json";
 import { formatAddress } from "@concordat/system";
 import { type Found, found, RESTART } from "./finding.js";
 
-/** The remedy for a node that lost its disk, and with it all knowledge of its cluster. */
+/** The remedy for a node that has lost its disk, including its cluster membership. */
 const REJOINED: Way = {
   when: "if this node was a member before it lost its disk",
   steps: [runOn("another member", "invite"), run("join", "TOKEN")],

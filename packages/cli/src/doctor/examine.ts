@@ -63,7 +63,7 @@ export const examineForUpgrade = async (file: string): Promise<Examination> => {
   const added = (await upgradeFindings(config, status)).map((one) => findingOf(one, namedFile(file)));
   // Drop the general disk-low finding, because an upgrade needs less disk space than a refresh.
   const general = examination.findings.filter(({ code }) => code !== "disk-low");
-  // In a large fleet, some site always has a problem. That must not keep a full node from being upgraded.
+  // In a large fleet, some site always has a problem. A site's problem must not block the upgrade of a full node.
   const findings = [
     ...added,
     ...general.map((one) => (one.code === "site-trouble" ? { ...one, degrades: false } : one)),

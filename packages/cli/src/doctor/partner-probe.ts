@@ -13,8 +13,8 @@ export type ProbedPartner =
 const PROBE_TIMEOUT_MS = 5_000;
 
 /**
- * Checks the partner's host name, port and certificate, and whether it accepts this node's certificate. The probe sends
- * no `Hello`, so the partner does not mistake it for a consumer.
+ * Checks the partner's host name, port and certificate, and whether the partner accepts this node's certificate. The
+ * probe sends no `Hello`, so the partner does not mistake it for a consumer.
  */
 export const probePartner = async (
   { origin, certificates }: PartnerConfig,

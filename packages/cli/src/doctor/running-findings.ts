@@ -3,7 +3,7 @@ import { doing, oneWay, run } from "@concordat/http-api/json";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { CORRECTED_FILE, type Found, found, RESTART } from "./finding.js";
 
-/** Returns the findings about a running node that its status does not include. */
+/** Runs the checks for a running node that are not covered by its status, and returns the findings. */
 export const runningFindings = async (daemon: DaemonClient): Promise<Found[]> => [
   ...differences(await daemon.json<ReloadOutcome>({ method: "POST", path: "/v1/admin/reload?dry-run=true" })),
   ...(await conflictFindings(daemon)),

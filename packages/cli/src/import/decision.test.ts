@@ -22,7 +22,7 @@ it("asks whether a changed row is an update, even after the last import record h
   expect(plan.doubt(false)).toMatchObject({ operation: 3, key: "name", differs: "town" });
 });
 
-it("records an unchanged file unless the node has already imported exactly those rows", async () => {
+it("records an import that changes no entries, unless the node has already imported exactly the same rows", async () => {
   const node = await nodeUnderTest({ number: { unique: true } });
   const { print } = await node.import(Buffer.from(listOf(3)));
   const [known] = (await node.imports()).map((one) => ({ ...one, print }));
@@ -37,7 +37,7 @@ it.each([
   ["lacks a value", {}, "changed"],
   ["has hidden values", { attributes: { a: 1, b: 2 }, hiddenValues: { c: 3 } }, "changed"],
   ["has the same values", { attributes: { b: 2, a: 1 } }, "same"],
-])("compares an input line with the entry that has its UUID when the line %s", async (_, line, outcome) => {
+])("compares an input line that %s with the existing entry of the same UUID", async (_, line, outcome) => {
   const node = await nodeUnderTest();
   const uuid = await node.replica.create({ a: 1, b: 2 });
   const sent = await compare(node, `${JSON.stringify({ uuid, attributes: { a: 1 }, ...line })}\n`);

@@ -7,7 +7,7 @@ interface CommandOptions extends MatchOptions {
 }
 
 /**
- * Returns the import command with a flag for everything that was detected or remembered.
+ * Returns the equivalent import command, with an explicit flag for each setting that was detected or remembered.
  *
  * @param compared the comparison with the database, if there was one
  */

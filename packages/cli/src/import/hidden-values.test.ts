@@ -10,7 +10,7 @@ const attributes: Schema = {
 };
 
 const late = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b" as Uuid;
-/** The loser has the lower UUID, so an export writes it first. */
+/** The entry that loses the unique name has the lower UUID, so it comes first in an export. */
 const LOSER = "00000000-0000-4000-8000-000000000001" as Uuid;
 const WINNER = "ffffffff-0000-4000-8000-000000000002" as Uuid;
 
@@ -21,7 +21,10 @@ const meet = async (left: Replica, right: Replica): Promise<void> => {
   connection.disconnect();
 };
 
-/** Creates a node with an entry that lost its unique name and refers to an entry that has not arrived. */
+/**
+ * Creates a node with an entry that has two hidden values: a duplicate unique name, and a reference to an entry that
+ * has not been replicated yet.
+ */
 const nodeWithHidden = async (): Promise<NodeUnderTest> => {
   const [here, there] = [await nodeUnderTest(attributes), await nodeUnderTest(attributes)];
   await here.replica.create({ title: "first" });

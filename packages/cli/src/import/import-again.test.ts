@@ -93,7 +93,7 @@ it("rows without a key get the same UUIDs as in 0.3.0", async () => {
   ]);
 });
 
-it("merges a UUID's second creation from an old export into the existing entry, without removing values", async () => {
+it("merges a UUID conflict entry from an old export into the original entry, without removing values", async () => {
   const node = await nodeUnderTest();
   const later = { uuid: OTHER, conflictOf: ID, attributes: { title: "later", note: "only here" } };
   const lines = [later, { uuid: ID, attributes: { title: "earlier", town: "Lund" } }];
@@ -149,7 +149,7 @@ it("writes only the cells that changed in the file, even after the import record
   expect(entries.map(({ attributes }) => attributes)).toEqual([{ name: "Ben", town: "Zug", phone: 999 }]);
 });
 
-it("the records of a nightly import do not accumulate, and replaced values are eventually dropped from them", async () => {
+it("repeated nightly imports do not accumulate import records, and the records eventually drop old values", async () => {
   const node = await nodeUnderTest();
   await node.replica.create({ number: 1, name: "Erika Mustermann" });
   const notes = async (): Promise<string> => {
@@ -203,7 +203,7 @@ describe("undoing an import", () => {
     expect((await node.replica.get(uuid))?.hiddenValues).toBeUndefined();
   });
 
-  it("undo keeps a change that another node made before the import but replicated after it", async () => {
+  it("undo keeps a change that another node made before the import but that arrived afterwards", async () => {
     const [node, away] = [await nodeUnderTest(), await nodeUnderTest()];
     const meet = async (): Promise<void> => {
       const connection = connect(node.replica, away.replica);

@@ -60,7 +60,7 @@ export const summaryLine = ({ counts: { created, changed, same, kept, deleted } 
 };
 
 interface ReportOptions {
-  /** Whether the report describes what an import would do. */
+  /** Whether the report describes a planned import rather than a completed one. */
   readonly isPlan?: boolean;
   /**
    * The number of previously imported entries that are no longer in the file. Only the comparison that runs before the

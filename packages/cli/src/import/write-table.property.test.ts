@@ -174,7 +174,7 @@ it("importing an edited CSV export writes only the edits and keeps concurrent ch
   expect((await replica.get(ben))?.attributes).toEqual({ name: "Ben", phone: "9", home: { town: "Oslo", zip: "2" } });
 });
 
-it("a row whose exported column was overwritten is not imported as an edit", async () => {
+it("rejects a row whose `exported` column was overwritten", async () => {
   const { replica, import: importTable } = await nodeUnderTest(SCHEMA);
   const [anna, ben] = [await replica.create({ town: "Oslo" }), await replica.create({ town: "Oslo" })];
   const { badRow } = await importTable(Buffer.from(`uuid,town,exported\n${anna},Lund,done\n${ben},Oslo,e 1a2b3c\n`));

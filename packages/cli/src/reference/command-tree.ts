@@ -53,7 +53,10 @@ export const withoutHidden = (node: CommandNode): CommandNode => ({
 /** Returns a command and all its descendants, with each parent before its children. */
 export const allCommands = (node: CommandNode): CommandNode[] => [node, ...node.subcommands.flatMap(allCommands)];
 
-/** Returns whether the command can run without a subcommand. Some commands that have subcommands can. */
+/**
+ * Returns whether the command can run without a subcommand. Some commands have subcommands and can also run on their
+ * own.
+ */
 export const isRunnable = ({ path, subcommands, options }: CommandNode): boolean =>
   path.length > 0 && (subcommands.length === 0 || options.some(({ names }) => names.includes("--config")));
 

@@ -1,4 +1,7 @@
-/** Runs `work` and aborts its signal at the first Ctrl-C or SIGTERM. Repeating the signal kills the process. */
+/**
+ * Runs `work` and aborts its signal at the first Ctrl-C or SIGTERM. A second Ctrl-C or a second SIGTERM kills the
+ * process.
+ */
 export const interruptible = async <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> => {
   const interrupted = new AbortController();
   const onSignal = (): void => interrupted.abort();

@@ -11,7 +11,7 @@ export interface Progress {
 
 export interface ProgressReport {
   readonly update: (progress: Progress) => void;
-  /** Ends the report and leaves its last state on the screen. */
+  /** Stops reporting progress, and leaves the last update on the screen. */
   finish(): void;
 }
 

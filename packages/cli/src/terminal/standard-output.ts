@@ -24,8 +24,9 @@ const mayBeTerminal = (descriptor: number): boolean => {
 let isDirect = false;
 
 /**
- * Makes later output to a file or a pipe bypass `process.stdout`, which takes longer to create than most commands take
- * to print their output. The process exits when the pipe is closed, as in `concordat export | head`.
+ * From now on, writes output directly to the file or pipe instead of through `process.stdout`. Creating that stream
+ * takes longer than printing the output of most commands. The process exits when the pipe is closed, as in `concordat
+ * export | head`.
  */
 export const ownStandardOutput = (): void => {
   isDirect = !isTerminal("stdout");
@@ -73,5 +74,5 @@ const endWithReader = (): void => {
   });
 };
 
-/** Exits successfully if the error is a closed pipe. Returns any other error. */
+/** Exits with code 0 if the error means that the pipe was closed (`EPIPE`). Returns any other error. */
 const endedOr = (error: unknown): unknown => (codeOf(error) === "EPIPE" ? process.exit(EXIT_CODE.ok) : error);

@@ -43,8 +43,8 @@ export const typedTime = (option: string, text: string, now: Date): string => {
 };
 
 /**
- * Converts the value of an option that ends a period to RFC 3339. A local time includes the whole second, minute or day
- * that it names, because the times that commands print omit fractions of a second.
+ * Converts the value of an option that ends a period to RFC 3339. For a local time, the period extends to the end of
+ * the given second, minute or day, because commands print times without fractions of a second.
  *
  * @throws CommandError as `typedTime` does.
  */

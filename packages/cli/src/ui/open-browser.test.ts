@@ -30,7 +30,7 @@ it.skipIf(isWindows)(
   },
 );
 
-it("opens no browser, and does not fail, if no directory is writable", async () => {
+it("skips opening the browser, without an error, if there is no writable directory", async () => {
   const missing = join(tmpdir(), "missing", "directory");
   for (const name of ["HOME", "TMPDIR", "TEMP", "TMP", "USERPROFILE"]) vi.stubEnv(name, missing);
   const opened = openBrowser("http://127.0.0.1:1/folder/#token").finally(() => vi.unstubAllEnvs());

@@ -34,7 +34,7 @@ export interface Overview {
    */
   readonly at: string;
   readonly status: NodeStatus;
-  /** What the web UI may do. If it is absent, the web UI offers no changes. */
+  /** What the web UI may do. If this field is absent, the web UI offers no actions that change anything. */
   readonly can?: UiCapabilities;
   readonly findings: readonly ShownFinding[];
   /** The cluster's members. Present only if `[replication]` is configured. */
@@ -114,7 +114,7 @@ const readMembership = async (daemon: DaemonClient): Promise<Pick<Overview, "mem
     daemon.json<MembersAnswer>({ method: "GET", path: "/v1/admin/members" }),
     daemon.json<{ invitations: readonly InvitationJson[] }>({ method: "GET", path: "/v1/admin/invitations" }),
   ]);
-  // The web UI does not show the encoded certificates, which are most of the response in a large cluster.
+  // The web UI does not show the encoded certificates, which make up most of the response in a large cluster.
   const withoutCertificates = members.members.map((member) => ({ ...member, certificates: [] }));
   return { members: { ...members, members: withoutCertificates }, invitations };
 };
