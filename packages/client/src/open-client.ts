@@ -104,7 +104,8 @@ export const openClient = async <const All extends Kinds>(options: ClientOptions
     close: (given = {}) =>
       writer.afterwards(async () => {
         expectOnlyOptions(given, { erase: true, discardUnsent: true });
-        // This restores the unsent transactions if the storage was evicted. Broken storage must still be closed.
+        // Refreshing restores the unsent transactions if the storage was evicted. Ignore errors, because broken storage
+        // must still be closed.
         await state.refresh().catch(() => undefined);
         if (given.erase && !state.head.isErased) await state.update(() => erase(given));
         await end();

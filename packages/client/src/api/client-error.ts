@@ -17,8 +17,8 @@ export type ClientErrorCode =
   | "closed";
 
 /**
- * An error of the client's storage or connection. An invalid read or write throws a `ReplicaError`, as in the library.
- * Branch on `code`, because the wording of the message may change.
+ * An error from the client's storage or connection. An invalid read or write throws a `ReplicaError`, as in the
+ * library. Branch on `code`, because the wording of the message may change.
  */
 export class ClientError extends Error {
   override readonly name = "ClientError";

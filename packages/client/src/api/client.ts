@@ -112,7 +112,7 @@ export interface ClientStatus {
 export interface CloseOptions {
   /** Also removes the user's data from the device, and closes the client in the user's other tabs. */
   readonly erase?: boolean | undefined;
-  /** Lets `erase` remove transactions that are unsent or rejected. They are lost. */
+  /** Lets `erase` remove transactions that are unsent or rejected. Those transactions are lost permanently. */
   readonly discardUnsent?: boolean | undefined;
 }
 
@@ -129,7 +129,10 @@ export interface Client<All> {
   transact<T>(work: (transaction: ClientTransaction<All>) => T | Promise<T>): Promise<{ readonly result: T }>;
   /** Returns the current status. The result is the same object until the status changes. */
   status(): ClientStatus;
-  /** Yields the current status, and then each changed status. It ends when `signal` aborts or the client closes. */
+  /**
+   * Yields the current status, and then the new status after each change. The iteration ends when `signal` aborts or
+   * the client closes.
+   */
   liveStatus(signal?: AbortSignal): AsyncIterable<ClientStatus>;
   /**
    * Syncs now. The promise resolves when the server has confirmed or rejected all earlier transactions, and the cache
@@ -143,7 +146,7 @@ export interface Client<All> {
    * Does nothing if the ID is unknown, because another tab may have retried or discarded the transaction.
    */
   retry(id: string): Promise<void>;
-  /** Removes a rejected transaction permanently. It does nothing if the ID is unknown. */
+  /** Removes a rejected transaction permanently. Does nothing if the ID is unknown. */
   discard(id: string): Promise<void>;
   /**
    * Stops syncing, ends all live queries and closes the storage. Unsent transactions are sent after the next

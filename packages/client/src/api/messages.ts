@@ -12,14 +12,14 @@ export const PROTOCOL_LIMITS = {
   requestBytesMax: 1_000_000,
   /**
    * The size limit for one transaction, and for all transactions in a request combined. The remaining space in a
-   * request is reserved for the part tags.
+   * request is reserved for the tags that identify the client's cached data (`PartTag`).
    */
   writeBytesMax: 500_000,
-  /** The server commits the transactions of a request one by one, so this bounds the time until it answers. */
+  /** The server commits the transactions of a request one by one, so this limit bounds the response time. */
   writesMax: 100,
   /**
-   * The operations per transaction are limited because a transaction holds its node's write lock. Counter steps
-   * (sequence numbers) are also computed from this limit.
+   * The number of operations per transaction is limited because a transaction holds its node's write lock. Counter
+   * steps (sequence numbers) are also computed from this limit.
    */
   operationsMax: 1_000,
   /** The number of parts (one kind in one area) is limited because all their tags must fit into one request. */
@@ -30,7 +30,7 @@ export const PROTOCOL_LIMITS = {
 
 /** A change to one attribute. It names its merge type, so that a server with a different schema cannot misread it. */
 export type ValueChange =
-  /** `value` is absent for a removal. `seen` is the stored value that the client had, if it had one. */
+  /** `value` is absent for a removal. `seen` is the previous value that the client saw, if any. */
   | { readonly merge: "register"; readonly value?: Json | undefined; readonly seen?: Json | undefined }
   | { readonly merge: "set"; readonly add: readonly Json[]; readonly remove: readonly Json[] }
   /** `seen` has the values that the client had for the keys in `set` and `remove`. */
@@ -60,24 +60,24 @@ export interface Write {
   /** Whether an earlier request with this transaction may have reached a server. */
   readonly isRetry?: boolean | undefined;
   /**
-   * The token of the response that originally confirmed the transaction. Present only if the client has to resend the
+   * The token from the response that originally confirmed the transaction. Present only if the client has to resend the
    * transaction.
    */
   readonly token?: string | undefined;
 }
 
-/** Names a part, which is one kind in one area, and identifies its content. */
+/** Identifies a part of the cache (the entries of one kind in one area), with a tag for the version of its content. */
 export type PartTag = readonly [area: string, kind: string, tag: string];
 
 export interface SyncRequest {
   readonly version: typeof PROTOCOL_VERSION;
   readonly user: string;
   readonly client: string;
-  /** The number of the last transaction that a server has confirmed. */
+  /** The sequence number of the last transaction that a server has confirmed. */
   readonly last: number;
-  /** The number of the oldest transaction that the client can still resend. */
+  /** The sequence number of the oldest transaction that the client can still resend. */
   readonly floor: number;
-  /** The token of the last response. */
+  /** The token from the last response. */
   readonly token?: string | undefined;
   readonly tags: readonly PartTag[];
   /** Consecutive transactions, starting with the one after `last`. */
@@ -111,8 +111,8 @@ export interface PartChange {
 
 export interface SyncResponse {
   /**
-   * The number of the last transaction that this node has. It is lower than `last` in the request if the node is
-   * missing some transactions.
+   * The sequence number of the client's last transaction that this node has. It is lower than `last` in the request if
+   * the node is missing some transactions.
    */
   readonly last: number;
   readonly token: string;
@@ -124,7 +124,7 @@ export interface SyncResponse {
   readonly rejected?: { readonly code: RejectionCode; readonly entry?: Uuid | undefined } | undefined;
   /** Indicates that a copy of the client has already used the transaction number after `last`. */
   readonly fork?: "certain" | "suspected" | undefined;
-  /** The parts in the request that the user may no longer read. */
+  /** The requested parts (an area and a kind) that the user is no longer allowed to read. */
   readonly dropped: readonly (readonly [area: string, kind: string])[];
   readonly parts: readonly PartChange[];
 }

@@ -35,7 +35,7 @@ export const isExpired = ({ confirmed }: QueuedTransaction, nowMicros: number): 
 /**
  * Builds the next request.
  *
- * @param uncounted the nonces of the transactions that were sent without the attempt being recorded in the store.
+ * @param uncounted the nonces of the transactions whose send attempt could not be recorded in the store.
  */
 export const attemptOf = (state: LocalState, options: AttemptOptions, uncounted: ReadonlySet<number>): Attempt => {
   const { isReachable, nowMicros, user, waitMs, writesMax } = options;

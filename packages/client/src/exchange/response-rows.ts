@@ -24,7 +24,7 @@ type Rows = Map<string, unknown>;
 export const isCurrent = ({ head }: LocalState, attempt: Attempt): boolean =>
   head.client === attempt.head.client &&
   head.responses === attempt.head.responses &&
-  // A store that was evicted has lost the parts that the response builds on.
+  // If the browser has evicted the store, the cached data that the response updates is gone.
   head.tags.length === attempt.head.tags.length &&
   (attempt.sent.length > 0 || head.sends === attempt.head.sends);
 
@@ -75,8 +75,8 @@ export const addRejection = (
 };
 
 /**
- * Continues under a new client ID, because this store is a stale copy, and the original has made other transactions
- * since it was copied.
+ * Switches to a new client ID. This is needed when the store is a stale copy of another client's store, and that client
+ * has made further transactions since the copy was taken.
  */
 const addNewIdentity = (rows: Rows, state: LocalState, head: Head): Head => {
   const pending = Array.from({ length: head.next - head.last - 1 }, (_, at) =>

@@ -29,7 +29,7 @@ export class SyncLoop {
   readonly #mutex = new Mutex();
   /** Cancels the current wait for the lock or for changes from the server. */
   #waiting = new AbortScope([]);
-  /** Ends the current pause after a failure. */
+  /** Cancels the current backoff delay after a failure. */
   #pausing = new AbortScope([]);
   #requestedSyncs = 0;
   /** The number of failures since the client last made progress. */

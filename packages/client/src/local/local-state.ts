@@ -20,7 +20,10 @@ export class LocalState {
   readonly #shared: SharedRows;
   readonly #listeners = new Set<(former: Rows) => void>();
   #head: Head;
-  /** The rows that a browser has evicted while this tab had them in memory. The next write restores them. */
+  /**
+   * The rows that a browser has evicted while this tab had them in memory. The next write saves these rows to the store
+   * again.
+   */
   #evicted: Rows = new Map();
 
   constructor(
@@ -67,7 +70,7 @@ export class LocalState {
     return [...this.#shared.rows.keys(), ...this.#evicted.keys()].filter((key) => key.startsWith(prefix));
   }
 
-  /** Calls `listener` with the former values of the rows that this tab or another one has changed. */
+  /** Calls `listener` with the previous values whenever any tab changes rows. */
   listen(listener: (former: Rows) => void): void {
     this.#listeners.add(listener);
   }

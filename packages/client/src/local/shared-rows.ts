@@ -2,7 +2,7 @@ import { Mutex, messageOf } from "@concordat/replica/portable";
 import { ClientError, closedError } from "../api/client-error.js";
 import type { ClientStore } from "../api/client-storage.js";
 
-/** Values that can be written as JSON, by key. `undefined` stands for a missing row. */
+/** A map from row keys to JSON-serializable values. `undefined` stands for a missing row. */
 export type Rows = ReadonlyMap<string, unknown>;
 
 /**
@@ -113,7 +113,7 @@ export class SharedRows {
 
 const parseRevision = (text: string | undefined): Revision | undefined => (text ? JSON.parse(text) : undefined);
 
-/** Converts an error of a storage adapter to a `ClientError`, and throws it. */
+/** Converts an error from a storage adapter to a `ClientError`, and throws it. */
 export const throwStorageError = (cause: unknown): never => {
   if (cause instanceof ClientError) throw cause;
   if (Object(cause).name !== "QuotaExceededError")

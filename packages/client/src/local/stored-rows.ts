@@ -24,11 +24,11 @@ export const bucketKeyOf = (uuid: Uuid): string => ENTRIES + uuid.slice(0, 2);
 export interface Head {
   readonly format: number;
   readonly client: string;
-  /** The number that the next transaction gets. */
+  /** The sequence number for the next transaction. */
   readonly next: number;
-  /** The number of the last transaction whose writes are in the cached entries. */
+  /** The sequence number of the last transaction whose writes are in the cached entries. */
   readonly last: number;
-  /** The token of the last response. Absent until the first response arrives. */
+  /** The token from the last response. Absent until the first response arrives. */
   readonly token?: string | undefined;
   readonly tags: readonly PartTag[];
   readonly areaAttribute: string;

@@ -121,7 +121,7 @@ class IndexedDbStore implements ClientStore {
   }
 
   #disconnect(): void {
-    // A connection that has failed to open has already been reported.
+    // If the connection failed to open, that error has already been reported.
     this.#connection?.then((database) => database.close()).catch(() => undefined);
     this.#connection = undefined;
   }

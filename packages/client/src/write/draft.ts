@@ -121,7 +121,7 @@ export class DraftKind extends KindReader {
   }
 
   deleteAll(where: Where): Promise<number> {
-    // A match may already have been deleted together with its parent.
+    // A matching entry may already have been deleted together with its parent.
     return this.#each(where, async (uuid) => this.draft.entries.get(uuid) && this.delete(uuid));
   }
 

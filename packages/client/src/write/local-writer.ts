@@ -6,7 +6,7 @@ import { REJECTED } from "../local/stored-rows.js";
 import { Draft, type DraftContext, expectSendable, storedValueOf } from "./draft.js";
 import { withSeen } from "./value-change.js";
 
-/** As in the library, a transaction may wait this long for something other than its own calls. */
+/** As in the library, this is the longest that a transaction may wait for anything outside the database. */
 const IDLE_MS_MAX = 5_000;
 
 /** Runs the transactions of one tab, and appends them to the outbox. */

@@ -13,8 +13,8 @@ import type { ValueChange } from "../api/messages.js";
 import { keyOf } from "../local/prediction.js";
 
 /**
- * Converts a value that the application has written into the change that the server applies. A complete set, map or
- * counter becomes its difference from `had`, so that it merges with other users' changes.
+ * Converts a value that the application has written into the change that the server applies. A complete value for a
+ * set, map or counter is converted to a delta from `had`, so that it merges with other users' changes.
  *
  * @param had the stored value that the client shows.
  * @param isNew whether the entry is being created. If so, every input is treated as a complete value, as in the
@@ -57,7 +57,10 @@ export const valueChangeOf = (
   }
 };
 
-/** Adds to a change the values that it replaces. The server rejects the change if the server's values are different. */
+/**
+ * Returns the change with `seen` set to the values that the change overwrites. The server rejects the change if the
+ * server's values are different.
+ */
 export const withSeen = (change: ValueChange, had: Value | undefined): ValueChange => {
   if (change.merge === "register") return { ...change, seen: had === undefined ? undefined : valueToJson(had) };
   if (change.merge !== "map") return change;
