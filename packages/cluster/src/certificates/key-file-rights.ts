@@ -5,7 +5,7 @@ import type { Logger } from "../log/logger.js";
 
 /**
  * Removes group permissions from the private key files. Kubernetes grants them every time it mounts a volume with
- * `fsGroup`, so refusing to start would stop the node permanently. If the file system ignores the change, the node
+ * `fsGroup`, so a node that rejected such files could never start. If the file system ignores the change, the node
  * starts anyway. A world-accessible file is left unchanged, and `loadIdentity` rejects it.
  */
 export const closeKeyFiles = async (directory: string, logger: Logger): Promise<void> => {

@@ -16,9 +16,9 @@ const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 10_000;
 
 /**
- * Replaces the listener on an outbound-only node. It dials every partner that may pull from this node, and lets the
- * partner pull over that connection. Dialling starts with the first `update`, and a change of identity reopens all
- * connections. Nothing is dialled after `close`.
+ * Takes the place of the listener on an outbound-only node. It dials every partner that may pull from this node, and
+ * lets the partner pull over that connection. Dialling starts with the first `update`, and a change of identity reopens
+ * all connections. Nothing is dialled after `close`.
  *
  * @param serve supplies changes over a connection, and resolves when the connection closes
  * @internal

@@ -40,8 +40,8 @@ export class PartnerSet {
   }
 
   /**
-   * Returns the same partners with new options objects, which forces new links. After a suspend, connections may be
-   * dead without having closed.
+   * Returns the same partners with new options objects, which forces new links. After the machine has slept,
+   * connections may be dead even though they still appear open.
    */
   renewed(): readonly PartnerOptions[] {
     this.#known = new Map();
@@ -73,6 +73,6 @@ export class PartnerSet {
   }
 }
 
-/** Returns a key made of all settings that require a new link when they change. */
+/** Returns a key built from the partner settings that cannot change without a new link. */
 const keyOf = ({ certificates, ...settings }: PartnerConfig): string =>
   JSON.stringify([settings, certificates.map(knownFingerprint)]);

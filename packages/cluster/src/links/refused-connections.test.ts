@@ -30,7 +30,7 @@ describe("refused connections", () => {
     expect(refused.list().at(-1)).toMatchObject({ from: "10.0.0.984" });
   });
 
-  it("forgets refusals once the partner or its certificate is accepted", () => {
+  it("forgets refused connections once the partner or its certificate is accepted", () => {
     const refused = new RefusedConnections();
     refused.note({ ...refusal("10.0.0.1", 1), fingerprintSha256: "AA:BB" }, 0);
     refused.note({ ...refusal("10.0.0.2", 1), partner: "repl://b:1" }, 0);

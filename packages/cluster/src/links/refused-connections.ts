@@ -35,7 +35,10 @@ const REMIND_AFTER_MS = 60_000;
 export class RefusedConnections {
   readonly #byKind = new Map<string, Remembered>();
 
-  /** Records a refusal, and returns whether to log it. The first of each kind is logged, and then one per minute. */
+  /**
+   * Records a refusal, and returns whether to log it. The first refusal in each group is logged, and after that at most
+   * one per minute.
+   */
   note({ error, remoteAddress, partner, fingerprintSha256 }: TlsRefusal, nowMs: number): boolean {
     const key = kindOf(error.message, remoteAddress);
     const known = this.#byKind.get(key);

@@ -97,7 +97,7 @@ it("all waiting connections fail if the hub does not answer the first, so that a
   expect(started).toHaveLength(1);
 });
 
-it("a connection that is cancelled or has an outdated pin does not affect the others", async () => {
+it("a connection that is cancelled or has an outdated pin does not affect the other queued connections", async () => {
   const { outcomes, started, stops } = dialThrice(5_000);
   stops[1]?.abort();
   expect(await outcomes[1]).toBe("closed");

@@ -27,7 +27,7 @@ export type Connect<T> = (queueTimeoutMs?: number) => Promise<T>;
  * - If the wait in the queue times out, the next random delay is drawn from a longer range.
  */
 export class SpreadDialling {
-  /** For each origin, the earliest time on the monotonic clock at which it may be dialled. */
+  /** For each origin, the earliest time (on the monotonic clock) at which the origin may be dialled. */
   readonly #notBeforeMs = new Map<string, number>();
   /** For each origin, the number of consecutive timeouts. */
   readonly #timeouts = new Map<string, number>();
@@ -85,7 +85,8 @@ export class SpreadDialling {
 }
 
 /**
- * Returns whether the hub did not answer. Any other error, such as a rejected certificate, affects only one connection.
+ * Returns whether the error means that the hub did not answer. Any other error, such as a rejected certificate, affects
+ * only one connection.
  */
 const isUnanswered = (error: Error): boolean =>
   ["connection_refused", "connection_lost", "name_not_resolved", "timeout"].includes(codeOf(error));

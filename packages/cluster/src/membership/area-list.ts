@@ -2,7 +2,7 @@ import { type Areas, isRetiring, type MembershipService } from "@concordat/membe
 import { areaAttributeOf, countAreas, type Replica } from "@concordat/replica";
 
 /**
- * The areas of a cluster, as one node sees them.
+ * The areas of a cluster, as seen by one node.
  *
  * @internal
  */

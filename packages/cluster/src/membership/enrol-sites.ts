@@ -26,7 +26,7 @@ export interface EnrolledSite {
  * Enrols many sites at once, by writing the files that joining would create. Each site downloads its initial copy of
  * the data when it starts. This is for the project's own tests and benchmarks.
  *
- * @param directory The directory of an administrator that is not running.
+ * @param directory The directory of a stopped administrator node.
  * @internal
  */
 export const enrolSites = async (directory: string, sites: readonly EnrolledSite[]): Promise<void> => {

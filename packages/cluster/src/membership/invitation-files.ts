@@ -31,7 +31,7 @@ const FILE_NAME = /^[0-9a-f]{16}\.json$/;
 
 /**
  * Reads the invitations that the node has issued, in the order in which they expire. A file that cannot be read is
- * passed to `onUnreadable` and skipped, because that only makes its token invalid.
+ * passed to `onUnreadable` and skipped, because the only consequence is that the invitation's token stops working.
  */
 export const readInvitations = async (
   directory: string,

@@ -41,7 +41,7 @@ export const isUnfitForAreas = ({ rules }: { readonly rules?: Partial<StatedRule
 export const whyUnfit = (attribute: string): string =>
   `Sites select entries by the string stored in ${attribute}, so that attribute cannot have a default or a different merge type.`;
 
-/** Counting reads every entry, which takes a few seconds at this size. */
+/** The maximum number of entries to count. Counting reads every entry, which takes a few seconds at this size. */
 const COUNTED_MAX = 1_000_000;
 
 /**

@@ -27,7 +27,7 @@ export type JoinOutcome =
       readonly kind: "joined";
       readonly inviter: string;
       readonly entries: number;
-      /** Whether a test change from each of the two nodes has reached the other. */
+      /** Whether a test change has replicated in each direction between this node and the inviter. */
       readonly isExchanging: boolean;
       /** Describes which test change has not arrived, and the state of the link. */
       readonly missing?: string;
@@ -76,8 +76,8 @@ export const joinTopology = async (
     const { origin: inviter } = readJoinToken(token);
     return { kind: "joined", inviter, entries: liveEntries, isExchanging: true, isRepeated: true };
   }
-  // A site cannot keep unrelated data. An existing site needs no decision, because it sends its writes before it
-  // fetches a new copy.
+  // A node that joins as a site cannot keep its local data. If the node is already a site, the user need not choose
+  // between keeping and discarding, because a site sends its writes before it fetches a new copy.
   const keeps = keepLocalChanges && !isForSite;
   const isDecided = keeps || discardLocalChanges || site !== undefined;
   const isCopy = service.isCopied;
@@ -172,7 +172,7 @@ const missingChange = async (
 ): Promise<string | undefined> => {
   // The inviter and the other members start pulling from this node once they hear from it.
   const theirs = await service.askForChange(inviter);
-  // The empty change is in no area, so a site learns of it only by pulling explicitly.
+  // The empty test change belongs to no area, so a site learns of it only by pulling explicitly.
   replica.pullNow();
   await service.exchange();
   const link = () => replica.status().partners.find(({ origin }) => origin === inviter);

@@ -5,17 +5,16 @@ import { holdsValues, type Replica } from "@concordat/replica";
  * Completes the retirement of a site: erases its database files and removes it from the cluster. Does nothing on any
  * other node, or while the site still has unsent writes. Call it regularly.
  *
- * A retiring site receives an empty copy, and keeps only the entries with changes that its full node lacks. The site
- * drops each entry's values once the full node has applied them. A site that holds no values can therefore leave
- * without losing data.
+ * A retiring site is refreshed with an empty copy of the data, and keeps only the entries that have changes that its
+ * full node lacks. The site drops each entry's values once the full node has applied them. A site that holds no values
+ * can therefore leave without losing data.
  *
  * @returns whether the site has left.
  */
 export const leaveIfRetired = async (service: MembershipService, replica: Replica, name: string): Promise<boolean> => {
   const isRetired = (): boolean => [service.site, replica.status().site].every((site) => site && isRetiring(site));
   if (!isRetired() || (await holdsValues(replica))) return false;
-  // Compaction also removes the previous database, which the empty copy replaced and which still has all of the site's
-  // data.
+  // Compaction also removes the database from before the last refresh, which still has all of the site's data.
   const { kind } = await replica.compact();
   // Leave only while a full node is connected and can be notified, because members refuse to talk to a node that has
   // left.

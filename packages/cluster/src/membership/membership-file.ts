@@ -53,8 +53,8 @@ export const readMembership = async (directory: string): Promise<MembershipState
 };
 
 /**
- * Reads only the main membership file, and adds the given statements about sites. Without those statements, the result
- * contains only full nodes.
+ * Reads only the main membership file, and adds the given membership statements about sites. Without those statements,
+ * the result contains only full nodes.
  */
 export const readMembershipWith = (
   directory: string,
@@ -78,8 +78,8 @@ const stateOf = (content: unknown, ofSites: readonly Statement[] = []): Membersh
 
 /**
  * Writes the membership files, and resolves once they are durable. Sites are stored in a separate file, which older
- * versions neither read nor overwrite. After a crash either file may be older than the other, but a site is then either
- * known with its permissions or not known at all.
+ * versions neither read nor overwrite. After a crash, one file may be older than the other. Even then, a site is either
+ * unknown or known together with its permissions.
  */
 export const writeMembership = async (
   directory: string,

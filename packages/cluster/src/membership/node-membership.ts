@@ -162,8 +162,8 @@ export class NodeMembership {
   }
 
   /**
-   * Returns the configured partners with the certificates that they report, followed by all members that are not
-   * configured.
+   * Returns the partners from the configuration file, with the certificates that they report as members, followed by
+   * all members that are not in the file.
    */
   partnersBeside(partners: readonly PartnerConfig[]): readonly PartnerConfig[] {
     const { tables, members } = this.service.partners(
@@ -195,7 +195,8 @@ export class NodeMembership {
 
   /**
    * The reason why this node's writes could never replicate, or `undefined` if they can. No partner pulls from a reader
-   * or from a removed site. A site that only reads rejects writes by area instead.
+   * or from a removed site. This does not apply to a read-only site, which rejects each write because the area is not
+   * writable.
    */
   get readOnlyBecause(): "reader" | "removed" | "retiring" | undefined {
     const { removal, role, site } = this.service;
@@ -325,7 +326,8 @@ export class NodeMembership {
     const parsed = parseOrigin(text);
     if (!parsed.ok) throw new TypeError(`${text} is not a valid origin: ${parsed.reason}.`);
     const stop = AbortSignal.any([signal, this.#stopping.signal]);
-    // A site gains nothing by giving up early, and its hub may be busy with many other sites.
+    // A site uses the normal timeouts, because it gains nothing by giving up early, and its hub may be busy with many
+    // other sites.
     const routine = this.service.site ? DEFAULT_LIMITS : MEETING_LIMITS;
     const meet = (queueTimeoutMs?: number): Promise<Meeting> =>
       meetTls({

@@ -9,7 +9,7 @@ import type { NodeFindings } from "./own-report.js";
  */
 const LASTING_MS = 15_000;
 
-/** Counting reads every unsent entry, so a backlog above this size is not recounted in every round. */
+/** Counting reads every unsent entry, so a backlog above this size is not recounted in every membership exchange. */
 const CHEAP_COUNT_MAX = 1_000;
 const RECOUNT_MS = 300_000;
 
@@ -30,7 +30,8 @@ export class OwnHealth {
   }
 
   /**
-   * Examines the site. A fact that cannot be read is omitted, because a failing disk must not stop the report.
+   * Collects the site's health data. A value that cannot be read is omitted, because a failing disk must not stop the
+   * report.
    *
    * @param isInTouch whether a full node responded in the last round
    */
@@ -48,7 +49,10 @@ export class OwnHealth {
     };
   }
 
-  /** Omits the conditions that every reconnection causes. In a large fleet, some site is always reconnecting. */
+  /**
+   * Omits transient conditions until they have lasted for `LASTING_MS`. Every reconnection causes such conditions, and
+   * in a large fleet some site is always reconnecting.
+   */
   #lasting(conditions: readonly ReportedCondition[], isInTouch: boolean): readonly ReportedCondition[] {
     const [nowMs, before] = [Date.now(), this.#transientSinceMs];
     const transient = isInTouch ? conditions.filter(({ code }) => isTransient(code)) : [];

@@ -1,4 +1,7 @@
-/** The messages for a write that a node rejects because of its membership. No setting of the node changes that. */
+/**
+ * The error messages for writes that a node rejects because of its membership status. No local setting can make such a
+ * node writable.
+ */
 export const READ_ONLY_MESSAGES = {
   reader: "This node joined its cluster with a read-only invitation. Send the write to another node.",
   removed:

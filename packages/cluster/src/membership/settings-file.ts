@@ -17,7 +17,8 @@ const ABOUT =
 const FILE = v.object({ statements: v.array(base64Bytes) });
 
 /**
- * Reads the cluster's settings that `isWanted` selects. Throws a `CommandError` if the file exists and cannot be read.
+ * Reads the cluster settings, and keeps those that `isWanted` accepts. Throws a `CommandError` if the file exists and
+ * cannot be read.
  */
 export const readSettings = async (
   directory: string,
@@ -41,12 +42,12 @@ export const writeSettings = (directory: string, settings: readonly Setting[]): 
   writeKeptFile(clusterSettingsPath(directory), ABOUT, { statements: settings.map(({ bytes }) => toBase64(bytes)) });
 
 /**
- * Returns the cluster tokens that the node in `directory` accepts according to its files.
+ * Reads the node's files in `directory`, and returns the cluster tokens that the node accepts.
  *
  * @internal
  */
 export const readClusterTokens = async (directory: string): Promise<readonly ClusterToken[]> => {
-  // Skip everything about sites, because verifying the signatures of thousands of them takes seconds.
+  // Skip all data about sites, because verifying signatures for thousands of sites takes seconds.
   const stored = await readSettings(directory, (encoded) => !isExpectation(encoded));
   const state = stored.length > 0 ? await readMembershipWith(directory, []) : undefined;
   if (state === undefined) return [];

@@ -41,8 +41,8 @@ export const readSightings = (directory: string): Promise<StoredSightings | unde
 /** The minimum interval between writes of the file, which limits the cost when many sites connect and disconnect. */
 const CHANGED_WRITE_MS = 30_000;
 /**
- * The time between two writes while only the heartbeats change. After a crash, a site's "last seen" time is out of date
- * by at most this much.
+ * The interval between writes of the file if only the heartbeats have changed. After a crash, a site's "last seen" time
+ * is out of date by at most this much.
  */
 const UNCHANGED_WRITE_MS = 300_000;
 

@@ -1,7 +1,7 @@
 import type { SiteLink } from "@concordat/membership";
 import type { PartnerStatus, ReplicaStatus } from "@concordat/replica";
 
-/** Returns the state of a full node's links to sites, by the sites' names. */
+/** Returns the state of a full node's links to sites, keyed by site name. */
 export const siteLinksOf = ({ partners, waitingWrites }: ReplicaStatus): ReadonlyMap<string, SiteLink> => {
   const waiting = new Set(waitingWrites?.sites);
   const sites = partners.filter(({ site }) => site !== undefined);
@@ -12,7 +12,8 @@ const siteLink = (partner: PartnerStatus, hasWaitingWrites: boolean): SiteLink =
   const { connected, inSyncAtMicros, isPulling = false, lag, lastSuppliedAtMicros, peer, state } = partner;
   const isInSync = connected && state === "in-sync" && lag?.secondsMax === 0;
   return {
-    // A site pulls only from the node that it follows. It keeps idle connections to other nodes, which do not count.
+    // A site pulls only from the node that it follows. Its idle connections to other nodes do not count as being
+    // online.
     isOnline: isPulling || isInSync,
     heardAtMs: lastSuppliedAtMicros && lastSuppliedAtMicros / 1_000,
     isInSync,

@@ -5,8 +5,8 @@ import { readSettings } from "./settings-file.js";
 import { readSightings } from "./sightings-file.js";
 
 /**
- * Reads the additional files that a full node stores next to its membership file. Only an unreadable settings file
- * prevents startup, because the settings include revocations that may not have reached another node.
+ * Reads the additional files that a full node stores next to its membership file. An unreadable file prevents startup
+ * only if it is the settings file, because the settings include revocations that may not have reached another node.
  */
 export const readStoredExtras = async (directory: string, logger: Logger): Promise<StoredExtras> => {
   const skip = (err: unknown): undefined => {

@@ -18,7 +18,10 @@ import { watchSleep } from "./watch-sleep.js";
 /** The options for `NodeNetwork.open`. */
 export interface NodeNetworkOptions {
   readonly replication: MembershipConfig & Pick<ReplicationConfig, "bindAddress">;
-  /** Whether the node is configured to reject writes. A member with the reader role rejects them regardless. */
+  /**
+   * Whether the node is configured to reject writes. A member with the reader role rejects writes regardless of this
+   * setting.
+   */
   readonly readOnly: boolean;
   /** The directory that holds the node's key, certificate and membership files. */
   readonly directory: string;
@@ -34,7 +37,7 @@ export interface NodeNetworkOptions {
  * outbound-only partners, the partners' links and the listener, for both `serve()` and the daemon.
  *
  * A node starts in four steps, because the daemon needs the partners and the certificates to open its replica: `open`,
- * `listen`, `start` and `startDialling`. `close` may follow any of them.
+ * `listen`, `start` and `startDialling`. `close` may be called after any of these steps.
  *
  * @internal
  */
@@ -122,7 +125,7 @@ export class NodeNetwork {
     this.#stopWatchingSleep = watchSleep(() => this.#reconnect());
   }
 
-  /** Lets the links dial their partners. Until then, they wait. */
+  /** Lets the links dial their partners. The links wait until this method is called. */
   startDialling(): void {
     this.#allowDialling();
   }

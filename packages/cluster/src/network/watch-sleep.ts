@@ -12,14 +12,17 @@ export interface ActivityReading {
 const INTERVAL_MS = 1_000;
 const SLEEP_MS_MIN = 1_500;
 const ROUNDING_MS = 2_000;
-/** After a pause this long, partners begin to time out, so new connections are useful whatever its cause was. */
+/**
+ * After a pause this long, partners begin to time out, so the node should reconnect regardless of what caused the
+ * pause.
+ */
 const STALL_MS_MAX = 30_000;
 
 /**
  * Classifies the time between two consecutive readings.
  *
- * - `slept`: the connections may be dead. The uptime shows a sleep, or the process did nothing for a long time, which
- *   is how a sleep looks on systems whose monotonic clock keeps running.
+ * - `slept`: the connections may be dead. Either the uptime shows that the machine slept, or the process did nothing
+ *   for a long time. The second case detects sleep on systems whose monotonic clock keeps running.
  * - `stalled`: the process did nothing for a few seconds. A busy machine or a slow disk causes that, and the operating
  *   system keeps the connections alive in the meantime.
  * - `ran`: the process was on time, or it was late because it was working.
@@ -42,7 +45,7 @@ export const watchSleep = (onWake: () => void): (() => void) => {
   const check = (isContinued: boolean): void => {
     const now = readActivity();
     const activity = activityBetween(before, now);
-    // The overdue timer may fire before the signal is delivered, so the previous check counts too.
+    // The overdue timer may fire before the signal is delivered, so a stall in the previous check counts too.
     const isAwakened = activity === "slept" || (isContinued && (wasStalled || activity === "stalled"));
     before = now;
     wasStalled = activity === "stalled" && !isAwakened;

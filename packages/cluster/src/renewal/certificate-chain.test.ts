@@ -53,7 +53,7 @@ it("follows a certificate chain to its end from any pinned certificate", () => {
   expect(accepted([one, stranger], [learned(one, two, 5)])).toEqual(["stranger", "two"]);
 });
 
-it("ignores certificates without a chain of signatures from a pinned one", () => {
+it("ignores certificates that have no signature chain to a pinned certificate", () => {
   const forged = { ...learned(stranger, two), signedBy: one.certificate.fingerprintSha256 };
   expect(accepted([one], [forged])).toEqual(["one"]);
   expect(accepted([one], [learned(stranger, two)])).toEqual(["one"]);

@@ -16,7 +16,8 @@ export interface CertificateChain {
  *
  * @param isTaken returns whether a certificate belongs to another partner
  * @param isMember whether `pinned` comes from the partner's signed profile. Only a newer profile invalidates those
- * certificates. A member that is restored from a backup can replace its profile, but not an announcement.
+ * certificates. A member that is restored from a backup can publish a new profile, but cannot retract a certificate
+ * that it has announced.
  */
 export const followChain = (
   pinned: readonly Uint8Array[],

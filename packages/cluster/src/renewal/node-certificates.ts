@@ -34,7 +34,7 @@ export class NodeCertificates {
     this.renewal = renewal;
   }
 
-  /** Loads the certificates from the node's directory. They take effect with `attach`. */
+  /** Loads the certificates from the node's directory. They take effect when `attach` is called. */
   static async open(config: CertificateConfig, logger: Logger, members?: MemberOrigins): Promise<NodeCertificates> {
     const { dbPath: directory } = config;
     const shared = { directory, logger, nowMs: Date.now };

@@ -88,7 +88,7 @@ it("learns and supersedes certificates, and remembers them after a restart", asy
   ]);
 });
 
-it("replaces an announced certificate with a later announcement until it is in use", async () => {
+it("a later announcement replaces an announced certificate only if that certificate is not in use yet", async () => {
   const [one, two, other] = [identity(), identity(), identity()];
   const certificates = await open([partner("b", one)]);
   await hear(certificates, one, { by: one, of: two });
@@ -101,7 +101,7 @@ it("replaces an announced certificate with a later announcement until it is in u
   expect(events.at(-1)).toMatchObject({ event: "partner_certificate_refused" });
 });
 
-it("rejects an announcement with a bad signature, another partner's certificate or a wrong time, and logs each once", async () => {
+it("rejects an announcement with a bad signature, another partner's certificate or a wrong time, and logs it once", async () => {
   const [one, two, stranger, c] = [identity(), identity(), identity(), identity()];
   const certificates = await open([partner("b", one), partner("c", c)]);
   await hear(certificates, one, { by: stranger, of: two });

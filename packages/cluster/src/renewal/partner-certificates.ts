@@ -33,8 +33,8 @@ export interface MemberOrigins {
   /** The origins of the partners that have no table in server.toml. */
   readonly current: ReadonlySet<string>;
   /**
-   * The origins of removed members, and the old origins of renamed ones. Certificates announced under them are no
-   * longer needed.
+   * The origins of removed members, and the old origins of renamed ones. Certificates that were announced under these
+   * origins are no longer needed.
    */
   readonly former: ReadonlySet<string>;
 }
@@ -42,8 +42,8 @@ export interface MemberOrigins {
 const NO_MEMBERS: MemberOrigins = { current: new Set(), former: new Set() };
 
 /**
- * The maximum number of learned certificates per partner. It exceeds a century of renewals, so a partner that announces
- * more is faulty.
+ * The maximum number of learned certificates per partner. It is enough for more than a century of renewals, so a
+ * partner that announces more is faulty.
  */
 const LEARNED_MAX = 64;
 
@@ -279,8 +279,8 @@ export class PartnerCertificates {
 }
 
 /**
- * Drops the learned certificates that are no longer needed. Members publish their current certificates, so an
- * announcement is needed only until that happens. Returns `learned` itself if nothing is stale.
+ * Drops the learned certificates that are no longer needed. Members publish their current certificates, so an announced
+ * certificate is needed only until the member has published it. Returns `learned` itself if nothing is stale.
  */
 const withoutStale = (
   learned: LearnedCertificates,
@@ -311,8 +311,8 @@ const pinsOf = (
   );
 
 /**
- * Assigns each certificate to one partner: the partner for which server.toml pins it, or else the first that announced
- * it.
+ * Assigns each certificate to one partner: the partner that has the certificate pinned in server.toml, or else the
+ * first partner that announced it.
  */
 const takenBy = (partners: readonly PartnerConfig[], learned: LearnedCertificates) => {
   const holders = new Map<string, string>();

@@ -21,8 +21,8 @@ export interface SwitchDecision {
 
 /**
  * Decides whether the node switches to its successor certificate now. It switches as soon as every partner accepts the
- * successor. If only some do, it waits until 14 days after the successor was created, or until one day before the
- * current certificate expires if that is sooner.
+ * successor. If only some partners accept it, the node waits until 14 days after the successor was created, or until
+ * one day before the current certificate expires if that is sooner.
  */
 export const decideSwitch = (
   current: Pick<Certificate, "notAfterMs">,

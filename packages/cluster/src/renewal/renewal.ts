@@ -32,7 +32,7 @@ export interface RenewalProgress extends SwitchDecision {
 
 interface Successor {
   readonly identity: Identity;
-  /** The signed announcement. It is absent if partners must not learn of this certificate as a successor. */
+  /** The signed announcement. It is absent if partners must not treat this certificate as a successor. */
   readonly announcement: SuccessorAnnouncement | undefined;
 }
 
@@ -212,8 +212,8 @@ export class Renewal {
         ? `switched to the certificate ${fingerprintSha256}, which every partner has accepted`
         : `switched to the certificate ${fingerprintSha256}, which ${without.join(", ")} did not receive; copy the output of show-replication-certificate into server.toml there`,
     );
-    // Partners that accept the new certificate reconnect without an interruption. The others are disconnected in both
-    // directions so that they notice the change.
+    // Partners that accept the new certificate reconnect without an interruption. The other partners are disconnected
+    // in both directions so that they notice the change.
     for (const origin of partners()) this.#effects.sayHelloAgain(origin, { both: without.includes(origin) });
   }
 

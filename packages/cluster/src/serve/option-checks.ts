@@ -22,11 +22,11 @@ export const PARSED_STRING: OptionCheck = {
 };
 
 /**
- * Validates options for callers that have no type checking, and returns the names of the unknown ones.
+ * Validates options for callers that have no type checking, and returns the names of any unknown options.
  *
  * Unknown names are never rejected, because applications pass objects with extra properties.
  *
- * @param subject the name for `given` at the start of an error message.
+ * @param subject how error messages refer to `given`. Each message starts with this text.
  * @throws ReplicaError `invalid_argument`.
  */
 export const expectOptions = (

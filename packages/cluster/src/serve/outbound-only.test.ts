@@ -12,7 +12,7 @@ import { serve } from "./serve-replica.js";
 
 const SHOP: InviteOptions = { name: "shop", reads: ["all", "shop"], writes: ["shop"] };
 
-/** Far less than the 90 s after which a dead connection times out. */
+/** This timeout is much shorter than the 90 s after which a dead connection times out. */
 const PROMPTLY = { timeoutMs: 25_000 };
 
 const listening = async (server: Server): Promise<number> => {
@@ -93,7 +93,7 @@ it.each([
   60_000,
 );
 
-it("an idle site opens no connections, and still learns of its removal in the next round", async () => {
+it("an idle site opens no connections, and still learns of its removal in the next membership exchange", async () => {
   useFastTimers();
   const { hub, node, served, link, connections } = await joinedThroughRouter(SHOP);
   await passSeconds(40);

@@ -28,8 +28,8 @@ export interface JoinMembersOptions extends Omit<JoinOptions, "token"> {
  */
 export interface ReplicaMembers {
   /**
-   * Returns the members in the order in which they joined. The list is empty until this replica invites or joins
-   * another.
+   * Returns the members in the order in which they joined. The list is empty until this replica invites a node or joins
+   * a cluster.
    */
   list(): readonly SeenMember[];
   /**
@@ -99,7 +99,10 @@ export const membersOf = ({ service }: NodeMembership, replica: Replica): Replic
   approve: (origin) => inCalls(() => service.approve(origin)),
 });
 
-/** Rejects a runtime that cannot bind a join token to a TLS connection, as the inviter and the joining node must. */
+/**
+ * Throws if the runtime cannot bind a join token to a TLS connection. Both the inviter and the joining node need this
+ * capability.
+ */
 const expectTokenSupport = (): void => {
   if (canExportKeys()) return;
   throw new MembershipError(

@@ -39,7 +39,7 @@ const node = async (name: string): Promise<{ replica: Replica; served: ServedRep
   return { replica, origin, served: await serve(replica, { directory: join(folder, name), origin }) };
 };
 
-it("replicates between applications by origin and certificate, and stops when the replica closes", async () => {
+it("replicates between applications that are configured as partners, and stops when the replica closes", async () => {
   const [a, b] = [await node("a"), await node("b")];
   await a.replica.create({ title: "over TLS" });
   await a.served.setPartners([{ origin: b.origin, certificate: b.served.certificate }]);
@@ -58,7 +58,7 @@ it("replicates between applications by origin and certificate, and stops when th
   expect(served.certificate).toBe(b.served.certificate);
 });
 
-it("reconnects its links after the machine has been asleep", async () => {
+it("a served replica reconnects to its partners after the machine has been asleep", async () => {
   const a = await node("a");
   const replica = await openReplica({ storage: memoryStorage() });
   replicas.push(replica);
@@ -210,7 +210,7 @@ it("starts even if a site's profile contains an invalid certificate", async () =
   expect(again.status().partners).toEqual([]);
 });
 
-it("invites sites with the area attribute that the replica was opened with, and rejects any other attribute", async () => {
+it("a site invitation uses the replica's area attribute, and is rejected if it names another attribute", async () => {
   const [hq, shop] = [
     await openReplica({ storage: memoryStorage(), area: "branch" }),
     await openReplica({ storage: memoryStorage() }),

@@ -161,8 +161,8 @@ const expectArguments = (replica: Replica, options: ServeOptions): void => {
 };
 
 /**
- * Returns this node's origin. An outbound-only node uses the name that the members know it by, or the machine's name
- * until it joins.
+ * Returns this node's origin. An outbound-only node uses its member name, or the machine's host name if it has not
+ * joined yet.
  */
 const ownOrigin = async ({ origin, directory }: ServeOptions): Promise<Origin> => {
   if (origin !== undefined) return originOf(origin, "origin");

@@ -15,8 +15,8 @@ export interface ServedPartner {
   /** The direction of replication. Defaults to `mutual-pull`, in which each node pulls from the other. */
   readonly type?: PartnerType | undefined;
   /**
-   * Whether to refresh from this partner automatically when nothing else can repair the link, as for a new replica.
-   * Defaults to false.
+   * Whether to refresh from this partner automatically when nothing else can repair the link, for example when the
+   * replica is new. Defaults to false.
    */
   readonly automaticRefresh?: boolean | undefined;
   /** The bandwidth limit for this partner, in bytes per second for each direction. Unlimited by default. */
