@@ -1,4 +1,4 @@
-// Internals that released versions exported by accident. They keep working, but do not add to this list.
+// Internals that released versions exported by accident. They are kept for compatibility. Do not add to this list.
 
 export {
   /** @deprecated This is internal to Concordat. @internal */

@@ -10,7 +10,7 @@ import { buildImage, type ContainerImage } from "./testing/container-image.js";
 import { freePort } from "./testing/free-port.js";
 import { TARBALLS } from "./testing/pack.js";
 
-/** A command prefix that creates a separate PID namespace, as a container has. */
+/** A command prefix that runs the command in its own PID namespace, as in a container. */
 const OWN_PROCESS_IDS = ["unshare", "--pid", "--fork", "--mount-proc", "--kill-child"];
 const isRoot = process.getuid?.() === 0;
 const canBeContainer =

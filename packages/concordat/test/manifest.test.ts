@@ -29,7 +29,7 @@ it("the root package.json depends on exactly the packages that are not bundled",
       "utf8",
     ).matchAll(/^\s*(?:import|export)\b[^"'\n]*?"([^."\n][^"\n]*)"|\b(?:import|require)\("([^."\n][^"\n]*)"\)/gm))
       if (name !== "" && !isBuiltin(name)) left.add(/^(@[^/]+\/)?[^/]+/.exec(name)?.[0] ?? name);
-  // pg loads pg-native only on request.
+  // Ignore pg-native, which pg loads only if the application asks for it.
   expect([...left].filter((name) => name !== "pg-native")).toEqual(Object.keys(installed.dependencies ?? {}));
 });
 

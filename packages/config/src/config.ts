@@ -22,7 +22,9 @@ export interface Config {
   readonly logLevel: LogLevel;
   /** Whether the node rejects local writes while it continues to replicate (`read_only`). Defaults to `false`. */
   readonly readOnly: boolean;
-  /** The attribute that holds an entry's area, even before any site has joined (`area_attribute`). */
+  /**
+   * The attribute that holds an entry's area (`area_attribute`). The setting applies even before any site has joined.
+   */
   readonly areaAttribute?: string | undefined;
   readonly storage: StorageConfig;
   readonly api: ApiConfig;
@@ -70,8 +72,8 @@ export const uniqueConflicts = ["earliest", "all"] as const;
 
 /**
  * Determines which entry keeps a unique value when several entries have it after a merge. With `earliest`, the value is
- * visible in the earliest entry. With `all`, it is hidden in all of them. Every node must use the same setting, or the
- * nodes return different results.
+ * visible only in the earliest entry. With `all`, the value is hidden in all the entries. Every node must use the same
+ * setting, or the nodes return different results.
  */
 export type UniqueConflict = (typeof uniqueConflicts)[number];
 

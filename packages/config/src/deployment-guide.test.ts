@@ -27,7 +27,7 @@ test("parses the node setup from Kanidm's guide once the acknowledgement is fill
   });
 });
 
-test("parses the node setup from later editions of Kanidm's guide, which has no acknowledgement", () => {
+test("parses the node setup from later editions of Kanidm's guide, which omit the acknowledgement", () => {
   const later = nodeSetup.replace(/# To proceed[\s\S]*ACK_HERE\n\n/, "");
   expect(later).not.toMatch(/ack/i);
   expect(parse(later)).toEqual(parse(acknowledged));

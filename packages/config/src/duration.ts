@@ -15,7 +15,10 @@ export type DurationResult =
   | { readonly ok: true; readonly ms: number }
   | { readonly ok: false; readonly reason: string };
 
-/** Formats an integer number of milliseconds in the largest unit that divides it, up to days. An example is `7d`. */
+/**
+ * Formats an integer number of milliseconds in the largest unit (up to days) that gives a whole number, for example
+ * `7d`.
+ */
 export const formatDuration = (ms: number): string => {
   const [unit, factor] = Object.entries(unitMs)
     .filter(([name, each]) => name !== "w" && ms % each === 0)

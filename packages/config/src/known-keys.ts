@@ -53,8 +53,8 @@ const laterKeys: Readonly<Partial<Record<TableKind, readonly string[]>>> = {
 export const keysOf = (kind: TableKind): readonly string[] => [...knownKeys[kind], ...(laterKeys[kind] ?? [])];
 
 /**
- * Describes the table in which a misplaced key belongs. Returns `undefined` unless exactly one other table has that
- * key.
+ * Describes the table in which a misplaced key belongs. Returns `undefined` if the key is valid in no other table, or
+ * in several.
  */
 export const homeOfKey = (key: string, notIn: TableKind): string | undefined => {
   const homes = tables.filter(({ kind }) => kind !== notIn && keysOf(kind).includes(key));

@@ -14,7 +14,7 @@ test.each([
   ["colour", undefined],
   ["", undefined],
   ["x".repeat(10_000), undefined],
-])("given the typed key %s, suggests %s", (typed, expected) => {
+])("for the unknown key %s, suggests %s", (typed, expected) => {
   expect(nearestKey(typed, keys)).toBe(expected);
 });
 

@@ -18,7 +18,7 @@ test.each([
   ["repl://node-a.example:8444", "0.0.0.0"],
   ["repl://10.0.0.1:8444", "0.0.0.0"],
   ["repl://[2001:db8::1]:8444", "::"],
-])("binds a node with the origin %s to %s", (origin, host) => {
+])("a node with the origin %s listens on %s", (origin, host) => {
   expect(rendered({ origin })).toMatchObject({
     dbPath: resolve("/srv/data"),
     bindAddress: undefined,

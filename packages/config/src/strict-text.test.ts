@@ -19,7 +19,7 @@ it.each([
   expect(strictText(bytes)).toBe("Größe");
 });
 
-it("reports the line of invalid UTF-8 and suggests likely encodings", () => {
+it("reports the line number of invalid UTF-8 and suggests likely encodings", () => {
   const { line, readings } = refusal(Buffer.from("a: 1\nb: Größe\n", "latin1"));
   expect(line).toBe(2);
   expect(readings).toContainEqual(["windows-1252", "Größe"]);
@@ -60,7 +60,7 @@ it.each([
   ["euc-kr", "c0ccb8a7", "이름"],
   ["windows-1257", "52ee6761", "Rīga"],
   ["windows-1250", "4a6f73e90a44766ff8e16b0a", "Dvořák"],
-])("suggests the encoding %s for a word that is encoded in it", (encoding, hex, word) => {
+])("suggests the encoding %s for a word in that encoding", (encoding, hex, word) => {
   const readings = expect.arrayContaining([[encoding, word]]);
   expect(() => strictText(Buffer.from(hex, "hex"))).toThrow(expect.objectContaining({ readings }));
 });

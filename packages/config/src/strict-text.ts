@@ -79,8 +79,8 @@ async function* endingInAscii(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
 }
 
 /**
- * Decodes each line as UTF-8 if that yields only characters of the code page, and with the code page otherwise. The
- * condition matters for text such as "NESTLÉ®", whose last two bytes also happen to be valid UTF-8.
+ * Decodes a line as UTF-8 if the result contains only characters from the code page. Otherwise decodes the line with
+ * the code page. The condition matters for text such as "NESTLÉ®", whose last two bytes also happen to be valid UTF-8.
  */
 const joinedText = (bytes: Uint8Array, page: string): string =>
   latin1Of(bytes).replace(/[^\r\n]+/g, (line) => {

@@ -39,7 +39,7 @@ export class TableReader {
     return this.any(key) !== undefined;
   }
 
-  /** Returns whether a line with a syntax error tried to set this key. */
+  /** Returns whether this key is set on a line that has a syntax error. */
   wasAttempted(key: string): boolean {
     const path = [...this.path, key];
     return this.attempted.some((tried) => tried.every((step, index) => step === path[index]));
@@ -105,7 +105,7 @@ export class TableReader {
     this.log.report({ kind: "key", path: [...this.path, ...(key === undefined ? [] : [key])] }, code, message, remedy);
   }
 
-  /** Reports `key` if it is missing, unless a line with a syntax error tried to set it. */
+  /** Reports `key` if it is missing, unless the key is set on a line that has a syntax error. */
   require(key: string, help: string): void {
     if (this.has(key) || this.wasAttempted(key)) return;
     this.wrongKey(undefined, "missing_key", `${headerOf(this.path)} is missing the required key ${key}`, {

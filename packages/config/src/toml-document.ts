@@ -136,7 +136,10 @@ const endOfBroken = (text: string, start: number, at: number): number => {
   return NEXT_STATEMENT.exec(text)?.index ?? text.length;
 };
 
-/** Describes a statement that conflicts with an earlier one, because it is a duplicate or extends a closed table. */
+/**
+ * Describes a statement that conflicts with an earlier one, because it is a duplicate or adds keys to a table that can
+ * no longer be extended.
+ */
 const describeRepetition = (text: string, places: TomlPlaces, { outline, source, path }: Statement): Fault => {
   const { keys, start } = outline;
   const span = { start: keys[0]?.start ?? start, end: keys.at(-1)?.end ?? start };

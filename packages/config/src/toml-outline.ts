@@ -9,7 +9,10 @@ export interface Span {
   readonly end: number;
 }
 
-/** The position of a statement, an inline table member or an array item. In invalid source, it ends at the error. */
+/**
+ * The position of a statement, an inline table member or an array item. If the source is invalid, the range ends at the
+ * error.
+ */
 export interface Outline extends Span {
   /** The parts of a dotted key or table header, including quotes. The list is empty for array items and comments. */
   readonly keys: readonly Span[];

@@ -13,7 +13,8 @@ export interface Statement {
 }
 
 /**
- * The positions of a setting's key and value. An array item serves as its own key, and a table's value is its header.
+ * The positions of a setting's key and value. For an array item, both positions refer to the item. For a table, the
+ * value position refers to the header.
  */
 export interface TomlPlace {
   readonly key: Span;

@@ -19,7 +19,7 @@ const issueOf = (text: string, key: string) => {
 
 const textOf = (kind: TableKind, key: string, value: string): string => `${HEADERS[kind]}\n${key} = ${value}\n`;
 
-/** Every value that the parser suggests for a value of the wrong type, excluding table headers. */
+/** Every replacement that the parser suggests for a value of the wrong type, excluding table headers. */
 const suggested = (Object.keys(HEADERS) as TableKind[]).flatMap((kind) =>
   keysOf(kind).flatMap((key) =>
     ["604800", "true", '"5"'].flatMap((value) => {

@@ -1,4 +1,4 @@
-/** Configuration snippets from the deployment guide, copied exactly, because readers will do the same. */
+/** Configuration snippets from the deployment guide, copied verbatim, because readers will also copy them verbatim. */
 export const nodeSetup = `# server.toml
 
 # To proceed with replication, replace the line "ACK_HERE" with

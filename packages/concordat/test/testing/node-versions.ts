@@ -17,8 +17,8 @@ const installed = (major: number): NodeVersion[] => {
 };
 
 /**
- * The Node.js versions to test: the current one and, for `npm run test:long`, those installed from npm for this
- * platform.
+ * The Node.js versions to test: the current version and, in `npm run test:long`, the versions installed from npm for
+ * this platform.
  */
 export const NODE_VERSIONS: readonly NodeVersion[] = [
   { name: `Node ${process.versions.node.split(".")[0]}`, directory: dirname(process.execPath) },

@@ -69,6 +69,6 @@ export const installCommand = (): string =>
     .find(({ language }) => language === "sh")
     ?.code.trim() ?? "";
 
-/** Matches output as a page shows it, where `…` stands for any text within a line. */
+/** Builds a pattern from the expected output on a page, in which `…` stands for any text within a line. */
 export const outputPattern = (output: string): RegExp =>
   new RegExp(`^${output.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll("…", ".*")}$`);

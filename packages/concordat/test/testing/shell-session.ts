@@ -40,7 +40,7 @@ export class ShellSession {
     this.#blocks += 1;
     const marker = `end of block ${this.#blocks}\n`;
     this.#stdout = "";
-    // The shell reads its commands from stdin, which the block must not consume.
+    // The shell reads its commands from stdin, so the code block must not read from stdin.
     this.#shell.stdin?.write(`{\n${code}\n} < /dev/null\nprintf '${marker}'\n`);
     const until = performance.now() + BLOCK_TIMEOUT_MS;
     const isOver = (): boolean => this.#stdout.includes(marker) || this.#shell.exitCode !== null;
