@@ -168,7 +168,7 @@ class Reader {
 const numberOf = (value: bigint): number | bigint =>
   Number.isSafeInteger(Number(value)) && BigInt(Number(value)) === value ? Number(value) : value;
 
-/** Returns the elements of an array. Throws a `Violation` unless it has at least `least` elements. */
+/** Returns the elements of an array. Throws a `Violation` if the array has fewer than `least` elements. */
 export const elementsOf = (item: Item | undefined, least: number, what: string): readonly Item[] => {
   must(Array.isArray(item), `${what} is not an array`);
   must(item.length >= least, `${what} has ${item.length} elements, but needs at least ${least}`);

@@ -56,14 +56,14 @@ export const readReceived = (payload: Uint8Array): ReceivedMessage => {
   return { type: integerOf(type, "a message's type"), fields, payload };
 };
 
-/** Returns a message's fields. Throws a `Violation` unless there are at least `least`. */
+/** Returns a message's fields. Throws a `Violation` if there are fewer than `least` fields. */
 export const fieldsOf = ({ type, fields }: ReceivedMessage, least: number): readonly Item[] =>
   elementsOf(fields, least, nameOfType(type));
 
 export const nameOfType = (type: number): string =>
   Object.entries(TYPE).find(([, number]) => number === type)?.[0] ?? `type ${type}`;
 
-/** Returns `said`. Throws a `Violation` unless it has the expected type. */
+/** Returns the received message `said` if it has the expected type. Otherwise throws a `Violation`. */
 export const expectType = (said: ReceivedMessage | undefined, type: number, after: string): ReceivedMessage => {
   if (said === undefined)
     return violation(`${after}: expected ${nameOfType(type)}, but the peer closed the connection`);
@@ -198,7 +198,10 @@ export interface OwnPull {
   readonly digest?: string;
   readonly rows: Vector;
   readonly cursor?: Cursor;
-  /** Makes a `Follow` quiet. See section 13.9 of the protocol. */
+  /**
+   * Makes a `Follow` request ask for a reply only if something changes in the site's areas. See section 13.9 of the
+   * protocol.
+   */
   readonly isQuiet?: boolean;
 }
 

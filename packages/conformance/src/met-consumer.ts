@@ -172,7 +172,7 @@ export class MetConsumer {
     else await this.say(message(request.isWaiting ? TYPE.pong : TYPE.noChanges));
   }
 
-  /** Supplies `stream` to the peer's next pull, and waits for the request after it. */
+  /** Answers the peer's next pull with `stream`, and waits for the following request. */
   async pulls(
     stream: OwnStream,
   ): Promise<{ readonly before: PullRequest; readonly after: PullRequest; readonly cursor: Cursor }> {

@@ -1,6 +1,6 @@
 /*
- * Computes the digest of version vector rows in section 13.10 of the protocol. The hash of a row is the 128-bit
- * MurmurHash3 for x86 by Austin Appleby, which is in the public domain.
+ * Computes the digest of version vector rows, as specified in section 13.10 of the protocol. The hash of a row is the
+ * 128-bit MurmurHash3 for x86 by Austin Appleby, which is in the public domain.
  */
 
 export const ROW_BYTES = 48;
@@ -38,7 +38,10 @@ const hashOf = (row: DataView): Lanes => {
 
 const rotated = (word: number, bits: number): number => (word << bits) | (word >>> (32 - bits));
 
-/** Adds the other lanes to the first one, and then the first one to each of the others. */
+/**
+ * Mixes the 32-bit lanes of the hash. The first lane becomes the sum of all lanes, and that sum is added to each other
+ * lane.
+ */
 const spread = ([first, ...others]: Lanes): Lanes => {
   const total = others.reduce((sum, word) => sum + word, first) | 0;
   return [total, ...others.map((word) => (word + total) | 0)] as Lanes;

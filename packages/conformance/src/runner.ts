@@ -22,7 +22,7 @@ export class Runner {
   domain: string | undefined;
   /** The UUIDs of the entries that the runner has created and will delete at the end. */
   readonly made = new Set<string>();
-  /** The UUIDs of the entries that the peer must have rejected. */
+  /** The UUIDs of the entries that the peer is required to reject. */
   readonly refused = new Set<string>();
   readonly #clockMicros: () => number;
   #lastMicros = 0;
@@ -61,7 +61,7 @@ export class Runner {
     return this.#clockMicros();
   }
 
-  /** Returns a timestamp for a change that is later than all previous ones. */
+  /** Returns a timestamp for a new change. Each timestamp is later than the previous one. */
   nextMicros(): number {
     this.#lastMicros = Math.max(this.#clockMicros(), this.#lastMicros + 1);
     return this.#lastMicros;

@@ -16,8 +16,8 @@ import { elementsOf, encoded, hexOfLength, integerOf, textOf } from "./message-p
 import { must, Violation, violation } from "./violation.js";
 
 /**
- * A stream received from the peer. `problems` holds the first problem of each type, and each type has its own
- * requirement.
+ * A stream received from the peer. `problems` holds the first problem of each type, because each type is checked by a
+ * separate requirement.
  */
 export interface Stream {
   readonly kind: string;

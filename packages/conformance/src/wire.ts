@@ -5,12 +5,14 @@ export interface Wire {
   /**
    * Returns a new connection on which the peer is the supplier.
    *
-   * @throws Unreachable if TCP fails, or if an outbound-only peer does not connect or `options` are given for it.
+   * @throws Unreachable if the TCP connection fails. For an outbound-only peer, it is thrown if the peer does not
+   * connect, or if `options` are given.
    * @throws HandshakeRefused if the TLS handshake fails.
    */
   connect(options?: ConnectOptions): Promise<Connection>;
   /**
-   * Returns the next connection on which the peer is the consumer, or `undefined` on timeout or if none is possible.
+   * Returns the next connection on which the peer is the consumer, or `undefined` on timeout or if no such connection
+   * is possible.
    */
   accept(timeoutMs: number): Promise<Connection | undefined>;
 }
@@ -24,7 +26,7 @@ export interface ConnectOptions {
   readonly as?: "nobody" | "stranger";
   /** The ALPN protocols to offer. Defaults to `concordat/1`, and an empty list offers none. */
   readonly protocols?: readonly string[];
-  /** The ticket of an earlier session. */
+  /** The TLS session ticket from an earlier connection. */
   readonly ticket?: Uint8Array;
   /** Offers at most TLS 1.2. */
   readonly oldTls?: boolean;

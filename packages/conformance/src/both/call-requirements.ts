@@ -6,7 +6,7 @@ import { Silence, type Wire } from "../wire.js";
 const supplier = requirementsOf("supplier", "1. Transport");
 const consumer = requirementsOf("consumer", "1. Transport");
 
-/** A supplier that sends its `Hello` unprompted will have done so within this time. */
+/** How long to wait to see whether a supplier sends its `Hello` unprompted. */
 const SILENT_MS = 1_000;
 
 /**

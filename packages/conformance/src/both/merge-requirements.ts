@@ -35,7 +35,8 @@ export const mergeRequirements: readonly Requirement[] = [
       const ts = runner.nextMicros();
       const derived = derivedUuid(uuid, `${server}@${ts}`);
       runner.made.add(derived);
-      // The supplier knows that this entry lost its UUID to an earlier entry, which the peer has never seen.
+      // Send the entry, and then send it again as the loser of a UUID conflict. The peer never sees the earlier entry
+      // that won the UUID.
       await consumer.pulls({ servers: [server], records: [registerRecord(uuid, ts, "first", "one")] });
       const later = registerRecord(derived, ts, "second", "two", uuid);
       await consumer.pulls({ servers: [server], records: [later] });

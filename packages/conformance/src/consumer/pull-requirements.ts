@@ -135,7 +135,9 @@ const announcing = async (
   }
 };
 
-/** Supplies a stream with one new entry, which the version vector in the peer's next request must cover. */
+/**
+ * Supplies a stream with one new entry, and checks that the version vector in the peer's next request covers the entry.
+ */
 const takesMarker = async (trial: Trial, how: OwnStream = {}) => {
   const { stream, seen } = markerStream(trial);
   const pulled = await trial.consumer.pulls({ ...stream, ...how });

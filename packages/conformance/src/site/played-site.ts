@@ -13,14 +13,20 @@ export const ELSEWHERE = "conformance, elsewhere";
 
 const AS_SITE = { features: [FEATURE.site] };
 
-/** Makes the runner act as a site (a partial replica) that may ignore its rights. See section 13.8 of the protocol. */
+/**
+ * Makes the runner act as a site (a partial replica) that can deliberately exceed its permissions. See section 13.8 of
+ * the protocol.
+ */
 export class PlayedSite {
   readonly attribute: string;
   readonly reads: readonly string[];
   readonly writes: readonly string[];
   /** The other areas to which the site may move entries; `undefined` if it may move them anywhere. */
   readonly gives: readonly string[] | undefined;
-  /** Whether the peer announces that it keeps waiting writes, which version 0.4.0 does not. */
+  /**
+   * Whether the peer announces support for waiting writes, which are disallowed writes that it keeps until an operator
+   * accepts them. Version 0.4.0 lacks this support.
+   */
   readonly #keepsWaiting: boolean;
 
   /** @param rights the elements of the `site` field in the peer's `Hello`. */
@@ -49,7 +55,10 @@ export class PlayedSite {
     return new PlayedSite(trial, rights, domainRules);
   }
 
-  /** Throws `NotTested` if the peer predates the rules for waiting writes, fixed UUIDs and parents. */
+  /**
+   * Throws `NotTested` if the peer does not support waiting writes. Such a peer also predates the rules for fixed UUIDs
+   * and parent entries.
+   */
   expectWaitingWrites(): void {
     if (!this.#keepsWaiting) throw new NotTested("the peer does not announce that it keeps waiting writes");
   }

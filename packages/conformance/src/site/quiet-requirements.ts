@@ -15,7 +15,9 @@ const SILENT_MS = 1_500;
 /** A full node may first send a membership digest, and a stream that covers the site's earlier changes. */
 const REPLIES_BEFORE_REST_MAX = 4;
 
-/** Requirements on how a full node treats an idle site. They need a site's key, and run only on request. */
+/**
+ * Requirements for how a full node treats an idle site. They need a site's key, and run only if selected explicitly.
+ */
 export const quietRequirements: readonly Requirement[] = [
   ofQuietSites(
     "site.quiet",

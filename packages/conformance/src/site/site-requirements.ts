@@ -12,8 +12,8 @@ const site = (id: string, sentence: string, run: (site: PlayedSite, trial: Trial
   ofSites(`site.${id}`, sentence, async (trial) => run(await PlayedSite.of(trial), trial));
 
 /**
- * Requirements on how a full node protects the cluster from a misbehaving site. They need a site's key, and run only on
- * request.
+ * Requirements for how a full node protects the cluster from a misbehaving site. They need a site's key, and run only
+ * if selected explicitly.
  */
 export const siteRequirements: readonly Requirement[] = [
   site("feature", "supplies nothing to a site that does not announce `site`", (_, trial) =>
@@ -100,20 +100,26 @@ const moved = (played: PlayedSite, entry: DescribedRecord): Pick<DescribedRecord
   attributes: played.changed(entry, played.attribute, played.ownArea).attributes,
 });
 
-/** Creates `entry` at the peer, and then moves it to an area that the site does not read. */
+/** Creates `entry` on the peer, and then moves it to an area that the site does not read. */
 const giveAway = async (played: PlayedSite, entry: DescribedRecord): Promise<void> => {
   const { givenArea } = played;
   await played.give([entry]);
   must(await played.give([played.changed(entry, played.attribute, givenArea)]), "the peer did not accept the move");
 };
 
-/** Whether the peer sends the site the values of this creation, under any UUID. */
+/**
+ * Returns whether the peer sends this entry's values to the site. The entry is matched by the change that created it,
+ * regardless of its UUID.
+ */
 const isReadable = async (played: PlayedSite, { created }: DescribedRecord): Promise<boolean> => {
   const records = [...(await played.copy()).records.values(), ...(await played.everything()).records.values()];
   return records.some((record) => record.created === created && record.attributes.title !== undefined);
 };
 
-/** Returns a live entry that has never moved, in an area that the site may only read and that `isWanted` accepts. */
+/**
+ * Returns a live entry that has never changed its area. The area must be read-only for the site, and must satisfy
+ * `isWanted`.
+ */
 const readOnlyEntry = async (played: PlayedSite, isWanted = (_: string) => true): Promise<DescribedRecord> => {
   const entry = [...(await played.copy()).records.values()].find((one) => {
     const { area, hasMoved } = played.placeOf(one);

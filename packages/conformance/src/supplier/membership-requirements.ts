@@ -15,7 +15,7 @@ const PROFILE = hexToBytes(
   "9295a770726f66696c65c4208139770ea87d175f56a35466c34c7ecccb8d8a91b4ee37a25df60f5b8fc9b394cf000001a3185c5000b57265706c3a2f2f622e6578616d706c653a3834343491c4050909090909c440a7461b7a792897dfb14fcea8412d5bf53c946680eaa21f33f50d41f0efb6e3ceccdd3e02a7d67ff4529c3017362bc51615620fe94645ea0db58443c359bc020c",
 );
 
-/** Requirements on how a peer that supports membership replies to unknown nodes. */
+/** Requirements for how a peer that supports membership replies to unknown nodes. */
 export const membershipRequirements: readonly Requirement[] = [
   membership("membership.token", "rejects a token that it did not create with `token_refused`", async (trial) => {
     const { runner } = trial;

@@ -8,7 +8,7 @@ import { type ConnectOptions, HandshakeRefused, Silence } from "../wire.js";
 const transport = requirementsOf("supplier", "1. Transport");
 const session = requirementsOf("supplier", "7. A session");
 
-/** Requirements on which clients may connect. The peer must send nothing to any other client. */
+/** Requirements that restrict which clients may connect. The peer must send nothing to an unauthorized client. */
 export const transportRequirements: readonly Requirement[] = [
   transport(
     "transport.certificate",

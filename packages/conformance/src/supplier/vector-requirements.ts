@@ -22,7 +22,7 @@ const withPaging = (trial: Trial, use: (asking: Asking) => Promise<void>): Promi
     { features: [FEATURE.vectorPages] },
   );
 
-/** Builds a final range with the digest of `rows`. */
+/** Builds a range for a `VectorRanges` request, with the digest of `rows` and with `isFinal` set. */
 const finalRange = (from: number, to: number, rows: readonly Uint8Array[]): Item => [from, to, sumOfRows(rows), true];
 
 /** Sends `VectorRanges`, and returns the verdicts, the rows and the digest of the reply. */

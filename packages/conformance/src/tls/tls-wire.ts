@@ -24,7 +24,7 @@ export interface TlsWireOptions {
   /** The peer's certificates in DER. */
   readonly pins: readonly Uint8Array[];
   /**
-   * The address on which the runner accepts connections from the peer as a consumer. By default, it does not listen.
+   * The address on which the runner listens so that the peer can pull from it. By default, the runner does not listen.
    */
   readonly listen?: { readonly host: string; readonly port: number } | undefined;
   /**
@@ -108,7 +108,10 @@ class SocketWire implements TlsWire {
     return this.caller === "runner" ? this.#call(timeoutMs) : this.#take(PROTOCOL, timeoutMs);
   }
 
-  /** Keeps a connection open until the peer begins to pull on it. */
+  /**
+   * Connects to the peer as an outbound-only supplier, and returns the connection once the peer starts to pull. Returns
+   * `undefined` on timeout.
+   */
   async #call(timeoutMs: number): Promise<Connection | undefined> {
     const deadline = performance.now() + timeoutMs;
     while (performance.now() < deadline) {
