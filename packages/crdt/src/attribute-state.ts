@@ -61,7 +61,10 @@ export const kindsOf = ({ register, set, map, counter, named }: AttributeState):
 export const kindsByName = ({ named }: AttributeState): readonly (MergeKind | NamedKind)[] =>
   named ? [...MERGE_KINDS, ...named.keys()].sort() : MERGE_KINDS;
 
-/** Returns the visible merge type, which is the one with the latest change. On a tie, the first by name wins. */
+/**
+ * Returns the visible merge type, which is the one with the latest change. On a tie, the type whose name sorts first
+ * wins.
+ */
 export const visibleKind = (state: AttributeState): MergeKind | NamedKind | undefined => {
   if (isRegisterAlone(state)) return "register";
   let kind: MergeKind | NamedKind | undefined;
@@ -79,7 +82,7 @@ export const visibleKind = (state: AttributeState): MergeKind | NamedKind | unde
 const isRegisterAlone = ({ register, set, map, counter, named }: AttributeState): boolean =>
   register !== undefined && set === undefined && map === undefined && counter === undefined && named === undefined;
 
-/** A visible custom merge type with its current values, newest first. */
+/** The custom merge type that is visible in an attribute, with its current values, newest first. */
 export interface ShownNamed {
   readonly kind: NamedKind;
   readonly values: readonly [ValueBytes, ...ValueBytes[]];

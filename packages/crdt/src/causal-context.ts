@@ -3,8 +3,9 @@ import type { Seen } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * The changes that a writer had seen at the location that it wrote to, as the latest timestamp per server in
- * microseconds. The writer's own server is omitted, because a server has always seen its own earlier changes.
+ * The earlier changes to a value that a writer had seen when it overwrote the value. They are represented by the latest
+ * timestamp per server, in microseconds. The writer's own server is omitted, because a server has always seen its own
+ * earlier changes.
  *
  * See section 2 of the data model, and the dotted version vectors of Preguiça, Baquero, Almeida and others (2010).
  */

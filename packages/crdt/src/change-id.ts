@@ -28,7 +28,7 @@ export const laterChangeId = (left: ChangeId, right: ChangeId): ChangeId =>
 export const nextTimestamp = (wallMicros: number, seenMicros: number): number => Math.max(wallMicros, seenMicros + 1);
 
 /**
- * The timestamp of values that are written as defaults, so that any other write to the same location wins. Within one
- * creation of an entry, all defaults come from one server, which has written nothing else at this timestamp.
+ * The timestamp for default values. It is so early that any other write to the same location wins. Each time an entry
+ * is created, all its defaults come from one server, which writes nothing else with this timestamp.
  */
 export const DEFAULT_MICROS = 1;

@@ -24,7 +24,9 @@ const text = (state: EntryState): string => JSON.stringify(state, plain);
 const renewer = randomUuid<ServerUuid>(new Uint8Array(16).fill(99));
 const later: ChangeId = { ts: 1_000, server: renewer };
 
-/** Returns another replica's state for the same entry creation, under either its original or its derived UUID. */
+/**
+ * Returns another replica's copy of `state`, which may be stored under the original UUID or the derived conflict UUID.
+ */
 const heldBy = ({ entries }: ToyReplica, state: EntryState): EntryState | undefined =>
   [state, underOtherUuid(state)]
     .map(({ uuid }) => entries.get(uuid))
@@ -72,7 +74,7 @@ describe("renewed removals", () => {
     return left && text(left);
   };
 
-  test("renewing removals keeps the visible values, and protects the removals from a purge of old changes", () => {
+  test("rewriting removals with a new change ID keeps the visible values, and protects the removals from a purge", () => {
     fc.assert(
       fc.property(pairs, (all) => {
         for (const { ours } of all) {
@@ -87,7 +89,7 @@ describe("renewed removals", () => {
     );
   });
 
-  test("renewed removals replace the original removals when the states are merged", () => {
+  test("removals that were rewritten with a new change ID replace the original removals in a merge", () => {
     fc.assert(
       fc.property(pairs, (all) => {
         for (const { ours } of all) {

@@ -6,22 +6,23 @@ import { filteredRegister, type RegisterState } from "./register-state.js";
 import { isUnseen, type Seen } from "./ruv.js";
 
 /**
- * Returns the individual changes in `entry` that a replica with `seenThere` lacks, or `undefined` if there are none.
- * The result is a tombstone only if one of those changes is a deletion.
+ * Returns the individual changes in `entry` that the other replica's version vector `seenThere` does not cover, or
+ * `undefined` if there are none. The result is a tombstone only if one of those changes is a deletion.
  *
  * Unlike `unseenPart`, this adds no states that the other replica may have purged, because they must not reappear in
  * its copy. See section 6 of the data model.
  */
 export const changesBeyond = (entry: EntryState, seenThere: Seen): EntryState | undefined => {
-  // Defaults have an earlier timestamp than their creation, so include them whenever the creation is unseen.
+  // Default values have an earlier timestamp than the change that created the entry, so include them whenever the other
+  // replica has not seen that change.
   const { server: creator } = isUnseen(entry.createdAt, seenThere) ? entry.createdAt : {};
   const seen: Seen = (server) => (server === creator ? 0 : seenThere(server));
   return keptChanges(entry, (change) => isUnseen(change, seen));
 };
 
 /**
- * Returns `entry` without the changes that a replica with `seen` has withdrawn and reissued under another server UUID.
- * Returns `undefined` if nothing remains. See section 6 of the data model.
+ * Returns `entry` without the changes that a replica with the version vector `seen` has withdrawn and reissued under
+ * another server UUID. Returns `undefined` if nothing remains. See section 6 of the data model.
  */
 export const withoutWithdrawn = (
   entry: EntryState,
@@ -29,7 +30,8 @@ export const withoutWithdrawn = (
   seen: Seen,
 ): EntryState | undefined => {
   if (!isWithdrawn(entry.createdAt)) return keptChanges(entry, (change) => !isWithdrawn(change));
-  // The reissued creation already has the defaults, and every change to this creation that the replica has seen.
+  // The entry's creation was reissued under another server UUID. The reissued entry already has the defaults, and every
+  // change to the original entry that the replica has seen.
   const isNew = (change: ChangeId): boolean => change.ts !== DEFAULT_MICROS && isUnseen(change, seen);
   const left = keptChanges(entry, (change) => isNew(change) && !isWithdrawn(change));
   // Keep the whole entry if its deletion was filtered out, because the remainder would otherwise become live again.

@@ -4,9 +4,9 @@ import type { Ruv, RuvRow } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * Returns the rows of `ours` that advance after a whole snapshot with the version vector `theirs` has been applied.
- * Adopting them any earlier would lose data (data model, section 5). `purged` is specific to each replica, and does not
- * change.
+ * Returns the updated rows for the version vector `ours`, to be stored once a complete snapshot with the vector
+ * `theirs` has been applied. Storing the rows any earlier would lose data (data model, section 5). `purged` is specific
+ * to each replica, and does not change.
  */
 export const claimedRows = (ours: Ruv, theirs: Ruv): Map<ServerUuid, RuvRow> => {
   const risen = new Map<ServerUuid, RuvRow>();

@@ -10,16 +10,17 @@ import { type RegisterState, registerOf, sameValue, type Version, versionsOf } f
 import type { ElementKey, SetElement } from "./set-state.js";
 import type { ServerUuid } from "./uuid.js";
 
-/** Returns the visible state of one creation's attribute, which has a single merge type. */
+/** Reduces a stored attribute to its visible state, which has a single merge type. */
 export type ShownAttribute = (name: string, state: AttributeState) => AttributeState;
 
 /**
- * Combines the live creations of a UUID, except those that are kept apart, into the one entry that readers see. If none
- * is live, it returns the creation that was deleted last, or `undefined` if there are no creations.
+ * Builds the single entry that readers see when a UUID was created more than once. All live creations of the UUID are
+ * combined, except those that an `APART` note keeps in a separate area. If no creation is live, this returns the
+ * creation that was deleted last, or `undefined` if there are no creations.
  *
  * The newest register value wins, sets and maps are combined by union, and counters are summed. A removal hides only
- * the values of its own creation, which its writer had seen. The result does not depend on anything that a purge
- * removes. See section 3 of the data model.
+ * the values in the same creation of the UUID, because those are the values that its writer had seen. The result does
+ * not depend on anything that a purge removes. See section 3 of the data model.
  */
 export const combinedEntry = (creations: readonly EntryState[], visibleOf: ShownAttribute): EntryState | undefined => {
   const [first, ...others] = liveCreations(creations);
@@ -38,14 +39,17 @@ export const combinedEntry = (creations: readonly EntryState[], visibleOf: Shown
 };
 
 /**
- * Returns the name of the area attribute if the creation is marked `APART`, and otherwise `undefined`.
+ * Returns the name of the area attribute if that attribute has an `APART` note, and otherwise `undefined`.
  *
  * @internal
  */
 export const apartBy = ({ attributes }: EntryState): string | undefined =>
   [...attributes].find(([, { named }]) => named?.has(APART))?.[0];
 
-/** Returns the live creations that form the entry, starting with the earliest, which receives new writes. */
+/**
+ * Returns the live creations of a UUID that are combined into the visible entry, earliest first. New writes are stored
+ * in the earliest one.
+ */
 export const liveCreations = (creations: readonly EntryState[]): LiveEntry[] => {
   const live = creations
     .filter((creation): creation is LiveEntry => creation.kind === "live")
@@ -60,7 +64,8 @@ export const liveCreations = (creations: readonly EntryState[]): LiveEntry[] => 
 };
 
 /**
- * Returns the live creations that are not part of the entry, because they are kept apart in another area.
+ * Returns the live creations of a UUID that are left out of the visible entry, because they have an `APART` note and a
+ * different area.
  *
  * @internal
  */
@@ -70,28 +75,31 @@ export const creationsApart = (creations: readonly EntryState[]): EntryState[] =
 };
 
 /**
- * Returns the creations that must switch between their original and derived UUIDs, so that only the earliest creation
- * has the original UUID.
+ * Returns the creations of a UUID that are stored under the wrong UUID. The earliest creation must have the original
+ * UUID, and every later one must have a derived UUID.
  */
 export const misplacedAmong = (creations: readonly EntryState[]): EntryState[] =>
   [...creations]
     .sort((left, right) => compareChangeIds(left.createdAt, right.createdAt))
     .filter(({ conflictOf }, at) => (at === 0) !== (conflictOf === undefined));
 
-/** Returns the creation that was deleted last. */
+/** Returns the most recently deleted creation of a UUID. */
 const deletedCreation = (creations: readonly EntryState[]): EntryState | undefined => {
   const deletions = creations.filter((creation): creation is Tombstone => creation.kind === "tombstone");
   const [last] = deletions.sort((left, right) => compareChangeIds(deletedAtOf(right), deletedAtOf(left)));
   return last && { ...last, uuid: last.conflictOf ?? last.uuid, conflictOf: undefined };
 };
 
-/** Returns a creation's visible attributes, including the removals that can never be purged. */
+/** Returns the visible attributes of one creation of a UUID, including the removals that can never be purged. */
 const visibleAttributes = (creation: LiveEntry, visibleOf: ShownAttribute): LiveEntry["attributes"] => {
   const { attributes } = withoutMarks({ ...creation, conflictOf: undefined }) as LiveEntry;
   return new Map([...attributes].map(([name, state]) => [name, visibleOf(name, state)]));
 };
 
-/** Drops the defaults in `state` for which another creation has an explicit value, a removal or a later default. */
+/**
+ * Drops each default value in `state` that `other` overrides with an explicit value, a removal or a later default.
+ * `other` is the same attribute in another creation of the UUID.
+ */
 const yielding = (state: AttributeState, other: AttributeState): AttributeState => {
   const left = <P extends { readonly changeId: ChangeId }>(one: P, there: P | undefined): P | undefined =>
     one.changeId.ts === DEFAULT_MICROS && there && compareChangeIds(there.changeId, one.changeId) > 0 ? undefined : one;
@@ -121,7 +129,7 @@ const combinedRegister = (registers: readonly RegisterState[]): RegisterState | 
     .flatMap(versionsOf)
     .filter(({ value }) => value !== undefined)
     .sort(newestFirst);
-  // After a fork, two creations may contain the same change.
+  // After a fork, two creations of the UUID may contain the same change.
   const isOther = (version: Version, at: number): boolean =>
     [newest, ...losers.slice(0, at)].every(({ changeId }) => compareChangeIds(changeId, version.changeId) !== 0);
   return registerOf([newest, ...losers.filter(isOther)]);

@@ -7,7 +7,7 @@ import type { ToyReplica } from "./testing/toy-replica.js";
 
 const text = (state: EntryState): string => JSON.stringify(state, plain);
 
-/** Generates the states that different replicas hold for one creation of an entry after a random history. */
+/** Runs a random history, and generates each replica's state of the same entry (same UUID and same creating change). */
 const statesOfOneCreation = toyHistory
   .map((steps) => play(steps).flatMap((replica) => [...replica.entries.values()]))
   .map((states) =>
@@ -135,13 +135,13 @@ const shownIn = (state: AttributeState): unknown => {
   return (kind === "register" ? state.register : state.named?.get(kind as NamedKind))?.value;
 };
 
-/** Returns a key that identifies a creation under both its original and its derived UUID. */
+/** Returns a key for one creation of an entry. The key is the same under the original UUID and the derived UUID. */
 const identityText = ({ uuid, conflictOf, createdAt }: EntryState): string =>
   `${conflictOf ?? uuid} ${createdAt.ts} ${createdAt.server}`;
 
 /**
- * Checks that `claimer` has every change of `holder` that its version vector covers, or a later one at the same
- * location.
+ * Checks each change on `holder` that the version vector of `claimer` covers. `claimer` must have that change, or a
+ * later change to the same location.
  */
 const expectClaimsHeld = (claimer: ToyReplica, holder: ToyReplica): void => {
   for (const theirs of holder.entries.values()) {
@@ -176,7 +176,10 @@ const expectDead = (entries: ReadonlyMap<Uuid, EntryState>, tombstone: EntryStat
   if (state) expect(state.kind).toBe("tombstone");
 };
 
-/** Finds a creation, which one replica may hold under its original UUID and another under the derived one. */
+/**
+ * Finds the state of one creation of an entry. Depending on the replica, it is stored under the original UUID or the
+ * derived UUID.
+ */
 const stateOfCreation = (entries: ReadonlyMap<Uuid, EntryState>, wanted: EntryState): EntryState | undefined =>
   [...entries.values()].find((state) => identityText(state) === identityText(wanted));
 

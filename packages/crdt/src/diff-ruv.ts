@@ -52,7 +52,7 @@ export const diffRuv = (consumer: Ruv, supplier: Ruv): RuvDifference => {
   if (!overlaps(consumer, supplier)) return { kind: "no-overlap" };
   if (!(consumer instanceof PartedRuv && supplier instanceof PartedRuv))
     return { kind: "supply", ranges: rangesBeyond(consumer, supplier) };
-  // Compute the ranges lazily. Most callers need only `kind`, and an idle site can be behind in every other site's row.
+  // Compute the ranges lazily. Most callers need only `kind`, and an idle site can have a range for every other site.
   let ranges: ChangeRange[] | undefined;
   return {
     kind: "supply",
@@ -66,7 +66,8 @@ export const diffRuv = (consumer: Ruv, supplier: Ruv): RuvDifference => {
 /** Returns the servers for which `purger` has purged changes that `reader` has never seen. */
 export const lagsBehind = (reader: Ruv, purger: Ruv): ServerLag[] => {
   const lags: ServerLag[] = [];
-  // A replica purges only changes that it has seen, so rows that both vectors share cannot lag.
+  // A replica purges only changes that it has seen, so a row that is identical in both vectors cannot indicate a missed
+  // purge.
   for (const [server, { purged }] of purgedRows(purger, reader)) {
     const seen = reader.get(server)?.seen ?? 0;
     if (seen < purged) lags.push({ server, seen, purged });

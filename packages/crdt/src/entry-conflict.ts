@@ -16,7 +16,7 @@ export interface CreationConflict {
 /** The entry was updated on one node while another deleted it. */
 export interface DeletionConflict {
   readonly kind: "deletion";
-  /** The attribute states that contain changes that the deletion had not seen. */
+  /** The states of the attributes that were changed concurrently with the deletion. */
   readonly lost: ReadonlyMap<string, AttributeState>;
 }
 
@@ -43,7 +43,7 @@ export const conflictsIn = (entry: EntryState): EntryConflict[] => {
     : [{ kind: "creation", lostUuid: entry.conflictOf }, ...overwrites];
 };
 
-/** Returns the registers and map keys that have values that lost to a concurrent write. */
+/** Returns the registers and map keys in which a value lost to a concurrent write. */
 export const overwritesIn = (attributes: LiveEntry["attributes"]): OverwriteConflict[] => {
   const conflicts: OverwriteConflict[] = [];
   for (const [attribute, state] of attributes) {

@@ -22,7 +22,10 @@ export interface LiveEntry extends EntryIdentity {
  */
 export interface Tombstone extends EntryIdentity {
   readonly kind: "tombstone";
-  /** The latest deletion, with concurrent deletions as its siblings. None of them has a value. */
+  /**
+   * The deletions, stored as a register without values. The latest deletion is the winner, and concurrent deletions are
+   * its siblings.
+   */
   readonly deletion: RegisterState;
   readonly attributes: ReadonlyMap<string, AttributeState>;
 }
@@ -35,8 +38,8 @@ export interface EntryIdentity {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
   /**
-   * The entry's original UUID. It is set if an entry created earlier has the same UUID, so that this entry was given a
-   * derived UUID.
+   * The entry's original UUID. It is set only if this entry was given a derived UUID because an earlier entry has the
+   * same original UUID.
    */
   readonly conflictOf: Uuid | undefined;
 }

@@ -60,6 +60,7 @@ export const unseenAttribute = (state: AttributeState, seen: Seen): AttributeSta
     element: (element) => (isUnseen(element.changeId, seen) ? element : undefined),
     total: (change) => isUnseen(change, seen),
   });
-  // Send the states of all merge types, because the consumer may have purged the tombstones that hide an older type.
+  // Send the states of all merge types, because the consumer may have purged the element tombstones that keep an older
+  // merge type hidden.
   return unseen && kindsOf(state) > 1 ? state : unseen;
 };

@@ -10,18 +10,19 @@ import type { Value } from "./value.js";
  */
 
 /**
- * Records that a plain value was written over other merge types. Its value is `[ts, sum]`: the time of that write, and
- * the counter's sum that the writer had seen. Older versions also wrote `[0, 0]`, which means that a complete value of
- * another merge type replaced the register. See section 2 of the data model.
+ * A hidden note that records that a register value overwrote an attribute that had another merge type. Its value is
+ * `[ts, sum]`: the time of that write, and the counter value that the writer had seen. Older versions also wrote `[0,
+ * 0]`, which means that a complete value of another merge type replaced the register. See section 2 of the data model.
  *
  * @internal
  */
 export const JOINT: NamedKind = "x.concordat/joint";
 
 /**
- * A hidden note on a counter that clients update with their own running totals. A server applies the growth of a total
- * as an ordinary increment, and records the increment in this note. If two servers apply the same increment, the note
- * cancels the duplicate. Its value is a list of rows `[key, step, amount]`. See section 2 of the data model.
+ * A hidden note on a counter that clients update with their own running totals. A server applies the increase in a
+ * client's total as an ordinary increment, and records the increment in this note. If two servers apply the same
+ * increment, the note cancels the duplicate. Its value is a list of rows `[key, step, amount]`. See section 2 of the
+ * data model.
  *
  * @internal
  */
@@ -38,9 +39,9 @@ export const COUNTED: NamedKind = "x.concordat/counted";
 export const ASSIGNED: NamedKind = "x.concordat/assigned";
 
 /**
- * A hidden note on values that were rewritten to resolve a conflict. It records their original change IDs, so that the
- * entry does not lose a unique value by appearing newer. Its value is a list of rows `[value, time of the rewrite,
- * original time, original server, is accepted]`. See section 3 of the data model.
+ * A hidden note on values that were rewritten to resolve a conflict. It records their original change IDs, because the
+ * earliest write keeps a unique value, and the rewrite would otherwise count as a later write. Its value is a list of
+ * rows `[value, time of the rewrite, original time, original server, is accepted]`. See section 3 of the data model.
  *
  * @internal
  */
@@ -56,9 +57,9 @@ export const STANDING: NamedKind = "x.concordat/standing";
 export const COMBINED_STANDING: NamedKind = "x.concordat/united-standing";
 
 /**
- * A hidden note on a reference to a UUID that was created more than once. The note identifies the creation that holds
- * the UUID. Without this note, older versions hide the reference. Its value is a list of rows `[target, time of its
- * creation, time of the reference]`.
+ * A hidden note on a reference to a UUID that was created more than once. The note identifies which of those creations
+ * is stored under the original UUID. Without this note, older versions hide the reference. Its value is a list of rows
+ * `[target, time of its creation, time of the reference]`.
  *
  * @internal
  */
@@ -74,16 +75,16 @@ export const MEANT: NamedKind = "x.concordat/meant";
 export const FOLLOWS: NamedKind = "x.concordat/follows";
 
 /**
- * A hidden note on an entry's area attribute. If the same UUID was created several times, a creation with this note is
- * combined only with creations in the same area. See section 10 of the data model.
+ * A hidden note on an entry's area attribute. If the same UUID was created several times, a creation that has this note
+ * is merged into the visible entry only if both are in the same area. See section 10 of the data model.
  *
  * @internal
  */
 export const APART: NamedKind = "x.concordat/apart";
 
 /**
- * A hidden note that lists the earlier creations from which an entry was restored. Its value is `[role, is deleted,
- * [[time, server, role], ...]]`. See section 11 of the data model.
+ * A hidden note on a restored entry. It lists the earlier creations of the entry from which its values were copied. Its
+ * value is `[role, is deleted, [[time, server, role], ...]]`. See section 11 of the data model.
  *
  * @internal
  */
@@ -107,21 +108,21 @@ export interface Restamping {
  * @internal
  */
 export interface HiddenNote {
-  /** Returns the value of the note after the changes of its writer were reissued. */
+  /** Returns the note's value with its timestamps and change IDs updated, after the writer's changes were reissued. */
   readonly restamped: (value: Value, how: Restamping) => Value;
   /**
-   * What happens when several creations are combined into one entry. An `applied` note takes effect within its own
-   * creation. The `merged` notes of all creations take effect together.
+   * What happens to the note when several creations of a UUID are combined into one entry. An `applied` note affects
+   * only the creation that stores it. `merged` notes are collected from all creations, and affect the combined entry.
    */
   readonly combined: "applied" | "merged";
   /**
-   * What happens when a deleted entry is restored. A `kept` note is copied to the new creation with its change ID, and
-   * a `rebuilt` note is derived again from the notes of all former creations.
+   * What happens to the note when a deleted entry is restored. A `kept` note is copied to the restored entry with its
+   * change ID. A `rebuilt` note is recomputed from the notes in all earlier creations of the entry.
    */
   readonly copied: "kept" | "rebuilt" | "dropped";
   /**
-   * What happens when a rejoin rewrites a late value with a new change ID. A note that is valid only with its original
-   * change ID is `duplicated`, so that the original stays as a concurrent version.
+   * What happens to the note when a rejoin gives a new change ID to a value that arrived after a purge. A note that is
+   * valid only with its original change ID is `duplicated`, so that the original stays as a concurrent version.
    */
   readonly rewritten: "replaced" | "duplicated";
 }
@@ -148,8 +149,9 @@ const stepsWhere = (isTime: RegExp): Restamp =>
   inEachRow((row, how) => (isTime.test((row as readonly string[])[0] ?? "") ? timesAt(1)(row, how) : row));
 
 /**
- * Restamps the recorded time of the parent's area, but never increases it. If another node wrote that area, the area
- * keeps its timestamp, and a later time in the note would block the child's next move.
+ * Restamps the time in a `FOLLOWS` note, but never increases it. If another node wrote the parent's area attribute,
+ * that write keeps its timestamp, and a later time in the note would stop the child from following the parent's next
+ * move.
  */
 const restampedParent: Restamp = (cells, how) =>
   timesAt(1)(cells, { ...how, timeOf: (micros) => Math.min(micros, how.timeOf(micros)) });

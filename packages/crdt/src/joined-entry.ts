@@ -19,14 +19,15 @@ export interface BothSeen {
 }
 
 /**
- * Merges two replicas' complete states of one creation, even if each has purged removals that the other has never seen.
- * Returns `ours` itself if it already contains everything. See section 6 of the data model.
+ * Merges two replicas' complete states for the same creation of an entry, even if each replica has purged removals that
+ * the other has never seen. Returns `ours` itself if it already contains everything. See section 6 of the data model.
  *
  * A value that one side has seen but no longer has must have been removed or replaced there, so it is dropped. Removals
  * and deletions are always kept, because only a purge discards them. A counter total is also kept if it is missing from
  * a live entry on one side.
  *
- * @param missed If given, values that arrived too late for the other side are rewritten with a new change ID.
+ * @param missed If given, a value gets a new change ID if it could lose to a removal that the other side has already
+ * purged.
  * @throws DuplicateChangeError if one change ID has two values.
  */
 export const joinedEntry = (
@@ -54,9 +55,9 @@ interface SentTombstone {
 }
 
 /**
- * Rewrites a deletion at `nextChange` if the supplier would otherwise end up with different lost updates than `held`,
- * the merged state. `sent` is the supplier's tombstone. The rewrite is needed because the supplier never requests
- * changes that its version vector `seen` covers.
+ * Rewrites a deletion with a new change ID from `nextChange` if the supplier and this replica would otherwise list
+ * different lost updates. `held` is this replica's merged state, and `sent` is the supplier's tombstone. The rewrite is
+ * needed because the supplier never requests changes that its version vector `seen` covers.
  *
  * The deletion is also rewritten if `sent` brings back a deletion that this replica had purged. Other replicas may have
  * purged it too, and would never request it again. See section 6 of the data model.
@@ -78,8 +79,8 @@ export const settledDeletion = (
 };
 
 /**
- * Returns whether `sent` reintroduces a purged deletion into a tombstone that still exists because it has another
- * deletion and a lost update.
+ * Returns whether `sent` contains a deletion that this replica has already purged, while the local tombstone `held`
+ * still exists because it has another deletion and a lost update.
  */
 const bringsPurgedDeletion = (sent: Tombstone, held: Tombstone, purged: Seen): boolean => {
   const deletions = versionsOf(sent.deletion).map(({ changeId }) => changeId);
@@ -96,8 +97,9 @@ const bringsPurgedDeletion = (sent: Tombstone, held: Tombstone, purged: Seen): b
  * Returns the state to keep for an entry that the other replica has seen, deleted and purged, or `undefined` to drop
  * it.
  *
- * A value, element or increment that the other replica had not seen becomes a lost update. The deletion is then
- * rewritten at `nextChange`, whose server must not have written any of those updates. See section 6 of the data model.
+ * A value, element or increment that the other replica had not seen becomes a lost update. The deletion then gets a new
+ * change ID from `nextChange`. The server in that change ID must not have written any of those updates. See section 6
+ * of the data model.
  *
  * @param seen The changes that the other replica has seen.
  */
@@ -121,7 +123,10 @@ export const losesUpdates = (entry: EntryState, seen: Seen): boolean =>
     ? lostUpdates(entry) !== undefined
     : [...entry.attributes.values()].some((state) => hasUnseenValue(state, seen));
 
-/** Drops the values that `seen` covers but `other` lacks. Returns `entry` itself if there are none. */
+/**
+ * Drops the values that the other replica has seen (according to `seen`) but no longer has in its state `other`.
+ * Returns `entry` itself if there are none.
+ */
 const withoutRemoved = (entry: EntryState, other: EntryState, seen: Seen): EntryState => {
   const isLeft = (changeId: ChangeId, held: readonly Pick<CausalChange, "changeId">[]): boolean =>
     isUnseen(changeId, seen) || held.some((one) => compareChangeIds(one.changeId, changeId) === 0);

@@ -43,7 +43,7 @@ const creationText = ({ uuid, conflictOf, createdAt }: EntryState): string =>
 
 const DELETION = "(deletion)";
 
-/** Lists an entry's registers and its deletion by name, each with its change IDs. */
+/** Returns the change IDs in each of an entry's registers and in its deletion, keyed by name. */
 const placesOf = (state: EntryState): [string, string[], RegisterState][] => {
   const places: [string, RegisterState][] = [];
   for (const [name, { register, map, named }] of state.attributes) {
@@ -59,7 +59,7 @@ const placesOf = (state: EntryState): [string, string[], RegisterState][] => {
   ]);
 };
 
-/** Plays a history, and records which changes each replica had received. */
+/** Runs a history, and records which changes each replica had received. */
 const playAndRecord = (steps: readonly ToyStep[]): { replicas: ToyReplica[]; allWrites: RecordedWrite[] } => {
   const replicas = toyReplicas();
   const receivedBy = replicas.map(() => new Set<string>());
@@ -144,7 +144,8 @@ test("an update is listed as lost exactly when no deletion of the entry had seen
           .map(([name]) => name)
           .filter((name) => left.get(`${creation} ${name}`)?.some((change) => !isKnown(change)));
         const found = [...(lostUpdates(state) ?? [])].filter(([, { register }]) => register).map(([name]) => name);
-        // A lost update is listed together with the attribute's states of other merge types.
+        // Compare only attributes that are plain registers, because a lost update includes the states of all merge
+        // types in the attribute.
         expect(found.filter((name) => onlyRegister(state, name))).toEqual(
           expected.filter((name) => onlyRegister(state, name)),
         );
@@ -191,7 +192,8 @@ test("after any purges, exactly the values that no other writer had seen remain,
         replicas.map(({ server }) => server),
         "writes no deletion anew for ever",
       ).toEqual(servers);
-      // Late values have been rewritten with new change IDs, which no writer had seen.
+      // Skip the exact check if values arrived after a purge, because they were given new change IDs that no writer had
+      // seen.
       if (replicas.some(({ lateChanges }) => lateChanges > 0)) return;
       exact += 1;
       const removals = new Set(allWrites.flatMap(({ change, isRemoval }) => (isRemoval ? [change] : [])));

@@ -16,14 +16,14 @@ export interface MissedRemovals {
   readonly byThem: readonly ServerLag[];
   /** The timestamp of the newest missed removal, in microseconds. */
   readonly until: number;
-  /** Returns the change ID for rewriting late values, which is immediately after `until`. */
+  /** Returns the new change ID for values that arrived after a purge. Its timestamp is immediately after `until`. */
   readonly lateChange: () => ChangeId;
 }
 
 /**
  * Determines the missed removals from two version vectors.
  *
- * @param use Called with the change ID, which belongs to `server`, whenever a late value is rewritten.
+ * @param use Called with the new change ID whenever a value is rewritten. The change ID belongs to `server`.
  */
 export const missedRemovals = (
   { ours, theirs }: Readonly<Record<"ours" | "theirs", Ruv>>,
@@ -50,9 +50,10 @@ export interface Purger {
 }
 
 /**
- * Rewrites the values of `entry` that arrived too late for the other replica, or returns `undefined` if there are none.
- * That replica may have purged a removal that beats them, while other replicas still have the removal. Giving the
- * values a new change ID makes them visible on all replicas. See section 6 of the data model.
+ * Rewrites the late values in `entry`, or returns `undefined` if there are none. A value is late if it reaches the
+ * other replica only after that replica has purged newer removals. One of those removals may beat the value, and other
+ * replicas may still have that removal. Giving the values a new change ID makes them visible on all replicas. See
+ * section 6 of the data model.
  */
 export const lateValues = (
   entry: LiveEntry,
@@ -75,7 +76,8 @@ export const lateValues = (
     const there = held.attributes.get(name);
     const rewritten = filteredAttribute(rewritable(state), filter, there);
     const late = rewritten && keepingOriginalNotes(rewritten);
-    // A late counter needs a new change too, because a removal of another merge type would otherwise hide it.
+    // A counter that arrived after a purge also needs a new change, because a removal in another merge type would
+    // otherwise hide the counter.
     const isCounted = !there && [...(state.counter?.totals ?? [])].some(([server, { ts }]) => isLate({ server, ts }));
     if (isCounted) attributes.set(name, { ...late, counter: nothingCounted(lateChange()) });
     else if (late) attributes.set(name, late);

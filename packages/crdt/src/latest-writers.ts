@@ -3,12 +3,12 @@ import { type PartedRuv, packedRowsOf } from "./parted-ruv.js";
 import type { RuvRow } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
-/** The writers of one node share the last two words of their UUIDs. */
+/** All writer UUIDs of one node end with the same two 32-bit words. */
 const [NODE_HIGH, NODE_LOW] = [2, 3];
 
 /**
- * Returns the row of each node's latest writer. Rows that cover no changes are omitted. This function reads every row,
- * but creates objects only for the returned rows.
+ * Returns the version vector row for each node's most recent writer UUID. Rows that cover no changes are omitted. This
+ * function reads every row, but creates objects only for the returned rows.
  *
  * @internal
  */

@@ -3,7 +3,7 @@
  * for the same timestamp reveal a disk that was rolled back or cloned. See sections 4 and 6 of the data model.
  */
 export interface Lineage {
-  /** The time of the last change in the hash, in microseconds. */
+  /** The timestamp of the last change that the hash includes, in microseconds. */
   readonly at: number;
   readonly hash: bigint;
 }

@@ -26,8 +26,8 @@ export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, Attribute
 };
 
 /**
- * Returns a tombstone's content as a live entry. Where a register has values that no deletion had seen, only those are
- * kept, so that they win over the values that the deleting writer had seen.
+ * Returns a tombstone's content as a live entry. If a register has values that were written concurrently with the
+ * deletions, only those values are kept, so that they win over the values that the deleting writer had seen.
  */
 export const undeletedEntry = ({ deletion, ...tombstone }: Tombstone): LiveEntry => {
   const known = knownToAny({ deletion, ...tombstone });
@@ -41,7 +41,9 @@ export const undeletedEntry = ({ deletion, ...tombstone }: Tombstone): LiveEntry
   return { ...tombstone, kind: "live", attributes };
 };
 
-/** Returns the creations of a UUID that were deleted by the same change as `tombstone`, including that one. */
+/**
+ * Returns the creations of a UUID that were deleted by the same change as `tombstone`, including `tombstone` itself.
+ */
 export const deletedWith = (tombstone: Tombstone, creations: readonly EntryState[]): Tombstone[] => {
   const isSame = ({ changeId }: Version) =>
     versionsOf(tombstone.deletion).some((one) => compareChangeIds(one.changeId, changeId) === 0);

@@ -5,7 +5,7 @@ import { type ServerUuid, UUID_BYTES, uuidFromBytes } from "./uuid.js";
  * A version vector row with its server UUID, as twelve 32-bit words. Written in big-endian order, the words are the 48
  * bytes of a stored row: the UUID, `seen`, `purged`, and the time and hash of the lineage.
  *
- * Code that handles many rows passes one such array around, so that it creates no strings or objects.
+ * Code that handles many rows reuses one such array, to avoid allocating strings and objects.
  *
  * @internal
  */

@@ -139,7 +139,7 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("returns the same results for queries by time and by node as a scan of a plain map", () => {
+  test("queries by time and by node return the same results as a scan of a plain map", () => {
     forFamilies((family) => {
       const { map, ruv } = family.at(-1) as Pair;
       const times = [...map.values()]
@@ -211,7 +211,7 @@ describe("a packed version vector", () => {
 });
 
 describe("a server table", () => {
-  test.each([0, 1, 255, 256, 1_000])("finds each server while it outgrows a reserved capacity of %i", (capacity) => {
+  test.each([0, 1, 255, 256, 1_000])("finds every server after the table has grown beyond its reserved capacity of %i", (capacity) => {
     const grown = new ServerTable();
     grown.reserve(capacity);
     const indexes = Array.from({ length: 3_000 }, (_, at) => at);

@@ -97,7 +97,7 @@ test("purges an unexpired deletion along with an expired deletion that has the s
   expect(purgeEntry(mergeEntry(deletedEntry(entry, at(4)), deletedEntry(entry, at(3, b))), ofA)).toBeUndefined();
 });
 
-test("keeps a tombstone with a lost update until a later deletion has seen the update", () => {
+test("keeps a tombstone with a lost update until a later deletion covers that update", () => {
   const entry = live({ name: { register: writtenRegister(undefined, at(2), value) } });
   const updated = live({
     name: { register: writtenRegister(entry.attributes.get("name")?.register, at(3, b), value) },

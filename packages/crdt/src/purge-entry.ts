@@ -25,9 +25,9 @@ export type IsDue = (change: ChangeId, context: CausalContext) => boolean;
  * the removal of a value, set element or map key. Returns `undefined` if nothing is purged.
  *
  * - A deleted entry is purged entirely once all of its deletions are due, unless it contains a lost update.
- * - A deletion that is not due is purged along with a due one that has the same timestamp. Such a deletion may have
- *   been moved to a new server UUID and then reappeared under the old UUID, where no version vector would ever cover
- *   it.
+ * - A deletion that is not due yet is purged early if a deletion with the same timestamp is due. Such a deletion may
+ *   have been moved to a new server UUID and then reappeared under the old UUID, where no version vector would ever
+ *   cover it.
  * - An element tombstone that beat a concurrent write is kept until a later write resolves the conflict.
  * - Element tombstones are kept in an attribute with several merge types, because they may hide another type.
  * - Element tombstones are also purged inside a deleted entry, because another node may have purged them before the

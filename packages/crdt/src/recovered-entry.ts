@@ -14,7 +14,10 @@ import type { ServerUuid, Uuid } from "./uuid.js";
 
 /** The information about the replica that `recoveredStates` needs. */
 export interface RecoveryContext {
-  /** The changes that this replica has seen. For a withdrawn server, this ends at the fork point. */
+  /**
+   * The changes that this replica has seen. For a server UUID that was withdrawn after a fork, only changes up to the
+   * fork point count as seen.
+   */
   readonly seen: Seen;
   readonly changeId: ChangeId;
   /**
@@ -34,8 +37,8 @@ export const placesOfRecovery = (discarded: EntryState): readonly Uuid[] => {
 };
 
 /**
- * Returns the states to write in order to recover a discarded entry. The result is empty if nothing is missing, or if a
- * write that had seen the entry has replaced it.
+ * Returns the states to write in order to recover a discarded entry. The result is empty if nothing is missing, or if
+ * the entry was replaced by a writer that had already seen it.
  *
  * Changes keep their timestamps, and get the same IDs on every node and in every attempt. Newer values therefore
  * survive, and no increment is counted twice.
@@ -71,9 +74,10 @@ const withLacking = (
   const lacking = changesBeyond({ ...discarded, uuid, conflictOf }, seen);
   const merged = lacking ? mergeUnlessContradictory(same, lacking) : same;
   if (merged === same) return [];
-  // A removed value keeps its change ID, because with a later ID the removal would beat newer writes.
+  // Keep the original change IDs of removals, because a removal with a later ID would beat newer writes.
   if (merged.kind === "live") return [merged];
-  // Renew the deletion, because no version vector will cover its old ID, and it could then never be purged.
+  // Give the deletion a new change ID. No version vector will cover the old ID, so the deletion could otherwise never
+  // be purged.
   const isNew = same.kind === "live";
   const isDue = (deletion: ChangeId): boolean => deletion.ts < changeId.ts && (isNew || isUnseen(deletion, seen));
   return [renewedRemovals(merged, isDue, changeId)];
@@ -90,7 +94,7 @@ const placed = (state: EntryState, held: readonly EntryState[]): readonly EntryS
 };
 
 /**
- * Reissues an entry's changes under derived server UUIDs with the same timestamps. Removals are dropped, because they
+ * Reissues an entry's changes under derived server UUIDs, keeping their timestamps. Removals are dropped, because they
  * could never be purged.
  */
 const announcedAgain = (discarded: EntryState): EntryState => {

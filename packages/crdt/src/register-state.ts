@@ -34,9 +34,10 @@ export const writtenRegister = (
 };
 
 /**
- * Returns the state after a write that removes the versions with the value `gone` and keeps the other values. Without
- * `gone`, the write repeats the visible value. If `gone` is omitted and the register has differing concurrent values,
- * `state` is returned unchanged, because the write could replace those values.
+ * Returns the state after a write that removes the value `gone` from the register and keeps its other concurrent
+ * values. Without `gone`, the write stores the visible value again under a new change ID. If `gone` is omitted and the
+ * register has differing concurrent values, `state` is returned unchanged, because the write could replace those
+ * values.
  */
 export const settledRegister = (
   state: RegisterState,
@@ -46,7 +47,7 @@ export const settledRegister = (
   const versions = versionsOf(state);
   const left = versions.filter(({ value }) => value && !sameValue(value, gone));
   if (gone === undefined && left.some(({ value }) => !sameValue(value, left[0]?.value))) return state;
-  // Rewrite this server's own version if it has one, because its next write implicitly replaces that version.
+  // Prefer to rewrite this server's own version, because any new write by this server implicitly replaces that version.
   const next = left.find((version) => version.changeId.server === changeId.server) ?? left[0];
   return writtenBeside(
     state,
@@ -89,7 +90,7 @@ const plain = ({ changeId, value, context }: Version): Version => ({ changeId, v
 
 /**
  * Merges two registers, keeping the versions that no other version had seen. The latest one is visible. This is a
- * semilattice join, because having seen a change is transitive.
+ * semilattice join, because the happened-before relation is transitive.
  *
  * @throws DuplicateChangeError if one change ID has two values, which means that two replicas share a server UUID.
  */
@@ -124,7 +125,8 @@ export const filteredRegister = (
 };
 
 /**
- * Returns the whole register if any version is unseen, because the consumer may have purged the removal that beat it.
+ * Returns the whole register if the consumer has not seen one of its versions, because the consumer may have purged the
+ * removal that beat that version.
  */
 export const unseenRegister = (state: RegisterState, seen: Seen): RegisterState | undefined =>
   isUnseen(state.changeId, seen) || state.siblings.some(({ changeId }) => isUnseen(changeId, seen)) ? state : undefined;

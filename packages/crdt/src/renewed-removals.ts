@@ -62,7 +62,7 @@ const renewedTombstones = (
 };
 
 /**
- * Recreates the removals that a replica has purged, as changes by the server of `changeId`. Returns `undefined` if
+ * Recreates the removals that a replica has purged, as new changes by `changeId.server`. Returns `undefined` if
  * nothing was removed. See section 6 of the data model.
  *
  * Any value in `theirs` that the replica has seen but no longer has in `ours` must have been removed. If `ours` is
@@ -85,7 +85,10 @@ export const purgedRemovals = (
   return attributes.size === 0 ? undefined : { ...theirs, attributes };
 };
 
-/** Returns `entry` as deleted at `changeId`. The deletion covers the changes in `seen` and all existing deletions. */
+/**
+ * Returns a tombstone for `entry`, whose deletion has the ID `changeId`. The deletion covers the changes in `seen` and
+ * all existing deletions.
+ */
 export const deletedAgain = (entry: EntryState, seen: Seen, changeId: ChangeId): EntryState => {
   const known: CausalChange[] = [{ changeId: entry.createdAt, context: NO_CONTEXT }];
   if (entry.kind === "tombstone") known.push(...versionsOf(entry.deletion));
@@ -95,8 +98,9 @@ export const deletedAgain = (entry: EntryState, seen: Seen, changeId: ChangeId):
 };
 
 /**
- * Deletes `entry` at `changeId`, covering the same changes as the deletion of `before`. `before` is the same creation
- * before it was reissued under a new server UUID to heal a fork. See section 6 of the data model.
+ * Deletes `entry` with the ID `changeId`. The deletion covers the same changes as the deletion in the tombstone
+ * `before`. `before` is the same entry as it was stored before its creation was reissued under a new server UUID to
+ * heal a fork. See section 6 of the data model.
  */
 export const deletedAsBefore = (entry: EntryState, before: Tombstone, changeId: ChangeId): EntryState => {
   const known = knownToAny(before);
@@ -105,9 +109,9 @@ export const deletedAsBefore = (entry: EntryState, before: Tombstone, changeId: 
 };
 
 /**
- * Applies the removals in `before` to `entry`, where `before` is the same creation under a withdrawn server UUID. This
- * is needed because readers see both as one entry, but a removal hides only the values of its own creation. Returns
- * `entry` itself if nothing is removed. See section 6 of the data model.
+ * Copies the removals from `before` to `entry`. `before` is the same entry as it was created under a server UUID that
+ * has since been withdrawn. Readers see both states as one entry, but a removal hides only the values in the state that
+ * stores the removal. Returns `entry` itself if nothing is removed. See section 6 of the data model.
  */
 export const removedAsBefore = (entry: EntryState, before: EntryState, nextChange: () => ChangeId): EntryState => {
   const isRemovedBy = (removal: CausalChange, { ts, server }: ChangeId): boolean =>

@@ -13,7 +13,9 @@ const BRANCH_PAGES = 1 << BRANCH_BITS;
 const ABSENT = -1;
 
 interface Page {
-  /** The values of the rows. The array may end after the last row. */
+  /**
+   * The packed values of the page's rows. The array may be shorter than a full page if the remaining rows are missing.
+   */
   words: Int32Array;
   summary: RowSummary | undefined;
 }
@@ -37,9 +39,9 @@ const isPresent = (words: Int32Array, at: number): boolean => at < words.length 
 /**
  * Immutable version vector rows, addressed by their indexes in a server table.
  *
- * A tree shares all unchanged pages with the tree that it was derived from. Active writers are neighbours in the table,
- * so a change copies only a few pages, and a comparison reads only a few. Pages and branches compute their summaries on
- * first use.
+ * A tree shares all unchanged pages with the tree that it was derived from. Active writers have adjacent indexes in the
+ * table, so a change copies only a few pages, and a comparison reads only a few. Pages and branches compute their
+ * summaries on first use.
  */
 export class RowTree {
   #summary: RowSummary | undefined;
@@ -183,7 +185,7 @@ const sameItems = <T>(items: readonly T[], other: readonly T[]): boolean => {
   return true;
 };
 
-/** Collects changes to a tree, copying each page that it changes once. It must not be used after `finish`. */
+/** Collects changes to a tree, and copies each page when it is first modified. It must not be used after `finish`. */
 export class RowTreeDraft {
   #branches: (Branch | undefined)[] | undefined;
   #size: number;

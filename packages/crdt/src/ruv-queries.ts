@@ -94,7 +94,8 @@ export function* rowsAfter(ruv: Ruv, micros: number): Generator<[ServerUuid, Ruv
  */
 export const newestRows = (ruv: Ruv, count: number): [ServerUuid, RuvRow][] => {
   const parted = PartedRuv.of(ruv);
-  // Each page's latest time belongs to one of its rows, so the `count` newest pages together contain enough rows.
+  // Each page has at least one row with the page's latest time, so at least `count` rows are no older than the
+  // `count`th latest page time.
   const pageTimes = Object.values(treesOf(parted)).flatMap((tree) => tree.newestSeenOfPages());
   const from = pageTimes.sort((one, other) => other - one)[count - 1] ?? 0;
   const rows = [...rowsAfter(parted, from)].sort(([, one], [, other]) => other.seen - one.seen).slice(0, count);

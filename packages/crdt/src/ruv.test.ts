@@ -28,7 +28,7 @@ describe("diffRuv", () => {
     });
   });
 
-  test("returns a half-open range for each server on which the supplier is ahead", () => {
+  test("returns a half-open range for each server from which the supplier has newer changes", () => {
     expect(diffRuv(ruv({ [a]: { seen: 5 } }), ruv({ [a]: { seen: 9 }, [b]: { seen: 2 } }))).toEqual({
       kind: "supply",
       ranges: [
@@ -67,7 +67,7 @@ describe("diffRuv", () => {
 });
 
 describe("claimedRows", () => {
-  test("advances seen without ever lowering it, and leaves purged unchanged", () => {
+  test("advances a row's `seen` time without ever lowering it, and leaves `purged` unchanged", () => {
     const ours = ruv({ [a]: { seen: 5, purged: 2 } });
     const rows = claimedRows(ours, ruv({ [a]: { seen: 9, purged: 8 }, [b]: { seen: 1 } }));
     expect([...rows].map(([server, { seen, purged }]) => [server, seen, purged])).toEqual([

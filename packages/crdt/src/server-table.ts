@@ -12,13 +12,13 @@ export interface ServerList {
   at(index: number): ServerUuid | undefined;
 }
 
-/** The number of UUID strings that a table keeps. Creating a string, or parsing one, takes about 0.3 µs. */
+/** The number of UUID strings that a table caches. Creating a string, or parsing one, takes about 0.3 µs. */
 const CACHED_MAX = 8_192;
 /** The size of the hash index relative to the table's capacity, which keeps it at most three quarters full. */
 const SLOTS_PER_SERVER = 4 / 3;
 /** The number of hash chains in the index that groups servers by node. */
 const CHAINS = 4_096;
-/** Up to this length, scanning the table is cheaper than keeping an index by node. */
+/** Up to this many servers, scanning the table is cheaper than maintaining an index that groups servers by node. */
 const SCANNED_MAX = 256;
 
 const NONE = -1;

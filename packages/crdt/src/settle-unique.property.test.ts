@@ -26,7 +26,7 @@ test("resolves claims to a unique value identically in any order", () => {
   );
 });
 
-test("keeps or masks each claim to a unique value exactly once, without modifying its arguments", () => {
+test("reports each claim to a unique value exactly once, as the holder or as masked, and modifies no input", () => {
   fc.assert(
     fc.property(claims, policy, (some, chosen) => {
       const before = [...some];
@@ -39,7 +39,7 @@ test("keeps or masks each claim to a unique value exactly once, without modifyin
   );
 });
 
-test("with the earliest policy, exactly one claim keeps the value and no claim is older than it", () => {
+test("with the earliest policy, exactly one claim keeps the value and no other claim is older", () => {
   fc.assert(
     fc.property(claims, (some) => {
       const { holder, masked } = settleUnique(some, "earliest");

@@ -40,7 +40,7 @@ test("sends only the unseen part of an entry, and nothing if all of it has been 
   expect(entry && unseenPart(entry, seenIn(a.ruv))).toBeUndefined();
 });
 
-test("sends an entry with an unseen creation in full, and only the unseen part of a deleted entry", () => {
+test("sends a whole entry if the consumer has not seen its creation, but only the unseen part of a tombstone", () => {
   const a = replica(1);
   a.write(uuid, { kind: "create" }, 1);
   const created = a.entries.get(uuid);

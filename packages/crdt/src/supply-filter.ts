@@ -9,8 +9,8 @@ import { isUnseen, type Seen } from "./ruv.js";
  * Returns the part of `entry` that the consumer's version vector `seen` does not cover, or `undefined` if there is
  * none. The result contains every state with an unseen change. See section 5 of the data model.
  *
- * An entry whose creation is unseen is returned in full. So is a tombstone that has a lost update or a deletion that
- * the consumer has seen, because the consumer may have purged the rest.
+ * An entry is returned in full if the consumer has not seen its creation. A tombstone is returned in full if it has a
+ * lost update, or if the consumer has seen one of its deletions, because the consumer may have purged the rest.
  */
 export const unseenPart = (entry: EntryState, seen: Seen): EntryState | undefined => {
   if (isUnseen(entry.createdAt, seen)) return entry;

@@ -34,7 +34,7 @@ export const toyReplicas = (): ToyReplica[] => {
 const small = fc.option(fc.nat(3), { nil: undefined });
 const name = fc.constantFrom("a", "b");
 
-/** These custom merge types sort before and between the built-in ones. */
+/** The names of these custom merge types sort before and between the names of the built-in types. */
 const mergeKind = fc.constantFrom<NamedKind>("a.example/max", "m.example/text");
 
 const write: fc.Arbitrary<ToyWrite> = fc.oneof(

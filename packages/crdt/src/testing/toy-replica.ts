@@ -60,7 +60,7 @@ export class ToyReplica {
   readonly entries = new Map<Uuid, EntryState>();
   ruv: Ruv = new Map();
   #clock = 0;
-  /** The number of changes that this replica has rewritten because they arrived too late. */
+  /** The number of changes that this replica has rewritten because they arrived after a purge. */
   lateChanges = 0;
   readonly #forgotten = new Map<ServerUuid, number>();
 
@@ -223,7 +223,7 @@ export class ToyReplica {
     this.#place(others);
   }
 
-  /** Stores the creations of one UUID, giving the UUID itself to the earliest. */
+  /** Stores all creations of one UUID. The earliest gets the original UUID, and the others get derived UUIDs. */
   #place(creations: readonly EntryState[]): void {
     for (const { uuid } of creations) this.entries.delete(uuid);
     const sorted = [...creations].sort((left, right) => compareChangeIds(left.createdAt, right.createdAt));
