@@ -55,7 +55,7 @@ const SHAPES = [
   ],
 ] as const;
 
-test.each(SHAPES)("connects replicas in %s, whichever of them has data", async (_, pairs) => {
+test.each(SHAPES)("connects replicas in %s, regardless of which replica has the data", async (_, pairs) => {
   const [first, second, third, last] = replicas as [Replica, Replica, Replica, Replica];
   await last.create({ title: "before" });
   for (const [left, right] of pairs) connect(replicas[left] as Replica, replicas[right] as Replica);

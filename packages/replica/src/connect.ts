@@ -16,8 +16,8 @@ export interface Connection {
  * Connects two replicas in one process, through in-memory channels that carry the real wire protocol. Each replica
  * pulls the other's changes immediately.
  *
- * An empty replica first copies the other's data. If both are empty, they merge whatever is written to them. A replica
- * can have any number of these connections, in addition to its other partners.
+ * An empty replica first copies the other's data. If both replicas are empty, later writes to either one are merged. A
+ * replica can have any number of these connections, in addition to its other partners.
  *
  * @example
  * ```ts

@@ -52,8 +52,8 @@ export const writtenAtSite = (batch: WriteBatch, state: EntryState, site: SiteRi
 
 /**
  * If the change `at` has moved a staged entry, writes the new area into the entry's other creations too, because each
- * creation is replicated according to its own area. Creations that are deleted or kept apart are skipped. A site hides
- * an entry that it has moved out of its areas.
+ * creation is replicated according to its own area. Creations that are deleted or kept apart are skipped. If the new
+ * area is one that the site does not read, the site hides the entry.
  */
 export const completeMove = (batch: WriteBatch, uuid: Uuid, attribute: string, at: ChangeId): void => {
   const creations = batch.creationsOf(batch.nameOf(uuid));

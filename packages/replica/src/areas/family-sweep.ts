@@ -52,7 +52,7 @@ export class FamilySweep {
     return !closing.aborted && served() === database && isSameSchema && placing() === attribute;
   }
 
-  /** Ends when all children are in their parent's area, or when the circumstances change. Never rejects. */
+  /** Runs the sweep until all children are in their parent's area, or until the circumstances change. Never rejects. */
   async #sweep(circumstances: Circumstances, attribute: string): Promise<void> {
     const { clock, closing, log, writeLock } = this.context;
     const sweepPage = async (after: Uuid | undefined): Promise<Uuid | undefined> => {
@@ -86,8 +86,8 @@ export class FamilySweep {
 }
 
 /**
- * Includes the time at which each rule was published, so that a rule that was removed and declared again causes another
- * sweep.
+ * The fingerprint includes the time at which each rule was published, so that removing and redeclaring a rule causes
+ * another sweep.
  */
 const fingerprintOf = ({ attribute, index, rules }: Circumstances): string => {
   const statements = Object.entries(rules).filter(([, [, , { belongs }]]) => belongs);

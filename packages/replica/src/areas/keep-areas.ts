@@ -23,9 +23,10 @@ import { parentOf, parentRulesOf } from "./parents.js";
 export const FAMILIES_PLACED = jsonRow<string>("families-placed");
 
 /**
- * On a full node, adds the writes that keep the entries in `batch` in the right areas. Creations of one UUID in
- * different areas stay apart, and children move to the area of their parent. Nothing is written where the areas already
- * agree, so one node's move does not trigger further moves on other nodes. See section 10 of the data model.
+ * On a full node, adds the writes that keep the entries in `batch` in the right areas. If one UUID was created in
+ * different areas, its creations remain separate entries. Children move to the area of their parent. Nothing is written
+ * where the areas already agree, so one node's move does not trigger further moves on other nodes. See section 10 of
+ * the data model.
  *
  * @param attribute the area attribute; `undefined` if this node is not aware of any sites, or is not allowed to write.
  */
@@ -52,8 +53,9 @@ export const keepAreas = async (batch: WriteBatch, attribute: string | undefined
 };
 
 /**
- * Marks as separate each of a UUID's `creations` that is in a different area from the primary creation. The primary
- * creation is one without an area if there is any, and otherwise the earliest one other than `newcomer`.
+ * Marks each of a UUID's `creations` as a separate entry if its area differs from that of the primary creation. A
+ * creation without an area is preferred as the primary one. Otherwise the earliest creation is chosen, excluding
+ * `newcomer`.
  */
 export const keepApart = (
   batch: WriteBatch,
@@ -107,7 +109,10 @@ export const moveChildren = async (
   }
 };
 
-/** Whether the children of the entry at `uuid` may have to move, compared with the `record` that the batch replaces. */
+/**
+ * Returns whether the batch creates, deletes or moves the entry at `uuid`, in which case the entry's children may have
+ * to move. `record` is the stored record that the batch replaces.
+ */
 const hasMoved = (batch: WriteBatch, uuid: Uuid, record: Uint8Array | undefined, attribute: string): boolean => {
   const entry = batch.current(uuid) as EntryState;
   if (record === undefined || readEntryKind(record) !== entry.kind) return true;
@@ -120,7 +125,7 @@ const isInWrongArea = (batch: WriteBatch, childUuid: Uuid, parentUuid: Uuid, att
   const [child, parent] = [batch.visible(childUuid), batch.visible(parentUuid)];
   if (child === undefined || parent?.kind !== "live") return false;
   const [own, wanted] = [child, parent].map(({ attributes }) => attributes.get(attribute)?.register);
-  // Losing values count too, so that no conflict remains when two nodes have applied different moves of the parent.
+  // Check the losing values too, so that no conflict remains if two nodes have followed the parent to different areas.
   const areas = own ? versionsOf(own).map(({ value }) => value) : [undefined];
   if (areas.every((area) => sameValue(area, wanted?.value))) return false;
   // The child already reflects a move of its parent that has not reached this node yet.

@@ -26,8 +26,8 @@ export interface Parent extends ParentRule {
 const RULES_BY_LIST = new WeakMap<RuleList, ParentRules>();
 
 /**
- * Returns the `belongs` rules in the shared schema. The application's own kinds do not count, because two nodes that
- * disagreed about an entry's parent would move the entry back and forth.
+ * Returns the `belongs` rules in the shared schema. The kinds that the local application declares are ignored, because
+ * two nodes that disagreed about an entry's parent would move the entry back and forth.
  */
 export const parentRulesOf = ({ rules }: Pick<Database, "rules">): ParentRules => {
   const known = RULES_BY_LIST.get(rules) ?? readParentRules(rules);
@@ -35,11 +35,11 @@ export const parentRulesOf = ({ rules }: Pick<Database, "rules">): ParentRules =
   return known;
 };
 
-/** Returns the rule for entries whose attribute `kind` has the value `kind`. */
+/** Returns the `belongs` rule for entries of the given `kind`. */
 export const parentRuleFor = (database: Database, kind: unknown): ParentRule | undefined =>
   kind === undefined || typeof kind === "string" ? parentRulesOf(database).get(kind) : undefined;
 
-/** Returns the parent that `entry` refers to. A deleted entry has none. */
+/** Returns the parent that `entry` refers to. A deleted entry has no parent. */
 export const parentOf = (database: Database, entry: EntryState | undefined): Parent | undefined => {
   if (entry?.kind !== "live" || parentRulesOf(database).size === 0) return undefined;
   const kind = entry.attributes.get(KIND);
@@ -51,8 +51,8 @@ export const parentOf = (database: Database, entry: EntryState | undefined): Par
 };
 
 /**
- * Extracts the `belongs` rules as `schemaOfRules` does. If a kind has several, the first by attribute name counts.
- * Entries without a kind belong to the kind that was most recently declared as `unnamed`.
+ * Extracts the `belongs` rules as `schemaOfRules` does. If a kind has several such rules, the one whose attribute name
+ * sorts first is used. Entries without a kind use the rule of the kind that was most recently declared as `unnamed`.
  */
 const readParentRules = (list: RuleList): ParentRules => {
   const byKind = new Map<string | undefined, ParentRule>();

@@ -13,9 +13,9 @@ import { readLocalNotes } from "../database/local-notes.js";
 import { hexadecimal, hexadecimalBytes } from "../runtime/hexadecimal.js";
 
 /**
- * A site's changes to one creation that, as far as this full node knows, the site had no permission to make. They keep
- * their change IDs, so that they are applied only once even if they also arrive from another node. See section 10 of
- * the data model.
+ * Changes that a site has made to one creation of an entry. They await a decision because, as far as this full node
+ * knows, the site lacked permission to make them. They keep their change IDs, so that they are applied only once even
+ * if they also arrive from another node. See section 10 of the data model.
  */
 export interface WaitingWrite {
   /** The origin of the site. */
@@ -26,7 +26,7 @@ export interface WaitingWrite {
 /** The prefix of the local notes that hold waiting writes. Local notes are never replicated. */
 export const WAITING = "x.concordat/waiting/";
 
-/** Returns the name of the note for one creation and the site with the given tag. */
+/** Returns the name of the local note that holds a site's waiting write to one creation. `tag` identifies the site. */
 export const waitingName = (tag: string, { conflictOf, createdAt, uuid }: EntryState): string =>
   `${waitingFor(conflictOf ?? uuid)}${createdAt.ts}.${tag}`;
 
@@ -57,7 +57,7 @@ export const readWaiting = async (
 export const keepWaiting = async (batch: WriteBatch, name: string, write: WaitingWrite): Promise<boolean> => {
   const [before] = await readWaiting(batch, [name]);
   const state = before ? mergeEntry(before.state, write.state) : write.state;
-  // A later rejection overwrites these changes, so its change id must be later than theirs.
+  // Rejecting the write will overwrite these changes, so the rejection needs a later change ID than they have.
   batch.builder.raiseClock(newestChangeOfEntry(state).ts);
   if (state === before?.state) return false;
   const table = new ServerTable();

@@ -16,7 +16,7 @@ export class BatchEntries {
   protected readonly later = new Map<Uuid, Set<Uuid>>();
   /** The stored combined rows of the UUIDs that have been looked up. */
   protected readonly combinedRows = new Map<Uuid, CombinedRow | undefined>();
-  /** Maps a derived UUID that a later creation no longer uses to the entry's real UUID. */
+  /** Maps each derived UUID that is no longer in use to the entry's real UUID. */
   readonly #former = new Map<Uuid, Uuid>();
 
   constructor(readonly database: Database) {}
@@ -50,7 +50,7 @@ export class BatchEntries {
     return this.load(states.flatMap(({ uuid, conflictOf }) => (conflictOf ? [uuid, conflictOf] : [uuid])));
   }
 
-  /** Returns this batch's state of the same creation, whichever UUID it is stored under. */
+  /** Returns the state of `creation` in this batch, regardless of the UUID under which it is stored. */
   held(creation: Creation): EntryState | undefined {
     return this.creationsOf(creation.conflictOf ?? creation.uuid).find((state) => sameCreation(state, creation));
   }
@@ -68,7 +68,7 @@ export class BatchEntries {
     return [name, ...[...(this.later.get(name) ?? [])].sort()];
   }
 
-  /** Records that a later creation of `name` is stored under `uuid`, or will be. */
+  /** Records that a later creation of the UUID `name` is, or will be, stored under the derived UUID `uuid`. */
   protected trackLater(name: Uuid, uuid: Uuid): void {
     this.database.hasCombined = true;
     this.later.set(name, (this.later.get(name) ?? new Set()).add(uuid));

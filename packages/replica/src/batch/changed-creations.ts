@@ -63,7 +63,7 @@ const writtenBy = (changeId: ChangeId, before: AttributeState, after: AttributeS
   const elements = [...(after.set?.elements ?? [])].filter(([, element]) => isOwn(element));
   return {
     changeId,
-    /** A value that replaces everything in the attribute, of any merge type. */
+    /** A value that replaces the attribute's whole content, regardless of its merge type. */
     whole: after.register && ownIn(after.register)[0],
     /**
      * The losing values that `whole` does not replace, because a conflict resolution leaves them as separate conflicts.
@@ -95,7 +95,7 @@ const addedTo = (state: AttributeState | undefined, written: Written): Attribute
 
 /**
  * Removes from one creation the values that a change replaces. The causal context comes only from this creation,
- * because the others may reach a partner later, or never.
+ * because a partner may receive the other creations late or not at all.
  */
 const replacedIn = (state: AttributeState, written: Written, declared: DeclaredMerge): AttributeState | undefined => {
   const { changeId, whole, removed, keys, named } = written;

@@ -11,8 +11,8 @@ export interface SlotWrite {
   /** The decoded record. If only part of the stored entry was decoded, this is the corresponding part. */
   state: EntryState | undefined;
   /**
-   * `put` moves the entry to the end of the feed, and `in place` does not. `plain` is a put that affects no derived
-   * rows.
+   * `put` moves the entry to the end of the feed, whereas `in place` keeps the entry's feed position. `plain` is a put
+   * that affects no derived rows.
    */
   readonly kind: "put" | "in place" | "plain";
 }

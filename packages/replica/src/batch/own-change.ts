@@ -5,8 +5,8 @@ import type { WriteBatch } from "./write-batch.js";
 
 /**
  * Returns a function that provides the ID for a change that this node makes automatically, outside any transaction. The
- * ID is later than everything in `batch`. The first call adds the change to the batch, and later calls reuse it for as
- * long as it is the latest.
+ * ID is later than everything in `batch`. The first call adds the change to the batch, and later calls return the same
+ * ID until the batch gets a newer change.
  */
 export const ownChangeIn = ({ builder, database }: WriteBatch): (() => ChangeId) => {
   let last: ChangeId | undefined;
@@ -24,8 +24,8 @@ export const ownChangeIn = ({ builder, database }: WriteBatch): (() => ChangeId)
 const ANONYMOUS_SERVERS = new WeakMap<Database, ServerUuid>();
 
 /**
- * Adds a change by a temporary server to the batch, and returns its ID, which is later than every change in `entry`. A
- * change by a real server would implicitly claim to have seen all of that server's earlier writes.
+ * Adds a change to the batch under a temporary server UUID. Returns the change's ID, which is later than every change
+ * in `entry`. A change by a real server would implicitly claim to have seen all of that server's earlier writes.
  */
 export const anonymousChangeIn = ({ builder, database }: WriteBatch, entry: EntryState): ChangeId => {
   const server = ANONYMOUS_SERVERS.get(database) ?? newServerUuid(database.random);

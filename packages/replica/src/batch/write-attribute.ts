@@ -208,8 +208,8 @@ const removeSeveral = (state: AttributeState, { changeId, hidden, merge }: Attri
 };
 
 /**
- * Writes a value of a custom merge type. It stores the join of all current versions and the written value, so that
- * every node sees the join of all writes since the last removal. Nothing is written if the value does not change.
+ * Writes a value of a custom merge type. It merges the written value with all current versions (a CRDT join), so that
+ * every node sees the result of all writes since the last removal. Nothing is written if the value does not change.
  *
  * @param isWhole whether `written` is the complete desired value, and not a change.
  */
@@ -270,7 +270,7 @@ export const visibleCopy = (
 };
 
 /**
- * Overwrites everything in `state`, so that the attribute has the value that it had in the earlier state `before`.
+ * Resets the attribute to its value in the earlier state `before`, by overwriting everything in `state`.
  *
  * @throws ReplicaError `unknown_merge_kind`, as `oneValue` does.
  */
@@ -287,8 +287,8 @@ export const revertedAttribute = (
 };
 
 /**
- * Reduces the versions of an attribute with a custom merge type to one value. Several versions can be joined only if
- * the schema has that type.
+ * Reduces the versions of an attribute with a custom merge type to one value. Several versions can be merged only if
+ * this node's schema defines that merge type.
  *
  * @throws ReplicaError `unknown_merge_kind`.
  */

@@ -66,8 +66,8 @@ export class WriteBatch extends BatchEntries {
   }
 
   /**
-   * Adds a creation that this node does not have yet. It is stored under a derived UUID if its own UUID is already in
-   * use.
+   * Adds a new creation, which must not be stored on this node yet. It is stored under a derived UUID if its own UUID
+   * is already in use.
    */
   add(state: EntryState): void {
     const isFree = this.current(state.conflictOf ?? state.uuid) === undefined;
@@ -239,15 +239,18 @@ export class WriteBatch extends BatchEntries {
     this.database.movedCreations += misplaced.length;
   }
 
-  /** Keeps a later creation findable by its derived UUID after it has moved to the real UUID. */
+  /**
+   * Returns the operation that maps a creation's derived UUID to the real UUID, so that lookups by the derived UUID
+   * still work after the creation has moved.
+   */
   #otherName(removed: EntryState): Operation {
     const name = removed.conflictOf && this.held(removed) && uuidToBytes(removed.conflictOf);
     return { key: derivedKey((removed.conflictOf ? removed : asConflict(removed)).uuid), value: name };
   }
 
   /**
-   * Writes the combined entry of each UUID and its derived rows. Returns the new number of live creations that are part
-   * of another entry.
+   * Writes the combined entry and the derived rows for each UUID. Returns the new value of
+   * `Database.combinedCreations`.
    */
   #writeCombined(names: ReadonlySet<Uuid>, rows: RowChanges): number {
     let combined = this.database.combinedCreations;
@@ -274,7 +277,7 @@ export class WriteBatch extends BatchEntries {
         this.builder.rewriteEntry({ ...holder.stored, uuid: name, stored: holder.stored }, holder.stored);
       rows.replace(name, before, after);
       // The first creation's unique values may have been recorded before another creation arrived, so replace those
-      // too.
+      // claims too.
       this.claims?.replace(name, before, after);
       this.claims?.replace(name, this.current(name), after);
       combined += now.extraLive - (row?.extraLive ?? 0);

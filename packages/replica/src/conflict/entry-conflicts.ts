@@ -86,8 +86,8 @@ const overwriteViews = (entry: LiveEntry, index: RowRules): Conflict[] =>
     .sort((left, right) => (left.id < right.id ? -1 : 1));
 
 /**
- * Returns the merge types for an entry. They include each merge type that the entry's kind declares, if that type can
- * combine the concurrently written values.
+ * Returns the merge types for an entry. A merge type that the entry's kind declares is included only if it can combine
+ * the concurrently written values.
  */
 const mergesOf = ({ attributes }: LiveEntry, constraints: Constraints): DeclaredMerges => {
   const own = Object.entries(kindOfEntry(attributes, constraints)?.stored ?? {}).flatMap(([name, rules]) => {
@@ -185,7 +185,7 @@ export const conflictNames = (kind: ConflictKind, id: readonly string[], cause: 
   kind,
 });
 
-/** The cause of a deletion or an overwrite is the change that won. */
+/** Formats the cause of a deletion conflict or an overwrite conflict, which is the ID of the winning change. */
 const wonBy = ({ server, ts }: ChangeId): string[] => [server, String(ts)];
 
 /**

@@ -108,8 +108,8 @@ const notResolvedBy = ({ id, resolutions, losers }: Conflict, action: string, lo
 };
 
 /**
- * Confirms a deletion, or brings the entry back under its UUID, with the children that were deleted together with it.
- * An optional unique value is dropped if another entry has claimed it in the meantime.
+ * Either confirms a deletion, or restores the entry under its UUID. The children that were deleted with the entry are
+ * restored too. An optional unique value is dropped if another entry has claimed it in the meantime.
  */
 const resolveDeletion = async (
   transaction: EntryTransaction,
@@ -176,8 +176,9 @@ const restore = async (
 };
 
 /**
- * Returns the attributes of `entry` for an entry `uuid`. Unique values that other entries have are dropped, unless they
- * are required or belong to the attribute `restored`. Such values are kept, and become conflicts.
+ * Returns the attributes of `entry`, prepared for being written to the entry `uuid`. Unique values that other entries
+ * have are dropped, unless they are required or belong to the attribute `restored`. In those two cases, the duplicate
+ * value is kept and becomes a conflict.
  */
 const withoutTakenValues = async (
   transaction: EntryTransaction,
@@ -192,7 +193,7 @@ const withoutTakenValues = async (
   for (const [key, { attribute, bytes }] of claims) {
     const { name, isKept } = ruledAttribute(attribute, constraints);
     const isTaken = [...(claimants.get(key)?.keys() ?? [])].some((other) => other !== uuid);
-    // Rewrite a value that is kept, because its original timestamp could make it win over the other entry's value.
+    // Give a kept value a new timestamp, because with its original timestamp it could win over the other entry's value.
     if (isTaken && name !== restored)
       attributes.set(name, resolvedValue(transaction, { attributes }, name, bytes, isKept));
   }
@@ -200,7 +201,7 @@ const withoutTakenValues = async (
 };
 
 /**
- * Returns `entry` with `state` in `attribute`. A value that was already visible keeps its original timestamp, even
+ * Returns `entry` with `attribute` set to `state`. A value that was already visible keeps its original timestamp, even
  * though `state` rewrites it.
  *
  * @param isAccepted whether references in the attribute are kept although their targets are gone.

@@ -25,9 +25,8 @@ import { copyIn } from "../transaction/restored-writes.js";
 import { withAssignment } from "../transaction/write-notes.js";
 
 /**
- * Returns the lines (creations together with their restored copies) that contain the `deleted` creations. The entry
- * must be loaded. Returns `undefined` if the entry has been created again independently, so that it cannot continue
- * those lines.
+ * Finds the line (an original creation and its restored copies) for each of the `deleted` creations. The entry must be
+ * loaded. Returns `undefined` if the UUID has since been used for a new, unrelated entry that is still live.
  */
 export const linesToRestore = (
   { batch }: EntryTransaction,
@@ -41,8 +40,9 @@ export const linesToRestore = (
 };
 
 /**
- * Copies `lines` into a live entry, in which the updates that lost to the deletion win. The caller must write the
- * result. If the entry has been restored already, the copy only adds the late writes to it.
+ * Builds a live copy of the deleted entry from the creations in `lines`. The copy includes the updates that lost to the
+ * deletion. The caller must write the result. If the entry has been restored already, the copy only adds the late
+ * writes to it.
  */
 export const restoredEntry = async (transaction: EntryTransaction, lines: readonly Line[]): Promise<LiveEntry> => {
   const states = lines.map(stateOfLine);
@@ -75,7 +75,10 @@ const withoutLosers = (state: AttributeState, { changeId, database }: EntryTrans
   return after;
 };
 
-/** Rewrites each lost update that is concurrent with another version, so that the update replaces that version. */
+/**
+ * Rewrites each update that lost to the deletion and has a concurrent version, so that the update supersedes that
+ * version.
+ */
 const withWinners = (
   state: AttributeState,
   stored: AttributeState,
@@ -91,9 +94,9 @@ const withWinners = (
 };
 
 /**
- * Returns the lines of each descendant that a cascade deleted together with the entry `uuid`, parents first. The
- * descendants can only be found through the deletion's history record, so history must be enabled. A site skips the
- * children that it is not allowed to write.
+ * Returns the creations to restore for each descendant that was deleted in a cascade from the entry `uuid`. Parents
+ * come first. The descendants can only be found through the deletion's history record, so history must be enabled. A
+ * site skips the children that it is not allowed to write.
  */
 export const deletedDescendantsOf = async (
   { batch, constraints, database }: EntryTransaction,

@@ -27,7 +27,7 @@ import { type ConflictsAt, conflictNames } from "./entry-conflicts.js";
 
 /** The two sides of a waiting write. */
 export interface Sides {
-  /** The creation as this node has it; `undefined` if the site has created it. */
+  /** This node's state of the creation, or `undefined` if the waiting write creates the entry. */
   readonly held: EntryState | undefined;
   /** The creation with the site's changes; `undefined` if it was deleted and purged here. */
   readonly merged: EntryState | undefined;
@@ -105,7 +105,7 @@ export const sidesOf = async (database: Database, stored: RowSource, sent: Entry
   return { held, merged: isUuidFree === (sent.conflictOf === undefined) ? sent : underOtherUuid(sent) };
 };
 
-/** Stores `merged`, and undoes the site's changes in it, so that readers see `held` again. */
+/** Stores `merged` and then overwrites the site's changes, so that readers still see the values in `held`. */
 const reject = async (
   transaction: EntryTransaction,
   held: EntryState | undefined,
@@ -121,7 +121,7 @@ const reject = async (
   if (held?.kind === "live" && merged.kind === "live")
     return transaction.setCreation(reverted(merged, held, changeId, constraints.merges));
   await transaction.setCreation(deletedEntry(merged, changeId));
-  // A deletion is final for its creation, so the entry returns as a new creation of the same uuid.
+  // A deleted creation cannot become live again, so the entry is recreated under the same UUID.
   if (held?.kind === "live")
     await transaction.createCopy(visibleCopy(held.attributes, changeId, constraints.merges), uuid);
 };

@@ -30,15 +30,16 @@ interface StoredWrite {
 }
 
 /**
- * Counts the `waiting` conflicts for the status. Any commit can resolve one, by bringing the same changes from another
- * full node. As long as there are waiting writes, they are therefore recounted after commits, with a delay that limits
- * the cost.
+ * Counts the `waiting` conflicts for the status. Any commit can resolve such a conflict, because the same changes may
+ * arrive from another full node. As long as there are waiting writes, they are therefore recounted after commits, with
+ * a delay that limits the cost.
  *
  * If an entry has moved since the previous count, or its write has been resolved, the site is asked to offer its writes
- * again at once. This node can then apply or cover them without waiting for the next periodic offer.
+ * again at once. This node can then apply the writes, or advance its version vector past them, without waiting for the
+ * next periodic offer.
  */
 export class WaitingCount {
-  /** The result of the latest count; `undefined` if nothing waits. */
+  /** The result of the latest count, or `undefined` if no writes are waiting. */
   current: WaitingWrites | undefined;
   #database: Database | undefined;
   #isOutdated = false;
@@ -46,7 +47,7 @@ export class WaitingCount {
   #isRunning = false;
   #pause: AbortScope | undefined;
 
-  /** The stored waiting writes at the latest count, by the names of their notes. */
+  /** The waiting writes that the latest count found, keyed by the name of the local note that stores each one. */
   #stored: ReadonlyMap<string, StoredWrite> = new Map();
 
   constructor(private readonly context: WaitingContext) {}
@@ -57,7 +58,7 @@ export class WaitingCount {
     await this.#count();
   }
 
-  /** Call it after each commit, and after the database has been replaced. */
+  /** Must be called after each commit, and after the database has been replaced. */
   observeCommit(): void {
     const database = this.context.database();
     const hasChanged = takeWaitingChange(database) || database !== this.#database;

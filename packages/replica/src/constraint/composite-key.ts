@@ -3,8 +3,8 @@ import { encodeValue, readValue } from "@concordat/protocol";
 import { encodeIndexed } from "./indexed-encoding.js";
 
 /**
- * Encodes the values of a composite key, in the order of `EntryAttribute.key`, as the value that its unique row claims.
- * Equal numbers and strings that differ only in their Unicode form have the same encoding.
+ * Encodes the parts of a composite key as one value for the unique index, in the order of `EntryAttribute.key`. Equal
+ * numbers have the same encoding. So do strings that differ only in their Unicode normalization form.
  */
 export const encodeKey = (parts: readonly (Value | undefined)[]): Uint8Array =>
   encodeValue(parts.map(normalized) as Value);

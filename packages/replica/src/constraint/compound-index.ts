@@ -11,8 +11,8 @@ import { isDecodable, orderedValue } from "./ordered-value.js";
 const NO_VALUE: Uint8Array = Uint8Array.of(0x00);
 
 /**
- * Replaces all values of an entry that the index cannot describe exactly, for example because a value is an array or a
- * very long string. It sorts after every other row, and queries read these entries in full.
+ * A marker that is stored instead of an entry's values if the index cannot represent them exactly, for example because
+ * one is an array or a very long string. It sorts after every other row, and queries read these entries in full.
  */
 export const IRREGULAR: Uint8Array = Uint8Array.of(0xff);
 

@@ -46,8 +46,8 @@ export const constraintsOf = (
   ]);
   const columnsOf = (...uses: readonly ColumnUse[]): string[] =>
     [...columns].filter((column) => uses.some((use) => isColumnOf(use, column)));
-  // A merge type that a kind declares applies to all entries only if it is custom. For built-in types, the newest
-  // change determines the type.
+  // If a kind declares a custom merge type, that type applies to the attribute in all entries. A built-in merge type
+  // does not, so the newest change determines the type.
   const kinds = new Map([
     ...merges,
     ...ofKinds.flatMap(({ stored, rules: { merge } }) => (isDefinedKind(merge) ? [[stored, merge] as const] : [])),
@@ -132,8 +132,8 @@ export const ruledAttribute = (name: string, { declared, schema }: Constraints):
 export const ROWS_VERSION = 2;
 
 /**
- * The version of rows that include compound indexes. Releases up to 0.4.0 do not maintain these indexes. They find an
- * unknown version and rebuild all rows, so they never leave an outdated compound index behind.
+ * The version of rows that include compound indexes. Releases up to 0.4.0 do not maintain these indexes. Those releases
+ * do not recognize this version and rebuild all rows, so they never leave an outdated compound index behind.
  */
 export const COMPOUND_ROWS_VERSION = 3;
 
@@ -173,7 +173,7 @@ export const storedSchemaOf = (schema: Schema, entryKinds: EntryKinds | undefine
   return stored as unknown as StoredSchema;
 };
 
-/** Decodes a stored schema description. Older versions stored none, or one without `rows`. */
+/** Decodes a stored schema description. Older versions stored either no description or a description without `rows`. */
 export const describedBy = (description?: Uint8Array): Partial<StoredSchema> & { readonly rows?: number } => {
   const value = description && readValue(description);
   if (!isRecord(value)) return {};

@@ -7,7 +7,7 @@ import { restart, type TestNode, testNode } from "../testing/test-topology.js";
 
 const attributes: Schema = { parent: { reference: true }, members: { merge: "set", reference: true } };
 
-/** A storage that counts the rows read. */
+/** A storage that counts how many rows are read from it. */
 const countedStorage = (): Storage & { readRows: number } => {
   const inner = memoryStorage();
   const countedSnapshot = (snapshot: Snapshot): Snapshot => ({

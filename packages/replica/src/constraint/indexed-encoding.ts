@@ -7,7 +7,7 @@ import { encodeValue } from "@concordat/protocol";
 export const encodeIndexed = (value: Value): Uint8Array =>
   encodeValue(typeof value === "number" && isWide(value) ? BigInt(value) : value);
 
-/** Returns whether `value` is an unsafe integer that a 64-bit bigint could equal. */
+/** Returns whether `value` is an integer outside the safe range that could be equal to a 64-bit bigint. */
 const isWide = (value: number): boolean =>
   Number.isInteger(value) && !Number.isSafeInteger(value) && value >= INT64_MIN && value < UINT64_END;
 

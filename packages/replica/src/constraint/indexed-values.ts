@@ -23,7 +23,7 @@ export { encodeIndexed };
 /** An encoded value. Two values have the same encoding if and only if they are equal. */
 export type IndexedValue = ElementKey;
 
-/** Returns the elements of an array, or any other value as a single element. */
+/** Returns an array unchanged, and wraps any other value in a one-element array. */
 export const elementsOf = (value: Value): readonly Value[] =>
   Array.isArray(value) ? (value as readonly Value[]) : [value];
 
@@ -65,7 +65,7 @@ const FLOAT64 = 0xcb;
 
 /**
  * Returns whether a register's value is indexed under exactly its stored bytes. That excludes arrays, and all 64-bit
- * floats, because a bigint could equal one.
+ * floats, because such a float could be equal to a bigint.
  *
  * @param first the first byte of the encoded value. See "Values" in docs/internals/protocol.md.
  */

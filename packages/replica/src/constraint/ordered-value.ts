@@ -27,7 +27,7 @@ export const orderedValue = (value: Value): Uint8Array => {
 export const isDecodable = (value: Value): boolean =>
   typeof value === "string" ? isWholeInOrder(value) : typeof value === "number" || typeof value === "boolean";
 
-/** Returns where the encoding that starts at `start` ends. A single zero stands for no value. */
+/** Returns the end offset of the encoding that begins at `start`. A single zero byte represents a missing value. */
 export const orderedEnd = (bytes: Uint8Array, start: number): number => {
   const kind = bytes[start];
   if (kind === KIND.number) return start + NUMBER_LENGTH;
@@ -42,12 +42,14 @@ export const orderedEnd = (bytes: Uint8Array, start: number): number => {
 /** The size of the encoding of a stored date. */
 export const ORDERED_DATE_BYTES = 1 + "2026-01-01T00:00:00.000Z".length + 2;
 
-/** Returns whether the encoding that starts at `start` represents a string. */
+/** Returns whether the encoding at offset `start` represents a string. */
 export const isOrderedText = (bytes: Uint8Array, start: number): boolean => bytes[start] === KIND.text;
 
 const FLOAT = new DataView(new ArrayBuffer(8));
 
-/** Decodes a value for which `isDecodable` holds. Returns `undefined` for the zero that stands for no value. */
+/**
+ * Decodes a value for which `isDecodable` holds. Returns `undefined` for the zero byte that represents a missing value.
+ */
 export const readOrdered = (bytes: Uint8Array, start: number, end: number): Value | undefined => {
   const kind = bytes[start];
   if (kind === KIND.text) {
@@ -109,7 +111,9 @@ export const isRangeExact = ({ eq, in: some, gt, gte, lt, lte, startsWith, conta
   contains === undefined &&
   [eq, gt, gte, lt, lte, startsWith].every((operand) => operand === undefined || isWholeInOrder(operand));
 
-/** Returns the range of all keys with this prefix. It always has an end, because no key starts with 0xff. */
+/**
+ * Returns the range of all keys with this prefix. The range always has an upper bound, because no key starts with 0xff.
+ */
 const beginningWith = (prefix: Uint8Array): ValueRange => prefixRange(prefix) as ValueRange;
 const equalTo = (value: Value): ValueRange => beginningWith(orderedValue(value));
 const sameKind = (value: Value): ValueRange => beginningWith(orderedValue(value).slice(0, 1));

@@ -120,8 +120,8 @@ export const targetsOf = (references: readonly Reference[]): Set<Uuid> =>
   new Set(references.map(({ target }) => target).filter((target) => target !== undefined));
 
 /**
- * Returns the `uuids` that belong to live entries, with one read. A site assumes that every target exists, because the
- * target may be outside the areas that it replicates.
+ * Checks in a single read which of `uuids` belong to live entries, and returns those UUIDs. A site assumes that every
+ * target exists, because the target may be outside the areas that it replicates.
  */
 export const readTargets = async (
   database: Database,

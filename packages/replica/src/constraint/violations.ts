@@ -44,8 +44,8 @@ export const violationsOf = (
 };
 
 /**
- * Describes a violation as a clause without a full stop, such as `"price" is required`. The built-in messages continue
- * the attribute's name. A validator's message is arbitrary text, so it follows a colon.
+ * Describes a violation as a clause without a full stop, such as `"price" is required`. A built-in message directly
+ * follows the attribute's name. A validator's message is arbitrary text, so it follows a colon.
  */
 export const violationText = ({ attribute, message }: Violation): string =>
   `${JSON.stringify(attribute)}${/^(is|must) /.test(message) ? "" : ":"} ${message.replace(/\.$/, "")}`;
@@ -75,7 +75,7 @@ export const problemsInKind = (
 ): readonly string[] => {
   const { merge, required, type } = rules;
   if (value === undefined) return required && instead === undefined ? [MISSING] : [];
-  // Reads still return a string that is not a day, as versions without the format do.
+  // A string that is not a valid calendar day is still returned by reads, as in versions that do not know this format.
   const notDay = rules.format && dayProblem(value, merge);
   if (notDay) return [notDay];
   if (fitsType(value, rules)) return rejectionsOf(value, rules);

@@ -36,7 +36,7 @@ export const withColumnsOf = (state: EntryState, entryKinds: EntryKinds, merges:
   if (columns.length === 0) return state;
   const widened = { ...state, attributes: new Map([...state.attributes, ...columns]) };
   KNOWN.set(state, { entryKinds, widened });
-  // Cache the result under itself too, so that columns are never added twice.
+  // Use the result as a cache key too, so that columns are never added twice.
   KNOWN.set(widened, { entryKinds, widened });
   return widened;
 };

@@ -12,7 +12,9 @@ import { jsonRow } from "./meta.js";
 export interface SentPosition {
   /** No entry at or before this feed number has an unsent change. */
   readonly sequence: number;
-  /** The size of the server table at the time. Writers that were added later have sent nothing. */
+  /**
+   * The size of the server table at the time. No changes have been sent for writers that were added to the table later.
+   */
   readonly serverCount: number;
   /** The current writer and every writer with unsent changes, each with the time of its last sent change. */
   readonly sentMicros: Readonly<Record<ServerUuid, number>>;
@@ -126,7 +128,10 @@ export class Acknowledgements {
     }
   }
 
-  /** Returns the operation that stores new data, if that is due at `clockMicros`. With `last`, it is always due. */
+  /**
+   * Returns the operation that stores new acknowledgements, if a write is due at `clockMicros`. With `last`, a write is
+   * always due.
+   */
   takeOperations({ last = false, clockMicros = 0 } = {}): Operation[] {
     if (this.#isStored || (!last && Math.abs(clockMicros - this.#storedAtMicros) < STORED_EVERY_MICROS)) return [];
     this.#isStored = true;

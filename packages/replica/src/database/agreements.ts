@@ -67,8 +67,8 @@ export class Agreements {
   }
 
   /**
-   * Drops the oldest agreement. The number must be bounded, because a partner could use a new server UUID in every
-   * hello.
+   * Drops the oldest agreement. The number of agreements must be bounded, because a partner could use a new server UUID
+   * in every hello.
    */
   #forgetOldest(): void {
     const [oldest] = [...this.#untilMicros].reduce((one, other) => (other[1] < one[1] ? other : one));

@@ -26,9 +26,9 @@ import { visitPage, withSnapshot } from "./snapshot-reads.js";
 
 /** The row of a UUID that was created more than once. */
 export interface CombinedRow {
-  /** The derived UUIDs under which all creations except the earliest are stored. */
+  /** The derived UUIDs that store the later creations. The earliest creation is stored under the real UUID. */
   readonly later: readonly Uuid[];
-  /** The number of live creations beyond the first. */
+  /** The number of live creations of the UUID, not counting the first. */
   readonly extraLive: number;
   /** The combined entry that readers see, in the format of an entry's row. */
   readonly visible: Uint8Array;

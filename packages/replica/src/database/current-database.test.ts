@@ -4,7 +4,7 @@ import type { Replica } from "../api/replica.js";
 import { hasReplica, openReplica } from "../open-replica.js";
 import { restoreStorage } from "../restore-storage.js";
 
-/** Wraps a storage so that it no longer names its current database. */
+/** Wraps a storage so that it appears to have lost the name of its current database. */
 const forgetful = (inner: Storage): Storage => {
   let isForgotten = true;
   return {

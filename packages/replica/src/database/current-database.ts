@@ -50,7 +50,7 @@ export const describeContent = async (
 export const UNREADABLE = "unreadable";
 
 /**
- * Finds the replica's database, which is normally the one that the storage names as current.
+ * Finds the replica's database, which is normally the one that the storage has marked as current.
  *
  * If there is no name, the storage is either new or has lost the name, for example because a directory was copied
  * incompletely. The only database that has data is then used.
@@ -77,7 +77,7 @@ export const findCurrent = async (
   );
 };
 
-/** Opens `storage`, runs `work` with the name of the replica's database, if there is one, and closes the storage. */
+/** Opens `storage`, passes the name of the replica's database (if any) to `work`, and then closes the storage. */
 export const withCurrent = async <T>(
   storage: Storage,
   work: (name: string | undefined) => Promise<T>,

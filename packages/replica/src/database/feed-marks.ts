@@ -37,7 +37,7 @@ export class FeedMarks {
     this.#isWritten = false;
   }
 
-  /** Returns the feed number before which everything is older than `micros`, and drops the earlier marks. */
+  /** Returns a feed number such that all earlier feed rows are older than `micros`. It also drops the earlier marks. */
   sequenceBefore(micros: number): number {
     const at = this.#marks.findLastIndex(([atMicros]) => atMicros <= micros);
     if (at > 0) {

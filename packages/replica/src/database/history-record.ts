@@ -38,7 +38,7 @@ const [IS_LAST, RESOLVES_CONFLICT] = [1, 2];
 
 /**
  * The highest turn (undo and redo count) that a site can assign to a transaction. The limit ensures that a full node
- * can always exceed it.
+ * can always assign a higher turn.
  */
 const SITE_TURN_MAX = 2 ** 32;
 
@@ -69,13 +69,16 @@ export interface RecordContent {
   /** The ID of the revert that this transaction is part of. */
   readonly revert: Uuid | undefined;
   readonly marks: readonly RevertMark[];
-  /** The UUIDs of new entries, 16 bytes each. They need no details, and are found through their creation time. */
+  /**
+   * The UUIDs of new entries, 16 bytes each. New entries need no details, and their record is looked up by their
+   * creation time.
+   */
   readonly created: Uint8Array;
   /** The UUIDs of the entries that `details` describes, 16 bytes each. */
   readonly written: Uint8Array;
   /**
-   * The number of overflow pieces that precede this record. If the details are too large for one record, the pieces
-   * hold their first part.
+   * The number of overflow pieces that precede this record. If the details are too large for one record, the first part
+   * of the details is stored in these pieces.
    */
   readonly pieces: number;
   readonly details: Uint8Array;
@@ -86,13 +89,13 @@ export interface HistoryRecord extends RecordContent {
   /** The ID of the transaction. */
   readonly id: Uuid;
   readonly changeId: ChangeId;
-  /** It is `undefined` if a full node wrote the record. */
+  /** The area in which a site wrote the record, or `undefined` if a full node wrote it. */
   readonly area: RecordArea | undefined;
 }
 
 /**
- * Returns whether `state` is a record, a piece or a notice. No reader can have seen such an entry, because it was never
- * live.
+ * Returns whether `state` is a history record, an overflow piece of a record, or a gap notice. No reader can have seen
+ * such an entry, because it was never live.
  */
 export const isHistoryRecord = (state: EntryState): boolean => {
   const uuid = state.conflictOf ?? state.uuid;
@@ -149,7 +152,7 @@ const contentValue = (content: RecordContent): Value => [
   content.details,
 ];
 
-/** Decodes a record. Returns `undefined` for a piece, a malformed record, and any other entry. */
+/** Decodes a record. Returns `undefined` for an overflow piece, a malformed record, and any other entry. */
 export const parseHistoryRecord = (state: EntryState): HistoryRecord | undefined => {
   const { cells, area } = envelopeOf(state) ?? {};
   if (cells?.[0] !== RECORD_FORMAT) return undefined;
@@ -179,7 +182,7 @@ export const parseHistoryRecord = (state: EntryState): HistoryRecord | undefined
   };
 };
 
-/** Returns the bytes of a piece of `record`, or `undefined` if `state` is not such a piece. */
+/** Returns the bytes of an overflow piece of `record`, or `undefined` if `state` is not such a piece. */
 export const parsePiece = (state: EntryState, record: HistoryRecord): Uint8Array | undefined => {
   const { cells: [format, bytes] = [], area } = envelopeOf(state) ?? {};
   return format === PIECE_FORMAT && bytes instanceof Uint8Array && area?.name === record.area?.name ? bytes : undefined;

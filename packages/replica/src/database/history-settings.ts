@@ -25,7 +25,7 @@ export const historySettingsOf = (list: RuleList): HistorySettings | undefined =
 export const isHistoryOn = (list: RuleList): boolean => list[HISTORY_RULE]?.[2].enabled === true;
 
 /**
- * Validates a change to the settings, and returns the settings that it names.
+ * Validates a change to the settings, and returns the settings that the change specifies.
  *
  * @throws ReplicaError `invalid_argument`.
  */

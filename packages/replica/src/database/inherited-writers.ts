@@ -2,8 +2,9 @@ import type { ServerUuid } from "@concordat/crdt";
 import { jsonRow } from "./meta.js";
 
 /**
- * The writers from this node's former server UUIDs whose changes are not all known to have reached a partner. This node
- * still owns those changes, so it may still correct their timestamps. See section 1 of the data model.
+ * The writer UUIDs that this node used under its former server UUIDs, and that may have changes which no partner has
+ * received. This node still owns those changes, so it may still correct their timestamps. See section 1 of the data
+ * model.
  */
 export interface InheritedWriters {
   readonly writers: readonly ServerUuid[];

@@ -27,7 +27,7 @@ const openFilled = async () => {
   return { clock, replica };
 };
 
-test("a slow reader may continue indefinitely, but an inactive one gets an error and its snapshot is released", async () => {
+test("a snapshot stays open for a slow reader, but expires with an error for an idle reader", async () => {
   const { clock, replica } = await openFilled();
   // The timer that watches commits stops after a period without commits.
   await pass(clock, IDLE_MS);

@@ -22,7 +22,8 @@ export const readLocalNotes = async (store: Store, names: readonly string[]): Pr
   (await store.getMany(names.map(localNoteKey))).map((bytes) => bytes && decodeText(bytes, 0, bytes.length));
 
 /**
- * Returns the changes to the notes of purged entries. Each is truncated to its first line, or removed if that is empty.
+ * Returns the changes to the notes of purged entries. Each note is truncated to its first line, or removed if that line
+ * is empty.
  */
 export const localNotesAfterPurge = async (store: Store, purged: readonly Uuid[]): Promise<WrittenLocalNotes> => {
   const lines = purged.length === 0 ? [] : (await readLocalNotes(store, purged)).map((text) => text?.split("\n", 1)[0]);

@@ -2,7 +2,7 @@ import { memoryStorage } from "@concordat/storage";
 import { expect, test } from "vitest";
 import { FORMAT, FORMAT_VERSION, hasFormat } from "./meta.js";
 
-test("rejects a database of another format, and treats one without a format as new", async () => {
+test("rejects a database with another format version, and treats one without a version as new", async () => {
   const storage = memoryStorage();
   await storage.open();
   const store = await storage.openStore("main");

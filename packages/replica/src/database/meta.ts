@@ -97,8 +97,8 @@ export const REFRESH_FROM = uuidRow<ServerUuid>("refresh-from");
 export const ROWS_DESCRIPTION = bytesRow("constraints");
 
 /**
- * The description of the previous schema, under which the entries after `ROWS_REACHED` are still indexed. It exists
- * only during an index change.
+ * The description of the previous schema. The entries after `ROWS_REACHED` still have index rows for that schema. It
+ * exists only during an index change.
  */
 export const FORMER_ROWS = bytesRow("former-rows");
 export const ROWS_REACHED = uuidRow<Uuid>("rows-reached");

@@ -5,10 +5,13 @@ import { jsonRow } from "./meta.js";
 /** The partners that support fewer servers than this node. Earlier versions read this row too. */
 const LOWER_LIMITS = jsonRow<readonly (readonly [origin: string, serversMax: number])[]>("partner-limits");
 
-/** The remaining partners. If a partner has reported a node with a lower limit, that node is stored with it. */
+/**
+ * The partners that are not in `LOWER_LIMITS`. If one of them has reported a node with a lower limit, that report is
+ * stored too.
+ */
 const PARTNER_REPORTS = jsonRow<readonly (readonly [origin: string, report?: LimitingNode])[]>("partner-reports");
 
-/** What a partner's last hello said about the size of version vectors. */
+/** The limit on the size of version vectors that a partner reported in its last hello message. */
 export interface PartnerLimit {
   /** The partner's limit, if it is lower than this node's. */
   readonly serversMax?: number | undefined;
@@ -16,8 +19,9 @@ export interface PartnerLimit {
 }
 
 /**
- * Remembers how many servers the partners, and the nodes behind them, support in a version vector. The limits are
- * stored, because a node chooses its writer UUID at startup, before any partner has connected.
+ * Remembers the maximum number of servers in a version vector that each partner supports. It also covers the nodes that
+ * are reachable through partners. The limits are stored, because a node chooses its writer UUID at startup, before any
+ * partner has connected.
  */
 export class PartnerLimits {
   readonly #byOrigin = new Map<string, PartnerLimit>();

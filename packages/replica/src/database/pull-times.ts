@@ -53,13 +53,13 @@ export class PartnerPullTimes {
     if (times) this.observePulled(origin, { ...times, wholeAtMicros });
   }
 
-  /** Forgets former partners from which nothing has been pulled since `throughMicros`. */
+  /** Drops the times of former partners that this node has not pulled from since `throughMicros`. */
   forget(isPartner: (origin: string) => boolean, throughMicros: number): void {
     for (const [origin, { lastPullAtMicros }] of this.#times)
       if (!isPartner(origin) && lastPullAtMicros <= throughMicros) this.#times.delete(origin);
   }
 
-  /** Returns the operation that stores the times, if that is due. With `last`, even recent changes are stored. */
+  /** Returns the operation that stores the times, if a write is due. With `last`, even recent changes are stored. */
   takeOperations({ last = false } = {}): Operation[] {
     const isDue = this.#unwrittenMicrosMax >= (last ? 1 : WRITTEN_EVERY_MICROS);
     if (!isDue && this.#times.size === this.#written.size) return [];

@@ -39,7 +39,7 @@ export const recordUuidFrom = (uuid: Uuid, distance: number): Uuid =>
 /** This number and all higher ones are reserved for gap notices. No transaction has enough records to reach them. */
 const FIRST_NOTICE_NUMBER = 0xc000_0000;
 
-/** Returns the UUID of the gap notice at `position` among those that one change writes. */
+/** Returns the UUID of the nth gap notice that a change writes, where n is `position`. */
 export const noticeUuidOf = (changeId: ChangeId, position: number): Uuid =>
   uuidAt(changeId.ts, FIRST_NOTICE_NUMBER + (numberOf(transactionIdOf(changeId)) >>> 2) + position);
 
@@ -49,7 +49,7 @@ export const recordUuidAt = (uuid: Uuid, micros: number): Uuid => uuidAt(micros,
 
 export const isRecordUuid = (uuid: string): boolean => uuid.startsWith(PREFIX) && RECORD_UUID.test(uuid);
 
-/** The positions of the digits of the time. */
+/** The positions of the timestamp digits in a record's UUID. */
 const TIME_DIGITS = [9, 10, 11, 12, 15, 16, 17, 20, 21, 22, 24, 25, 26, 27];
 
 export const microsOfRecord = (uuid: Uuid): number => {
@@ -84,8 +84,8 @@ export const isNearRecords = (bytes: Uint8Array, offset: number): boolean =>
 
 /*
  * A short ID is the low 32 bits of the time, multiplied by an odd number. The multiplication makes the IDs of
- * consecutive transactions look different, so that a typo does not select an adjacent transaction. It can be reversed,
- * so a short ID is found without reading every record.
+ * consecutive transactions look different, so that a typo does not select an adjacent transaction. The multiplication
+ * is reversible, so a short ID can be looked up without reading every record.
  */
 const SCRAMBLE = 0x9e3779b1;
 const UNSCRAMBLE = 0x0e8b2f51;

@@ -59,7 +59,9 @@ export const isSameRules = <T extends Declared | Declared[string]>(one: T | unde
 export const rulesToSend = (rules: RuleList, isForSite = false): Uint8Array | undefined =>
   Object.keys(rules).length === 0 && !isForSite ? undefined : RULES.encode(rules);
 
-/** Returns a message if `rules` are too large to replicate, unless they are no larger than the list `before`. */
+/**
+ * Returns an error message if `rules` are too large to replicate and are also larger than the previous list, `before`.
+ */
 export const lengthProblem = (rules: RuleList, before: RuleList): string | undefined => {
   const { length } = RULES.encode(rules);
   if (length <= DOMAIN_RULES_BYTES_MAX || length <= RULES.encode(before).length) return undefined;
@@ -92,8 +94,9 @@ export const withLaterRules = (ours: RuleList, theirs: RuleList): RuleList => {
 };
 
 /**
- * Returns the rule list of a site whose full node has the list `theirs`, or `ours` itself if nothing changes. A site
- * never sends rules, so it drops those that the full node has lost. It keeps only what its own application declares.
+ * Returns a site's new rule list after the site has received the list `theirs` from its full node. Returns `ours`
+ * itself if nothing changes. A site never sends rules, so it drops the rules that the full node no longer has, except
+ * those that the site's own application declares.
  */
 export const withRulesOfHub = (ours: RuleList, theirs: RuleList, declared: Declared = {}): RuleList => {
   const own = Object.entries(ours).filter(([name, [, , rules]]) => isSameRules(declared[name], rules));
@@ -123,8 +126,8 @@ export interface RulesSource {
  * the rules get the timestamp 0, so that the other domain's rules win.
  *
  * The supplier's history settings are adopted at once, so that the first writes after a refresh are recorded. A node
- * brings its own settings into another domain only if its application asks for them in the option `history`. A
- * raised server limit is adopted at once too, and is never brought into another domain.
+ * carries its own settings over to another domain only if its application sets them in the `history` option. A raised
+ * server limit is adopted at once too, and is never carried over to another domain.
  */
 export const carryRules = async (from: RuledDatabase, source: RulesSource): Promise<Operation[]> => {
   const { domainUuid, rules, store } = from;

@@ -8,7 +8,7 @@ import type { Database } from "./database.js";
  */
 export interface SiteOffer {
   readonly cursor: Cursor | undefined;
-  /** The site's own rows of its version vector. */
+  /** The rows for the site's own servers in the site's version vector. */
   readonly rows: Ruv;
   /** The servers that made the waiting changes. */
   readonly uncovered: ReadonlySet<ServerUuid>;
@@ -37,7 +37,10 @@ export class SiteOffers {
     return offers;
   }
 
-  /** Makes all sites offer their waiting writes again. A stream that is still running cannot undo this. */
+  /**
+   * Makes all sites offer their waiting writes again. A stream that is still running cannot bring back the forgotten
+   * offers.
+   */
   static forget(database: Database): void {
     OFFERS.delete(database);
   }

@@ -127,7 +127,10 @@ export interface FeedRow {
   readonly entry: Uint8Array | undefined;
 }
 
-/** Yields the feed rows after `after` and up to `through` with their entries, in pages of about equal size in bytes. */
+/**
+ * Yields the feed rows from `after` (exclusive) to `through` (inclusive), with their entries. The pages have roughly
+ * the same size in bytes.
+ */
 export async function* feedPagesBetween(
   snapshot: Snapshot,
   after: number,

@@ -12,7 +12,10 @@ import { readStoredRuv } from "./stored-ruv.js";
 
 const SERVER = "00000000-0000-4000-8000-00000000000a" as ServerUuid;
 
-/** A store that runs `before` ahead of each snapshot, and `after` between storing a commit and resolving it. */
+/**
+ * A store with two hooks. `before` runs just before each snapshot is taken. `after` runs when a commit has been stored,
+ * but its promise has not resolved yet.
+ */
 class HookedStore implements Store {
   readonly supports;
   before: () => Promise<void> = async () => {};
@@ -72,7 +75,7 @@ it("the version vector comes from memory when no commit is running", async () =>
   await expectTrue(database, 2);
 });
 
-it("the version vector matches the snapshot when a commit happens in between", async () => {
+it("the version vector matches the snapshot even if a commit happens while the snapshot is being taken", async () => {
   const { database, store, commitAt } = await open();
   await commitAt(1);
   store.before = () => commitAt(2);

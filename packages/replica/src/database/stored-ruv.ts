@@ -42,7 +42,7 @@ export const readStoredRuv = async (snapshot: Snapshot): Promise<StoredRuv> => {
   table.reserve(Math.ceil(count * (1 + SPARE_FRACTION)));
   const row = newPackedRow();
   const add = (key: Uint8Array, value: Uint8Array): true => {
-    // Records refer to servers by index, so a missing row would shift all later ones.
+    // Records refer to servers by index, so a missing row would shift the indexes of all later servers.
     const isIntact =
       numberOfKey(key) === table.length && value.length === PACKED_ROW_BYTES && readPackedRow(value, 0, row);
     if (!isIntact) throw damaged(`Row ${table.length} of the version vector is missing or damaged.`);

@@ -24,9 +24,10 @@ export const uncoveredBy = (ruv: Ruv, stored: UncoveredChanges, noted: Uncovered
 };
 
 /**
- * The suppliers of interrupted streams, whose applied changes the version vector does not cover. If such a stream never
- * resumes, no partner would request those changes, so this replica has to announce them. After a fork is healed, the
- * set also contains the former server UUID. See section 5 of the data model.
+ * The suppliers whose streams were interrupted. The changes from those streams have been applied, but the version
+ * vector does not cover them. If such a stream never resumes, no partner would request those changes, so this replica
+ * has to announce them. After a fork is healed, the set also contains the former server UUID. See section 5 of the data
+ * model.
  */
 export type UnclaimedStreams = ReadonlySet<ServerUuid>;
 

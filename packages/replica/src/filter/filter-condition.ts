@@ -48,7 +48,7 @@ export const leavesOf = (condition: FilterCondition | undefined): FilterConditio
   return "parts" in condition ? condition.parts.flatMap(leavesOf) : [condition];
 };
 
-/** Returns the names that a condition reads, or `undefined` if it needs whole entries. */
+/** Returns the attribute names and paths that a condition reads, or `undefined` if it needs whole entries. */
 export const namesOfCondition = (condition: FilterCondition | undefined): readonly string[] | undefined => {
   const names = leavesOf(condition).map((leaf) => ("name" in leaf ? [leaf.name] : "names" in leaf && leaf.names));
   return names.every(Array.isArray) ? names.flat() : undefined;

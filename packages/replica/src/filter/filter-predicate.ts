@@ -72,7 +72,7 @@ const valueTest = (comparison: FilterComparison, isDate: (name: string) => boole
   const instant = instantOperand(comparison, isDate);
   if (instant !== undefined) {
     const holds = orderTest(operator as OrderOperator, instant);
-    // A time that was written before the attribute became a date may have an offset too.
+    // The stored value may have a UTC offset too, if it was written before the attribute was declared as a date.
     return (value) => holds(instantText(value) ?? value);
   }
   if (typeof operand !== "string") return orderTest(operator as OrderOperator, operand);

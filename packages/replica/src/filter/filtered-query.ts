@@ -74,7 +74,7 @@ export class FilteredQuery {
     this.#query = { ...EVERYTHING, ...where, of, filter, countsAllRejected: true, mayScan: true };
   }
 
-  /** Returns a page whose entries are views. `untypedEntry` returns the entry behind a view. */
+  /** Returns a page of results as typed views. `untypedEntry` returns the entry behind a view. */
   async page(paging: Paging): Promise<MatchPage> {
     const query = { ...this.#query, ...paging, mayEndEarly: true };
     const { fitting, misfits } = await this.#split(query, attributesOfWhere(query));
@@ -97,7 +97,7 @@ export class FilteredQuery {
   }
 
   /**
-   * Passes all matches to `sink`, with the attributes that the `names` may read.
+   * Passes all matches to `sink`, with the attributes that are needed to evaluate `names`.
    *
    * @param also additional conditions, which are tested on the kind's typed view of each entry.
    */
@@ -167,8 +167,8 @@ export class FilteredQuery {
   }
 
   /**
-   * Separates the entries with a value of the wrong type in one of the attributes `names`. Returns a context that skips
-   * them, and a query that finds them without the implied conditions.
+   * Separates out the entries that have a wrongly typed value in any attribute in `names`. Returns a context that skips
+   * those entries, and a query that looks them up by UUID instead of using the implied conditions.
    */
   async #split(
     query: ParsedQuery,
@@ -188,7 +188,7 @@ export class FilteredQuery {
     const viewsOf: QueryContext["viewsOf"] = async (rows, of) =>
       (await context.viewsOf(rows)).map((entry, at) => {
         const view = listedView(entry, of);
-        // The engine omits a row that it has already ruled out.
+        // An `undefined` row is one that the query engine has already examined and ruled out.
         if (isCounted && (view || rows[at] === undefined)) this.searched += 1;
         return view && of ? Object.assign(view, { untyped: entry }) : view;
       });
@@ -205,6 +205,6 @@ const EVERYTHING = parseQuery({}, {});
 /** Returns the untyped entry behind a view that a `FilteredQuery` has read. */
 export const untypedEntry = (view: Entry & { readonly untyped?: Entry }): Entry => view.untyped ?? view;
 
-/** Returns the values that a filter sees in a view that a `FilteredQuery` on the kind `of` has read. */
+/** Returns the values of `view` as a filter sees them. The view must come from a `FilteredQuery` on the kind `of`. */
 export const filterViewOf = (view: Entry, constraints: Constraints, of: EntryKind | undefined): Attributes =>
   of ? filterView(untypedEntry(view), of, view) : filterView(view, kindOfView(view, kindsOf(constraints)));

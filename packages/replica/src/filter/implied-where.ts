@@ -84,10 +84,13 @@ const isStorable = (operand: FilterComparison["operand"]): boolean => {
   );
 };
 
-/** From these characters upwards, code unit order differs from the code point order that indexes use. */
+/** Matches the characters for which UTF-16 code unit order can differ from the code point order that indexes use. */
 const AMBIGUOUS = /[\ud7ff-\uffff]/;
 
-/** Widens a bound that has an ambiguous character to all strings that are equal up to that character. */
+/**
+ * If a bound contains an `AMBIGUOUS` character, widens the bound to include all strings with the same prefix before
+ * that character.
+ */
 const textBound = (operator: "gt" | "gte" | "lt" | "lte", operand: string): Operands => {
   const at = operand.search(AMBIGUOUS);
   if (at < 0) return { [operator]: operand };

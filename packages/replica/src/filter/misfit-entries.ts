@@ -12,7 +12,7 @@ import { actualValue, kindView, ownOf } from "../view/kind-view.js";
 import { kindOfView, kindsOf } from "./named-values.js";
 
 /**
- * Returns the entries in which one of the attributes `names` has a value that does not match its declared type. Queries
+ * Returns the entries in which an attribute in `names` has a value that does not match its declared type. Queries
  * and indexes omit such a value, but filters see it. The result may also include entries that have been corrected.
  */
 export const misfitEntries = async (

@@ -7,7 +7,7 @@ import type { Constraints } from "../database/constraint-index.js";
 import { setOwn } from "../merge-type/visible-value.js";
 import { actualValue, isOfKind, kindView, ownOf } from "../view/kind-view.js";
 
-/** Returns the attribute of a kind that has this declared name, or else this stored name. */
+/** Looks up a kind's attribute by its declared name, and falls back to its stored name. */
 export const attributeNamed = (kind: EntryKind | undefined, name: string): EntryAttribute | undefined =>
   kind?.attributes.get(name) ?? kind?.byStored.get(name);
 
@@ -55,7 +55,8 @@ export const valueNamed = (container: Attributes, name: string): Value | undefin
 };
 
 /**
- * Returns the attributes that a name may read. Each dot is either part of an attribute's name or a path separator.
+ * Returns the attributes that a dotted name could refer to. Each dot is either part of an attribute's name or a path
+ * separator.
  */
 export const attributesOfName = (name: string): string[] =>
   name.split(".").map((_, at, parts) => parts.slice(0, at + 1).join("."));

@@ -31,7 +31,7 @@ export const targetKinds = (
 };
 
 /**
- * Rejects a condition that could not be run, before anything is read.
+ * Validates a condition before any data is read.
  *
  * @throws ReplicaError `invalid_argument`.
  */

@@ -9,7 +9,7 @@ const CHARACTERS = [
 
 const text = fc.array(fc.constantFrom(...CHARACTERS), { maxLength: 4 }).map((characters) => characters.join(""));
 
-test("every string is among the spellings of its normal form, and all of those are equivalent", () => {
+test("the spellings listed for a string's normal form include that string, and are all equivalent", () => {
   fc.assert(
     fc.property(text, (written) => {
       const spellings = spellingsOf(written.normalize(), 10_000);
@@ -21,7 +21,7 @@ test("every string is among the spellings of its normal form, and all of those a
   );
 });
 
-test("for each prefix of a string's normal form, the string starts with one of the listed prefixes", () => {
+test("a string starts with one of the spellings listed for any prefix of its normal form", () => {
   fc.assert(
     fc.property(text, fc.nat(3), (written, length) => {
       const prefixes = prefixesOf([...written.normalize()].slice(0, length + 1).join(""), 10_000);

@@ -11,8 +11,8 @@ export const spellingsOf = (text: string, most: number): readonly string[] | und
   HAS_ONE_SPELLING.test(text) ? [text] : joined(segmentsOf(text), [""], most);
 
 /**
- * Returns a list of prefixes. Any string whose NFC form starts with the NFC form of `text` starts with one of them.
- * Returns `undefined` if there are more than `most`.
+ * Returns a list of prefixes. If a string starts with `text` after NFC normalization of both, then its original form
+ * starts with one of these prefixes. Returns `undefined` if there are more than `most`.
  */
 export const prefixesOf = (text: string, most: number): readonly string[] | undefined => {
   if (HAS_ONE_SPELLING.test(text)) return [text];
@@ -106,7 +106,7 @@ let known: Decompositions | undefined;
 const CODE_POINTS = 0x3_0000;
 const BLOCK = 256;
 
-/** Asks the runtime for its decompositions on first use, so that they match its version of Unicode. */
+/** Computes the decompositions on first use, so that they match the runtime's version of Unicode. */
 const decompositions = (): Decompositions => {
   if (known) return known;
   const byFirst = new Map<string, Composite[]>();

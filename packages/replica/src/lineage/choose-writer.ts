@@ -19,9 +19,9 @@ export interface WriterChoice {
  * Chooses the writer UUID for a database that has just been opened.
  *
  * The node continues with its previous writer if the marker proves that the database contains that writer's last
- * commit. Otherwise the disk may have been rolled back or copied, and the node takes a new writer. There are two
- * exceptions, in which it relies on detecting and healing forks instead: the version vector is nearly full, or the node
- * has used up its budget of writers. A new writer adds a row to the version vector with its first change, so a node
+ * commit. Otherwise the disk may have been rolled back or copied, and the node takes a new writer. If the version
+ * vector is nearly full, or the node has exhausted its writer budget, the node may keep its writer anyway. It then
+ * relies on detecting and healing forks. A new writer adds a row to the version vector with its first change, so a node
  * that only reads adds none.
  */
 export const chooseWriter = async (database: Database, choice: WriterChoice): Promise<ServerUuid> => {
@@ -54,7 +54,7 @@ export const chooseWriter = async (database: Database, choice: WriterChoice): Pr
   return writer;
 };
 
-/** Returns the writer that a marker names, if it is one of this node's. */
+/** Returns the writer UUID in a marker, if that UUID belongs to this node. */
 const writerIn = (markerText: string, { serverUuid }: Database): ServerUuid | undefined => {
   const writer = parseUuid(markerText.split(" ")[0] ?? "") as ServerUuid | undefined;
   return writer && isWriterOf(serverUuid, writer) ? writer : undefined;

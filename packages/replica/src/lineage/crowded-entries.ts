@@ -10,7 +10,7 @@ export const CROWDED_ENTRY_WRITERS = 10_000;
 /** Each writer takes at least an index and a timestamp in a record. */
 const WRITER_BYTES_MIN = 10;
 
-/** The number of large entries that are remembered. Others are decoded again at their next write. */
+/** The number of large entries that are remembered. Any further large entries are decoded again at their next write. */
 const REMEMBERED_MAX = 1_000;
 
 const REMEDY = "Give each site an entry of its own, and add them up with a query.";
@@ -22,7 +22,7 @@ export class CrowdedEntries {
 
   constructor(private readonly log: Log) {}
 
-  /** Checks a record that is being stored. Each entry is reported once after each start. */
+  /** Checks a record that is being stored. Each entry is reported at most once until the node restarts. */
   observeRecord(database: Database, uuid: Uuid, record: Uint8Array): void {
     if (record.length < CROWDED_ENTRY_WRITERS * WRITER_BYTES_MIN || database.table.length < CROWDED_ENTRY_WRITERS)
       return;

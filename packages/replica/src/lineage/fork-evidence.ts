@@ -9,14 +9,14 @@ import { ownHistoryOf } from "./own-history.js";
  * Version vectors alone cannot reveal this, since both histories cover the same times.
  *
  * Each row of a version vector therefore has a lineage, a running hash of that writer's commits. This node records the
- * lineage of each of its own commits (see `own-history.ts`). If a partner's lineage for one of this node's writers is
- * not among them, the partner has the other history. The functions here only detect a fork. `replacement/healing.ts`
- * repairs it.
+ * lineage of each of its own commits (see `own-history.ts`). If a partner's lineage for one of this node's writers
+ * matches no recorded commit, the partner has the other history. The functions here only detect a fork.
+ * `replacement/healing.ts` repairs it.
  */
 
 /** The result of comparing a partner's version vector with the commits that were made on this disk. */
 export interface HistoryComparison {
-  /** The partner's rows that belong to another history of one of this node's writers, oldest first. */
+  /** The rows in the partner's version vector that reveal a fork in one of this node's writers, oldest first. */
   readonly forked: readonly (readonly [writer: ServerUuid, row: RuvRow])[];
   /** The time of the newest local commit that the partner has, in microseconds. It is 0 if none is known. */
   readonly agreedMicros: number;
@@ -29,7 +29,8 @@ export interface HistoryComparison {
  */
 export const compareHistories = async (database: Database, theirs: Ruv): Promise<HistoryComparison> => {
   const { latestWriter, serverUuid, state, withdrawn } = database;
-  // Equal rows cannot show a fork. The latest writer is compared anyway, to learn how far the partner agrees.
+  // Equal version vector rows cannot reveal a fork. The latest writer is compared anyway, to find the newest local
+  // commit that the partner has.
   const writers = new Set([latestWriter]);
   for (const [server] of differingRowsOfNode(theirs, state.ruv, serverUuid))
     if (!withdrawn.has(server)) writers.add(server);
@@ -46,8 +47,8 @@ export const compareHistories = async (database: Database, theirs: Ruv): Promise
 };
 
 /**
- * Returns the evidence of a fork in a partner's version vector. If there is none, it records how far the partner agrees
- * with this node, because a fork that is found later must have started after that point.
+ * Returns the evidence of a fork in a partner's version vector. If there is no evidence, it records the time up to
+ * which both nodes have the same history. Any fork that is found later must have started after that time.
  */
 export const forkEvidence = async (
   database: Database,
@@ -86,8 +87,8 @@ export const evidenceOfRow = (
 };
 
 /**
- * Returns evidence if a received change names the current writer and is later than every local commit. Such a change
- * belongs to another history, or is forged. The caller must hold the write lock.
+ * Returns evidence if a received change has this node's current writer UUID and is later than every local commit. Such
+ * a change belongs to another history, or is forged. The caller must hold the write lock.
  */
 export const evidenceOfChange = (
   { state, writerUuid }: Database,

@@ -33,7 +33,8 @@ export const ownHistoryOf = async (
 ): Promise<HistoryAnswer> => {
   const ours = database.state.ruv.get(writer);
   const isCurrent = writer === database.writerUuid;
-  // Later changes by a former writer are not a second history. The disk was rolled back, and this node only lags.
+  // If the partner has newer changes by a former writer, that is not a fork. The disk was rolled back, and this node
+  // merely has to catch up.
   if (Math.max(seen, lineage.at) > (ours?.seen ?? 0)) return isCurrent ? "elsewhere" : "unknown";
   // A lineage at time 0 means that the row carries no lineage information.
   if (ours === undefined || lineage.at === 0) return "unknown";
@@ -41,7 +42,8 @@ export const ownHistoryOf = async (
   if (lineage.at === ours.lineage.at && isCurrent) return "elsewhere";
   const hash = await hashAt(database, writer, lineage.at);
   if (hash !== undefined) return hash === lineage.hash ? "here" : "elsewhere";
-  // This node may have pulled the end of a former writer's history from a partner, and has no record of those commits.
+  // This node may have pulled a former writer's last changes from a partner, in which case it has no record of those
+  // commits.
   if (!isCurrent && lineage.at > (await lastCommitMicros(database, writer))) return "unknown";
   return lineage.at >= (await historySince(database, writer)) ? "elsewhere" : "unknown";
 };
@@ -131,8 +133,9 @@ export const withdrawnClaims = async (database: Database, vector: Ruv): Promise<
 };
 
 /**
- * Returns a test for the withdrawn changes that a partner with `vector` may have, or `undefined` if it covers none.
- * Changes before the first withdrawn commit belong to the other history.
+ * Returns a predicate that matches the withdrawn changes that a partner may have, given the partner's version vector.
+ * Returns `undefined` if `vector` covers no withdrawn changes. Changes before the first withdrawn commit belong to the
+ * other history.
  */
 export const withdrawnChanges = async (
   database: Database,
@@ -147,7 +150,10 @@ export const withdrawnChanges = async (
   return since.size === 0 ? undefined : ({ server, ts }) => ts >= (since.get(server) ?? Number.POSITIVE_INFINITY);
 };
 
-/** Returns whether a lag in a `RefreshRequired` message reports withdrawn changes, and not a missed purge. */
+/**
+ * Returns whether a `ServerLag` in a `RefreshRequired` message is caused by withdrawn changes rather than by a missed
+ * purge.
+ */
 export const isWithdrawnClaim = ({ seen, purged }: ServerLag): boolean => seen >= purged;
 
 export async function* commitsAfter(database: Database, server: ServerUuid, ts: number): AsyncGenerator<OwnCommit> {
@@ -186,8 +192,8 @@ export const lastOwnTime = async (
 };
 
 /**
- * Returns a test for the times after `micros` at which `writer` committed nothing on this disk. A change of `writer`
- * with such a time comes from another history. Times before the recorded commits count as local.
+ * Returns a predicate that matches the times after `micros` at which `writer` committed nothing on this disk. A change
+ * of `writer` with such a time comes from another history. Times before the recorded commits count as local.
  */
 export const otherHistoryTimes = async (
   database: Database,
@@ -208,7 +214,7 @@ export const otherHistoryTimes = async (
   };
 };
 
-/** Returns the latest time up to `micros` that `lastOwnTime` would count as local. */
+/** Returns the latest time up to `micros` that `lastOwnTime` would attribute to a local commit. */
 export const ownTimeUntil = async (database: Database, writer: ServerUuid, micros: number): Promise<number> => {
   const commit = await ownCommitBefore(database, writer, micros + 1);
   return Math.max(commit?.lineage.at ?? 0, Math.min(micros, (await historySince(database, writer)) - 1));

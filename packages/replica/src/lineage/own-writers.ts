@@ -9,8 +9,9 @@ export const isOwnWriter = ({ inherited, serverUuid }: Database, writer: ServerU
   isWriterOf(serverUuid, writer) || inherited?.writers.includes(writer) === true;
 
 /**
- * Returns the time of the newest change by one of this node's writers, in microseconds. The version vector of a site's
- * new copy does not cover an inherited writer if the full node lacks changes that the site has already erased.
+ * Returns the time of the newest change by one of this node's writers, in microseconds. For an inherited writer,
+ * uncovered changes count too. After a site is refreshed, its version vector does not cover that writer if the site has
+ * erased changes that the full node lacks.
  */
 export const newestChangeBy = ({ inherited, state }: Database, writer: ServerUuid): number => {
   const uncoveredMicros = inherited?.writers.includes(writer) ? state.uncovered.get(writer) : undefined;

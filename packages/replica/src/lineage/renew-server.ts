@@ -39,13 +39,15 @@ export interface Renewal {
   /** Whether the fork point is only a guess, so that other nodes may also have some later changes. */
   readonly isGuess: boolean;
   /**
-   * Maps future timestamps to corrected ones, preserving their order. By default, timestamps are kept. If it is set, no
-   * other node has any of the moved changes, and no change has the time `after`.
+   * Maps future timestamps to corrected ones, preserving their order. By default, timestamps are kept. If this function
+   * is given, no other node has any of the moved changes, and no change has the time `after`.
    */
   readonly timeOf?: ((ts: number) => number) | undefined;
   /** The writers whose changes move to the new server UUID, in the order in which they wrote. */
   readonly writers: readonly ServerUuid[];
-  /** Whether the writers have a second history. Partners may already have sent some of its changes to this node. */
+  /**
+   * Whether the writers have a second history. Partners may already have sent changes from that history to this node.
+   */
   readonly isFork?: boolean;
 }
 
@@ -56,12 +58,12 @@ interface RenewedServer {
 }
 
 /**
- * Gives the replica a new server UUID in one commit, after a fork, a restore, or a clock that was ahead. The caller
- * must hold the write lock. See section 6 of the data model.
+ * Gives the replica a new server UUID in one commit. This is needed after a fork or a restore, or after the clock has
+ * run ahead. The caller must hold the write lock. See section 6 of the data model.
  *
- * Local changes after the fork point are republished under the new UUID. If there are any, the rows of their writers in
- * the version vector are lowered to the common history, and all cursors are dropped, so that this node pulls the other
- * history like any other changes.
+ * Local changes after the fork point are republished under the new UUID. If there are any, their writers' version
+ * vector rows are rewound to the common history, and all cursors are dropped. This node then pulls the other history
+ * like any other changes.
  */
 export const renewServer = async (database: Database, renewal: Renewal): Promise<RenewedServer> => {
   const { agreements, identity, latestWriter, state, store } = database;
@@ -84,7 +86,7 @@ export const renewServer = async (database: Database, renewal: Renewal): Promise
   }
   if (row.seen > after) builder.addOperations(await removalsOf(store, SPACES.cursor));
   if (isGuess) unclaimOthers(builder, writers, after);
-  // Partners may not have the changes that the lowered version vector rows no longer cover.
+  // Rewinding the version vector leaves some changes uncovered, and partners may lack those changes.
   if (isGuess || row.seen > after) builder.setUnclaimed(withStream(state.unclaimed, latestWriter, true));
   // No other node has seen the deletions that were purged after the fork point, so the new UUID inherits that purge
   // time.
@@ -148,7 +150,7 @@ const reannounce = async (
               const kept = from === first ? before.attributes.get(attribute)?.counter?.totals.get(from) : undefined;
               return endedBase(before, how.after, kept);
             }
-            // A later writer had not changed the counter yet at the fork point.
+            // Every writer after the first started after the fork point, so its counter base is empty.
             return from === first ? baseUntil(bases(before.uuid, attribute), how.after) : emptyBase(how.after);
           };
           const one = {
@@ -163,7 +165,8 @@ const reannounce = async (
             knownUntil = Math.min(knownUntil, baseOf(attribute)?.until ?? before.createdAt.ts - 1);
         }
         if (state === before) continue;
-        // The lowered rows do not cover the changes of the other history until a partner has sent them again.
+        // The rewound version vector does not cover the changes of the other history until a partner has sent them
+        // again.
         for (const [server, ts] of isFork ? newestChangesByServer(state) : [])
           if (otherTimes.has(server) && ts > how.after) batch.builder.trackUncovered(server, ts);
         await batch.restage(before.uuid, records.restamped(before, state));
@@ -184,9 +187,9 @@ const baseUntil = (base: CounterBase | undefined, after: number): CounterBase | 
   base && base.total.ts <= after ? base : undefined;
 
 /**
- * Returns the counter base to use when correcting timestamps. Other nodes may have any earlier total, so the former
- * UUID gets a final total at `after`. The amounts that stay with the former UUID count once, even if a copy of this
- * disk also corrects its timestamps.
+ * Returns the counter base to use when correcting timestamps. Other nodes may hold any of the former UUID's earlier
+ * totals, so a final total with the time `after` supersedes those totals. The amounts that stay with the former UUID
+ * count once, even if a copy of this disk also corrects its timestamps.
  *
  * @param kept the amounts that stay with the former UUID. By default, the new UUID takes the whole count.
  */
@@ -204,8 +207,8 @@ const splitCounters = ({ attributes }: EntryState, { from, after }: { from: Serv
   [...attributes].filter(([, { counter }]) => (counter?.totals.get(from)?.ts ?? 0) > after).map(([name]) => name);
 
 /**
- * Lowers the rows of other servers to the fork point, so that their changes are pulled again. Other nodes may have
- * applied those changes to a creation that has now moved, and the changes must reach the right entry.
+ * Rewinds the version vector rows of other servers to the fork point, so that their changes are pulled again. Other
+ * nodes may have applied those changes to a creation that has now moved, and the changes must reach the right entry.
  */
 const unclaimOthers = (builder: CommitBuilder, writers: readonly ServerUuid[], after: number): void => {
   for (const [server, { seen, purged }] of rowsAfter(builder.database.state.ruv, after)) {
@@ -216,8 +219,8 @@ const unclaimOthers = (builder: CommitBuilder, writers: readonly ServerUuid[], a
 };
 
 /**
- * Returns the old UUID's row, lowered to the fork point. If `knownUntil` is earlier, the row is lowered further, but
- * not below the founding of the domain or below what has been purged.
+ * Returns the former UUID's version vector row, rewound to the fork point. If `knownUntil` is earlier, the row is
+ * rewound further, but not past the domain's first commit or the purge horizon.
  */
 const rowUntil = async (
   database: Database,
@@ -227,8 +230,8 @@ const rowUntil = async (
   const { seen, purged } = database.state.ruv.get(writer) ?? EMPTY_ROW;
   const founded = (await foundingOf(database, writer))?.lineage.at ?? 0;
   const until = Math.max(knownUntil, Math.min(after, Math.max(founded, purged)));
-  // The row of an inherited writer can be lower than its recorded commits, and must not refer to a commit beyond its
-  // own position.
+  // An inherited writer's row can lag behind that writer's recorded commits. The lineage must not refer to a commit
+  // after the row's `seen` time.
   const commit = await ownCommitBefore(database, writer, Math.min(seen, until) + 1);
   return { seen: Math.min(seen, until), purged: Math.min(purged, until), lineage: commit?.lineage ?? NO_LINEAGE };
 };

@@ -160,9 +160,9 @@ export class Restamping {
   }
 
   /**
-   * Assigns current timestamps to this node's future-dated changes, under a new server UUID and in one commit. They
-   * keep their order, and come after all other changes. It does nothing if other nodes have them, or if this node's
-   * clock may be wrong.
+   * Assigns current timestamps to this node's future-dated changes, under a new server UUID and in one commit. The
+   * changes keep their order, and come after all other changes. This method does nothing if other nodes have those
+   * changes, or if this node's clock may be wrong.
    */
   async #restampNow(): Promise<boolean> {
     const { clock, closing, live, log, served } = this.context;
@@ -176,7 +176,8 @@ export class Restamping {
     const last = await ownCommitBefore(current, from, limitMicros + 1);
     const lastMicros = await ownTimeUntil(current, from, limitMicros);
     const othersMicros = newestSeen(current.state.ruv, (server) => !writers.includes(server));
-    // A clock that is earlier than every stored change is probably wrong itself, as after a dead clock battery.
+    // A clock that is earlier than every stored change is probably wrong itself, for example because the clock's
+    // battery has died.
     const isDoubted = !ahead.isConfirmed && last === undefined && othersMicros === 0;
     const changes = isDoubted ? undefined : await changesAhead(current, writers, limitMicros);
     if (changes === undefined) {
@@ -184,9 +185,9 @@ export class Restamping {
       return false;
     }
     const { countedSinceMicros, newestOtherMicros, times } = changes;
-    // If a copy of this disk also corrects this writer's timestamps, the copy with more of the writer's commits must
-    // give the writer the later end time. Partners then request that copy's counter totals, regardless of which copy
-    // they connect to first.
+    // A clone of this disk may correct the same writer's timestamps. Whichever disk has more of the writer's commits
+    // must get the later `after` time. Partners then request the counter totals from that disk, regardless of which
+    // disk they connect to first.
     const commits = await countCommitsAfter(current, from, lastMicros);
     const after = Math.max(lastMicros, countedSinceMicros) + Math.max(1, commits);
     const first = Math.max(Math.max(newestOtherMicros, othersMicros) + 2, after + 1, nowMicros - times.length + 1);
@@ -230,7 +231,7 @@ const changesAhead = async (
   writers: readonly ServerUuid[],
   limitMicros: number,
 ): Promise<ChangesAhead | undefined> => {
-  // Changes that came back from a partner after a rollback are shared, although their writer is this node.
+  // If this node recovered its own changes from a partner after a rollback, other nodes already have those changes.
   for (const writer of writers) if (!(await endsWithOwnCommit(database, writer))) return undefined;
   const times: number[] = [];
   let newestOtherMicros = 0;

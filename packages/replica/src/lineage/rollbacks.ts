@@ -9,7 +9,7 @@ import { localTimeText } from "../runtime/local-time.js";
 import { KEEPABLE_WRITER } from "./writer-budget.js";
 
 export interface RollbacksContext extends Pick<ReplicaContext, "clock" | "log"> {
-  /** Whether this node never pulls from the partner. Such a partner cannot return the lost writes. */
+  /** Whether this node never pulls from the partner. The lost writes cannot be recovered from such a partner. */
   readonly isReader: (origin: string) => boolean;
 }
 
@@ -23,7 +23,8 @@ export interface LostChanges {
 const LOST_WRITERS_MAX = 1_000;
 
 /**
- * Reports rollbacks of this node's disk in the status and the log, and counts the entries that partners return.
+ * Reports rollbacks of this node's disk in the status and the log, and counts the entries that are recovered from
+ * partners.
  *
  * This class does not recover anything itself. The lost writes come back through ordinary replication, like those of
  * any other server.
@@ -86,7 +87,9 @@ export class Rollbacks {
     return returned.filter((state) => !this.#hasLostChange(batch.held(state))).length;
   }
 
-  /** Records that a pull from `origin` has durably recovered lost changes of `entries` entries. */
+  /**
+   * Records that a pull from `origin` has durably recovered lost changes. `entries` is the number of affected entries.
+   */
   observeRecovered(origin: string, entries: number): void {
     if (entries === 0) return;
     this.#recoveredEntries += entries;

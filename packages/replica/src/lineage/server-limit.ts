@@ -16,8 +16,8 @@ import { isServerLimitRaised, type RuleList } from "../database/rule-list.js";
  * Thresholds, as fractions of the number of servers that a version vector can hold.
  *
  * Sites stop adding writers first. Sites are numerous and reboot often, so they would otherwise use up the rows that
- * protect the full nodes. The last fifth is reserved for joins, refreshes and restores, and for nodes that are offline
- * and do not know how large the vector has become.
+ * full nodes need for rollback protection. The last fifth is reserved for joins, refreshes and restores, and for nodes
+ * that are offline and do not know how large the vector has become.
  */
 const WARNING_FRACTION = 0.25;
 const SITE_FRACTION = 0.5;
@@ -33,8 +33,7 @@ type RemedyStyle = "commands" | "calls";
 
 /**
  * Returns the maximum number of servers in the version vector after a stream from a partner, given the database's
- * `rules` and the partner's `features`. Until an administrator raises the limit, it is the one that version 0.5
- * supports.
+ * `rules` and the partner's `features`. Until an administrator raises the limit, the limit from version 0.5 applies.
  */
 export const adoptedServersMax = (rules: RuleList, limits: ProtocolLimits, features: readonly string[]): number =>
   isServerLimitRaised(rules) ? vectorRowsMaxFor(limits, features) : serversMaxFor(limits, features);
@@ -75,8 +74,8 @@ const RESTART_LESS =
   "Each node adds a row when it writes after a reboot, and in some deployments after every restart. Restart the nodes less often.";
 
 /**
- * Records what a partner's hello says about the limits of the partner and of the nodes behind it. Returns whether that
- * changes what this node reports in its own hellos.
+ * Records what a partner's hello says about the partner's own limit, and about the limits of the nodes that are
+ * reachable through it. Returns whether that changes what this node reports in its own hellos.
  *
  * @param isSite whether the partner is a site. A site only repeats what its full nodes have told it.
  */
@@ -128,7 +127,10 @@ const namesOf = (origins: readonly string[]): string => {
   return `${origins.slice(0, NODES_NAMED_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 };
 
-/** Logs one warning when the version vector approaches its size limit, and another when protection ends. */
+/**
+ * Logs one warning when the version vector approaches its size limit, and another when the limit is reached and
+ * rollback protection ends.
+ */
 export class ServerLimitWarnings {
   #logged: ServerLimit | undefined;
 

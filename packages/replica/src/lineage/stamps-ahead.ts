@@ -17,7 +17,8 @@ export interface StampsView {
 }
 
 /**
- * Whether this node has changes whose timestamps partners reject as too far in the future, and what can resolve that.
+ * Whether this node has changes that are dated so far in the future that partners reject them, and how that can be
+ * fixed.
  */
 export type StampsAhead =
   | { readonly kind: "none" }
@@ -35,9 +36,9 @@ export type StampsAhead =
 /**
  * Classifies the future timestamps of a node. See section 1 of the data model.
  *
- * One partner with a matching clock confirms this node's clock, unless another partner is ahead. A partner that is
- * behind, as after a dead battery, casts no doubt on a correct clock, but a partner that is ahead may be right. A node
- * that only supplies has no partner to ask, and trusts its own clock.
+ * One partner with a matching clock confirms this node's clock, unless another partner is ahead. A partner whose clock
+ * is behind, for example because of a dead battery, is ignored. A partner whose clock is ahead may be right. A node
+ * that never pulls has no partner to ask, and trusts its own clock.
  */
 export const stampsAhead = (view: StampsView): StampsAhead => {
   const { nowMicros, skewMicros, ownMicros, sharedMicros, othersMicros, partnerClocksMicros, hasWriters } = view;

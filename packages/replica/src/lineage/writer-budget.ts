@@ -11,11 +11,15 @@ import { writersAfter } from "./own-history.js";
  * from using up the rows of the whole cluster. See section 6 of the data model.
  */
 
-/** The default number of writers that a node may take in a week. A node that restarts every hour stays below it. */
+/**
+ * The default number of new writer UUIDs that a node may create per week. A node that restarts every hour stays below
+ * this limit.
+ */
 export const WRITER_BUDGET = 200;
 
 /**
- * A disk whose last change is further from the clock than this may be an old snapshot, and always gets a new writer.
+ * If the time of a disk's last change differs from the clock by more than this, the disk may be an old snapshot and
+ * always gets a new writer UUID.
  */
 export const KEPT_WRITER_MS_MAX = 6 * 3_600_000;
 
@@ -29,7 +33,7 @@ const WEEK_MICROS = 7 * 86_400_000_000;
  */
 export const KEEPABLE_WRITER = jsonRow<{ readonly writer: ServerUuid; readonly incarnation: string }>("keepable");
 
-/** Returns this node's writers that have written in the week before `nowMicros`, or later. */
+/** Returns this node's writers that have made a change since one week before `nowMicros`. */
 export const recentWriters = (database: Database, nowMicros: number): ServerUuid[] =>
   writersAfter(database, nowMicros - WEEK_MICROS);
 
@@ -46,7 +50,9 @@ interface Suspect {
   readonly timesMicros: readonly number[];
 }
 
-/** Warns when this node approaches its budget of writers, and names the partners that have reached it. */
+/**
+ * Warns when this node is close to exhausting its writer budget, and reports the partners that have exhausted theirs.
+ */
 export class WriterWarnings {
   /** The origin of each partner that has sent a hello, by node key. */
   readonly #origins = new Map<string, string>();

@@ -27,7 +27,7 @@ export const sumOfRows = (rows: Rows): number => [...rows.values()].reduce((sum,
 
 export const encodeRows = (rows: Rows) => encodeValue([...rows].map(([key, row]) => [key, ...row]));
 
-/** Returns a counter's value, corrected so that a total that a client sent twice counts once. */
+/** Returns a counter's value. If a client has sent the same running total twice, that total counts only once. */
 export const countedIn = (state: AttributeState): number =>
   (state.counter ? counterValue(state.counter) : 0) + sumOfNote(valuesIn(state.named?.get(COUNTED)));
 
@@ -35,7 +35,7 @@ const sumOfNote = rememberedByContent((values) => sumOfRows(mergedRows(values)))
 
 /**
  * Returns the amount that the clients' running totals add to the counter, and the updated note. Returns `undefined` if
- * each of these steps, or a later one, is already known.
+ * the counter already includes all of these totals, judging by each client's `step`.
  */
 export const newInCounts = (state: AttributeState, counts: readonly ClientCount[], { server }: ChangeId) => {
   const rows = countedRowsOf(state);
@@ -47,8 +47,8 @@ export const newInCounts = (state: AttributeState, counts: readonly ClientCount[
     rows.set(`+${by}`, [step, total]);
   }
   if (amount === undefined) return undefined;
-  // A restored copy may lack this server's last row from the former creation, so the server starts a new row in the
-  // copy.
+  // A restored entry may lack the last row that this server wrote before the deletion, so the server starts a new row
+  // after each restore.
   const key = `-${server}${newestCopyIn(rows.keys())}`;
   const [serverStep, added] = rows.get(key) ?? [0, 0];
   return { amount, value: encodeRows(rows.set(key, [serverStep + 1, added - amount])) };

@@ -38,7 +38,7 @@ export const clientCountNameOf = (by: string, step: number): string => `revert $
 
 export const isSeenRow = (key: string): boolean => key.startsWith(SEEN);
 
-/** Returns the rows that record which changes an assignment to the counter in `state` has seen. */
+/** Returns the rows in which a counter assignment records the changes that it has seen in `state`. */
 export const seenRowsOf = (state: AttributeState, { ts }: ChangeId): Rows => {
   const counted = countedRowsOf(state);
   const changes = [...causalChangesOfAttribute(state)].map(({ changeId }) => changeId);
@@ -55,13 +55,16 @@ export const seenRowsOf = (state: AttributeState, { ts }: ChangeId): Rows => {
 };
 
 /**
- * Returns the sum of the compensations that were concurrent with an assignment and that cancel amounts the assignment
- * had already seen. It is 0 if the assignment has itself been reverted, or if a released version made it.
+ * Returns the total amount that was cancelled twice: once by the assignment, and once by a concurrent revert. The
+ * result is 0 if the assignment has itself been reverted, or if a released version made the assignment.
  */
 export const missedCompensations = ({ named }: AttributeState, assignment: ValueBytes): number =>
   missedIn([assignment, ...valuesIn(named?.get(COUNTED))]);
 
-/** Takes the `ASSIGNED` note, and then the `COUNTED` notes. Every write to the counter needs the result. */
+/**
+ * `notes` holds the `ASSIGNED` note, followed by the `COUNTED` notes. The result is cached, because every write to the
+ * counter needs it.
+ */
 const missedIn = rememberedByContent((notes): number => {
   const assignment = mergedRows(notes.slice(0, 1));
   const [key, [assignedMicros] = []] = [...assignment].find(([one]) => one.startsWith(SEEN_SUM)) ?? [];

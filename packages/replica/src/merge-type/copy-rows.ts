@@ -21,7 +21,10 @@ export const parseMemberRowKey = (key: string): { member: CreationKey; server: S
   return member === undefined ? undefined : { member, server: server as ServerUuid };
 };
 
-/** Returns the key of the row that names the newest copy, or an empty string if the counter was never restored. */
+/**
+ * Returns the key of the row that identifies the most recently restored copy, or an empty string if the counter was
+ * never restored.
+ */
 export const newestCopyIn = (keys: Iterable<string>): string => {
   let newest = "";
   for (const key of keys) if (key.startsWith(COPY_ROW) && key > newest) newest = key;

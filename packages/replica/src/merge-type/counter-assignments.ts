@@ -14,9 +14,9 @@ import { encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js
 import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
 
 /*
- * This file reads and writes the hidden note `ASSIGNED`. Its rows hold, for each server, the sum of the differences
- * that it has added. The row "" holds the difference caused by writing plain numbers. Only the latest plain number
- * applies.
+ * This file reads and writes the hidden note `ASSIGNED`. The note has a row for each server, with the total by which
+ * that server's assignments have changed the counter. The row "" holds the difference caused by writing plain numbers.
+ * Only the latest plain number applies.
  */
 
 const notesOf = ({ named }: AttributeState): readonly Version[] => {
@@ -31,7 +31,9 @@ export interface Assignment {
   readonly difference: number;
   /** Whether the write stores a plain number instead of changing the writer's total. */
   readonly isPlain: boolean;
-  /** Whether the note says what the writer has seen, which only a concurrent revert needs. */
+  /**
+   * Whether the note records the changes that the writer has seen. They are needed only to detect a concurrent revert.
+   */
   readonly tracksReverts: boolean;
 }
 
@@ -49,8 +51,9 @@ export const assignmentNote = (
 };
 
 /**
- * Returns, for each of several concurrent assignments, the value that the counter would have without the others. The
- * newest comes first. Returns an empty list if the assignments have not distorted the value `visible`.
+ * For each concurrent assignment, returns the value that the counter would have if that assignment had been the only
+ * one. The newest assignment comes first. Returns an empty list if the assignments have not distorted the value
+ * `visible`.
  */
 export const concurrentAssignments = (state: AttributeState, visible: number): readonly Version[] => {
   const notes = notesOf(state);
@@ -62,7 +65,8 @@ export const concurrentAssignments = (state: AttributeState, visible: number): r
 };
 
 /**
- * Plain numbers in one register are an ordinary conflict, even if they have notes that exist only to support reverts.
+ * Returns whether `note` accompanies a plain number and exists only to support reverts. Concurrent plain numbers in one
+ * register are an ordinary conflict, even if they have such notes.
  */
 const isTrackedNumber = ({ register }: AttributeState, note: Version): boolean =>
   register !== undefined &&
@@ -82,7 +86,7 @@ export const assignmentWithoutReverts = (state: AttributeState, visible: number)
   return undefined;
 };
 
-/** Returns `state` without the note, or `state` itself if it has none. */
+/** Returns `state` without its `ASSIGNED` note, or `state` itself if it has none. */
 export const withoutAssignments = (state: AttributeState): AttributeState => {
   if (!state.named?.has(ASSIGNED)) return state;
   const named = new Map([...state.named].filter(([type]) => type !== ASSIGNED));

@@ -50,10 +50,13 @@ import { countedIn } from "./client-counts.js";
  * `visibleEntry` does the corresponding job for a UUID that was created more than once.
  *
  * Everything here is pure, and depends only on the merged state and the schema, so all nodes reach the same result.
- * Most attributes have a single type, and `isAlone` lets them skip the rest.
+ * Most attributes have a single merge type, so `isAlone` provides a fast path for them.
  */
 
-/** One row of a `STANDING` note. `isAccepted` marks a reference that is kept although its target is gone. */
+/**
+ * One row of a `STANDING` note, which stores the original change ID of a rewritten value. `isAccepted` marks a
+ * reference that is kept although its target is gone.
+ */
 export type Standing = readonly [value: Value, writtenAt: number, since: number, by: string, isAccepted: boolean];
 
 export const standingsOf = ({ named }: AttributeState): readonly Standing[] =>
@@ -168,8 +171,8 @@ export interface AttributeParts {
   readonly state: AttributeState;
   readonly notes: readonly Note[];
   /**
-   * The plain values that no complete value of another merge type has replaced, newest first. Elements and keys that
-   * were changed later are left out.
+   * The plain values, newest first, except those that were replaced by a complete value of another merge type. Elements
+   * and keys that were changed later are left out.
    */
   readonly plain: readonly Version[];
 }
@@ -243,7 +246,7 @@ const reduced = (version: Version, value: Value | undefined): Version => ({
   value: value === undefined ? undefined : encodeValue(value),
 });
 
-/** Returns whether an attribute of the merge type `kind` can hold `value`. */
+/** Returns whether an attribute of the merge type `type` can hold `value`. */
 export const takesValue = (type: MergeKind, value: Value): boolean => {
   if (type === "map") return isRecord(value);
   return type !== "counter" || Number.isSafeInteger(value);
@@ -264,7 +267,9 @@ export const visibleType = (parts: AttributeParts, declared: DeclaredMerge): Mer
   return type;
 };
 
-/** Returns whether the attribute has data of the merge type `kind` that no complete value has replaced. */
+/**
+ * Returns whether the attribute still has data of the given merge type that has not been replaced by a complete value.
+ */
 export const isLeft = ({ state, notes }: AttributeParts, type: PartedType): boolean => {
   if (state[type] === undefined) return false;
   for (const { changeId } of causalChangesOfAttribute({ [type]: state[type] }))
@@ -272,7 +277,7 @@ export const isLeft = ({ state, notes }: AttributeParts, type: PartedType): bool
   return false;
 };
 
-/** Converts the attribute to the merge type `kind`, keeping every value that this type can hold. */
+/** Converts the attribute to the merge type `type`, keeping every value that this type can hold. */
 export const stateAs = (parts: AttributeParts, type: MergeKind): AttributeState => {
   const { plain } = parts;
   if (type === "register") {

@@ -94,9 +94,9 @@ export const kindOfEntry = (
  * Returns the merge type with which untyped readers see the attribute `name` of an entry.
  *
  * An attribute that the entry's kind declares as a set or a map is read as one, so that typed and untyped reads agree.
- * An assignment to a counter may be stored as a plain number, which would hide the increments that are concurrent but
- * older, so such an attribute is read as a counter. In all other cases the newest change determines the type, so a
- * value stays visible even if the kind cannot read it.
+ * An assignment to a counter may be stored as a plain number, which would hide concurrent increments with older
+ * timestamps. Such an attribute is therefore read as a counter. In all other cases the newest change determines the
+ * type, so a value stays visible even if the kind cannot read it.
  */
 export const mergeInEntry = (
   attributes: ReadonlyMap<string, AttributeState>,

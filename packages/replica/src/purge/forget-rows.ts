@@ -42,8 +42,8 @@ const inPages = async (
 };
 
 /**
- * Returns the operations that remove old commit names. The newest old commit is kept for partners that were in sync at
- * that time.
+ * Returns the operations that remove the stored names (random IDs) of old commits. The newest old commit is kept for
+ * partners that were in sync at that time.
  */
 const forgetCommits = async (
   database: Database,

@@ -34,9 +34,9 @@ export interface PurgeScope {
    */
   readonly isDue: IsDue;
   /**
-   * What this node has seen, including the running pull. An entry is not purged until its creation is covered, because
-   * the version vector could not otherwise distinguish removed data from data that never arrived. See section 7 of the
-   * data model.
+   * This node's version vector, including the changes from the pull in progress. An entry is not purged until its
+   * creation is covered, because the version vector could not otherwise distinguish removed data from data that never
+   * arrived. See section 7 of the data model.
    */
   readonly seen: Seen;
 }
@@ -80,13 +80,13 @@ export const purgeAsSupplier = async (
   supplier: PartedRuv,
 ): Promise<void> => {
   const [ours, theirs] = [seenIn(database.state.ruv), seenIn(supplier)];
-  // This includes what this replica has already purged, because a tombstone written by several servers can be purged
-  // only when it is due for all of those servers.
+  // Include the servers whose purge this replica has already applied. A tombstone that several servers wrote can be
+  // purged only when it is due for all of those servers.
   const common: Seen = (server) => Math.min(supplier.get(server)?.purged ?? 0, ours(server));
   const before = database.purgedAsSupplier;
   const isRisen = (server: ServerUuid): boolean => common(server) > (before.get(server)?.purged ?? 0);
-  // On the first stream, every purge time is treated as having advanced. Rows that equal this node's own need no
-  // update, though.
+  // On the first stream, every purge time is treated as having advanced. However, version vector rows that are equal on
+  // both nodes need no update.
   const isFirst = before.size === 0;
   const differing = [...differingRows(supplier, isFirst ? database.state.ruv : before)];
   const risen = differing.map(([server]) => server).filter(isRisen);

@@ -79,7 +79,7 @@ export class Purging {
     if (database().state.history === undefined) await writeLock.run(() => buildHistoryRows(database()));
   }
 
-  /** Resolves when the last purge has ended after the replica closes. It never rejects. */
+  /** After the replica closes, resolves once the last purge has ended. It never rejects. */
   async settled(): Promise<void> {
     await Promise.all([this.#running, this.#trimming]);
   }
@@ -108,9 +108,10 @@ export class Purging {
   }
 
   /**
-   * Returns the time up to which tombstones are old enough, in microseconds, or `undefined` if this node has partners
-   * and knows none of their clocks yet. It uses the earlier of the local clock and the latest partner clock, so that
-   * one clock that jumps ahead cannot cause an early purge. See section 7 of the data model.
+   * Returns the purge horizon, which is the time in microseconds up to which tombstones are old enough to purge.
+   * Returns `undefined` if this node has partners, but none of them has reported its clock yet. It uses the earlier of
+   * the local clock and the latest partner clock, so that one clock that jumps ahead cannot cause an early purge. See
+   * section 7 of the data model.
    */
   #horizonMicros(): number | undefined {
     const { clock, links, live, partnerClocks } = this.context;
@@ -122,7 +123,7 @@ export class Purging {
   }
 
   /**
-   * Returns the test for whether an old tombstone may be purged. See section 7 of the data model.
+   * Returns a predicate that decides whether an old tombstone may be purged. See section 7 of the data model.
    *
    * The version vector must cover the tombstone and everything that it removed, and a partner must have it too.
    * Otherwise removed data could arrive again when no tombstone is left to reject it. The node that has that data may
@@ -131,8 +132,8 @@ export class Purging {
    */
   #dueIn({ ruv, uncovered }: DatabaseState, throughMicros: number): IsDue {
     const { database, links, live } = this.context;
-    // A site follows its full node's purges. On its own, it purges only the markers of erased entries that have left
-    // its areas.
+    // A site follows its full node's purges. The only tombstones that it purges independently are the placeholders for
+    // entries that have left its areas.
     if (database().site)
       return ({ server, ts }) => server === ELSEWHERE && ts > HANDING_OVER_MICROS && ts <= throughMicros;
     const seen = seenIn(ruv);

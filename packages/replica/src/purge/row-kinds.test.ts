@@ -130,7 +130,7 @@ test("the rows of every key space are eventually removed or bounded in number", 
   await pullOnce(a, b);
   await heal([a, b]);
   await heal([a, b]);
-  // This is not the only entry that violates the schema.
+  // Other entries violate the schema too, so some invalid rows remain when this entry is gone.
   const gone = (await a.replica.find({ attribute: "state", value: "new" })).entries[0]?.uuid as Uuid;
   const [counted, ...others] = (await uuidsOf(a)).filter((uuid) => uuid !== gone) as [Uuid, ...Uuid[]];
   await a.replica.modify(counted, { hits: { increment: 1 } });

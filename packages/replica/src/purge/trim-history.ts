@@ -21,7 +21,10 @@ type TrimContext = PurgeContext & Pick<ReplicaContext, "live">;
 /** An upper bound for the size of a gap notice excluding the names of its area and area attribute. */
 const NOTICE_BYTES = 128;
 
-/** Returns the number of bytes by which the records exceed their size limit. It is not positive if they fit. */
+/**
+ * Returns the number of bytes by which the records exceed their size limit. The result is zero or negative if the
+ * records are within the limit.
+ */
 export const excessOfHistory = ({ rules, state }: Database): number =>
   (state.history?.bytes ?? 0) - (historySettingsOf(rules)?.bytesMax ?? Number.POSITIVE_INFINITY);
 
@@ -71,7 +74,10 @@ export const trimHistory = async (context: TrimContext, signal: AbortSignal): Pr
   while (hasMore && !signal.aborted) hasMore = await context.writeLock.run(trimPage);
 };
 
-/** Returns whether this node has made a change that its partners expect, and that none of them has confirmed. */
+/**
+ * Returns whether the change was made on this node and no partner has confirmed it yet. Returns false on a node that
+ * has never replicated.
+ */
 const isUnsent = (database: Database, { server, ts }: ChangeId): boolean =>
   isWriterOf(database.serverUuid, server) && ts > database.agreements.untilMicros() && database.hasReplicated;
 

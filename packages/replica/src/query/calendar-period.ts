@@ -20,8 +20,8 @@ const DAY_MS = 24 * HOUR_MS;
 const HOUR_LENGTH = 13;
 
 /**
- * Returns a function that names the calendar period of a value. An instant belongs to its period in `timeZone`. A day,
- * or a timestamp without an offset, belongs to its own period in every time zone.
+ * Returns a function that maps a value to the name of its calendar period. An instant is first converted to `timeZone`.
+ * A day, or a timestamp without an offset, is not converted, so its period is the same in every time zone.
  *
  * @throws ReplicaError `invalid_argument` for an unknown period or time zone. The returned function throws it for a
  * value that is neither a day nor a timestamp.
@@ -63,7 +63,9 @@ export const periodNamer = (period: Period, timeZone: string): ((value: Value) =
 const TIMESTAMP =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?)(?: ?(Z|[+-]\d\d)(?:(?<!Z):?(\d\d))?)?)?$/;
 
-/** Names the period of a local time, which is given in milliseconds as if it were in UTC. */
+/**
+ * Returns the name of the period that contains a local time. The time is given in milliseconds as if it were in UTC.
+ */
 const periodName = (period: Period, localMs: number): string => {
   const daysBack = period === "week" ? (dateAt(localMs).getUTCDay() + 6) % 7 : 0;
   const start = dateAt(localMs - daysBack * DAY_MS);

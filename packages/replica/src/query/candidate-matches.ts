@@ -18,8 +18,8 @@ import type { Candidate } from "./sorted-source.js";
 export const READ_TOGETHER = 256;
 
 /**
- * Returns the candidates that match, in their order, with one read. `rejected` is the number of rejected entries that
- * count towards the limit at which a page ends early.
+ * Loads the candidates in a single read, and returns the matching ones in the same order. `rejected` is the number of
+ * rejected entries that count towards the limit at which a page ends early.
  */
 export const matchesAmong = async (
   context: QueryContext,
@@ -27,8 +27,8 @@ export const matchesAmong = async (
   query: ParsedQuery,
   answered: readonly string[] = [],
 ): Promise<{ readonly accepted: readonly Match[]; readonly rejected: number }> => {
-  // Nearly all candidates meet the conditions that the index has answered, so testing those conditions twice is not
-  // worthwhile.
+  // Nearly all candidates meet the conditions that the index lookup has already applied, so leave those conditions out
+  // of the quick test.
   const isOpen = ({ attribute }: ParsedCondition): boolean => !answered.includes(attribute);
   const failsCondition = rowRejection(query, query.conditions.filter(isOpen));
   const rejectsRow = rowRejectionOf(query);
@@ -82,8 +82,8 @@ interface RankedCandidate extends Candidate {
 }
 
 /**
- * Calls `add` for each candidate that may belong on the page. It decodes only their first sort key, and then
- * proceeds in that order until the page is full, so that most entries are never built.
+ * Calls `add` for each candidate that may belong on the page. It decodes only each candidate's first sort key, and then
+ * visits the candidates in that order until the page is full. Most entries are therefore never fully decoded.
  */
 const addBestFirst = async (
   context: QueryContext,
@@ -123,8 +123,8 @@ const addBestFirst = async (
 
 /**
  * Creates a quick test that rules out an entry from its stored row, by decoding only the queried attributes. Most
- * scanned entries do not match, and building one takes ten times as long. Returns `undefined` if no condition can be
- * tested this way.
+ * scanned entries do not match, and fully decoding an entry takes ten times as long. Returns `undefined` if no
+ * condition can be tested this way.
  */
 const rowRejection = (
   { of, orderBy }: ParsedQuery,

@@ -70,7 +70,7 @@ export interface CompoundRows {
   readonly offset: number;
   /** Reads the rows in the order of the index, which is cheaper than `Way.source`. */
   readonly source: CandidateSource;
-  /** The entries that the index cannot describe. Any of them may match. */
+  /** The entries whose values the index cannot represent exactly. Any of them may match. */
   readonly irregular: CandidateSource;
 }
 
@@ -140,7 +140,7 @@ const wayOf = (
     const keys = values.map((value) => indexKeyOf(indexed, encodeIndexed(value), createHash));
     return { ...found, source: mergedSource(keys.map(indexedSource)), size: (snapshot) => countIn(snapshot, keys) };
   }
-  // An entry that matches only through its default has no unique or reference row.
+  // An entry that matches only because of the attribute's default value has no unique or reference row.
   const hasRow = !isMetByNone(of, condition);
   const unique = hasRow ? rowsNamed(constraints, "unique", of, attribute) : undefined;
   if (unique !== undefined) return combined((value) => uniqueSource(unique, value, createHash));
@@ -155,8 +155,8 @@ export const hasOneValue = (of: EntryKind | undefined, attribute: string): boole
 };
 
 /**
- * Rejects a query without a usable index, unless it has no conditions, is limited to one kind, or needs an index that
- * is being built.
+ * Rejects a query that has no usable index. A scan is allowed instead if the query has no conditions, is limited to one
+ * kind, or needs an index that is being built.
  *
  * @throws ReplicaError `not_indexed`.
  */
@@ -173,7 +173,10 @@ export const expectIndexed = ({ index: { constraints } }: Database, query: Parse
   throw new ReplicaError("not_indexed", `No index can look up entries by ${quoted}. ${remedy}`);
 };
 
-/** Finds entries by the unique row of a composite key, if the query asks for values of each attribute of the key. */
+/**
+ * Finds entries through the unique index on a composite key, if the query specifies values for every attribute in the
+ * key.
+ */
 export const keyWay = ({ constraints, createHash }: RowRules, { conditions, of }: ParsedQuery): Way | undefined => {
   const { claimed, declared, former } = constraints;
   const kind = of ?? declared.every;
@@ -295,7 +298,7 @@ const rangesSource = (attribute: string, condition: ParsedCondition): CandidateS
     true,
   );
 
-/** Reads the rows in `range`, whose keys consist of `prefix`, the value that sorts them, if any, and a UUID. */
+/** Reads the rows in `range`, whose keys consist of `prefix`, an optional sort value, and a UUID. */
 export const prefixSource = (prefix: Uint8Array, range: KeyRange): CandidateSource =>
   rowSource(
     range,
@@ -303,7 +306,7 @@ export const prefixSource = (prefix: Uint8Array, range: KeyRange): CandidateSour
     ({ key }) => ({ value: key.subarray(prefix.length, -UUID_BYTES), key }),
   );
 
-/** Counts the entries that the index rows with these keys list. */
+/** Counts the entries that are listed in the index rows with these keys. */
 export const countIn = async (snapshot: Snapshot, keys: readonly Uint8Array[]): Promise<number> =>
   (await snapshot.getMany(keys)).reduce((sum, row) => sum + entriesOfRow(row), 0);
 
@@ -332,7 +335,7 @@ const entrySource = rowSource(
 /** A source of the entries that violate the schema, sorted by UUID. */
 export const invalidSource = rowSource(SPACES.invalid, ({ uuid }) => invalidKey(uuid));
 
-/** The number of rows that a search tests before it lets other work run. */
+/** The number of rows that a search tests before it yields to the event loop. */
 const SEARCHED_TOGETHER = 1_024;
 
 /**

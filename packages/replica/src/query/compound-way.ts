@@ -24,8 +24,8 @@ export interface CompoundWay extends Way {
 }
 
 /**
- * Returns an access path for each complete compound index of the query's kind. Those that answer the most conditions
- * come first.
+ * Returns an access path for each complete compound index of the query's kind. The access paths that cover the most
+ * conditions come first.
  *
  * @param orderBy the order in which the caller needs the candidates, if any.
  */
@@ -41,7 +41,7 @@ export const compoundWays = (
     .sort((one, other) => other.answered.length - one.answered.length);
 };
 
-/** Returns whether the access path narrows down its candidates by every part of `where` that an index could serve. */
+/** Returns whether the access path covers every part of `where` that an index could serve. */
 export const answersAll = ({ answered }: Way, { conditions, tests }: ParsedQuery): boolean =>
   answered.length === conditions.length + tests.filter((test) => test.kind !== "predicate" || test.isViolation).length;
 
@@ -71,7 +71,7 @@ const indexesOf = (kind: EntryKind): readonly CompoundIndex[] => {
   return indexes;
 };
 
-/** Sorts after an attribute without a value, and before every value. */
+/** A key byte that sorts after a missing value, and before every actual value. */
 const ANY_VALUE = Uint8Array.of(0x01);
 
 /**
@@ -155,10 +155,11 @@ class PlannedWay implements CompoundWay {
 const PAGE_ROWS_MAX = 1_024;
 
 /**
- * A result sorts equal values by UUID, while the index sorts them by its remaining attributes. This source therefore
+ * Query results break ties by UUID, whereas the index breaks them by its remaining attributes. This source therefore
  * reads each run of equal values completely, and sorts it.
  *
- * @param isInOrder whether the value after `prefix` sorts the result. Otherwise the whole range is one run.
+ * @param isInOrder whether the result is sorted by the value that follows `prefix`. Otherwise the whole range is one
+ * run.
  */
 const withTiesSorted = (prefix: Uint8Array, range: KeyRange, isInOrder: boolean): CandidateSource =>
   resumingSource(async function* (snapshot, after, reverse, firstRows) {

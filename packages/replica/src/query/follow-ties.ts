@@ -72,7 +72,7 @@ export const followTies = async (
 const FIRST_ROWS = 2;
 
 /**
- * Returns a page of the matches whose first sort key has the encoded `value`, or is `MISSING`.
+ * Returns a page of the matches whose first sort key equals `value`, which is an encoded value or `MISSING`.
  *
  * @param wanted the size of the page. With 0, one match is still read, to reveal whether there are more.
  */
@@ -119,7 +119,7 @@ const whereEqual = ({ conditions, tests, keys, of }: ParsedQuery, value: Uint8Ar
   const own = conditionOn(key, conditions);
   const eq = decodedExactly(value) as Value;
   if (own && !meets(eq, own)) return undefined;
-  // An entry with several values belongs only to the run of the value by which it sorts.
+  // An entry with several values is sorted by only one of them, and must appear only under that value.
   const sortsHere: ParsedTest = {
     kind: "predicate",
     names: [key.name],

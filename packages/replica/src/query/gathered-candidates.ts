@@ -38,7 +38,7 @@ export class Gatherer {
     return best?.way.isRange || best?.way.compound ? { ...best, candidates: eachOnce(best.candidates) } : best;
   }
 
-  /** Reads up to `most` candidates. A store may return fewer rows at once than it is asked for. */
+  /** Reads up to `most` candidates. A single read from the store may return fewer rows than requested. */
   async #read(source: CandidateSource, most: number): Promise<Progress> {
     const progress = this.#progress.get(source) ?? { candidates: [], more: true };
     this.#progress.set(source, progress);

@@ -44,8 +44,8 @@ interface GroupNode {
 }
 
 /**
- * Accumulates the totals of an attribute for each combination of values in `by`. An entry with a set belongs to the
- * group of each element.
+ * Accumulates the totals of an attribute for each combination of values in `by`. If a grouping attribute is a set, the
+ * entry counts in one group per element.
  *
  * @example
  * ```ts
@@ -112,7 +112,7 @@ export class GroupTotals {
     return total;
   }
 
-  /** Returns the groups of an entry, and creates those that are new. @throws ReplicaError `invalid_argument`. */
+  /** Returns the groups of an entry, and creates any that do not exist yet. @throws ReplicaError `invalid_argument`. */
   groupsOf(attributes: Attributes): readonly Group[] {
     let node = this.#root;
     for (let level = 0; level < this.#by.length; level += 1) {
@@ -179,7 +179,9 @@ const childOf = (node: GroupNode, given: Value | undefined, periodOf: Grouping["
   return child;
 };
 
-/** Returns a map key that is equal for equal values. No stored string starts with half of a surrogate pair. */
+/**
+ * Returns a map key for a value. Equal values get the same key. No stored string starts with half of a surrogate pair.
+ */
 const nameOf = (value: Value | undefined): unknown => {
   const stored = typeof value === "object" ? storedValue(value) : value;
   if (typeof stored === "bigint" && BigInt(Number(stored)) === stored) return Number(stored);
@@ -247,7 +249,10 @@ export const compareGroups = (one: Group, other: Group): number => {
   return 0;
 };
 
-/** Compares values of any type as an ordered index does, so that a result never depends on the order of reading. */
+/**
+ * Compares values of any type as an ordered index does, so that a result never depends on the order in which entries
+ * are read.
+ */
 const compareAny = (one: Value, other: Value): number => {
   const [left, right] = [storedValue(one), storedValue(other)];
   const order = compareValues(left, right);

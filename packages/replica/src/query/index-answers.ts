@@ -30,8 +30,8 @@ import { scanMatches } from "./scan-matches.js";
 
 /**
  * The fast path for the most common query, a lookup of one value, which takes two direct reads. Returns `undefined` if
- * several entries have the value, or if the query needs the general path. It returns a promise only if the store lets
- * other work run first.
+ * several entries have the value, or if the query needs the general path. It returns a promise only if the store yields
+ * to the event loop before reading.
  */
 export const onlyMatch = (
   database: Database,
@@ -45,7 +45,7 @@ export const onlyMatch = (
   if (!store.readNow || !isAsStored || !isOne) return undefined;
   const key = onlyKey(database, of, condition);
   if (key === NOBODY) return { matches: [], reached: undefined };
-  // Once other work has run, the key may be outdated.
+  // If the store has yielded to the event loop, the key may be stale.
   if (!(key instanceof Uint8Array)) return key?.then(() => undefined);
   const found = store.readNow(key, (buffer, length) => unmaskedView(database, buffer, length, undefined, of));
   return found instanceof Promise ? found.then((entry) => pageOfOne(entry, query)) : pageOfOne(found, query);
@@ -161,7 +161,7 @@ const countIndexed = async ({ database, snapshot }: QueryContext, query: ParsedQ
   }
   const { attribute, eq } = condition;
   const { unique, reference, schema } = constraints;
-  // The index of such an attribute also lists hidden values, which must not be counted.
+  // The index on a unique or reference attribute also lists hidden values, which must not be counted.
   if (of === undefined && (unique.includes(attribute) || reference.includes(attribute))) return undefined;
   if (isMetByPlaceholder(of, condition) && (await mayHaveInvalid(constraints, snapshot))) return undefined;
   const isOne = eq !== undefined && Object.keys(condition).length === 2;

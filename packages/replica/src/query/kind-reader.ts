@@ -48,7 +48,8 @@ export class KindReader<S extends QuerySource = QuerySource> {
   async first(options?: KindQueryOptions): Promise<IncludingEntry | undefined> {
     const query = this.source.parsed(options, this.kind);
     const unique = query.conditions.find((one) => one.eq !== undefined && this.kind.schema[one.attribute]?.unique);
-    // Several entries can have a unique value until the conflict is resolved, so read them all and pick the earliest.
+    // Several entries can have the same unique value until the conflict is resolved, so read them all and pick the
+    // earliest.
     const { entries } = await this.source.page({
       ...query,
       limit: unique ? undefined : 1,

@@ -103,7 +103,7 @@ export class LiveQuery {
   }
 }
 
-/** Returns `query`, or throws ReplicaError `invalid_argument` if it cannot be followed. */
+/** Returns `query`, or throws ReplicaError `invalid_argument` if it cannot be used as a live query. */
 export const expectLiveQuery = (query: ParsedQuery): ParsedQuery => {
   if (!query.hasTotal) return query;
   throw new ReplicaError("invalid_argument", "A live query cannot include a total. Use liveTotals() to track the total.");
@@ -232,7 +232,7 @@ export class LiveWindow {
     if (position && this.#positions.delete(uuid)) this.#matches.splice(this.#indexOf(position), 1);
   }
 
-  /** Returns the index at which `position` is, or at which it would be inserted. */
+  /** Returns the index of `position` in the window, or its insertion point if it is absent. */
   #indexOf(position: OrderPosition): number {
     return firstIndex(this.#matches, (one) => compareInOrder(one.position, position, this.query) < 0);
   }

@@ -18,7 +18,7 @@ export interface MatchPage<T = Match> {
 
 export const NO_MATCHES: MatchPage = { matches: [], reached: undefined };
 
-/** Returns one page of a result that has been read in full. */
+/** Returns one page from a complete list of matches. */
 export const pageOfMatches = <T extends Positioned>(
   matches: readonly T[],
   query: ParsedQuery,

@@ -11,8 +11,8 @@ export interface MatchSink {
   add(attributes: Attributes, key: Uint8Array, entry?: Entry): void;
 
   /**
-   * Returns a faster replacement for `add`, for entries that are read from an index. It receives the values of the
-   * attributes `names` in that order, none of which is an array, and must not keep the list.
+   * Returns a faster replacement for `add`, for entries that are read from an index. The replacement receives a list of
+   * values in the order of `names`, and must not keep that list. None of the values is an array.
    */
   valuesAdder?(names: readonly string[]): (values: readonly (Value | undefined)[]) => void;
 }

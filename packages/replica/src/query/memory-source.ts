@@ -29,7 +29,7 @@ export type WatchEntries = (listener: (uuids: readonly Uuid[]) => void) => () =>
 
 type Signals = readonly (AbortSignal | undefined)[];
 
-/** With more changes than this at once, a live query is faster if it reads its result again. */
+/** If more entries than this change at once, it is faster to rerun a live query than to update its result. */
 const SINGLE_CHANGES_MAX = 500;
 
 /** Runs kind queries against in-memory entries. It has no indexes, so every query scans its kind. */

@@ -21,7 +21,7 @@ export const isMissing = (value: Uint8Array | undefined): boolean => value?.[0] 
 
 /**
  * Compares two sort positions. The result is negative if `left` comes first. Ties are sorted by UUID in the direction
- * of the last key, or in ascending order if that key has no value.
+ * of the last key, or in ascending order if the entries have no value for that key.
  */
 export const compareInOrder = (left: OrderPosition, right: OrderPosition, order: ParsedOrder): number => {
   let { reverse } = order;

@@ -124,14 +124,15 @@ export const needsEntries = (query: ParsedQuery): boolean =>
   query.filter !== undefined || query.keys.some(({ read }) => read) || hasTest(query, "meta");
 
 /**
- * Returns the query with its operands converted as a write would store them, or `undefined` if that changes nothing.
+ * Returns the query with its operands converted to the form in which a write would store them, or `undefined` if that
+ * changes nothing.
  */
 export const secondReading = (query: ParsedQuery, schema: Schema): ParsedQuery | undefined => {
   const conditions = query.conditions.map((condition) => {
     const { eq, in: some, ...ranges } = condition;
     const rules = rulesOf(schema, condition.attribute) ?? {};
-    // Report a type mismatch only if nothing matched at all. An earlier page or the filter may have consumed the
-    // matches.
+    // Report a type mismatch only if nothing matched at all. The matches may have been on an earlier page, or the
+    // filter may have rejected them.
     if (!query.after && !query.filter) expectMeetable(condition, rules);
     const written = (value: Value): Value => storedChange(value, rules) as Value;
     if ([eq ?? [], some ?? []].flat().every((value) => isSameValue(written(value), value))) return condition;
@@ -159,8 +160,8 @@ const expectType = (option: string, given: unknown, type: string, takes: string)
 };
 
 /**
- * Returns a key that is the same for identical queries. A query with a filter function or a condition through a
- * reference is identical only to itself.
+ * Returns a key that is the same for identical queries. A query with a filter function or a condition on a referenced
+ * entry never shares its key with another query.
  */
 export const nameOfQuery = (query: ParsedQuery): unknown => {
   const { of, include, conditions, tests, keys, reverse, missing, limit, after, filter } = query;

@@ -21,7 +21,7 @@ import { kindOf } from "./order-position.js";
  */
 export interface ParsedCondition extends Omit<ValueComparison<Value>, "ne" | "present"> {
   readonly attribute: string;
-  /** Matches strings that start with any of these prefixes, none of which starts with another. */
+  /** Matches strings that start with any of these prefixes. No prefix in the list starts with another one. */
   readonly prefixes?: readonly string[];
 }
 
@@ -145,7 +145,10 @@ const parseLevel = (where: Where, rules: WhereRules, counted: { branches: number
 
 const META = "$meta";
 
-/** An attribute may also have the name `$meta`. No condition on an attribute has the keys of a `MetaWhere`. */
+/**
+ * Distinguishes a metadata condition from a condition on an attribute that is named `$meta`. The two kinds of condition
+ * never use the same keys.
+ */
 const isMetaWhere = (given: unknown, declared: AttributeSchema | undefined): boolean => {
   const names = isRecord(given) ? Object.keys(given) : [];
   return declared ? names.some(isMetaField) : names.some((name) => !COMPARISONS.includes(name));
@@ -189,8 +192,8 @@ const parseBranches = (given: unknown, rules: WhereRules, counted: { branches: n
 };
 
 /**
- * Returns `value`, and its normal form if the attribute's schema has one, such as an address in lower case. A transform
- * that is not idempotent, such as converting euros to cents, does not count as normalization.
+ * Returns `value`, and its normal form if the attribute's schema has one, such as a lowercased email address. A
+ * transform that is not idempotent, such as converting euros to cents, does not count as normalization.
  */
 const formsOf = (value: Value, rules: AttributeSchema): readonly Value[] => {
   const written = storedChange(value, rules) as Value;

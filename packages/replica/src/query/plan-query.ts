@@ -31,8 +31,8 @@ export type ChosenPlan =
   | { readonly kind: "sort" };
 
 /**
- * Chooses between reading in the requested order and sorting the matches of another condition, if there are few of
- * them.
+ * Chooses between two plans: reading entries in the requested order, or fetching candidates through another index and
+ * sorting them. The second plan is used if there are few candidates.
  *
  * @throws ReplicaError `not_indexed`.
  */
@@ -75,8 +75,8 @@ export const planQuery = async (database: Database, snapshot: Snapshot, query: P
 };
 
 /**
- * Plans a query that is sorted by UUID, although an index serves one of its ranges. The keys of a narrow range are read
- * and sorted. The matches of a wide range are so frequent that a walk in UUID order soon fills the page.
+ * Plans a query that is sorted by UUID and has a range condition on an indexed attribute. The keys of a narrow range
+ * are read and sorted. The matches of a wide range are so frequent that a walk in UUID order soon fills the page.
  */
 const planRangesByUuid = async (
   database: Database,
@@ -92,7 +92,7 @@ const planRangesByUuid = async (
   return { kind: "follow", way, source: way?.source ?? (await sourceOfAll(database, snapshot, query)), gather };
 };
 
-/** Sorting keys reads no entries, so it pays off for more candidates than sorting entries does. */
+/** Sorting keys is cheaper than sorting entries because no entries are read, so the limit is higher. */
 const SORTED_KEYS_MAX = 8 * REPLICA_LIMITS.gatheredEntriesMax;
 
 const following = (way: Way) => ({ kind: "follow", way, source: way.source }) as const;

@@ -14,7 +14,7 @@ export interface ScanPlan {
   readonly isCovered: boolean;
 }
 
-/** The relative cost of one row: in an index, in a scan of all entries, and for an entry that an index has found. */
+/** The relative cost per row of an index-only scan, a full scan, and fetching an entry through an index. */
 const COST = { covered: 1, scanned: 2, fetched: 6 };
 
 /**

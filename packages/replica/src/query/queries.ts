@@ -102,7 +102,7 @@ export class Queries extends QuerySource {
     this.context.readers.reads += 1;
     const page = onlyMatch(this.database, query);
     if (!(page instanceof Promise)) return page;
-    // The store has let other work run, so a second attempt will not be interrupted.
+    // The store has just yielded to the event loop, so it will not yield during a second attempt.
     const again = (): Promise<MatchPage | undefined> => this.current(async (database) => onlyMatch(database, query));
     return page.then(async (found) => found ?? (await again()) ?? this.#allMatches(query));
   }

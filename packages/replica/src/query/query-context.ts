@@ -8,7 +8,7 @@ import { entryKeyOfBytes } from "../database/key-space.js";
 import { storedViews } from "../read/entry-reader.js";
 import type { Candidate } from "./sorted-source.js";
 
-/** A snapshot of the database, and how entries look to the reader. */
+/** A snapshot of the database, and the function that converts its rows to entries for the reader. */
 export interface QueryContext {
   readonly database: Database;
   readonly snapshot: Snapshot;

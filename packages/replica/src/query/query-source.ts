@@ -21,7 +21,7 @@ export interface IncludingEntry extends Entry {
   readonly included: Readonly<Record<string, Entry | readonly Entry[] | undefined>>;
 }
 
-/** Returns the UUIDs that the attributes `names` of an entry refer to. */
+/** Returns the UUIDs that an entry refers to through the attributes in `names`. */
 export const includedOf = ({ attributes }: Entry, names: readonly string[]): Uuid[] =>
   names.flatMap((name) => (attributes[name] ?? []) as Value as Uuid | Uuid[]);
 
@@ -92,9 +92,9 @@ export abstract class QuerySource implements TargetFinder {
   }
 
   /**
-   * Resolves the conditions through references in `query`, and runs `read` on the same state of the data.
+   * Resolves the query's conditions on referenced entries, and runs `read` on the same snapshot.
    *
-   * @param readsTwice whether `read` itself needs one state for several reads.
+   * @param readsTwice whether `read` itself makes several reads that must see one snapshot.
    */
   resolving<T>(
     query: ParsedQuery,
@@ -105,7 +105,10 @@ export abstract class QuerySource implements TargetFinder {
     return this.inOneSnapshot(async (source) => read(source, (await resolveReferences(source, query)).query));
   }
 
-  /** Runs `read` with a source whose data does not change. A source that others can write to overrides this. */
+  /**
+   * Runs `read` with a source whose data does not change. A subclass whose data can be written concurrently overrides
+   * this method.
+   */
   protected inOneSnapshot<T>(read: (source: QuerySource) => Promise<T>): Promise<T> {
     return read(this);
   }
@@ -124,8 +127,8 @@ export abstract class QuerySource implements TargetFinder {
   }
 
   /**
-   * Runs `ask`. If it finds nothing, runs it again with the operands converted as a write would store them. The
-   * original operands are tried first, because older entries may have been stored without the conversion.
+   * Runs `ask`. If it finds nothing, runs it again with the operands converted to the form in which a write would store
+   * them. The original operands are tried first, because older entries may have been stored without the conversion.
    *
    * @throws ReplicaError `invalid_argument` for operands of the wrong type.
    */
@@ -162,7 +165,7 @@ export abstract class QuerySource implements TargetFinder {
   }
 }
 
-/** Returns a query without an order that matches the entries on all pages of `query`. */
+/** Returns an unordered query that matches the entries on all pages of `query`. */
 export const countedQuery = (query: ParsedQuery): ParsedQuery => {
   const { conditions, filter, keys, missing, tests } = query;
   const all = { ...query, ...BY_UUID, after: undefined, mayScan: true };

@@ -81,8 +81,8 @@ type States = ReadonlyMap<Uuid, EntryState | undefined>;
 const SEVERAL = "" as IndexedValue;
 
 /**
- * The entries that a transaction has written. It also indexes them, and those of earlier transactions in the batch, for
- * the transaction's queries.
+ * The entries that a transaction has written. This class indexes them for the transaction's queries, together with the
+ * entries that earlier transactions in the batch have written.
  */
 export class WrittenEntries extends Map<Uuid, EntryState> {
   /** For each attribute that has been queried, the entries that have or had each value. */

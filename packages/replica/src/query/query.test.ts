@@ -36,7 +36,7 @@ const titles = async (query: QueryOptions): Promise<unknown[]> =>
   (await node.replica.query(query)).entries.map(({ attributes }) => attributes.title);
 
 describe("a query", () => {
-  test("a query reads an `in` list a few times, not once per entry", async () => {
+  test("a query does not iterate over its `in` list again for every entry", async () => {
     let looks = 0;
     const sought = Array.from({ length: 200 }, (_, at) => ({
       get at() {
@@ -131,7 +131,7 @@ describe("a query", () => {
       "998",
       "999",
     ]);
-    // While the index is being built, more entries may follow.
+    // While the index is being built, the page may have a `next` cursor even though no other entry matches.
     await eventually(async () => {
       const { entries, next } = await replica.find({ attribute: "title", value: "42", limit: 1 });
       expect([entries.map(({ attributes }) => attributes.title), next]).toEqual([["42"], undefined]);

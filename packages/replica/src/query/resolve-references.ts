@@ -9,7 +9,7 @@ import type { ParsedTest, ParsedWhere, ReferenceTest } from "./parsed-where.js";
 export interface TargetFinder {
   /** Parses the conditions on the entries that an attribute of the kind `of` refers to. */
   targetQuery(test: ReferenceTest, of: EntryKind | undefined): ParsedQuery;
-  /** Returns the UUIDs of the matches, and the query in the form that found them. */
+  /** Returns the UUIDs of the matches, and the variant of the query that found them. */
   targetsOf(query: ParsedQuery): Promise<Pick<Targets, "query" | "uuids">>;
 }
 

@@ -90,9 +90,8 @@ const followSource = async (
     // Estimate the candidates needed to fill the page from the match rate so far, and add a quarter.
     const needed = Math.ceil((1.25 * (limit - matches.length) * lookedAt) / Math.max(matches.length, 1));
     rowsMax = Math.min(needed, 2 * rowsMax, READ_TOGETHER);
-    // Switch to sorting the candidates of another condition if there are fewer of them than this walk is likely to
-    // read. Checking this reads only keys, so the check may read more keys than the number of entries that the walk has
-    // rejected.
+    // Switch to another index and sort its candidates, if it has fewer candidates than this scan is likely to read. The
+    // check reads only keys, which is cheap, so it may read several keys for each entry that the scan has rejected.
     const wasted = lookedAt - matches.length;
     const most = Math.max(wasted, Math.min(KEYS_PER_ENTRY * wasted, Number.isFinite(limit) ? needed : 0));
     if (most < 2 * gatheredAt) continue;

@@ -46,7 +46,7 @@ export class SnapshotSource extends QuerySource {
     return countEntries(this.context, query);
   }
 
-  /** The plan depends on the number of referenced entries, so this method runs the queries for those. */
+  /** The plan depends on the number of referenced entries, so this method runs the subqueries that find them. */
   async explain(query: ParsedQuery): Promise<QueryPlan> {
     return this.#explain(await resolveReferences(this, query));
   }

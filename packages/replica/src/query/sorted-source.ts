@@ -62,7 +62,7 @@ export const compareUuids = ({ key: left }: Candidate, { key: right }: Candidate
 const compareCandidates = (left: Candidate, right: Candidate): number =>
   (left.value && right.value ? compareKeys(left.value, right.value) : 0) || compareUuids(left, right);
 
-/** Yields sorted candidates in batches of any size. It may also yield some that are not after the position. */
+/** Yields sorted candidates in batches of any size. It may also yield candidates at or before the start position. */
 export type CandidateStream = (...start: Parameters<CandidateSource>) => AsyncGenerator<readonly Candidate[]>;
 
 /** Turns a stream that is expensive to start into a source. The source continues the stream from page to page. */

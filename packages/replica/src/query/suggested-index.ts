@@ -20,7 +20,8 @@ export const suggestedIndex = ({ conditions, of, keys }: ParsedQuery, plan: Quer
   if (parts.length > 0 && isServed) return undefined;
   const registers = parts.filter(isRegister);
   if (registers.length > 1) {
-    // Each attribute can declare one compound index, and the attributes with an equality can come in any order.
+    // Each attribute can declare one compound index, and the attributes with an equality condition can come in any
+    // order.
     const free = registers.find((name) => name !== last && !of.schema[name]?.indexWith);
     const leading = free ?? (registers[0] as string);
     const isDeclared = [...of.attributes.values()].some(({ indexParts = [] }) =>

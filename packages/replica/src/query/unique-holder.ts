@@ -7,7 +7,7 @@ import { readUniqueRows } from "../constraint/unique-index.js";
 import type { Database } from "../database/database.js";
 import type { ParsedCondition } from "./parsed-where.js";
 
-/** Returns the entry that first had the unique value which a condition asks for. */
+/** Returns the entry that was the first to claim the unique value in a condition. */
 export const uniqueHolderOf = async (
   { store, index }: Database,
   kind: EntryKind,

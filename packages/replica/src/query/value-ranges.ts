@@ -21,7 +21,7 @@ export const rangesOf = (condition: ParsedCondition, most: number = REPLICA_LIMI
 export const distinctBy = <T>(items: readonly T[], bytesOf: (item: T) => Uint8Array): T[] =>
   items.length < 2 ? [...items] : [...new Map(items.map((item) => [elementKey(bytesOf(item)), item])).values()];
 
-/** Returns every way to pick one item of each list. */
+/** Returns the Cartesian product of the lists. */
 export const combinationsOf = <T>(lists: readonly (readonly T[])[]): T[][] =>
   lists.reduce<T[][]>((starts, list) => starts.flatMap((start) => list.map((item) => [...start, item])), [[]]);
 

@@ -17,7 +17,7 @@ import {
   testNode,
 } from "../testing/test-topology.js";
 
-/** One step in a random history of the followed node and its partner. */
+/** One step in a random scenario with two nodes: the node whose feed is read, and its partner. */
 type Step =
   | { readonly kind: "write"; readonly at: number; readonly entry: number; readonly changes: AttributeChanges }
   | { readonly kind: "delete"; readonly at: number; readonly entry: number }
@@ -81,7 +81,7 @@ const AWAY_FOR_A_PURGE: Step[] = [
   follow,
 ];
 
-/** A copy that is up to date must get the entry's new version instead of a reset. */
+/** After a purge, a copy that is up to date must get the entry's new version instead of a reset. */
 const PURGED_MARK: Step[] = [
   { kind: "write", at: 0, entry: 0, changes: { email: "x" } },
   { kind: "write", at: 0, entry: 0, changes: { email: undefined } },
@@ -115,7 +115,7 @@ const REFERENCE_ARRIVES: Step[] = [
   { kind: "write", at: 0, entry: 3, changes: {} },
 ];
 
-/** A unique value is hidden in two entries until one of them gives it up. */
+/** Two entries have the same unique value, which is hidden in both until one entry changes its value. */
 const UNIQUE_VALUE_WON_BACK: Step[] = [
   { kind: "write", at: 0, entry: 0, changes: { email: "x" } },
   { kind: "write", at: 0, entry: 1, changes: { email: "x" } },

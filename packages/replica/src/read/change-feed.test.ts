@@ -157,7 +157,7 @@ describe("a reader that resumes the change feed", () => {
 });
 
 describe("a reader that was offline", () => {
-  /** Returns the position of an up-to-date reader. A deletion then follows, and is purged before the reader returns. */
+  /** Returns the position of an up-to-date reader. An entry is then deleted and purged before the reader resumes. */
   const positionBeforePurge = async (): Promise<string> => {
     const [first, second] = await createEntries(node, 2);
     await node.replica.delete(first as Uuid);

@@ -46,7 +46,7 @@ describe("list", () => {
     expect(pages).toBe(3);
   });
 
-  test("list returns all entries by default, and for a limit above their number", async () => {
+  test("list returns all entries if the limit is omitted or exceeds the number of entries", async () => {
     await createEntries(node, 120);
     expect((await node.replica.list()).entries).toHaveLength(120);
     expect((await node.replica.list({ limit: 1_000_000 })).entries).toHaveLength(120);

@@ -68,7 +68,8 @@ it("entryRowReader reports one entry for a UUID that several nodes created", asy
   await expectEqual();
   await right.delete(target);
   await left.waitFor(right.token());
-  // The entry then moves in the feed, and its row includes the hidden values.
+  // Deleting the target moves the referring entry to the end of the feed. The mirrored row includes the hidden
+  // reference.
   expect(storage.table.get(uuid)?.attributes).toEqual({
     title: "changed",
     note: "kept",

@@ -129,7 +129,7 @@ describe("find", () => {
     expect(odd.entries).toHaveLength(Math.floor(count / 2));
   });
 
-  test("an index value switches to one row per entry when it has many entries, and switches back", async () => {
+  test("the index uses one row per entry while many entries share a value, and a single row otherwise", async () => {
     const uuids = await createMany(FEW, "x");
     const rows = async () => {
       const { i, j } = await rawRows(storage.store);

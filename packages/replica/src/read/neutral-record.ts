@@ -48,8 +48,9 @@ const recordWithServers = (state: EntryState): { record: Uint8Array; servers: Ui
 };
 
 /**
- * A portable state consists of a format byte, the number of servers, their UUIDs, and the record. The format says how
- * many bytes that number has. The short format is used whenever it suffices, because older versions read only that one.
+ * A portable state consists of a format byte, the number of servers, their UUIDs, and the record. The format byte
+ * determines the width of the server count. The short format is used whenever it suffices, because older versions read
+ * only that one.
  */
 const SHORT = { format: 1, countBytes: 2 };
 const LONG = { format: 2, countBytes: 4 };

@@ -55,13 +55,16 @@ const encodeToken = (rows: readonly (readonly [ServerUuid, Pick<RuvRow, "seen">]
   return bufferOf(joinedBytes([Uint8Array.of(FORMAT), ...parts])).toString("base64url");
 };
 
-/** Returns whether the token is too long for an HTTP header. Any change by this node shortens it to one row. */
+/** Returns whether the token is too long for an HTTP header. Any write on this node shortens the token to one row. */
 export const isTokenLong = (database: Database): boolean =>
   database.state.ruv.size > WRITE_TOKEN_ROWS_MAX && rowsOf(database).length > WRITE_TOKEN_ROWS_MAX;
 
 type Row = readonly [ServerUuid, RuvRow];
 
-/** Until a node writes, each token has to consider all rows, so the result is kept until the next commit. */
+/**
+ * Caches the token's rows until the next commit. Before a node's first write, computing them means examining the whole
+ * version vector.
+ */
 const ROWS = new WeakMap<DatabaseState, readonly Row[]>();
 
 const rowsOf = (database: Database): readonly Row[] => {
@@ -127,7 +130,7 @@ export const waitForToken = async (
   if (missing().length === 0) return { kind: "seen" };
   const waiting = new AbortScope([signal, closing]);
   void clock.sleep(timeoutMs, waiting.signal).then(() => waiting.abort());
-  // The token may cover writes outside a site's areas, which its full node reports only on demand.
+  // The token may cover writes outside a site's areas, and a full node reports such writes to the site only on demand.
   const endDemand = newsDemand.hold();
   try {
     while (missing().length > 0 && !waiting.signal.aborted) await database().news.next(waiting.signal);

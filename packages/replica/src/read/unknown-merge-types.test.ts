@@ -34,7 +34,10 @@ const OTHER = "33333333-3333-4333-8333-333333333333" as ServerUuid;
 const uuid = "22222222-2222-4222-8222-222222222222" as Uuid;
 const DAY_MS = 86_400_000;
 
-/** Two nodes in one domain that do not know the merge type. A third node knows it, and supplies the first. */
+/**
+ * Two nodes in one domain that do not know the merge type. A simulated third node knows the type, and sends its changes
+ * to `near`.
+ */
 let near: TestNode;
 let far: TestNode;
 
@@ -98,7 +101,7 @@ describe("an attribute of an unknown merge type", () => {
     expect((await near.replica.conflicts()).conflicts).toEqual([]);
   });
 
-  test("a version of an unknown merge type replaces only the versions that its writer had seen", async () => {
+  test("a replicated value of an unknown merge type replaces only the values that its writer had seen", async () => {
     const before = apart();
     await supply(entryOf({ high: high(before) }));
     await pullOnce(far, near);

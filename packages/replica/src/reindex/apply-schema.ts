@@ -131,8 +131,8 @@ const removeRows = async (store: Store, ranges: readonly KeyRange[]): Promise<vo
 };
 
 /**
- * Rebuilds the combined entry of every UUID that was created more than once, by rewriting its later creations. Combined
- * entries are missing from databases that were copied from a partner or written by an older version.
+ * Rebuilds the combined entry of every UUID that was created more than once, by rewriting every creation after the
+ * first. Combined entries are missing from databases that were copied from a partner or written by an older version.
  */
 const joinCreations = async (database: Database, signal: AbortSignal | undefined): Promise<void> => {
   const later: Uuid[] = [];

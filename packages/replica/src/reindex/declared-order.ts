@@ -6,8 +6,9 @@ import { isRecord } from "../api/is-record.js";
 import { nameOfRule, type RuleList, type Statement } from "../database/rule-list.js";
 
 /**
- * Sorts the stored names of a kind's attributes. The attributes that an application has listed come first, and the
- * others follow in the order in which they were first declared. The `kind` "" stands for entries of every kind.
+ * Sorts the stored names of a kind's attributes. If an application has published an attribute order, those attributes
+ * come first. The remaining attributes follow in the order in which they were first declared. The `kind` "" stands for
+ * entries of every kind.
  *
  * @param own the attributes that this node declares itself. They are used instead of the application's list.
  */
@@ -39,7 +40,7 @@ export const keepingOrder = (previous: Statement | undefined, next: Statement): 
 };
 
 /**
- * Adds the order in which `schema` declares its attributes to `list`. Returns `list` itself if nothing changes.
+ * Updates `list` with the order in which `schema` declares its attributes. Returns `list` itself if nothing changes.
  *
  * @param published the rule list before this startup. Statements that are only in `list` have not been replicated yet.
  */

@@ -82,8 +82,8 @@ const attributesIn = (description: Uint8Array): Uint8Array => {
 };
 
 /**
- * Returns the attributes that the previous kinds required and the new kinds no longer declare. Until every node is
- * upgraded, the other nodes return an empty value where these are missing.
+ * Returns the attributes that the previous kinds required and the new kinds no longer declare. Nodes that still have
+ * the previous schema return an empty value if an entry lacks one of these attributes.
  */
 export const droppedFrom = async ({ store }: Database, { byName }: EntryKinds): Promise<readonly string[]> => {
   const present = await ROWS_DESCRIPTION.read(store);
@@ -151,7 +151,8 @@ export const changeNextRows = async (database: Database): Promise<boolean> => {
   const reached = last && uuidAtEnd(last.key);
   for (const operation of await changes.operations(store)) operations.push(operation);
   for (const key of claims.changed) operations.push(...claims.operationsFor(key));
-  // A change that needs no rows, such as `required`, has also stored a progress marker, which must be removed.
+  // A schema change that needs no index rows, such as adding `required`, has also stored a progress marker, which must
+  // be removed.
   if (operations.length > 0 || former.changed.size > 0 || (!more && (await FORMER_ROWS.read(store)))) {
     operations.push(ROWS_REACHED.write(more ? reached : undefined), ...(more ? [] : [FORMER_ROWS.write(undefined)]));
     // Use a regular commit, so that writes prepared under the previous kinds are prepared again.

@@ -38,7 +38,7 @@ const committed = async (values: readonly number[], cuts: ReadonlySet<number>): 
 };
 
 test("several runs produce the same index rows as a single run, even for values that many entries share", async () => {
-  // The first value has more entries than fit into one row, and the others have fewer.
+  // The entries with the first value overflow one index row, whereas the entries with any other value fit.
   const value = fc.nat({ max: 9 }).map((number) => Math.max(0, number - 6));
   await fc.assert(
     fc.asyncProperty(

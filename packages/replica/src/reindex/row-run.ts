@@ -155,7 +155,10 @@ const hashOf = (bytes: Uint8Array, { start, keyEnd }: AddedRow): number => {
   return (hash ^ (hash >>> 15)) & (2 ** 23 - 1);
 };
 
-/** Returns the rows that result from adding the `parts` of several entries to the row that is `stored` under `key`. */
+/**
+ * Adds several entries to the row under `key`, and returns the resulting rows. `stored` is the row's current value, and
+ * `parts` has the bytes for each entry.
+ */
 const withParts = (key: Uint8Array, parts: readonly Uint8Array[], stored = NOTHING): Operation[] => {
   if (key[0] === SPACES.index.byte)
     return isMany(stored)

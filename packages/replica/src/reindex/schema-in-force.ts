@@ -219,7 +219,7 @@ export class SchemaInForce {
     });
   }
 
-  /** Publishes a rule that allows the cluster's version vector to grow beyond the limit in version 0.5. */
+  /** Publishes a rule that allows the cluster's version vector to grow beyond the size that version 0.5 supports. */
   stateRaisedServerLimit(): Promise<void> {
     return this.#change(async (database) => {
       if (isServerLimitRaised(database.rules)) return;
@@ -335,7 +335,8 @@ export class SchemaInForce {
     const index = { constraints: this.#constraintsOf(database), createHash: this.context.createHash };
     if (database.index.constraints === index.constraints && database.index.rows === "whole") return;
     const served = this.context.database();
-    // An empty database stores its schema with the next commit, which would overwrite the record of a gradual change.
+    // An empty database stores its schema with the next commit, which would overwrite the stored state of an online
+    // index change.
     const isGradual = database === served && database.storedEntries > 0;
     const former = isGradual ? await formerKindsOf(database, index.constraints) : undefined;
     if (former) {

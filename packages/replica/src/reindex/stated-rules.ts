@@ -91,14 +91,14 @@ const withKeyRenamed = <R extends KeyLists>(rules: R, rename: (part: string) => 
   ...(Array.isArray(rules.indexWith) && { indexWith: rules.indexWith.map(rename) }),
 });
 
-/** Returns the attributes that a composite key or a compound index names, without any rules. */
+/** Returns the attributes of a composite key or a compound index, each with an empty set of rules. */
 const keyPartsOf = (rules: KeyLists): Record<string, Record<string, never>> =>
   Object.fromEntries(
     KEY_RULES.flatMap((rule) => (Array.isArray(rules[rule]) ? rules[rule] : [])).map((part) => [part, {}]),
   );
 
 /**
- * Makes the attributes of one kind consistent with each other, since different nodes may have stated their rules.
+ * Makes the attributes of one kind consistent with each other, since different nodes may have published their rules.
  * Adds any attribute that is part of a key but has no rules. Drops invalid keys, and keeps only the first parent
  * reference.
  */

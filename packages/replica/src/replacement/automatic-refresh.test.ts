@@ -43,7 +43,7 @@ afterEach(async () => {
 const follow = (node: TestNode, other: TestNode, automaticRefresh: boolean, connect = async () => dial(node, other)) =>
   node.replica.setPartners([partner(node, other, { automaticRefresh, connect })]);
 
-test("the secondary copies the primary's data, and both are in sync without an operator", async () => {
+test("the secondary copies the primary's data, and both nodes get in sync without operator intervention", async () => {
   const before = primary.replica.serverUuid;
   follow(primary, secondary, false);
   await becomes(primary, secondary, "domain-mismatch");

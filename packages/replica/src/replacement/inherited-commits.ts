@@ -17,7 +17,7 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
  * Preserves this node's ownership of the local changes that a refresh has merged into the copy. It copies their commit
  * records, and returns the operation for the copy's last commit. See section 1 of the data model.
  *
- * @param theirs what the supplier of the copy has seen.
+ * @param theirs the version vector of the node that supplied the copy.
  */
 export const inheritCommits = async (from: Database, into: Database, theirs: Seen): Promise<Operation> => {
   const own = ownWritersAfter(from, 0);
@@ -31,7 +31,7 @@ export const inheritCommits = async (from: Database, into: Database, theirs: See
   return INHERITED.write(inherited);
 };
 
-/** Copies the commits of `writer`, starting with the last one up to `sharedMicros`. */
+/** Copies the commits of `writer`, starting with the last commit at or before `sharedMicros`. */
 const copyCommits = async (from: Database, into: Database, writer: ServerUuid, sharedMicros: number): Promise<void> => {
   const index = into.table.indexOf(writer);
   const first = await ownCommitBefore(from, writer, sharedMicros + 1);

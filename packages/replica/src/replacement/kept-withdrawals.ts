@@ -29,10 +29,11 @@ export const keptWithdrawals = async (current: Database, copy: Database, claimed
 };
 
 /**
- * Returns the rows in a copy's version vector that have to be lowered to exclude this node's own withdrawn history.
+ * Returns the rows in a copy's version vector that have to be rewound to exclude this node's own withdrawn history.
  *
- * A disk and its clone may each withdraw one history, and each pull the other's. Whichever node is then refreshed must
- * keep rejecting its own withdrawn history, because no other node can recognize it.
+ * A node and its clone may each withdraw one branch of a fork, and then each pull the branch that the other node has
+ * withdrawn. Whichever node is then refreshed must keep rejecting its own withdrawn history, because no other node can
+ * recognize it.
  */
 export const rowsWithoutWithdrawn = async (current: Database, rows: Ruv): Promise<[ServerUuid, RuvRow][]> => {
   const { withdrawn, withdrawnServers } = current;

@@ -7,7 +7,7 @@ const PAUSE_MS_MAX = 1_000;
 const BYTES_PER_MS = 256;
 
 /**
- * The steps of a stream, which can be read ahead into memory. A supplier gives up if a frame is not read within its
+ * Wraps a stream so that its steps can be read ahead into memory. A supplier gives up if a frame is not read within its
  * timeout, so a consumer must keep reading while it does any slow work that precedes processing the stream.
  */
 export class ReadAhead {

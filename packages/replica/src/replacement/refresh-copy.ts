@@ -167,7 +167,7 @@ export class RefreshCopy {
    * Validates a chunk and stages it. It resolves while the commit is still running, so that further chunks can be
    * received and share the next commit.
    *
-   * @throws ProtocolError if the chunk is invalid, in which case nothing of it is stored.
+   * @throws ProtocolError if the chunk is invalid, in which case none of it is stored.
    * @throws StorageError if an earlier commit has failed.
    */
   async #write({ records: received, cursor }: Chunk, limits: EntryLimits): Promise<void> {
@@ -186,8 +186,8 @@ export class RefreshCopy {
     this.#hasEarly ||= headers.some(({ isEarly }) => isEarly);
     if (!this.#isBeyondStored(records)) return this.#merge(records, cursor);
     if (this.#chunks >= chunksMax(this.#pause)) await this.#committing;
-    // Reopening reloads the version vector, so reopen rarely enough that reloading takes no longer than copying the
-    // entries.
+    // Reopening the database reloads the version vector. Limit how often that happens, so that reloading takes no
+    // longer than copying the entries.
     const rowBytes = this.database.state.ruv.size * PACKED_ROW_BYTES;
     if (this.#bytes >= Math.max(REPLICA_LIMITS.copiedBytesOpenMax, rowBytes)) await this.#reopen();
     const derived = this.#derivedOf(records, headers);

@@ -24,11 +24,14 @@ import { lifetimesOf } from "./lifetimes.js";
 /** What one record says about one entry. */
 export interface LoggedChange extends EntryDiff {
   readonly record: HistoryRecord;
-  /** The subset of `creations` that were deleted and then recreated without this change. */
+  /**
+   * The `creations` in which this change was lost, because they were deleted and the recreated entry does not include
+   * the change.
+   */
   readonly lostIn?: readonly CreationKey[];
   /**
-   * For a restored entry, the creations that the record names. In that case, `creations` identifies each one's line
-   * (the original creation and its restored copies).
+   * For a restored entry, the individual creations that the record lists. `creations` then identifies their lines. A
+   * line is an original creation together with its restored copies.
    */
   readonly members?: readonly CreationKey[];
   /** Whether the change restored the entry as a copy, which keeps the entry's values instead of replacing them. */
@@ -93,7 +96,7 @@ export const countedChanges = (
   return withoutLostWrites(inLines(withCorrectedTimes(counted, entry), entry), entry);
 };
 
-/** Returns, for each server, the time of its newest change that the creations hold or have replaced. */
+/** Returns a version vector of the changes that the creations contain or have superseded. */
 const knownIn = (creations: readonly EntryState[]): Seen => {
   const newest = new Map<ServerUuid, number>();
   const observe = (server: ServerUuid, ts: number): unknown =>
@@ -157,7 +160,8 @@ const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held
     const birth = changes.findLast(({ action, creations }) => action === "returned" && creations.includes(key));
     const rebornMicros = birth ? microsOf(birth) : lifetimes.find((one) => one.sinceMicros >= untilMicros)?.sinceMicros;
     if (rebornMicros === undefined) return [];
-    // A revert or a conflict resolution rewrites the deletion so that it supersedes the updates that are restored.
+    // A revert or a conflict resolution rewrites the tombstone, so that the deletion supersedes the updates that were
+    // copied into the restored entry.
     const isCopied = birth !== undefined && (isRevert(birth) || birth.record.resolvesConflict);
     return [{ key, rebornMicros, isCopied, deletions: versionsOf(creation.deletion) }];
   });

@@ -51,8 +51,8 @@ export const listDeletedEntries = async (
 const CURSOR = /^([^.]+)\.(\d+)\.(\d+)$/;
 
 /**
- * Maps each entry that a page has examined to the record of its latest deletion, or to `undefined` if the entry is not
- * listed. An entry that was deleted many times is therefore read only once.
+ * Maps each entry that was examined for a page to the record of the entry's latest deletion, or to `undefined` if the
+ * entry is not listed. An entry that was deleted many times is therefore read only once.
  */
 type LatestDeletions = Map<Uuid, Uuid | undefined>;
 

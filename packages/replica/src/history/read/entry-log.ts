@@ -19,10 +19,15 @@ export interface HeldEntry {
    * (a line) count as one creation.
    */
   readonly creations: readonly EntryState[];
-  /** It is `undefined` if the entry is unknown, has been purged, or has left the areas of this site. */
+  /**
+   * The entry's content, or `undefined` if the entry is unknown, has been purged, or has left the areas of this site.
+   */
   readonly content: HeldContent | undefined;
   readonly rules: EntryRules;
-  /** The lines in `creations` that have been restored, by the key of their first creation. */
+  /**
+   * For each of `creations` that has been restored, the original creation and its copies, keyed by the original
+   * creation.
+   */
   readonly lines?: ReadonlyMap<CreationKey, Line>;
 }
 
@@ -48,7 +53,7 @@ export const heldEntryOf = (log: HistoryLog, uuid: Uuid, held: readonly EntrySta
  */
 const HELD_ENTRIES = new WeakMap<RecordCache, Map<Uuid, HeldEntry>>();
 
-/** Reads an entry. The derived UUID of a later creation stands for the entry's real UUID. */
+/** Reads an entry. The derived UUID of a later creation is accepted as an alias for the entry's real UUID. */
 export const readHeldEntry = async (log: HistoryLog, uuid: Uuid): Promise<HeldEntry> => {
   const known = HELD_ENTRIES.get(log.cache)?.get(uuid);
   if (known) return known;
@@ -61,9 +66,12 @@ export const readHeldEntry = async (log: HistoryLog, uuid: Uuid): Promise<HeldEn
 };
 
 export interface EntryLogOptions {
-  /** By default, all records are read. */
+  /** The time window to read. By default, all records are read. */
   readonly span?: TimeSpan | undefined;
-  /** Returns the part of a change to keep. It receives the changes that follow a creation in order, oldest first. */
+  /**
+   * Returns the part of a change to keep. The changes after the entry's creation are passed to this function in order,
+   * oldest first.
+   */
   readonly reduce?: (change: LoggedChange) => LoggedChange;
 }
 
@@ -91,13 +99,18 @@ export const readEntryLog = async (
   return { ...entry, changes, oldestMicros: await log.oldestMicros() };
 };
 
-/** Returns the creations with the given role, including purged ones, from an entry's restored lines. */
+/**
+ * Returns the creations that had the given role in the restores of an entry, including creations that have been purged.
+ */
 export const membersIn = ({ lines }: { readonly lines?: HeldEntry["lines"] }, role: MemberRole): ChangeId[] =>
   [...(lines?.values() ?? [])].flatMap(({ names }) =>
     names.flatMap((name) => (name.role === role ? name.createdAt : [])),
   );
 
-/** Returns when independent creations were restored as one line, or 0 if that has never happened to the entry. */
+/**
+ * Returns the time at which a restore merged independent creations of the entry into one copy, or 0 if that has never
+ * happened.
+ */
 export const joinedMicros = ({ lines }: HeldEntry): number => {
   let micros = 0;
   for (const { names } of lines?.values() ?? []) {

@@ -18,8 +18,8 @@ import type { HistoryLog } from "./history-log.js";
 const CREATIONS_READ_MAX = 8;
 
 /**
- * Returns the creations that a change affects, if the entry has many. The result is a single creation, or several
- * concurrent copies. A copy contains all data from the earlier creations.
+ * For an entry with many creations, returns only the creations that a change affects. The result is a single creation,
+ * or several concurrent copies. A copy contains all data from the earlier creations.
  */
 export const creationsOfChange = async (
   log: HistoryLog,
@@ -43,7 +43,7 @@ export const creationsOfChange = async (
 };
 
 /**
- * Reads enough of an entry to know its kind and when it was created. If the latest copy of a restored entry names all
+ * Reads enough of an entry to know its kind and when it was created. If the latest copy of a restored entry lists all
  * other creations, only that copy is read.
  */
 export const readEntryOutline = async (log: HistoryLog, uuid: Uuid): Promise<HeldEntry> => {
@@ -69,7 +69,7 @@ const changeIdOf = async (log: HistoryLog, key: CreationKey, row: Uint8Array): P
   const [micros] = numbersOfKey(key);
   for await (const { records } of log.transactionsIn({ sinceMicros: micros, untilMicros: micros }))
     if (creationKeyOf(records[0].changeId) === key) return records[0].changeId;
-  // The record may have expired, and a copy that merges late writes never has one.
+  // The history record may have expired, and no record is written for a copy that only merges late writes.
   const members = membersNamedBy(stateOf(log.database, combinedRowOf(row).visible));
   return members.find((createdAt) => creationKeyOf(createdAt) === key);
 };

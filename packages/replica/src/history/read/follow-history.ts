@@ -63,11 +63,12 @@ export const followHistory = (
 };
 
 /**
- * The number of yielded IDs that are remembered, because a site's transaction has a last record in each of its areas.
+ * How many yielded IDs are remembered to avoid duplicates. A site's transaction has one final record per area, so it
+ * can be found more than once.
  */
 const REMEMBERED_MAX = 1_000;
 
-/** The size of the transactions that are read ahead of the consumer. */
+/** The maximum total size of the transactions that are read ahead and buffered. */
 const BUFFERED_BYTES_MAX = 1024 * 1024;
 
 /**
@@ -76,7 +77,10 @@ const BUFFERED_BYTES_MAX = 1024 * 1024;
  */
 class Follower {
   #position: FeedPosition;
-  /** The query for the next page of the transactions that arrived up to `#position`, while there are any. */
+  /**
+   * The query for the next page of the backlog, which consists of the transactions that arrived up to `#position`. It
+   * is `undefined` once the backlog is empty.
+   */
   #backlog: HistoryQuery | undefined;
   /**
    * The time of the newest yielded transaction. Initially, it is the time up to which this node had stored changes when

@@ -23,7 +23,7 @@ import { CREATION_RECORDS_MAX } from "../record/pack-records.js";
 import { NO_DETAILS, parseDetails, parseItem, type RecordDetails } from "../record/record-details.js";
 import { RecordRules } from "../record/record-rules.js";
 
-/** The records of one transaction that this node has. There is at least one. */
+/** The locally stored records of one transaction. There is at least one record. */
 export interface LoggedTransaction {
   readonly id: Uuid;
   readonly records: readonly [HistoryRecord, ...HistoryRecord[]];
@@ -69,7 +69,7 @@ export class RecordCache {
   readBytes = 0;
 }
 
-/** A record has up to 1 MiB, and its size is unknown until it has been read. */
+/** A record can be as large as 1 MiB, and its size is unknown until it has been read. */
 const RECORDS_READ_TOGETHER = 8;
 
 /** Reads the history records in one snapshot, and caches what it has decoded. */
@@ -203,7 +203,7 @@ export class HistoryLog {
     }
   }
 
-  /** Decodes the details of `record`. They are empty while one of its pieces is missing. */
+  /** Decodes the details of `record`. The details are empty if one of the record's overflow pieces has not arrived. */
   async detailsOf(record: HistoryRecord): Promise<RecordDetails> {
     const details = this.#details.get(record) ?? (await this.#readDetails(record));
     this.#details.set(record, details);

@@ -57,7 +57,10 @@ export class HistoryReads {
     return this.#read((log) => listHistory(log, query));
   }
 
-  /** Lists the history of one entry with the attribute names of its kind. It is empty for an entry of another kind. */
+  /**
+   * Lists the history of one entry with the attribute names of its kind. The result is empty for an entry of another
+   * kind.
+   */
   async historyOfKind(uuid: Uuid, options: HistoryOptions = {}, of: EntryKind): Promise<HistoryPage> {
     expectMembers(options, "options");
     const query = parseHistoryQuery({ ...options, entry: uuidArgument(uuid) });

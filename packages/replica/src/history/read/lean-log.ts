@@ -23,7 +23,7 @@ export interface LeanLog extends EntryLog {
 
 interface ValueLocation {
   readonly record: Uuid;
-  /** The index in the `fields` of the change. */
+  /** The index into the change's `fields`. */
   readonly field: number;
   readonly side: "before" | "after";
 }
@@ -45,7 +45,7 @@ export const readLeanLog = async (log: HistoryLog, entry: HeldEntry, span?: Time
   return split.size === 0 ? lean : readKeeping(split, log, entry, span);
 };
 
-/** Returns `values` with each placeholder replaced with its real value. */
+/** Returns `values` after substituting the real value for each placeholder. */
 export const readRealValues = async (
   log: HistoryLog,
   { locations, rules, uuid }: LeanLog,

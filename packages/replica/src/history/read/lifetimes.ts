@@ -2,7 +2,10 @@ import { deletedAtOf, type EntryState, versionsOf } from "@concordat/crdt";
 import { creationKeyOf } from "../../database/creation-key.js";
 import type { EntryDiff } from "../record/entry-diff.js";
 
-/** When one creation of a UUID was live, in microseconds. `untilMicros` is infinite if it still is. */
+/**
+ * The period during which one creation of a UUID was live, in microseconds. `untilMicros` is `Infinity` if the creation
+ * has not been deleted.
+ */
 export interface Lifetime {
   readonly creation: EntryState;
   readonly sinceMicros: number;
@@ -22,7 +25,8 @@ export const lifetimesOf = (creations: readonly EntryState[], changes: readonly 
     const deletions = changes
       .filter((change) => change.action === "deleted" && change.creations.includes(key))
       .map(({ record }) => record.changeId.ts);
-    // The tombstone may name only a later change, which has repeated the deletion to resolve a conflict.
+    // The tombstone may no longer contain the original deletion, because resolving a conflict repeats the deletion
+    // under a later change ID.
     const isOriginal = versionsOf(creation.deletion).some(({ changeId }) => deletions.includes(changeId.ts));
     const original = isOriginal ? undefined : deletions.find((micros) => micros > sinceMicros);
     return {

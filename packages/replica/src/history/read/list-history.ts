@@ -24,7 +24,8 @@ export const PAGE_LIMIT = 100;
 const ENTRIES_MAX = 20;
 
 /**
- * A revert may have selected any number of transactions. This limit keeps a page that lists the revert cheap to build.
+ * A revert may have selected any number of transactions. This limit bounds the cost of building a page that lists the
+ * revert.
  */
 const REVERT_NAMES_MAX = 100;
 
@@ -129,7 +130,7 @@ async function* candidatesFor(
     .filter(({ ts }) => ts >= filter.sinceMicros && ts <= filter.untilMicros)
     .sort((left, right) => (right.ts - left.ts) * direction);
   const creations: HistoryRecord[] = [];
-  // A creation has no mention row. Its record is looked up only when the page gets that far.
+  // A creation has no mention row. Its record is looked up only when the page reaches the time of the creation.
   const readCreations = async (micros: number): Promise<void> => {
     for (let next = unread.at(-1); next && (micros - next.ts) * direction >= 0; next = unread.at(-1)) {
       unread.pop();

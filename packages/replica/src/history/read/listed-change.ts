@@ -32,7 +32,7 @@ export const listedChange = async (
   return changeView(entry.uuid, recordedPart(change, entry.rules), entry.rules, whole);
 };
 
-/** @param creations the creations from which `entry` was built, if those are not all of them. */
+/** @param creations the creations from which `entry` was built, if only some of its creations were used. */
 const wholeValues = async (
   log: HistoryLog,
   entry: HeldEntry,
@@ -63,8 +63,9 @@ const readWholeLog = (log: HistoryLog, entry: HeldEntry): Promise<LeanLog> => {
 };
 
 /**
- * Reads the changes to some creations. Returns `undefined` if they are restored copies, and other creations in the same
- * line were written in the meantime. The whole line is then needed to determine which of those writes a copy contains.
+ * Reads the changes to the given `creations`. Returns `undefined` if they include a restored copy, and other creations
+ * of the entry were written during their lifetime. The original creation and all its copies are then needed to
+ * determine which of those writes a copy contains.
  */
 const readLifetimeLog = async (
   log: HistoryLog,
@@ -77,7 +78,7 @@ const readLifetimeLog = async (
   };
   const keys = creations.map(({ createdAt }) => creationKeyOf(createdAt));
   const lean = await readLeanLog(log, entry, lifetime);
-  // A change that created the entry again names these creations too, but wrote only to the new creation.
+  // A change that recreated the entry lists these creations too, but it wrote only to the new creation.
   const changes = lean.changes.filter(({ action }) => action !== "returned");
   if (!creations.some(isCopy))
     return { ...lean, changes: changes.filter((change) => change.creations.some((key) => keys.includes(key))) };

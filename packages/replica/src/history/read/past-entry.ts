@@ -94,7 +94,8 @@ export const isUnchangedSince = ({ creations }: HeldEntry, micros: number): bool
 /** Chooses the value of each field and counter at the time `micros`. */
 const fieldsAt = (entry: EntryLog, content: HeldContent, micros: number) => {
   const { types, fields, counters } = timelineOf(entry, content, (change) => microsOf(change) > micros);
-  // Each creation that was live at that time started with a complete set of values, so older values are ignored.
+  // Creating an entry sets all of its values, so ignore values that are older than the creations that were live at that
+  // time.
   const live = lifetimesOf(entry.creations, entry.changes).filter(
     (one) => one.sinceMicros <= micros && micros <= one.untilMicros,
   );
@@ -134,7 +135,10 @@ export const attributesOf = (
   return attributes;
 };
 
-/** A restored entry has a single lifetime. Returns whether its records say that it was deleted at the time `micros`. */
+/**
+ * Returns whether the time `micros` lies between a recorded deletion of the entry and its restore. A restored entry has
+ * a single lifetime, which does not show such gaps.
+ */
 const isAwaitingRestore = ({ changes }: EntryLog, micros: number): boolean => {
   const events = changes.filter(({ action }) => action !== "changed");
   const last = events.findLast((change) => microsOf(change) <= micros);
@@ -148,7 +152,10 @@ const isExplainedRestore = (changes: readonly LoggedChange[], micros: number): b
   return deletion?.action === "deleted" && restore !== undefined && microsOf(restore) === micros;
 };
 
-/** Returns whether a change replaced a creation whose counter value differs from the value that the change saw. */
+/**
+ * Returns whether a change recreated the entry, and a counter in the replaced creation now differs from the value that
+ * the change recorded.
+ */
 const hasMissedCounts = ({ counts, creations: [former], record }: LoggedChange, { creations }: EntryLog): boolean => {
   if (!creations.some(({ createdAt }) => createdAt.ts === record.changeId.ts)) return false;
   const replaced = creations.find(({ createdAt }) => creationKeyOf(createdAt) === former);

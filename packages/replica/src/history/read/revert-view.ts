@@ -9,7 +9,7 @@ interface RevertView {
   readonly revert: RecordedRevert;
 }
 
-/** The reverts that have been converted from each log. All steps of a revert share one view. */
+/** Caches the revert views for each history log. All steps of a revert share one view. */
 const VIEWS = new WeakMap<HistoryLog, Map<Uuid, RevertView>>();
 
 /** Describes the revert `id`, listing the first `namesMax` transactions that it selected. */

@@ -31,8 +31,9 @@ export const similarActorsOf = async (
 };
 
 /**
- * Returns the first words of `actor`, up to the end of a run of words that resembles `by`. A filter matches by first
- * words, so the result can be passed as `by`. For example, `ann` resembles `app ann nightly`, and gives `app ann`.
+ * Finds a sequence of words in `actor` that resembles `by`, and returns the prefix of `actor` that ends with those
+ * words. A filter matches actors by their leading words, so the result can be passed as `by`. For example, `ann`
+ * resembles `app ann nightly`, and gives `app ann`.
  */
 export const similarStartOf = (actor: string, by: string): string | undefined => {
   const [words, { length }] = [actor.split(" "), by.split(" ")];

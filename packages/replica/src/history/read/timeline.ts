@@ -23,8 +23,8 @@ export interface KnownValue<C> {
   readonly server?: ServerUuid;
   readonly value: ValueBytes | undefined;
   /**
-   * The change that wrote the value. If it is absent, the value is older than the records, belongs to a creation, or
-   * was written by a node that keeps no records.
+   * The change that wrote the value. If it is absent, the value is older than the records, was set when the entry was
+   * created, or was written by a node that keeps no records.
    */
   readonly change?: C;
   /** Set if a revert has undone the value, and the record of the transaction that wrote it has since expired. */
@@ -39,7 +39,7 @@ export interface FieldTimeline<C> extends Field {
   readonly writes: readonly Write<C, FieldChange>[];
 }
 
-/** An amount that was added to a counter. Several nodes may have recorded the same step of a client. */
+/** An amount that was added to a counter. Several nodes may have recorded the same increment from a client. */
 export interface KnownCount<C> extends CountChange {
   readonly changes: readonly [C, ...C[]];
 }
@@ -157,8 +157,8 @@ const knownValues = <C extends LoggedChange>(
 };
 
 /**
- * Returns a test for the times of the values that were undone, and whose records have expired. These values are
- * identified by the last revert that restored a value from before the oldest record.
+ * Returns a predicate that tells, from a value's timestamp, whether the value was undone and its record has since
+ * expired. These values are identified by the last revert that restored a value from before the oldest record.
  */
 export const expiredUndoneIn = (writes: readonly Write<LoggedChange, FieldChange>[], oldestMicros: number) => {
   const last = writes.findLast(({ change, row }) => isRevert(change) && row.originMicros < oldestMicros);
@@ -187,7 +187,7 @@ const unhiddenValues = <C extends LoggedChange>(
   });
 };
 
-/** Sorts like change IDs. A value whose server is unknown loses to the others with the same time. */
+/** Sorts like change IDs. If two values have the same timestamp, a value whose server is unknown counts as older. */
 export const newestFirst = (left: KnownValue<unknown>, right: KnownValue<unknown>): number => {
   const [leftServer, rightServer] = [left.server ?? "", right.server ?? ""];
   return right.micros - left.micros || (leftServer === rightServer ? 0 : leftServer < rightServer ? 1 : -1);
@@ -241,7 +241,7 @@ const distinctCounts = <C extends LoggedChange>(writes: readonly Write<C>[]): Kn
       const { row } = same.reduce((best, one) =>
         one.row.client.previousStep > best.row.client.previousStep ? one : best,
       );
-      // A node that lacked the previous step has added that step's amount too.
+      // If the recording node had not received the client's previous step, the recorded amount includes that step too.
       const amount =
         previous && previous.step > row.client.previousStep ? row.client.total - previous.total : row.amount;
       counts.push({ ...row, amount, changes: same.map(({ change }) => change) as [C, ...C[]] });

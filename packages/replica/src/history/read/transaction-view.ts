@@ -32,7 +32,7 @@ export const transactionView = async (
   };
 };
 
-/** Returns the changes of a transaction from `entriesFrom` on, as far as `entriesMax` and `budget` allow. */
+/** Returns the changes of a transaction starting at `entriesFrom`, within the limits of `entriesMax` and `budget`. */
 export const changesOf = async (
   log: HistoryLog,
   { records }: LoggedTransaction,

@@ -16,15 +16,18 @@ import { isNewCopy } from "../../restored/line-note.js";
 import { counterIn, type Field, type HeldContent, heldVersions, typeOf, versionsByPart } from "./fields.js";
 import type { EntryRules } from "./record-rules.js";
 
-/** A `returned` entry was created over its tombstone. A `created` one is new, and holds its first values itself. */
+/**
+ * `returned` means that a deleted entry was recreated. `created` means that the entry is new, in which case its initial
+ * values are not copied into the record.
+ */
 export type EntryAction = "changed" | "created" | "returned" | "deleted";
 
 /** What one transaction did to one entry. */
 export interface EntryDiff {
   readonly action: EntryAction;
   /**
-   * The creations that formed the entry on the writing node, earliest first. New values were written to the first
-   * creation. For an entry that was created again, these are the creations that it replaces.
+   * The creations of the UUID that made up the entry on the writing node, earliest first. New values were written to
+   * the first creation. For an entry that was created again, these are the creations that it replaces.
    */
   readonly creations: readonly CreationKey[];
   readonly fields: readonly FieldChange[];
@@ -37,7 +40,10 @@ export interface FieldChange extends Field {
   readonly before: ValueBytes | undefined;
   /** When `before` was written. It is 0 if the field had never been written. */
   readonly beforeMicros: number;
-  /** If the change has several `creations`, what each of them held. `before` is their combination. */
+  /**
+   * The previous value in each creation, if the change has several `creations`. `before` is the combination of these
+   * values.
+   */
   readonly beforeByCreation?: readonly FormerValue[] | undefined;
   readonly after: ValueBytes | undefined;
   /** For a revert, when `after` was originally written. It is 0 for other transactions. */
@@ -64,7 +70,7 @@ export interface CountChange {
 export interface ClientStep {
   readonly by: string;
   readonly step: number;
-  /** The last step that the writing node had received from this client, or -1. */
+  /** The last sequence number (`step`) that the writing node had received from this client, or -1 if there was none. */
   readonly previousStep: number;
   readonly total: number;
 }

@@ -44,12 +44,18 @@ export type FieldVersion = Pick<Version, "changeId" | "value">;
 export interface HeldContent {
   /** The entry as readers see it, which may be a tombstone. */
   readonly visible: EntryState;
-  /** The creations that form the entry: the live ones, or else those that were deleted last. */
+  /**
+   * The creations that make up the entry. These are the live creations or, if the entry is deleted, the most recently
+   * deleted ones.
+   */
   readonly creations: readonly EntryState[];
   readonly attributes: ReadonlyMap<string, AttributeState>;
 }
 
-/** Leaves out the creations that their own transaction deleted. No reader has seen them, and they have no record. */
+/**
+ * Filters out the creations that were created and deleted in the same transaction. No reader has seen them, and they
+ * have no record.
+ */
 export const everVisible = (creations: readonly EntryState[]): readonly EntryState[] => {
   const wasVisible = (one: EntryState): boolean =>
     one.kind === "live" || compareChangeIds(one.createdAt, deletedAtOf(one)) !== 0;
@@ -104,7 +110,7 @@ export const versionsByPart = (
   return parts;
 };
 
-/** Like `versionsByPart`, but adds the removals that the combination of several creations leaves out. */
+/** Like `versionsByPart`, but also returns the removals that are dropped when several creations are combined. */
 export const heldVersions = (
   { attributes, creations }: HeldContent,
   { attribute, type }: Omit<Field, "part">,

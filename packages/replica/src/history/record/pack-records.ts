@@ -22,8 +22,8 @@ export interface AreaChanges {
 }
 
 /**
- * The number of records at the start of a transaction whose new entries get no mention rows, which makes inserts
- * cheaper. Those entries are found by reading those records, so the number must stay small.
+ * New entries in the first few records of a transaction get no mention rows, which makes inserts cheaper. This is the
+ * number of such records. It must stay small, because a lookup of a new entry has to read them.
  */
 export const CREATION_RECORDS_MAX = 8;
 
@@ -70,7 +70,10 @@ export const packRecords = (
   return states;
 };
 
-/** Takes the first `changes`. Their details fit into `bytesMax`, unless a single change is larger than that. */
+/**
+ * Packs as many of the leading `changes` as belong in one record. Their details fit into `bytesMax`, unless a single
+ * change is larger than that.
+ */
 const packEntries = (changes: AreaChanges["changes"], mayOmitCreations: boolean, bytesMax: number) => {
   const [created, written]: [Uuid[], Uuid[]] = [[], []];
   const items: Uint8Array[] = [];
@@ -83,7 +86,8 @@ const packEntries = (changes: AreaChanges["changes"], mayOmitCreations: boolean,
       continue;
     }
     const item = encodeItem(change);
-    // A large item gets its own record, because pieces would move the creations to a later position.
+    // A large item gets its own record, because its overflow pieces would push the record with the new entries to a
+    // later position.
     if (bytes + item.length > bytesMax / 3 && created.length + written.length > 0) break;
     written.push(uuid);
     items.push(item);

@@ -7,7 +7,7 @@ import { currentIn } from "../../transaction/family-writes.js";
 import { rejectedEntries, uniqueViolation } from "../../transaction/stage-transaction.js";
 import { referencedEntry, rejectedEntry, separatedChild } from "./skipped-entry.js";
 
-/** What a revert wants to write to one entry. */
+/** The write that a revert plans for one entry. */
 export interface EntryWrite {
   readonly state: EntryState;
   /** If `state` is a newly restored copy, the entry's earlier creations that are deleted again. */
@@ -17,8 +17,8 @@ export interface EntryWrite {
 }
 
 /**
- * Puts `writes` into `transaction`, except those that cannot be written. These are removed from `writes`, and returned.
- * The cost is linear in the number of writes, even if each one blocks the next.
+ * Puts `writes` into `transaction`, except those that cannot be written. The blocked writes are removed from `writes`
+ * and returned. The cost is linear in the number of writes, even if each one blocks the next.
  */
 export const putUnblockedWrites = async (
   transaction: EntryTransaction,

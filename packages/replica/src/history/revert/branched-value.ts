@@ -41,7 +41,7 @@ export const branchedValueOf = (
   const newest = lineage.current.flatMap((creation) => known.get(creation)?.toSorted(newestFirst)[0] ?? []);
   if (!sameValue(combined(newest).value, field.current)) return undefined;
 
-  // A revert may be the only remaining source of the value that it has restored.
+  // A restored value may now be known only from the record of the revert that restored it.
   const times = new Set([0, ...[...known.values()].flat().map(({ micros }) => micros)]);
   for (const { change, row } of writes)
     if (isRevert(change) && !times.has(row.originMicros))
@@ -85,7 +85,7 @@ const valuesIn = (
       index < 0 ? undefined : (row.beforeByCreation?.[index] ?? { micros: row.beforeMicros, value: row.before });
     // A row that is not in the record was converted from a plain value, which replaces the whole set.
     const addsElement = row.type === "set" && row.after !== undefined && change.fields.includes(row);
-    // Any other write removes the field from the creations that are not its target.
+    // Any other write stores the value in its target creation, and removes the field from the remaining creations.
     const isWritten = isTarget || !(addsElement || lineage.isBirth(change));
     return [{ change, before, isWritten, value: isTarget ? row.after : undefined }];
   });

@@ -7,11 +7,11 @@ import type { HeldContent } from "../record/fields.js";
 import type { Existence, JudgedChange } from "./existence.js";
 
 /**
- * Describes how the creations of a UUID descend from each other. A creation that was made over a tombstone descends
- * from the creations in that tombstone, which are its parents.
+ * Describes how the creations of a UUID descend from each other. When a deleted entry is recreated, the deleted
+ * creations become the parents of the new creation.
  */
 export class CreationAncestry {
-  /** The creations that form the entry now. */
+  /** The creations that currently make up the entry. */
   readonly current: readonly CreationKey[];
   /** The current creations and their ancestors, earliest first. */
   readonly members: readonly CreationKey[];
@@ -44,7 +44,8 @@ export class CreationAncestry {
   }
 
   /**
-   * Returns whether a change made a creation. Deleting and creating an entry in one transaction counts as `changed`.
+   * Returns whether a change created or recreated the entry. Deleting and creating an entry in one transaction counts
+   * as `changed`.
    */
   isBirth(change: LoggedChange): boolean {
     if (change.isRestore) return false;
@@ -105,7 +106,7 @@ export class CreationAncestry {
     const members = new Set(this.members);
     const work = this.entry.changes.filter((change) => !isRevert(change) && !change.isUndone);
     const written = new Set(work.map((change) => this.targetOf(change)));
-    // Nothing is missing if the creation was only another revert's copy of the same entry.
+    // No data is lost if the deleted creation was only an unmodified copy that another revert had restored.
     const copies = new Set<CreationKey>();
     const isKept = (creation: CreationKey): boolean => members.has(creation) || copies.has(creation);
     for (const [creation, birth] of this.#births)

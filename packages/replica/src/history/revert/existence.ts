@@ -6,7 +6,7 @@ import { lifetimesOf } from "../read/lifetimes.js";
 import type { KnownValue } from "../read/timeline.js";
 import type { HeldContent } from "../record/fields.js";
 
-/** A recorded change, with the state of its transaction once the revert has marked it. */
+/** A recorded change, together with whether its transaction will be undone after this revert. */
 export interface JudgedChange extends LoggedChange {
   /** Whether this revert undoes the transaction, or reapplies it. */
   readonly isSelected: boolean;
@@ -32,8 +32,8 @@ export type Existence =
   | "is kept deleted";
 
 /**
- * Decides whether an entry exists after a revert. The revert deletes or restores the entry only if a selected creation
- * or deletion calls for that outcome. The function is pure.
+ * Decides whether an entry exists after a revert. The revert deletes or restores the entry only if that follows from
+ * undoing or reapplying a selected creation or deletion. The function is pure.
  */
 export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent): Existence => {
   const { visible } = content;
@@ -41,7 +41,7 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent)
   const lifetimes = lifetimesOf(entry.creations, entry.changes);
   const isRestored = ({ createdAt }: EntryState): boolean => entry.lines?.has(creationKeyOf(createdAt)) === true;
   // The entry survived a deletion if the deleting node had not received one of the entry's creations. A restored entry
-  // has a single lifetime, which includes its own deletions.
+  // has a single lifetime, which spans the periods in which it was deleted.
   const isOutlived = (micros: number, deleted: readonly CreationKey[] = []): boolean =>
     lifetimes.some(
       ({ creation, sinceMicros, untilMicros }) =>
@@ -83,7 +83,8 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent)
   }
   const deletions = versionsOf(visible.deletion).map(({ changeId }) => changeId.ts);
   const isRevertible = deletions.every((micros) => recorded.has(micros));
-  // Writes to a restored copy cannot bring the entry back if a deletion has removed it and is still in effect.
+  // If the restored copy was itself deleted, and that deletion is still in effect, writes to the copy cannot bring the
+  // entry back.
   const isEnded =
     last?.action === "deleted" &&
     isRestored(visible) &&
@@ -108,7 +109,8 @@ export const recreatedMicros = ({ changes, creations }: EntryLog<JudgedChange>):
 };
 
 /**
- * Returns whether a restored entry has a deletion that is still in effect and that the restoring node had not received.
+ * Returns whether a restored entry has a deletion that is still in effect. This happens if the restoring node had not
+ * received that deletion.
  */
 export const hasOverriddenDeletion = (entry: EntryLog<JudgedChange>): boolean => {
   const last = entry.changes.findLast((change) => change.action !== "changed" && isInForce(change));

@@ -11,9 +11,15 @@ import type { TransactionFilter } from "../read/history-filter.js";
 import { ALL_TIME, type HistoryLog } from "../read/history-log.js";
 import { everVisible } from "../record/fields.js";
 
-/** What may be missing from the period that a revert selects. All times are in microseconds, and inclusive. */
+/**
+ * Describes which history records may be missing from the period that a revert selects. All times are in microseconds,
+ * and inclusive.
+ */
 export interface HistoryGap {
-  /** The start of the period. It is 0 if the filter has no start, and so does not say when the mistake began. */
+  /**
+   * The start of the period. It is 0 if the filter has no start time, in which case it is unknown when the unwanted
+   * writes began.
+   */
   readonly sinceMicros: number;
   /** The time up to which a write without a record may belong to the selection. */
   readonly unrecordedUntilMicros: number;
@@ -47,7 +53,8 @@ export const findGap = async (
 };
 
 /**
- * Returns the time up to which records may be missing in any of `areas`, or in any area at all. It is 0 if none are.
+ * Returns the time up to which records may be missing in any of `areas`, or in any area if `areas` is omitted. Returns
+ * 0 if no records are missing.
  */
 export const newestFloorOf = (
   floors: HistoryGap["floors"],
@@ -66,8 +73,8 @@ const ownFloorOf = async (log: HistoryLog, sinceMicros: number): Promise<number>
 };
 
 /**
- * Returns whether an entry is older than the oldest record, although its creation should have been recorded. The whole
- * scan runs only if every entry has a record, so its cost is bounded by the size of the history.
+ * Returns whether an entry is older than the oldest record, although its creation should have been recorded. The scan
+ * stops at the first such entry, so its cost is bounded by the size of the history.
  */
 const hasEntryBefore = async ({ database, rules, snapshot }: HistoryLog, micros: number): Promise<boolean> => {
   const rights = database.site?.rights;

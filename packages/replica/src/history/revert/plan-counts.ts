@@ -11,7 +11,7 @@ import type { HeldContent } from "../record/fields.js";
 import type { JudgedChange } from "./existence.js";
 
 export interface PlannedCounts {
-  /** The compensations to send to the counter. */
+  /** The compensating amounts to apply to the counter, as running totals. */
   readonly totals: readonly ClientCount[];
   /** Whether a selected increment is not reverted, because the counter was later set to a number. */
   readonly isSuperseded: boolean;
@@ -60,7 +60,8 @@ export const plannedCounts = (
     // increment.
     const isAssignedSince = assignedMicros > micros;
     if (isInForce === (turn % 2 === 0)) {
-      // A node that had not received the assignment has cancelled the increment a second time.
+      // The increment was cancelled twice: once by the assignment, and once by a revert on a node that had not received
+      // the assignment.
       const isTakenTwice =
         isAssignedSince &&
         assignedMicros > recreatedMicros &&

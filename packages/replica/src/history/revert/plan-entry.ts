@@ -29,7 +29,7 @@ export interface EntryPlan {
   readonly action: "keep" | "change" | "return" | "delete";
   /** The fields that the selected transactions wrote, or all fields of an entry that is being restored. */
   readonly fields: readonly PlannedField[];
-  /** The totals to send to each counter. */
+  /** The compensating totals to apply to each counter. */
   readonly counts: ReadonlyMap<string, readonly ClientCount[]>;
   readonly skip: Skip | undefined;
 }
@@ -79,7 +79,7 @@ export const planEntry = (entry: EntryLog<JudgedChange>, { ignored, gap }: PlanS
   }
   if (reachesIntoGap(entry, selected, { fields, counts }, gap)) return declined("unrecorded-period");
   const isChanged = counts.size > 0 || fields.some(({ isDifferent }) => isDifferent);
-  // The values of independent creations are no longer kept apart once they have been restored together.
+  // Once independent creations have been restored as one copy, their values can no longer be told apart.
   const isBeforeJoin = selected.some((change) => change.action !== "deleted" && microsOf(change) < joinedMicros(entry));
   const skip =
     whole("changed-since", existence === "is kept live") ??
@@ -104,8 +104,9 @@ const some = (cause: SkipCause, attributes: ReadonlySet<string>): Skip | undefin
   attributes.size === 0 ? undefined : { cause, attributes: [...attributes].sort() };
 
 /**
- * Returns whether the planned values may themselves be part of the mistake. The selected actor may have written an
- * earlier value that has no record, or may have incremented a counter during a period whose records are missing.
+ * Returns whether the values to restore may themselves come from writes that should be reverted. The selected actor may
+ * have written an earlier value that has no record, or may have incremented a counter during a period whose records are
+ * missing.
  */
 const reachesIntoGap = (
   { changes, creations }: EntryLog<JudgedChange>,
@@ -122,7 +123,7 @@ const reachesIntoGap = (
     floors,
     selected.map(({ record }) => record.area?.name),
   );
-  // An increment leaves no trace of its own in the entry.
+  // The entry stores only counter totals, so individual increments cannot be detected.
   const mayHaveCounted = counts.size > 0 && creations.some(({ createdAt }) => createdAt.ts <= floorMicros);
   return mayHaveCounted || fields.some(isInGap);
 };
@@ -131,7 +132,10 @@ const reachesIntoGap = (
 const newestInForce = ({ values }: FieldTimeline<JudgedChange>, floorMicros: number): KnownValue<JudgedChange> =>
   values.find((one) => one.micros >= floorMicros && isValueInForce(one)) ?? { micros: floorMicros, value: undefined };
 
-/** Returns whether a recorded write has stored `known` in a creation that is not its target, as a move does. */
+/**
+ * Returns whether a recorded write has also stored `known` in a creation other than the write's target. An area move
+ * does that, for example.
+ */
 const isWrittenToAll = (
   { writes }: FieldTimeline<JudgedChange>,
   known: KnownValue<JudgedChange> | undefined,

@@ -15,7 +15,10 @@ export interface RevertSelection {
   /** The new turn (undo and redo count) of each transaction that the revert undoes or reapplies. */
   readonly turns: ReadonlyMap<Uuid, number>;
   readonly marks: RevertStep["marks"];
-  /** Whether the marks change the state of a transaction. If they do not, an earlier run has already written them. */
+  /**
+   * Whether `turns` changes the state of any transaction. If not, an earlier run has already written these revert
+   * marks.
+   */
   readonly hasNewTurns: boolean;
   /** The entries that those transactions wrote. Entries that were written later come first. */
   readonly entries: readonly Uuid[];
@@ -37,10 +40,12 @@ export const selectRevert = async (
   const targets = new Map<Uuid, Target>();
   for await (const { id, records } of matchingTransactions(log, { ...filter, isNewestFirst: true })) {
     const { revert } = records[0];
-    // Otherwise running the same command twice would revert the first run.
+    // Skip reverts unless they are selected by ID. Otherwise, running the same command twice would revert the first
+    // run.
     if (revert && filter.names === undefined) continue;
     matched.push(id);
-    // The oldest selected transaction decides, because the revert returns to the state before it.
+    // The oldest selected transaction takes precedence, because the revert returns to the state before that
+    // transaction.
     if (revert) for (const [marked, target] of await targetsOfRevert(log, revert)) targets.set(marked, target);
     else targets.set(id, { records, undoes: true });
   }

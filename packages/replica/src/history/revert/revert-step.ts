@@ -32,7 +32,7 @@ interface PlannedEntry {
 }
 
 /**
- * Writes the revert of some entries into `transaction`, leaving out those that its commit would reject. Earlier writes
+ * Reverts the given entries in `transaction`, and skips the writes that would make the commit fail. Earlier writes
  * to these entries must already be committed.
  */
 export const revertEntries = async (

@@ -92,7 +92,10 @@ const expectHistory = ({ rules }: Database): void => {
 
 type RunStep = <T>(work: (transaction: EntryTransaction) => Promise<T>) => Promise<T>;
 
-/** Runs the steps of a dry run in a batch that is never committed, so that each step sees the earlier ones. */
+/**
+ * Runs all steps of a dry run in one batch, so that each step sees the writes of the earlier steps. The batch is never
+ * committed.
+ */
 const rehearsal = ({ actor, writing }: RevertContext, database: Database): RunStep => {
   const batch = new WriteBatch(database);
   return (work) =>

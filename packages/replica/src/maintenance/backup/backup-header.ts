@@ -26,7 +26,7 @@ export interface BackupHeader {
   readonly seen: ReadonlyMap<ServerUuid, number>;
   /** Replaces `seen` in a backup whose version vector has more than 100,000 rows. */
   readonly vector?: {
-    /** The number of rows. */
+    /** The number of rows in the version vector. */
     readonly servers: number;
     /** The time of the newest change that the backup covers, in microseconds. */
     readonly newestMicros: number;

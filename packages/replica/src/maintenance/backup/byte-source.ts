@@ -1,12 +1,12 @@
 import { joinedBytes } from "@concordat/protocol";
 import { ReplicaError } from "../../api/replica-error.js";
 
-/** Reads a stream of arbitrary chunks in parts of the requested lengths. */
+/** Reads a requested number of bytes at a time from a stream, regardless of how the stream is chunked. */
 export class ByteSource {
   readonly #pieces: AsyncIterator<Uint8Array>;
   #held: Uint8Array = new Uint8Array(0);
 
-  /** @throws ReplicaError `invalid_argument` if `pieces` is not a stream, but for example a path or a buffer. */
+  /** @throws ReplicaError `invalid_argument` if `pieces` is not a stream, for example if it is a path or a buffer. */
   constructor(pieces: AsyncIterable<Uint8Array>) {
     if (typeof Object(pieces)[Symbol.asyncIterator] !== "function")
       throw new ReplicaError(

@@ -42,7 +42,7 @@ const attributes: Schema = {
   name: { index: true },
 };
 
-/** An indexed value that few entries have, and one that many have. */
+/** Two indexed values: a rare one and a common one. */
 const FEW = "few";
 const MANY = "many";
 const MANY_ENTRIES = REPLICA_LIMITS.indexRowEntriesMax + 1;
@@ -95,7 +95,7 @@ const added = (key: Uint8Array, value: Uint8Array = EMPTY): Operation => ({ key,
 const shared = ({ u }: RawRows) => pick(u.filter(({ value }) => holdersOfRow(value).size > 1));
 const alone = ({ u }: RawRows) => pick(u.filter(({ value }) => holdersOfRow(value).size === 1));
 
-/** Returns the index row of the value that few entries have. `many` does the same for the other value. */
+/** Returns the index row for the rare value. `many` returns the row for the common value. */
 const few = ({ i }: RawRows) => pick(i.filter(({ value }) => !isMany(value)));
 const many = ({ i }: RawRows) => pick(i.filter(({ value }) => isMany(value)));
 
@@ -343,7 +343,7 @@ test("index rows are complete when building them takes several commits", async (
   await big.replica.close();
 });
 
-/** Delays commits, so that a caller that does not await one reads the old rows. */
+/** Delays commits, so that a caller that fails to await a commit reads the old rows. */
 const lateStorage = (): Storage => {
   const inner = memoryStorage();
   const openStore = inner.openStore.bind(inner);

@@ -22,7 +22,7 @@ export class HistoryRows {
   async checkEntry(state: EntryState, bytes: number): Promise<void> {
     const { report, snapshot } = this.context;
     this.#totals = totalsWith(this.#totals, state, bytes, 1);
-    // A site can list an entry twice, which still gives one row.
+    // A record from a site can list an entry twice, which still produces only one mention row.
     const keys = [...new Map(mentionKeysOf(state).map((one) => [elementKey(one), one])).values()];
     const found = keys.length === 0 ? 0 : (await snapshot.getMany(keys)).filter((row) => row !== undefined).length;
     if (found < keys.length)
