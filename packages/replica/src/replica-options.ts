@@ -31,8 +31,8 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly kinds?: All | undefined;
   /**
    * Which rules this replica enforces. With `own` (the default), it uses only the options given here. With `domain`, it
-   * also uses the rules that other nodes have published, as the daemon does. It then publishes its own `attributes`,
-   * which take precedence locally.
+   * also uses the rules that other nodes have published, as the daemon does. In that mode, the replica also publishes
+   * its own `attributes`, which take precedence locally.
    */
   readonly rules?: "own" | "domain" | undefined;
   /**
@@ -58,7 +58,7 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   /** The size limits of entries and protocol messages. */
   readonly limits?: ProtocolLimits | undefined;
   /**
-   * The number of new writer UUIDs that this node may take in a week. The default is 200. A node that restarts more
+   * The number of new writer UUIDs that this node may generate per week. The default is 200. A node that restarts more
    * often without a boot marker keeps its writer UUID, and a rollback or a copy of its disk can then lose writes. Pass
    * `false` to remove the limit. Every such restart then adds a permanent row to every node's version vector.
    */
@@ -141,8 +141,8 @@ export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
 };
 
 /**
- * Logs the options that `openReplica` does not know. It accepts them, because applications pass their whole
- * configuration.
+ * Logs the options that `openReplica` does not know. Unknown options are accepted, because applications may pass their
+ * whole configuration object.
  */
 export const warnOfUnknownOptions = (options: ReplicaOptions, log: Log): void => {
   for (const option of unknownOptions(options, DEFAULTS))

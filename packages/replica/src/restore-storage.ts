@@ -23,8 +23,8 @@ export interface RestoreStorageOptions
 
 /**
  * Restores a backup into a storage that is not open, and closes the storage afterwards. The storage may be empty, or
- * have an unreadable database. If it has a replica, that database is kept until the next refresh, restore or
- * compaction. If the restore fails, nothing is changed.
+ * have an unreadable database. If the storage already holds a replica's database, that database is kept until the next
+ * refresh, restore or compaction. If the restore fails, nothing is changed.
  *
  * @throws ReplicaError `backup_damaged` or `backup_unsupported`, or a StorageError such as `storage_locked`.
  *
@@ -81,8 +81,8 @@ export const restoreStorage = async (options: RestoreStorageOptions): Promise<Re
 };
 
 /**
- * Returns the databases to set aside so that their contents are not silently lost. That is the current database, or
- * every candidate if the current database is missing.
+ * Returns the unreadable databases that must be preserved, so that their contents are not silently lost. The result is
+ * the current database, or every candidate if the current database is missing.
  */
 const unreadableIn = async (storage: Storage, current: string, limits: EntryLimits): Promise<string[]> => {
   const names = await storage.names();

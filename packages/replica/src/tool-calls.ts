@@ -12,7 +12,7 @@ import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
 import type { MemberLinks } from "./replication/link/member-links.js";
 import { isOfKind, kindView, ownOf, withoutPlaceholders } from "./view/kind-view.js";
 
-/** Gives tools access to one kind of any application. Attributes use their stored names. */
+/** Gives tools access to a kind (collection), whichever application declared it. Attributes use their stored names. */
 export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
   readonly schema: Schema;
   /** The default of each attribute that has one. */
@@ -31,7 +31,7 @@ export interface DeclaredKindPage {
   readonly uuids: readonly Uuid[];
   /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
   readonly next: string | undefined;
-  /** Returns the value of `after` that continues after the entry at an index of `uuids`. */
+  /** Returns the `after` cursor for a page that starts after the entry `uuids[index]`. */
   nextAfter(index: number): string;
 }
 

@@ -53,7 +53,7 @@ export const listEntries = (replica: Replica, options: EntryListOptions): Promis
   });
 
 /**
- * Returns the plan by which `listEntries` would run now, and throws the same errors.
+ * Returns the query plan that `listEntries` would currently use. It throws the same errors as `listEntries`.
  *
  * @internal
  */

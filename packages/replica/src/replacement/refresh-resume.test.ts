@@ -85,7 +85,7 @@ describe("an interrupted refresh resumes where it stopped", () => {
     await expectConverged([a, b]);
   });
 
-  test("a resumed refresh handles a server that the supplier has only just learned of", async () => {
+  test("a resumed refresh accepts changes from a server that was unknown to the supplier when the copy began", async () => {
     await refreshCutAfter(5);
     const c = await testNode("c");
     await refreshFrom(c, a);

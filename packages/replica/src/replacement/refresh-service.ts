@@ -24,7 +24,8 @@ export class RefreshService {
   constructor(private readonly context: RefreshServiceContext) {}
 
   /**
-   * Whether an automatic refresh is running but has not requested a copy yet. This node can still be copied until then.
+   * Whether an automatic refresh is running but has not requested a copy yet. Until it does, partners can still refresh
+   * from this node.
    */
   get isIdle(): boolean {
     return this.#attempt?.hasAsked === false;
@@ -44,8 +45,8 @@ export class RefreshService {
   }
 
   /**
-   * Runs an automatic refresh, which keeps the local changes or passes them to `onDiscard` first. Returns the refusal
-   * if it is rejected.
+   * Runs an automatic refresh, which keeps the local changes or passes them to `onDiscard` first. If the refresh is
+   * rejected, returns the outcome with the reason.
    */
   async runAutomatically(
     origin: string,

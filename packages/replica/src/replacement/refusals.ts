@@ -53,7 +53,7 @@ export const nothingKeeps = (origin: string, entries: number): RefusedRefresh =>
 
 /**
  * Returns the rejection outcome for an attempt to merge a site into another domain. The site's entries would be outside
- * its areas, or have change IDs that no full node accepts from the site.
+ * its areas, or would have change IDs that the site is not permitted to send to a full node.
  */
 export const siteBringsNothing = (origin: string): RefusedRefresh => ({
   kind: "refused",

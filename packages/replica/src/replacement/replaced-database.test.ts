@@ -77,7 +77,7 @@ test("only two databases remain after three consecutive refreshes", async () => 
   expect(await storage.names()).toHaveLength(2);
 });
 
-test("an unreadable database next to the current one is harmless", async () => {
+test("an unreadable extra database in the storage does not affect the current database", async () => {
   await b.replica.close();
   await storage.open();
   const store = await storage.openStore("debris");

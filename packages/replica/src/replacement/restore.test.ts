@@ -100,7 +100,7 @@ test("a restore detects writes that are made while it runs, and passes discarded
   expect(await a.options.storage.names()).toHaveLength(2);
 });
 
-test("a restore asks before undoing deletions that were purged after the backup, and passes them to onDiscard", async () => {
+test("a restore needs confirmation to undo deletions purged since the backup, and passes them to onDiscard", async () => {
   const lost: { uuid: string; isDeletion: boolean }[] = [];
   await restart(a, {
     onDiscard: async (entries) => {

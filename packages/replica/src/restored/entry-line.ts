@@ -16,21 +16,22 @@ import { type CreationKey, creationKeyOf } from "../database/creation-key.js";
 import { isCopy, lineNoteOf, type MemberName } from "./line-note.js";
 
 /**
- * A line is an entry's original creation plus the copies that were made to restore it after a deletion. These are the
- * line's members. A creation that has never been restored forms a line with one member.
+ * A line of successive creations of one UUID: the original entry, and each copy that was made to restore it after a
+ * deletion. The original and its copies are called the line's members. An entry that has never been restored has a line
+ * with only one member, the original.
  */
 export interface Line {
-  /** The creations in this line that this node stores, earliest first. */
+  /** The original and the restored copies that this node still stores, earliest first. */
   readonly members: readonly [EntryState, ...EntryState[]];
-  /** The names of all creations that have ever been in this line, including purged ones, earliest first. */
+  /** Identifies the original and every restored copy, including those that have been purged, earliest first. */
   readonly names: readonly MemberName[];
-  /** The creations in this line from which a copy has been made. */
+  /** The members (the original or earlier copies) that a later copy was made from. */
   readonly sources: ReadonlySet<CreationKey>;
 }
 
 /**
  * Groups a UUID's creations into lines, each consisting of an original and its restored copies. A creation that is
- * hidden or marked as separate forms its own line.
+ * hidden or marked as separate is not grouped with any other.
  */
 export const linesOf = (creations: readonly EntryState[]): Line[] => {
   const sorted = creations.toSorted(earliestFirst);
@@ -55,7 +56,10 @@ export const linesOf = (creations: readonly EntryState[]): Line[] => {
   return [...groups].map(lineOfGroup);
 };
 
-/** Combines several lines into one, for creations that are restored together. */
+/**
+ * Combines several lines (each an original with its restored copies) into one. It is used when independent creations of
+ * a UUID are restored together.
+ */
 export const joinedLine = (lines: readonly Line[]): Line => ({
   members: lines.flatMap(({ members }) => members).sort(earliestFirst) as [EntryState, ...EntryState[]],
   names: lines.flatMap(({ names }) => names).sort(earliestFirst),
@@ -64,16 +68,16 @@ export const joinedLine = (lines: readonly Line[]): Line => ({
 
 export const isRestored = ({ sources }: Line): boolean => sources.size > 0;
 
-/** Returns the change ID of the line's original creation. */
+/** Returns the ID of the change that originally created the entry, before any restore. */
 export const rootOf = ({ names }: Line): ChangeId => (names[0] as MemberName).createdAt;
 
 export const isSource = (member: EntryState, { sources }: Line): boolean =>
   sources.has(creationKeyOf(member.createdAt));
 
 /**
- * Returns the attributes that one creation contributes to a restored entry. A creation that has been copied contributes
- * only the changes that arrived after the copy was made, because the copy may have removed older values and purged
- * those removals.
+ * Returns the attributes that `member` (the original or a copy) contributes to a restored entry. A member that has
+ * itself been copied contributes only the changes that arrived after the copy was made, because the copy may have
+ * removed older values and purged those removals.
  */
 export const contributionOf = (member: EntryState, line: Line): EntryState["attributes"] => {
   if (member.kind === "live" || !isSource(member, line)) return member.attributes;
@@ -86,7 +90,10 @@ export const contributionOf = (member: EntryState, line: Line): EntryState["attr
   return news;
 };
 
-/** Returns which changes in `source` have already been copied. Each copy records this by deleting its sources again. */
+/**
+ * Returns a version vector of the changes in `source` that have already been copied. Making a copy deletes its sources
+ * again, and the causal context of that deletion shows which changes were copied.
+ */
 export const copiedFrom = (source: Tombstone, { members }: Line): Seen => {
   const all = versionsOf(source.deletion);
   const copies = members.filter((one) => one.createdAt.ts > source.createdAt.ts && isCopy(one));

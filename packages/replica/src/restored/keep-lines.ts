@@ -79,9 +79,10 @@ const mergeLateWrites = async (batch: WriteBatch, line: Line, changeId: ChangeId
 };
 
 /**
- * Adds counter increments that arrived after a restore to the first live creation, and returns the changed creations
- * with the live one first. This avoids making a new copy, which a busy site's next increment would miss again. Returns
- * an empty array if any other kind of write arrived late, because only a new copy can preserve that write's change ID.
+ * Applies counter increments that arrived after an entry was restored to the entry's first live copy. Returns the
+ * changed states, with the live copy first. Updating in place avoids making another copy, which would be outdated again
+ * by a busy site's next increment. Returns an empty array if any other kind of write arrived late, because only a new
+ * copy can preserve that write's change ID.
  */
 const withLateCounts = (line: Line, changeId: ChangeId): EntryState[] => {
   const live = line.members.find(({ kind }) => kind === "live");
@@ -108,7 +109,7 @@ const hasOnlyIncrements = (part: MemberState, line: Line): boolean => {
 };
 
 /**
- * Applies a restored entry's deletion to the creations that are still live. If a creation has values that the deleting
+ * Propagates the deletion of a restored entry to its copies that are still live. If a copy has values that the deleting
  * node had not seen, the new deletion reuses the original deletion's causal context, so that those values are listed as
  * a conflict.
  */
@@ -131,7 +132,8 @@ const repeatDeletion = (
       batch.stage(deletedEntry(member, ownChange()));
       continue;
     }
-    // A deletion by this node would imply that it has seen this node's own writes.
+    // A deletion under this node's writer UUID would count as having seen this node's writes, so they would not be
+    // listed as a conflict.
     const hasOwnWrites = newestChangesByServer(member).has(batch.database.writerUuid);
     // A future timestamp under another server UUID could never be corrected, so skip this creation. A partner applies
     // the deletion later.

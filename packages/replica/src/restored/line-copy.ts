@@ -18,8 +18,8 @@ import { joinedStates, mergedStates } from "./merged-members.js";
 export interface LineCopy {
   readonly copy: LiveEntry;
   /**
-   * The source creations, as tombstones written by the change that copies them. Sources with no changes since an
-   * earlier copy are omitted.
+   * The new tombstones for the states that were copied (the sources). They are written in the same change as the copy.
+   * Sources with no changes since an earlier copy are omitted.
    */
   readonly copied: readonly Tombstone[];
 }
@@ -31,9 +31,9 @@ export interface CopyWrite {
 }
 
 /**
- * Copies the data from all creations in a line into one new live creation. Several lines are passed if a UUID was
- * created independently more than once, and those creations were deleted together. The lines are then combined the way
- * readers saw them, and become one line.
+ * Merges the data from an entry's original and all its restored copies (a line) into one new live copy. Several lines
+ * are passed if a UUID was created independently more than once, and those creations were deleted together. The lines
+ * are then combined the way readers saw them, and become one line.
  */
 export const copyOfLines = (lines: readonly Line[], { changeId, role, merges }: CopyWrite): LineCopy => {
   const line = joinedLine(lines);

@@ -22,13 +22,13 @@ import { visibleValue } from "../merge-type/visible-value.js";
 import { isCopy } from "./line-note.js";
 import { mergedVersions } from "./merged-members.js";
 
-/** The state of an attribute in one of a restored entry's creations. */
+/** The state of an attribute in a restored entry's original or in one of its copies. */
 export interface MemberState {
   readonly member: EntryState;
   readonly state: AttributeState;
 }
 
-/** A counter that is merged across all creations of a restored entry. Its value is the sum of `rows`. */
+/** A counter that is merged from a restored entry's original and all of its copies. Its value is the sum of `rows`. */
 export interface LineCounter {
   readonly rows: Rows;
   readonly assigned: RegisterState | undefined;
@@ -40,13 +40,15 @@ export const isCounterIn = (parts: readonly MemberState[]): boolean =>
 /**
  * Merges a counter.
  *
- * @param joined the states of independent creations that become one line, whose combined value must be preserved.
+ * @param joined the counter's states in independent creations of the UUID that are being restored together. Their
+ * combined value must be preserved.
  */
 export const mergedCounter = (parts: readonly MemberState[], joined?: readonly MemberState[]): LineCounter => {
   const rows = rowsOf(parts);
   const numbers = parts.flatMap((part) => assignedNumberOf(part) ?? []);
   const [newest] = numbers.sort((left, right) => compareChangeIds(right, left));
-  // Assigning a number writes it to every copy that the writer has, and replaces the increments in those copies.
+  // An assignment to the counter is stored in every copy of the entry that the writer has, and replaces the increments
+  // in those copies.
   const isWritten = ({ state }: MemberState): boolean =>
     newest !== undefined && state.register !== undefined && compareChangeIds(state.register.changeId, newest) === 0;
   const step = Math.max(newest?.ts ?? 0, rows.get(NUMBER_ROW)?.[0] ?? 0);
@@ -68,7 +70,7 @@ export const rowsOf = (parts: readonly MemberState[]): Rows => {
     for (const [key, [step, amount]] of countedRowsOf(state)) {
       // Skip the offset rows, which exist only to cancel out the other rows in the same creation.
       if (key === "" || key.startsWith(COPY_ROW)) continue;
-      // Each creation stores its own sum of client increments for each server.
+      // The per-server sum of client increments is specific to one copy of the entry, so include that copy in the key.
       const isServerSum = key.startsWith("-") && !key.includes(COPY_ROW);
       putRow(rows, isServerSum ? `${key}${COPY_ROW}=${self}` : key, step, amount);
     }
@@ -77,8 +79,8 @@ export const rowsOf = (parts: readonly MemberState[]): Rows => {
 };
 
 /**
- * Returns the change that assigned a plain number to the counter in one creation. A copy's initial value does not count
- * as an assignment.
+ * Returns the ID of the change that assigned a plain number to the counter in this copy of the entry. A copy's initial
+ * value does not count as an assignment.
  */
 export const assignedNumberOf = ({ member, state: { register } }: MemberState): ChangeId | undefined => {
   const isStart = register && isCopy(member) && compareChangeIds(member.createdAt, register.changeId) === 0;

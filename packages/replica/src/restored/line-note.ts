@@ -23,7 +23,10 @@ import { encodeValue, readValue } from "@concordat/protocol";
  * notes too, so a malformed note is ignored.
  */
 
-/** How a creation originated: as an ordinary creation, by restoring a deleted entry, or by merging late writes. */
+/**
+ * Whether a stored state is the original entry, a copy made to restore a deleted entry, or a copy made to merge late
+ * writes.
+ */
 export type MemberRole = "original" | "restore" | "merge";
 
 const ROLES: readonly MemberRole[] = ["original", "restore", "merge"];
@@ -60,7 +63,7 @@ export const isNewCopy = (creation: EntryState, changeId: ChangeId): boolean =>
 export const deletionMarksIn = (state: AttributeState | undefined): Version[] =>
   versionsIn(state).filter((version) => parseNote(version)?.isDeleted);
 
-/** Returns the attribute with `note`, written so that it replaces the notes in `before`. */
+/** Returns a new state for the `LINE` attribute, in which `note` supersedes the notes in `before`. */
 export const writtenLineNote = (
   before: AttributeState | undefined,
   { role, isDeleted, sources }: LineNote,

@@ -42,8 +42,8 @@ export const contributionsByAttribute = (line: Line): Map<string, MemberState[]>
 };
 
 /**
- * Returns the deletion of a line, or `undefined` if the line is live. `marks` lists the deletions that transactions
- * have made.
+ * Returns the deletion that applies to an entry and all its restored copies, or `undefined` if the entry is live.
+ * `marks` lists the deletions that transactions have made.
  */
 const deletionOf = (line: Line, marks: readonly Version[]): RegisterState | undefined => {
   const { members } = line;

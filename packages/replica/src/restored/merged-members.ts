@@ -13,12 +13,12 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 
-/** Merges one attribute's states from several creations of a restored entry. */
+/** Merges one attribute's states from a restored entry's original and its copies. */
 export const mergedStates = (states: readonly AttributeState[]): AttributeState => mergedWith(states, (all) => all);
 
 /**
- * Merges one attribute's states from creations that were made independently. As in their combined entry, a
- * removal does not hide the value of another creation, and a default loses to any other write.
+ * Merges one attribute's states from independent creations of the same UUID. The rules are the same as for reads: a
+ * removal in one creation does not hide a value in another, and a default loses to any other write.
  */
 export const joinedStates = (states: readonly AttributeState[]): AttributeState =>
   mergedWith(states, (all, hasValue) => {

@@ -56,7 +56,10 @@ const valuesIn = (state: AttributeState): string[] => {
   ];
 };
 
-/** Counters that start from different numbers would be listed as a conflict. */
+/**
+ * Returns whether a counter has different initial values in the entry's live copies, which would be listed as a
+ * conflict.
+ */
 const hasDifferentStarts = (live: readonly EntryState[]): boolean => {
   const starts = new Map<string, string>();
   for (const { attributes, createdAt } of live)

@@ -23,8 +23,9 @@ export interface MovedChanges {
 }
 
 /**
- * Updates the counters in restored copies to refer to the new IDs of the moved creations and totals. Otherwise a moved
- * creation would no longer be recognized, and its increments would count twice. Returns the copies that change.
+ * Updates the counters in an entry's restored copies after changes have moved to a new server UUID. Counter rows refer
+ * to creations and totals by ID. With the old IDs, a moved creation would not be recognized, and its increments would
+ * count twice. Returns the copies that change.
  *
  * @param creations all creations of a UUID, whose changes have already moved.
  */
@@ -56,7 +57,10 @@ const withMovedNames = (rows: Rows, { writers, changeOf }: MovedChanges): Rows =
   return new Map([...rows].map(([key, row]) => [keyOf(key), row]));
 };
 
-/** Splits each moved total's row in the same way as the total itself was split. The sum of the rows stays the same. */
+/**
+ * Splits a counter row between the old and the new server UUID, in the same way as the counter total that the row
+ * mirrors. The sum of the rows stays the same.
+ */
 const withMovedTotals = (
   rows: Rows,
   attribute: string,
@@ -70,7 +74,7 @@ const withMovedTotals = (
     const member = creations.find(({ createdAt }) => creationKeyOf(createdAt) === row.member);
     const totals = member?.attributes.get(attribute)?.counter?.totals;
     const kept = totals?.get(row.server);
-    // A later total belongs to the other history of a fork, and has not moved.
+    // A total that is newer than the cutoff belongs to the other branch of the fork, and has not moved to the new UUID.
     if (totals === undefined || (kept?.ts ?? 0) > after) continue;
     const keptAmount = kept ? kept.increments - kept.decrements : 0;
     if (kept) split.set(key, [kept.ts, keptAmount]);

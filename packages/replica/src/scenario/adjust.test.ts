@@ -10,7 +10,7 @@ usePairOfCopies((pair) => {
 });
 
 describe("changing settings at run time", () => {
-  test("a waiting link adopts a shorter poll interval immediately", async () => {
+  test("a shorter poll interval applies immediately to a link that is waiting to retry", async () => {
     b.replica.adjust({ pollIntervalMs: 86_400_000 });
     let tries = 0;
     const connect = () => {

@@ -90,7 +90,7 @@ describe("a clock that jumps back by an hour", () => {
     a.clock.micros += HOUR_MICROS;
   });
 
-  test("a node whose clock is behind can send writes but defers newer ones, and both nodes report the skew", async () => {
+  test("a node whose clock is behind sends its writes but defers incoming ones, and both nodes report the skew", async () => {
     await write(b, { note: "of B" });
     a.clock.micros -= HOUR_MICROS;
     const [early, late] = [a.clock.micros, b.clock.micros];

@@ -88,7 +88,7 @@ describe("uniqueWith", () => {
     await eventually(async () => expect((await a.replica.conflicts()).conflicts).toMatchObject([{ kind: "unique" }]));
   });
 
-  test("a daemon enforces a composite key, which is published under the declared names of renamed attributes", async () => {
+  test("a daemon enforces a composite key with renamed attributes, which is published under their declared names", async () => {
     const renamed = {
       order: { store: { type: "string", stored: "shop" }, number: { type: "integer", uniqueWith: ["store"] } },
     } as const;

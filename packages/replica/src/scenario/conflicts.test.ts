@@ -111,7 +111,7 @@ describe("a register that two nodes write concurrently", () => {
     }
   });
 
-  test("restore creates a new entry with the losing value and all other attributes", async () => {
+  test("resolving a conflict with `restore` creates a new entry with the losing value and all other attributes", async () => {
     const uuid = await shared({ title: "first", note: "kept" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await heal(nodes);
@@ -230,7 +230,7 @@ describe("an entry that one node deletes while another modifies it", () => {
     ["deleted first", true],
     ["changed first", false],
   ])(
-    "the deletion wins, and every node lists the lost update with the entry's last values: %s",
+    "a deletion wins over a concurrent update, which every node lists with the entry's last values: %s",
     async (_, deletedFirst) => {
       const uuid = await shared({ title: "first", note: "kept" });
       const steps: [TestNode, (node: TestNode) => Promise<unknown>][] = [
@@ -252,7 +252,7 @@ describe("an entry that one node deletes while another modifies it", () => {
     },
   );
 
-  test("there is no conflict if the deletion had seen the update", async () => {
+  test("an update does not conflict with a deletion that had seen it", async () => {
     const uuid = await shared({ title: "first" });
     await titled(uuid, "changed")(b);
     await pullOnce(a, b);
@@ -261,7 +261,7 @@ describe("an entry that one node deletes while another modifies it", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("there is no conflict if one of two deletions had seen the update", async () => {
+  test("an update does not conflict with two deletions if one of them had seen it", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, ({ replica }) => replica.delete(uuid)], [b, titled(uuid, "changed")]);
     await b.replica.delete(uuid);
@@ -269,7 +269,7 @@ describe("an entry that one node deletes while another modifies it", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("keep-winner leaves the entry deleted on every node", async () => {
+  test("resolving a deletion conflict with keep-winner leaves the entry deleted on every node", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, ({ replica }) => replica.delete(uuid)], [b, titled(uuid, "changed")]);
     await heal(nodes);
@@ -340,7 +340,7 @@ describe("the list of conflicts", () => {
     },
   );
 
-  test("rejects an invalid loser index, and changes nothing", async () => {
+  test("a conflict resolution with an invalid loser index is rejected, and changes nothing", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await heal(nodes);

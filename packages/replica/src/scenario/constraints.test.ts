@@ -187,7 +187,7 @@ describe("a local write that violates the schema", () => {
     expect(await shown(a, uuid)).toEqual({ tags: ["x"], email: "some@body" });
   });
 
-  test("an invalid write rolls back its transaction, and uses no change ID", async () => {
+  test("an invalid write rolls back its transaction, and does not consume a change ID", async () => {
     const kept = await a.replica.create({ tags: ["x"] });
     const [before, digest] = [a.replica.ruv(), await a.replica.digest()];
     const writing = a.replica.transact(async (transaction) => {
@@ -313,7 +313,7 @@ describe("nodes whose schemas differ", () => {
 });
 
 describe("the list of conflicts", () => {
-  test("the conflict list pages through all kinds of conflict, and each can be found by its ID", async () => {
+  test("the paginated conflict list includes every type of conflict, and each can be looked up by its ID", async () => {
     await begin({ email: { unique: true }, parent: { reference: true }, title: { required: true } });
     const gone = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b";
     const uuid = await a.replica.create({ title: "one" });

@@ -81,8 +81,8 @@ interface Remains {
 }
 
 /**
- * Runs the history until the power fails at the disk write number `index`. Returns `undefined` if the history ends
- * first.
+ * Runs the steps, and simulates a power failure at disk write number `index`. Returns `undefined` if the steps finish
+ * before that write.
  */
 const crashAt = async (index: number, applied: boolean): Promise<Remains | undefined> => {
   const disk = memoryStorage();

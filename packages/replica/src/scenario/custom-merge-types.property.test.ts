@@ -59,7 +59,7 @@ const UNKNOWN: Schema = {};
 interface History {
   readonly nodes: readonly TestNode[];
   readonly uuids: readonly Uuid[];
-  /** For each entry, the words written to it, and those that a removal had seen. */
+  /** For each entry, the words that were written to it, and the words that a later removal had seen. */
   readonly written: readonly Set<string>[];
   readonly removed: readonly Set<string>[];
 }
@@ -108,7 +108,8 @@ test("all nodes store the same values of a custom merge type, and nodes that kno
     ),
     { numRuns: ROUNDS, examples: [[[false, false, false, false], LEARNED_BETWEEN_VERSIONS]] },
   );
-  // In 60 histories, these cases occur about 150 and 30 times, and rarely less than half as often.
+  // Check that the runs reached both cases. In 60 runs, `apart` is typically about 150 and `removals` about 30, and
+  // they rarely fall below half of that.
   expect(apart).toBeGreaterThan(ROUNDS / 10);
   expect(removals).toBeGreaterThan(ROUNDS / 10);
 });

@@ -34,7 +34,7 @@ const pause = (...nodes: TestNode[]): { ts: number } => {
 };
 
 describe("a counter that was corrected by hand", () => {
-  it("a revert on a site skips a counter whose manual correction has no history record there", async () => {
+  it("a revert on a site skips a manually corrected counter if the site has no record of the correction", async () => {
     const { hq, north, sync } = await open();
     const stock = await north.replica.create({ hits: 10 });
     await writeAs(north, "job", (tx) => tx.modify(stock, { hits: { increment: 100 } }));
@@ -208,7 +208,7 @@ describe("a revert that reaches further back than the history", () => {
     const plan = await a.replica.revert({ ...JOB, since }, { dryRun: true });
     expect(plan).toMatchObject({ changed: 2, skippedEntries: declined });
     expect(plan.recordsSince?.ts).toBeGreaterThan(since.ts);
-    // The command confirms a plan by repeating its filter with the IDs.
+    // The CLI confirms a planned revert by sending the same filter again, together with the transaction IDs.
     const outcome = await a.replica.revert({ ...JOB, since, transactions: plan.transactions.map(({ id }) => id) });
     expect(outcome).toMatchObject({ changed: 2, skippedEntries: declined, recordsSince: plan.recordsSince });
     const later = await a.replica.revert({ ...JOB, since: plan.recordsSince ?? since });
@@ -320,7 +320,7 @@ describe("a revert of unique values that takes several steps", () => {
   it.each([
     ["reversed", (position: number) => COUNT - 1 - position],
     ["shifted", (position: number) => position + 1],
-  ])("a revert restores unique positions that were %s, and validates each entry only a few times", async (_, moved) => {
+  ])("a revert restores unique values that were %s, and validates each entry only a few times", async (_, moved) => {
     const [a] = await historyNodes(1, { attributes: { position: { unique: true } } });
     const positions = Array.from({ length: COUNT }, (_, position) => position);
     const created = await a.replica.transact((tx) => Promise.all(positions.map((position) => tx.create({ position }))));

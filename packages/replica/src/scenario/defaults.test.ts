@@ -91,7 +91,7 @@ test("different defaults from two versions of an application are not a conflict"
   await everywhere({ ...DEFAULTS, theme: "dark", language: "en", score: 4 });
 });
 
-test("a unique value is not written as a default, so the entry that had it first keeps it", async () => {
+test("a default for a unique attribute is written as an ordinary value, so the earliest entry keeps that value", async () => {
   const first = await a.replica.create({ owner: "root" });
   b.clock.advance(1_000);
   await start(b, { owner: "root" });

@@ -13,8 +13,8 @@ import {
 import { backupOf, inPieces } from "../testing/backups.js";
 import { closeAll, heal, pullOnce, refreshFrom, restart, type TestNode, testNode } from "../testing/test-topology.js";
 
-// A domain has one shared list of rules. Applications with kinds and configuration files publish to it, and daemons
-// enforce it.
+// A domain has one shared list of rules. Rules from applications' kinds and from configuration files are published to
+// that list, and daemons enforce them.
 
 const price = { type: "number" } as const;
 const program = (name: string, kinds: Kinds): Promise<TestNode> => testNode(name, { attributes: {}, ...{ kinds } });
@@ -66,7 +66,7 @@ test("upgrading an application changes the rules, but restarting the old version
   await closeAll([a, b, node]);
 });
 
-test("configured attributes hide conflicting values on their own node, and only reject writes on other nodes", async () => {
+test("rules in one node's `attributes` hide conflicting values there, but other nodes only reject new violations", async () => {
   const [a, b] = [await daemon("a", { name: { unique: true } }), await daemon("b")];
   await refreshFrom(b, a);
   await b.replica.create({ name: "ann" });
@@ -198,7 +198,7 @@ test("an application whose kinds are too large to replicate opens with a warning
   await replica.close();
 });
 
-test("a node can query by a unique attribute or reference that it has only learned from partners", async () => {
+test("a node can query by a unique attribute or reference that only its partners have declared", async () => {
   const rules = { name: { unique: true }, boss: { reference: true } };
   const [a, b] = [await daemon("a", rules), await daemon("b")];
   await refreshFrom(b, a);

@@ -163,7 +163,7 @@ describe("kinds of entries", () => {
     await other.waitFor(shop.token());
     connection.disconnect();
     const first = await shop.kinds.product.create({ sku: "C1", name: "Coffee", price: 1 });
-    // The earlier of the two entries holds the SKU.
+    // Wait for the clock to advance, because the earlier of the two entries keeps the SKU.
     const createdAtMs = Date.now();
     await expect.poll(Date.now, { interval: 1 }).toBeGreaterThan(createdAtMs);
     await other.kinds.product.create({ sku: "C1", name: "Cocoa", price: 2 });
@@ -189,7 +189,7 @@ describe("kinds of entries", () => {
     await other.close();
   });
 
-  test("a losing value can be restored as a new entry if the unique values are optional", async () => {
+  test("a conflict's losing value can be restored as a new entry if the kind's unique attributes are optional", async () => {
     const name = { type: "string" } as const;
     const people = defineKinds({
       guest: { name, card: { type: "string", unique: true } },
@@ -402,7 +402,7 @@ describe("kinds of entries", () => {
     expect((await replica.kinds.file.get(uuid))?.attributes).toEqual(shown);
     await replica.transact((tx) => tx.put(uuid, { kind: "file", reads: 3 }));
     expect((await replica.kinds.file.get(uuid))?.attributes).toEqual({ reads: 3 });
-    // Without a kind, the attribute's stored merge type decides how a change is applied.
+    // If the entry has no kind, the attribute's stored merge type decides how a change is applied.
     await replica.modify(uuid, { kind: undefined, tags: { add: ["b"] } });
     expect((await replica.get(uuid))?.attributes.tags).toEqual(["b"]);
     await expect(replica.modify(uuid, { labels: { add: ["b"] } })).rejects.toThrow("is a register");

@@ -27,7 +27,7 @@ const shownBy = async ({ replica }: TestNode): Promise<unknown> => {
   return { entries, conflicts: await replica.conflicts() };
 };
 
-/** Adds a node that is a copy of `from`. */
+/** Adds a node that is refreshed from `from`. */
 const copyOf = async (from: TestNode): Promise<TestNode> => {
   const copy = await testNode("copy");
   copy.clock.micros = from.clock.micros;
@@ -89,7 +89,7 @@ test("a purge changes nothing that readers see, on any node or on a copy of it",
   await expectConverged(nodes);
 });
 
-test("a refreshed node and its copies regain a conflict that the partner had already purged", async () => {
+test("a conflict that the partner had purged reappears on a refreshed node and on nodes refreshed from it", async () => {
   nodes = await topology(["office", "shop", "store"], { mayDiscard: true });
   const [office, shop, store] = nodes as [TestNode, TestNode, TestNode];
   const customer = await office.replica.create({ name: "Smith" });

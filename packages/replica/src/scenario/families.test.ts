@@ -88,7 +88,7 @@ describe("a child", () => {
     expect(await conflictKindsAt(hq)).toEqual([]);
   });
 
-  test("a child is not moved back by a node that receives it before its parent's move", async () => {
+  test("a node that receives a child's move before its parent's move does not move the child back", async () => {
     const { hq, hq2, north, sync } = await openShops({ kinds, chunk: { entriesMax: 1, bytesMax: 1_024 } });
     const patient = await at(hq).patient.create({ area: "north" });
     await sync();
@@ -164,7 +164,7 @@ describe("a child", () => {
 });
 
 describe("existing children move to their parent", () => {
-  /** Writes a family whose members are in three areas. */
+  /** Creates a parent and its descendants in three different areas. */
   const scatter = async (node: TestNode): Promise<Uuid[]> => {
     const patient = await at(node).patient.create({ area: "south" });
     const visit = await at(node).visit.create({ patient, area: "north" });
@@ -197,7 +197,7 @@ describe("existing children move to their parent", () => {
     await expectTogether(hq, family);
   });
 
-  test("children move to their parent's area after a refresh from a node that does not move them", async () => {
+  test("children move to their parent's area after a refresh from a node that left them in other areas", async () => {
     const source = await openAlone(kinds);
     const family = await scatter(source);
     const node = await testNode("hq", { attributes: {}, area: "area", ...{ kinds } });
@@ -248,7 +248,7 @@ describe("initial", () => {
     expect(await areasAt(node, [plain, own])).toEqual(["all", "north"]);
   });
 
-  test("an initial value takes precedence over a site's first area", async () => {
+  test("an initial value for the area takes precedence over a site's default area", async () => {
     const { north } = await openShops({ kinds });
     await expect(at(north).drug.create({})).rejects.toMatchObject({ code: "area_not_writable" });
   });
@@ -273,7 +273,10 @@ describe("the unique key of a child that follows its parent", () => {
     part: { area, line: { reference: "line", belongs: true }, serial: { type: "string", uniqueWith: ["area"] } },
   });
 
-  /** Opens a node without sites, with the same serial number in two areas, two generations below each order. */
+  /**
+   * Opens a node without sites. It has orders in two areas, and each order has a grandchild with the same serial
+   * number.
+   */
   const openOrders = async () => {
     const node = await testNode("alone", { attributes: {}, area: "area", ...{ kinds: orders } });
     onTestFinished(async () => {

@@ -192,7 +192,7 @@ const found = async ({ replica }: TestNode, attribute: string, value: Value, lim
   return all;
 };
 
-/** An independent comparison that does not use the encoding. */
+/** Compares values without encoding them, so that the check is independent of the index. */
 const shows = (shown: Value | undefined, value: Value): boolean => {
   if (Array.isArray(shown)) return (shown as readonly Value[]).some((element) => isEqual(element, value));
   return shown !== undefined && isEqual(shown, value);

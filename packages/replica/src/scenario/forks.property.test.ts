@@ -76,7 +76,8 @@ class History {
   }
 
   /**
-   * Allows only one unhealed fork at a time, and one per server, because only the disk itself knows that it was healed.
+   * Returns whether the disk may be rolled back to this snapshot. Only one fork may be unhealed at a time. Each server
+   * may fork only once, because a second rollback would erase the only record that the first fork was healed.
    */
   mayGoBackTo({ server }: Photograph): boolean {
     return this.#openForks.length === 0 && !this.forks.some((fork) => fork.server === server);
@@ -91,9 +92,9 @@ class History {
   }
 
   /**
-   * Returns whether the data model guarantees nothing for this pull (see section 6). That is the case if two other
-   * nodes know different histories of a server whose fork is undetected. It is also the case if the consumer would
-   * detect the fork, but the forked server cannot ask the consumer for the fork point.
+   * Returns whether this pull is outside the guarantees of the data model (see section 6). That is the case if two
+   * other nodes know different histories of a server whose fork is undetected. It is also the case if the consumer
+   * would detect the fork, but the forked server cannot ask the consumer for the fork point.
    */
   isBeyondPromise(consumer: TestNode, supplier: TestNode): boolean {
     return this.#openForks.some((fork) => {
@@ -105,14 +106,17 @@ class History {
   }
 }
 
-/** Returns which history of the forked server `node` has seen after the fork point. */
+/** Returns which branch of a forked server's history `node` has seen. */
 const historyOf = ({ replica }: TestNode, { server, sinceMicros, lost }: Fork): "both" | "lost" | "written-again" => {
   const lineage = replica.ruv().get(server)?.lineage;
   if (lineage === undefined || lineage.at <= sinceMicros) return "both";
   return lost.has(lineage.hash) ? "lost" : "written-again";
 };
 
-/** The founding node is rolled back, and shares nothing but its own changes with the partner that reveals the fork. */
+/**
+ * The cluster's first node is rolled back. Its own changes are the only ones that it has in common with the partner
+ * that reveals the fork.
+ */
 const NOTHING_ELSE_IN_COMMON: Step[] = [
   { kind: "create", at: 2 },
   { kind: "pull", at: 0, from: 2 },
@@ -130,7 +134,7 @@ const NOTHING_ELSE_IN_COMMON: Step[] = [
   { kind: "create", at: 1 },
 ];
 
-/** The rolled-back node needs a refresh because of a history that another node has withdrawn. */
+/** The rolled-back node needs a refresh because it has changes that another node has withdrawn. */
 const REFRESHED_BEFORE_IT_IS_FOUND_OUT: Step[] = [
   { kind: "retitle", at: 1 },
   { kind: "pull", at: 0, from: 1 },
@@ -217,8 +221,8 @@ const play = async (history: History, item: Step, value: number): Promise<void> 
     case "go-back": {
       const photograph = history.photographs[item.at];
       if (photograph === undefined || !history.mayGoBackTo(photograph)) return;
-      // Advance the clock, because new change IDs below the lost ones would never be requested. The data model
-      // guarantees nothing in that case (see section 6).
+      // Advance the clock, because partners would never request new changes whose IDs are lower than the lost IDs. The
+      // data model guarantees nothing in that case (see section 6).
       for (const { clock } of history.nodes) clock.advance(LEAP_MS);
       history.nodes[item.at] = await goBack(history.at(item.at), photograph.disk);
       history.noteFork(item.at);

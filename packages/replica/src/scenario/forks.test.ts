@@ -237,7 +237,7 @@ describe("a disk that was rolled back", () => {
     await eventually(() => expect(a.replica.serverUuid).not.toBe(server));
     b.replica.setPartners([partner(b, a)]);
     await becomes(b, a, "in-sync");
-    // Node A again pulls the changes that its version vector no longer covers.
+    // Node A pulls the changes again, because its version vector no longer covers them.
     await pullOnce(a, c);
     await eventually(async () => expect(await shown(b, shared)).toMatchObject({ note: "of C" }));
     b.replica.setPartners([]);
@@ -246,7 +246,7 @@ describe("a disk that was rolled back", () => {
   test("if no partner knows the fork point, the healed node's version vector does not cover changes that it lacks", async () => {
     // The order of the old and the new server UUID decides which creation is first, so try several random UUIDs.
     for (let draw = 0; draw < 12; draw += 1) {
-      // When its disk was copied, D only knew that the other nodes had seen the cluster's initial change.
+      // At the time of the snapshot, the other nodes have acknowledged only the cluster's initial change to D.
       const [d, e, f] = (await topology(["d", "e", "f"])) as [TestNode, TestNode, TestNode];
       const old = await d.replica.create({ title: "old" });
       for (const each of [e, f]) await pullOnce(each, d);
@@ -267,7 +267,7 @@ describe("a disk that was rolled back", () => {
       await eventually(() => expect(back.replica.serverUuid).not.toBe(server));
       expect(kindOf(await pullOnce(f, back))).toBe("applied");
       for (const other of [e, f]) await pullOnce(back, other);
-      // The node cannot know that E has none of the withdrawn changes.
+      // E has none of the withdrawn changes, but the rolled-back node cannot know that, and requires a refresh.
       expect(kindOf(await pullOnce(e, back))).toBe("refresh-required");
       await refreshFrom(e, back);
       await heal([back, e, f]);
@@ -277,7 +277,7 @@ describe("a disk that was rolled back", () => {
     }
   });
 
-  test("a supply-only node reports its fork until it pulls, which heals the fork", async () => {
+  test("a supply-only node keeps reporting its fork until a pull heals it", async () => {
     const d = await testNode("d");
     const before = await photographDisk(d);
     const e = await testNode("e");
@@ -302,7 +302,7 @@ describe("a disk that was rolled back", () => {
     await closeAll([back, e]);
   });
 
-  test("a fork is detected through a partner that never pulls, or that received the changes indirectly", async () => {
+  test("a fork is detected even if the partner never pulls, or received the lost changes via another node", async () => {
     await forgetAfter(() => createEntries(a, 2, "forgotten"));
     await pullOnce(c, b);
     await createEntries(a, 1, "again");
@@ -325,7 +325,7 @@ describe("a disk that was rolled back", () => {
     }
   });
 
-  test("a partner that applied the second history before the fork was detected needs a refresh", async () => {
+  test("a partner needs a refresh if it applied post-rollback writes before the fork was detected", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 2, "forgotten");
@@ -349,7 +349,7 @@ describe("a disk that was rolled back", () => {
     for (const node of [a, c]) expect(await node.replica.getMany([...forgotten, ...again])).not.toContain(undefined);
   });
 
-  test("a fork is detected even if the partner receives the second history before the comparison", async () => {
+  test("a fork is detected even if the partner receives post-rollback writes before histories are compared", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 2, "forgotten");
@@ -378,7 +378,7 @@ describe("a disk that was rolled back", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("a partner that was refreshed for withdrawn changes does not pull them again from a third node", async () => {
+  test("a partner that was refreshed to remove withdrawn changes does not pull them again from a third node", async () => {
     const d = await testNode("d");
     await refreshFrom(d, b);
     await forgetAfter(() => createEntries(a, 2, "forgotten"));
@@ -457,7 +457,7 @@ describe("a disk that was rolled back", () => {
     await closeAll([d, back, f]);
   });
 
-  test("a lost change is recovered completely after a partner has sent back only part of it", async () => {
+  test("a change lost in a rollback is recovered completely, even if a partner first sends back only part of it", async () => {
     const ofC = await createEntries(c, 2, "of C");
     await pullOnce(a, c);
     await a.replica.transact(async (transaction) => {
@@ -508,7 +508,7 @@ describe("a disk that was rolled back", () => {
     for (const { replica } of [a, b, c]) expect((await replica.lookup(shared)).kind).toBe("absent");
   });
 
-  test("a rolled-back node with no new writes still supplies everything to an earlier consumer", async () => {
+  test("a rolled-back node with no new writes supplies everything to a consumer that pulled before the rollback", async () => {
     const [d, e, f, g] = (await topology(["d", "e", "f", "g"])) as [TestNode, TestNode, TestNode, TestNode];
     const before = await photographDisk(e);
     await createEntries(f, 2, "of F");
@@ -607,7 +607,8 @@ describe("a disk that was rolled back", () => {
     for (const { name, replica } of [a, b, c]) expect((await replica.lookup(last)).kind, name).toBe("absent");
   });
 
-  // A and B have the same information in both cases, so an entry that B has deleted and purged comes back.
+  // Neither A nor B can tell these two cases apart, so in the second case an entry that B has deleted and purged comes
+  // back.
   test.each([
     ["only the rolled-back node had", false],
     ["a partner had pulled without the snapshot recording it", true],
@@ -629,7 +630,7 @@ describe("a disk that was rolled back", () => {
     for (const { name, replica } of [a, b, c]) expect((await replica.lookup(entry)).kind, name).toBe("live");
   });
 
-  test("the fork point is found through a creation that has since moved to a derived UUID", async () => {
+  test("the fork point is found even if the entry that identifies it has since moved to a derived UUID", async () => {
     pass(1_000);
     const uuid = await b.replica.create({ title: "of B" });
     pass(1_000);
@@ -644,7 +645,7 @@ describe("a disk that was rolled back", () => {
     for (const node of [a, b, c]) expect(await shown(node, uuid)).toEqual({ title: "of A", hits: 5 });
   });
 
-  test("an entry that is republished after a fork with an unknown fork point stays deleted if a partner deleted it", async () => {
+  test("an entry that a partner deleted stays deleted when fork recovery republishes it without a known fork point", async () => {
     const entry = await a.replica.create({ title: "deleted", note: "known" });
     for (const node of [b, c]) await pullOnce(node, a);
     photograph = await photographDisk(a);
@@ -657,7 +658,7 @@ describe("a disk that was rolled back", () => {
     for (const { name, replica } of [a, b, c]) expect((await replica.lookup(entry)).kind, name).toBe("tombstone");
   });
 
-  test("a value that a partner removed before the entry was republished is removed again", async () => {
+  test("a value that a partner removed stays removed when fork recovery republishes its entry", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     const entry = await a.replica.create({ title: "again", note: "n", tags: ["x", "y"], settings: { k: 1, l: 2 } });
     await pullOnce(c, a);
@@ -731,7 +732,7 @@ describe("a disk that was cloned", () => {
   });
 
   test.each(["partner", "original"])(
-    "a clone loses no write if it is refreshed before it has met its %s",
+    "a clone loses no write if it is refreshed before it has connected to its %s",
     async (from) => {
       const twin = await cloneOf(photograph, a, "twin");
       pass(1_000);
@@ -747,7 +748,7 @@ describe("a disk that was cloned", () => {
     },
   );
 
-  test("clones converge even if a partner has withdrawn changes in a time range that one clone covers", async () => {
+  test("clones converge even if one clone's version vector covers the timestamps of a partner's withdrawn changes", async () => {
     const twin = await cloneOf(photograph, a, "twin");
     pass(1_000);
     const mine = await createEntries(a, 2, "of the original");
@@ -764,7 +765,7 @@ describe("a disk that was cloned", () => {
     await closeAll([twin]);
   });
 
-  test("when a clone meets its original, the consumer takes a new server UUID", async () => {
+  test("when a clone and its original connect, the node that pulls takes a new server UUID", async () => {
     const twin = await cloneOf(photograph, a, "twin");
     pass(1_000);
     const mine = await createEntries(a, 2, "of the original");
@@ -800,7 +801,7 @@ describe("a disk that was cloned", () => {
     await closeAll([twin]);
   });
 
-  test("a clone republishes nothing that both copies have, even after another server's deletion was purged", async () => {
+  test("a clone does not republish changes shared with its original, even after another server's deletion is purged", async () => {
     const [gone] = (await createEntries(b, 1, "gone")) as [Uuid];
     pass(1_000);
     await b.replica.delete(gone);
@@ -823,7 +824,7 @@ describe("a disk that was cloned", () => {
     ["new", 0],
     ["older than the recorded commits", 8 * DAY_MS],
   ])(
-    "replicas keep the founding change in common when the founding node is cloned before any write: %s",
+    "replicas still share the cluster's initial change if the first node is cloned before any write: %s",
     async (_, laterMs) => {
       const [d, e] = (await topology(["d", "e"])) as [TestNode, TestNode];
       for (const { clock } of [d, e]) clock.advance(laterMs);
@@ -842,7 +843,7 @@ describe("a disk that was cloned", () => {
     },
   );
 
-  test("a node that has itself as a partner reports that, and takes only one new server UUID", async () => {
+  test("a node that is configured as its own partner reports the problem, and changes its server UUID only once", async () => {
     a.replica.setPartners([partner(a, a)]);
     await becomes(a, a, "duplicate-server-uuid");
     await eventually(() => expect(a.replica.serverUuid).not.toBe(former));
@@ -872,7 +873,7 @@ describe("renewServerUuid", () => {
     expect(changeId?.server).toBe(renewed);
   });
 
-  test("a node continues under its new server UUID even if the disk fails right after that commit", async () => {
+  test("a node keeps its new server UUID even if the disk fails right after the UUID is committed", async () => {
     let commits = -1;
     const storage = faultyStorage(memoryStorage(), ({ operation }) => {
       if (operation === "commit" && commits >= 0) commits += 1;

@@ -13,7 +13,10 @@ import { heal, refreshFrom, testNode } from "../testing/test-topology.js";
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
-/** Returns the bytes in all buffers that are still reachable. The second collection finishes freeing them. */
+/**
+ * Returns the bytes in all buffers that are still reachable. Garbage collection runs twice, because only the second run
+ * finishes freeing unreachable buffers.
+ */
 const bufferBytes = (): number => {
   collectGarbage();
   collectGarbage();

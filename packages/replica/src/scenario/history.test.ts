@@ -346,7 +346,7 @@ describe("records", () => {
     expect((await a.replica.history()).transactions).toHaveLength(2);
   });
 
-  it("history records expire without making a partner lag or resetting change feed readers", async () => {
+  it("history records expire without causing replication lag or resetting change feed readers", async () => {
     const [a] = await historyNodes(1);
     const tea = await a.replica.create({ price: 1 });
     await a.replica.modify(tea, { price: 2 });

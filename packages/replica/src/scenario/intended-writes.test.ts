@@ -93,7 +93,7 @@ describe("a value that is written back unchanged", () => {
   });
 
   test.each([[["office@", "ada@"]], [{ add: ["office@", "ada@"] }]])(
-    "an unchanged unique value keeps its owner after the attribute has become a set: %j",
+    "an entry keeps a contested unique value that is written back after the attribute has become a set: %j",
     async (mail) => {
       const open = () => track(openReplica({ storage: memoryStorage(), attributes: { mail: { unique: true } } }));
       const [left, right] = [(await open()) as Replica, (await open()) as Replica];

@@ -74,7 +74,7 @@ const PURGED_BEFORE_THE_REFRESH: Step[] = [
 
 const numRuns = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("arbitrary refreshes keep every acknowledged write exactly once, and every deletion", async () => {
+test("any sequence of refreshes preserves every deletion, and applies every acknowledged write exactly once", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 50, size: "max" }), async (steps) => {
       const history = await begin();

@@ -26,7 +26,10 @@ const version = fc.record({ x: rules, y: rules });
 type Version = Readonly<Record<(typeof NAMES)[number], KindAttribute | undefined>>;
 const step = fc.record({ at: fc.nat(2), entry: fc.nat(6), gives: fc.record({ x: fc.boolean(), y: fc.boolean() }) });
 
-/** Returns a value of the attribute's type that can be traced by searching for it. Booleans cannot be traced. */
+/**
+ * Returns a distinctive value of the attribute's type, which the test can search for later. That is not possible for
+ * booleans.
+ */
 const markedValue = ({ type, merge }: KindAttribute, mark: number): Value => {
   if (merge === "set") return [`s${mark}`, `t${mark}`];
   if (merge === "map") return { k: `m${mark}` };

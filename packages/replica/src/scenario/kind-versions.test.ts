@@ -229,7 +229,7 @@ describe("a database that is opened by another version of the application", () =
     await closeAll([tools, till]);
   });
 
-  test("validation uses the combined entry, not each of its creations", async () => {
+  test("an entry that was created twice is validated as one combined entry", async () => {
     const nodes = [await testNode("a", { storage: exposedStorage() }), await testNode("b")] as const;
     const [a, b] = nodes;
     await refreshFrom(b, a);

@@ -374,7 +374,7 @@ describe("a node that was offline for less than the retention period", () => {
     expect(await pullOnce(a, b)).toEqual({ kind: "up-to-date" });
   });
 
-  test("a node applies its supplier's purge before any of the supplier's changes", async () => {
+  test("a node purges the tombstones that its supplier has purged before it applies the supplier's changes", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await a.replica.delete(uuid);
@@ -387,7 +387,7 @@ describe("a node that was offline for less than the retention period", () => {
     expect(purgedRow(b, a)).toBe(purgedRow(a, a));
   });
 
-  test("a node receives a UUID that is created again after the purge", async () => {
+  test("a node receives an entry that reuses the UUID of a purged entry", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await a.replica.delete(uuid);
@@ -403,7 +403,7 @@ describe("a node that was offline for less than the retention period", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("a node receives a UUID that is created again after two nodes deleted it concurrently", async () => {
+  test("a node receives an entry that is recreated after two nodes deleted it concurrently", async () => {
     const apartMs = 1_800_000;
     const [uuid, other] = (await createEntries(a, 2)) as [Uuid, Uuid];
     await heal([a, b, c]);
@@ -524,7 +524,7 @@ test("a pull during a purge does not bring back the tombstone, even if the suppl
   await expectConverged([a, b, c]);
 });
 
-test("a node finishes an interrupted purge before it receives a UUID that was created again", async () => {
+test("a node finishes an interrupted purge before it applies an entry that reuses a purged UUID", async () => {
   let commits = Number.NEGATIVE_INFINITY;
   const storage = faultyStorage(memoryStorage(), ({ operation }) => {
     if (operation !== "commit") return undefined;

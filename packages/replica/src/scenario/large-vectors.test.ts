@@ -21,8 +21,9 @@ import {
 import { observed, withoutFeatures } from "../testing/wire.js";
 
 /*
- * These tests scale the limits of a version vector down. A limit of 1,000 rows stands for the 100,000 that version 0.5
- * supports, and 20,000 rows stand for 10 million. Messages with a list of rows or servers hold at most 1,000 of them.
+ * These tests use scaled-down limits for the version vector. A limit of 1,000 rows stands for the 100,000 that version
+ * 0.5 supports, and 20,000 rows stand for 10 million. Messages with a list of rows or servers hold at most 1,000 of
+ * them.
  */
 const limits = { ...DEFAULT_LIMITS, partedServersMax: 1_000, pagedServersMax: 20_000, pageRowsMax: 500 };
 const ROWS = 4_000;

@@ -122,7 +122,7 @@ describe("late writes through a kind", () => {
   });
 });
 
-test("a map whose only key has the name of an operation can still be written whole", async () => {
+test("a late write can replace a whole map whose only key has the same name as an operation", async () => {
   await replica.modify(uuid, { rooms: { set: 1 } }, { seen: SEEN });
   expect(await shown()).toEqual({ ...SEEN, rooms: { set: 1 } });
   await replica.modify(uuid, { rooms: { set: { a: 1 } } }, { seen: { rooms: { set: 1 } }, areValues: true });

@@ -56,7 +56,7 @@ const crowd = async (node: TestNode, uuid: Uuid, count: number): Promise<EntrySt
   return crowded;
 };
 
-test("an entry with more than 65,535 writers is counted, replicated and exported correctly, with a warning", async () => {
+test("an entry with more than 65,535 writers is read, replicated and exported correctly, with a warning", async () => {
   const warned: unknown[] = [];
   const warn: Log["warn"] = (event, _, fields) => {
     if (event === "entry_has_many_writers") warned.push(fields?.uuid);

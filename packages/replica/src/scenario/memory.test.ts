@@ -34,7 +34,7 @@ afterEach(async () => {
   await closeAll([a, b]);
 });
 
-/** The numbers of a supplier's frames that were queued, sent, and received by the consumer. */
+/** Counts how many frames the supplier has queued and sent, and how many the consumer has received. */
 interface Frames {
   requested: number;
   sent: number;
@@ -107,7 +107,7 @@ describe("a stream of many chunks", () => {
     await expectConverged([a, b]);
   });
 
-  test("a small change to a large entry counts at the entry's full size, because merging reads the whole entry", async () => {
+  test("a small change to a large entry counts toward the chunk size limit with the entry's full size", async () => {
     const large = await testNode("large", { chunk: { entriesMax: 2_000, bytesMax: 1 << 20 } });
     const text = "x".repeat(200_000);
     const uuids = await Promise.all(Array.from({ length: 12 }, () => large.replica.create({ text })));

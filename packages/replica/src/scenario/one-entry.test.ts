@@ -35,7 +35,7 @@ test("lookup reports when and where each value was written", async () => {
   }
 });
 
-test("lookup also reports the writes of hidden values and sets", async () => {
+test("lookup also reports when and where hidden values and sets were written", async () => {
   const target = await a.replica.create({ title: "target" });
   const uuid = await a.replica.create({ title: "x", parent: target, members: [target] });
   const { changeId } = await a.replica.transact((tx) => tx.modify(uuid, { members: { add: [uuid] } }));

@@ -76,7 +76,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 3, arbitrary: fc.record({ kind: fc.constant("pass" as const), ms: fc.integer({ min: 1, max: 25 }) }) },
 );
 
-/** Creations are numbered, because a UUID may be created again after a purge. */
+/**
+ * A deletion that the test has made. It identifies the entry by a serial number, because a UUID may be reused after a
+ * purge.
+ */
 interface Deletion {
   readonly born: number;
   readonly changeId: ChangeId;
@@ -109,7 +112,10 @@ interface History {
   readonly removedWords: Set<string>;
 }
 
-/** The deletion of a later creation arrives with an interrupted pull, and no version vector ever covers it. */
+/**
+ * A UUID is created twice. The deletion of the later entry arrives in an interrupted pull, and no version vector ever
+ * covers that deletion.
+ */
 const LOST_UUID_AND_CUT: Step[] = [
   { kind: "write", at: 1, entry: 1, change: 0 },
   { kind: "write", at: 0, entry: 1, change: 0 },
@@ -333,8 +339,8 @@ const expectNoZombies = async ({ nodes, deletions }: History): Promise<void> => 
 };
 
 /**
- * Expects every covered title to be visible, listed in a conflict, replaced by a write that had seen it, or deleted
- * with its entry.
+ * Expects every title that a node's version vector covers to be visible, listed in a conflict, replaced by a write that
+ * had seen it, or deleted with its entry.
  */
 const expectNothingLost = async ({ nodes, titles, deletions }: History): Promise<void> => {
   for (const each of nodes) {
@@ -349,7 +355,8 @@ const expectNothingLost = async ({ nodes, titles, deletions }: History): Promise
       if (deleted.length > 0 && (await each.replica.lookup(uuid)).kind === "tombstone") continue;
       const entry = await entryBorn(each, born);
       expect(entry, `${each.name} claims title ${value} of creation ${born} and has no such entry`).toBeDefined();
-      // The title may be replaced by a covered write, or by an uncovered write that is visible or itself replaced.
+      // A later write counts as replacing the title if the node's version vector covers that write, if its value is
+      // visible, or if it was replaced in turn.
       const isReplaced = (title: TitleWrite): boolean =>
         titles.some(
           (later) =>
@@ -364,7 +371,9 @@ const expectNothingLost = async ({ nodes, titles, deletions }: History): Promise
   }
 };
 
-/** Expects every covered word to be present, unless it was removed or its entry was deleted. */
+/**
+ * Expects every word that a node's version vector covers to be present, unless it was removed or its entry was deleted.
+ */
 const expectWords = async ({ nodes, words, removedWords, deletions }: History): Promise<void> => {
   for (const each of nodes) {
     for (const { born, word, changeId } of words) {

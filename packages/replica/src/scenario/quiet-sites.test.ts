@@ -84,7 +84,7 @@ test("a site reports no lag when its full node's version vector includes changes
   expect(statusOf(north).lag).toMatchObject({ seconds: 0 });
 });
 
-test("heartbeats carry no version vector rows, and keep both links current", async () => {
+test("heartbeats carry no version vector rows, and keep the status of both links up to date", async () => {
   const { hq, north, messages, pass } = await linkedShops();
   for (let count = 0; count < 5; count += 1) {
     await hq.replica.create({ area: "south" });
@@ -148,7 +148,7 @@ test("a site without the quiet feature is notified of changes in other areas onc
   expect(streams()).toBeLessThanOrEqual(4);
 });
 
-test("an idle site is notified when its full node has received the site's own change that affects no area", async () => {
+test("an idle site is told that its full node has received its change, even if the change affects no area", async () => {
   const { hq, north, pass, streams } = await linkedShops();
   await north.replica.announce();
   await pass(REPLICA_LIMITS.siteQuietMs);
@@ -163,7 +163,7 @@ test("an idle site receives a schema change immediately", async () => {
   expect(domainRules(north.replica).stated).not.toEqual([]);
 });
 
-test("an idle site's version vector is updated long before it would fall behind the purge", async () => {
+test("an idle site's version vector is updated long before it would fall behind the purge horizon", async () => {
   const { hq, north, pass, streams } = await linkedShops();
   const { siteRestFractionMax, subscribeHeartbeatMs } = REPLICA_LIMITS;
   hq.replica.adjust({ changelogMaxAgeMs: (3 * subscribeHeartbeatMs) / siteRestFractionMax });

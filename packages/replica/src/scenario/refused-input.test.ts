@@ -79,7 +79,7 @@ describe("a condition", () => {
     await replica.close();
   });
 
-  test.each(POSSIBLE)("a valid condition finds its entry: %o", async (where) => {
+  test.each(POSSIBLE)("a valid condition finds the matching entry: %o", async (where) => {
     expect(await shop.kinds.order.count(where as object)).toBe(1);
     expect((await shop.kinds.order.query({ where: where as object })).entries).toHaveLength(1);
   });

@@ -21,7 +21,7 @@ import {
 import { held } from "../testing/wire.js";
 
 const WEEK_MS = 7 * 86_400_000;
-/** A full copy is sent in UUID order, so it passes these entries first. */
+/** A full copy is sent in UUID order, so a rejoin processes these entries first. */
 const DELETED = "00000000-0000-4000-8000-000000000001" as Uuid;
 const EDITED = "00000000-0000-4000-8000-000000000002" as Uuid;
 const KEPT = "00000000-0000-4000-8000-000000000003" as Uuid;

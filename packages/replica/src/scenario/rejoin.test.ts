@@ -83,7 +83,7 @@ test("a node that was offline too long rejoins by pulling, loses nothing, and re
   await expectEqual();
 });
 
-test("a write made while offline is visible on all nodes, even if one of them still has a later removal of it", async () => {
+test("after a rejoin, an offline write is visible on all nodes, even if one has not yet purged a later removal", async () => {
   const [a, b, c] = await begin();
   const uuid = await a.replica.create({ title: "old", tags: ["x"], settings: { k: 1 } });
   await heal(nodes);
@@ -120,7 +120,7 @@ test("two nodes that have each missed the other's purged deletions rejoin each o
   await expectEqual();
 });
 
-test("a recreated entry takes over its UUID on a node that still had the earlier creation", async () => {
+test("a recreated entry replaces the old entry with the same UUID on a node that missed the deletion", async () => {
   const [a, b, c] = await begin();
   await heal(nodes);
   const uuid = await c.replica.create({ title: "deleted long ago" });
@@ -221,7 +221,7 @@ test("a full copy that is interrupted at any frame resumes, or starts over after
   }
 });
 
-test("a deletion reaches a creation that an interrupted copy has moved to a derived UUID", async () => {
+test("a deletion still applies to an entry that an interrupted rejoin has moved to a derived UUID", async () => {
   const [a, b, c] = await begin();
   const [uuid] = (await createEntries(a, 1)) as [Uuid];
   await createEntries(a, 30, "others");
@@ -247,7 +247,7 @@ test("a deletion reaches a creation that an interrupted copy has moved to a deri
   await expectEqual();
 });
 
-test("a rejoin keeps a creation that takes over its UUID from a later creation while the copy is in progress", async () => {
+test("a rejoin keeps an entry that displaces a later entry with the same UUID while the copy is in progress", async () => {
   const [p, q, n] = await begin();
   const uuid = "ffffffff-0000-4000-8000-000000000000" as Uuid;
   const [deleted] = (await createEntries(p, 60)) as [Uuid];

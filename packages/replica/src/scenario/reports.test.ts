@@ -64,7 +64,7 @@ describe("where", () => {
     expect([await gate.count({ or: "7432" }), await gate.count({ or: { ne: "7432" } })]).toEqual([1, 0]);
   });
 
-  test("looks up each value of a long `in` list once", async () => {
+  test("a query looks up each value in a long `in` list only once", async () => {
     const replica = await open({ article: { number: { type: "integer", index: true } } });
     const numbers = Array.from({ length: 1_500 }, (_, at) => at);
     await replica.transact(async (tx) => {
@@ -159,7 +159,7 @@ describe("an aggregate", () => {
     await expect(order.totals({ by: { attribute: "at", per: "day", timeZone: "Mars" } })).rejects.toThrow("time zone");
   });
 
-  test("grouping a large set by itself takes linear time, and grouping by two large sets is rejected", async () => {
+  test("aggregating a large set grouped by that same set takes linear time, but grouping by two large sets is rejected", async () => {
     const { team } = (await open({ team: { members: { merge: "set" }, guests: { merge: "set" } } })).kinds;
     const members = Array.from({ length: 5_000 }, (_, at) => at);
     await team.create({ members, guests: members });

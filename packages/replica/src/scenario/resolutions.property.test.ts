@@ -133,7 +133,7 @@ const shownOn = async (node: TestNode) => ({
   conflicts: (await conflictsOf(node)).map(({ id }) => id),
 });
 
-/** Resolves one of the conflicts with one of its offered actions, each of which must work. */
+/** Picks a conflict, and resolves it with one of the actions that it offers. Every offered action must succeed. */
 const settle = async (node: TestNode, [which = 0, how = 0, whom = 0]: readonly number[]): Promise<unknown> => {
   const conflicts = await conflictsOf(node);
   const conflict = conflicts[which % conflicts.length];
@@ -154,7 +154,10 @@ const settle = async (node: TestNode, [which = 0, how = 0, whom = 0]: readonly n
   return conflict;
 };
 
-/** An entry that has permanently lost a value falls back to the attribute's next remaining value, if there is one. */
+/**
+ * Expects a resolution to leave the visible values unchanged. An entry that has permanently lost a value falls back to
+ * the attribute's next remaining value, if there is one.
+ */
 const expectSameShown = (
   before: readonly Entry[],
   after: readonly Entry[],

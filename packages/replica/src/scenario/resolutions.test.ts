@@ -35,7 +35,7 @@ const conflictOf = async (node: TestNode, kind: string) =>
   only((await conflictsOf(node)).filter((conflict) => conflict.kind === kind));
 
 describe("a value that a resolution keeps", () => {
-  test.each(["a", "b", "c"])("a unique value that a resolution on node %s confirms keeps its priority over a later claim", async (name) => {
+  test.each(["a", "b", "c"])("confirming an entry's unique value on node %s preserves that entry's priority over a later claim", async (name) => {
     await begin({ attributes: { login: { unique: true } } });
     const [first, second] = (await shared({ note: "first" }, { note: "second" })) as [Uuid, Uuid];
     await apart(
@@ -78,7 +78,7 @@ describe("an entry that several nodes have created", () => {
   const ONE = "00000000-0000-4000-8000-000000000001" as Uuid;
   const creating = (name: string) => (node: TestNode) => node.replica.create({ name }, { uuid: ONE });
 
-  test("an entry with several creations keeps its unique value when a resolution confirms that value", async () => {
+  test("an entry that several nodes created keeps its unique value when a resolution confirms that value", async () => {
     await begin({ attributes: { name: { unique: true } } });
     await apart([b, creating("anna")], [a, creating("ann")], [b, ({ replica }) => replica.create({ name: "ann" })]);
     await heal(nodes);
@@ -158,7 +158,7 @@ describe("an entry that was deleted while another node modified it", () => {
     expect(await conflictsOf(a)).toEqual([]);
   });
 
-  test("an entry that two nodes restore comes back once, with its references, and its counters count once", async () => {
+  test("an entry that two nodes restore is not duplicated, keeps its references, and counts each increment once", async () => {
     await begin({ attributes: { hits: { merge: "counter" }, of: { reference: true } } });
     const uuid = await a.replica.create({ hits: 7, name: "Anna" });
     await shared({ of: uuid });
@@ -189,7 +189,7 @@ describe("an entry that was deleted while another node modified it", () => {
     expect(await conflictOf(c, "unique")).toMatchObject({ attribute: "code", losers: [{ uuid: printer }] });
   });
 
-  test("an entry with two creations is restored as one entry", async () => {
+  test("an entry that was created twice is restored as one entry", async () => {
     await begin({ attributes: { visits: { merge: "counter" } } });
     const uuid = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b" as Uuid;
     await apart(
@@ -231,7 +231,7 @@ describe("conflicts with the same cause", () => {
     order: { product: { reference: "product", required: true }, gift: { reference: "product" } },
   });
 
-  test("one call resolves all references to a deleted product, and keeps them", async () => {
+  test("one call resolves the conflicts for all references to a deleted product, without removing the references", async () => {
     await begin({ kinds });
     const [tea, milk] = (await shared({ kind: "product", name: "Tea" }, { kind: "product", name: "Milk" })) as [
       Uuid,

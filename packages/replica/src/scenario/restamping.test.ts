@@ -39,7 +39,7 @@ beforeEach(async () => {
   [a, b, c] = (await topology(["a", "b", "c"])) as [TestNode, TestNode, TestNode];
 });
 
-/** Expects all nodes to be equal and intact, with no clock further ahead than the writes explain. */
+/** Expects all nodes to be equal and intact, and no clock to be further ahead than the writes can account for. */
 afterEach(async () => {
   for (const { replica } of [a, b, c]) replica.setPartners([]);
   for (const { clock } of [a, b, c]) clock.advance(1_000);
@@ -106,7 +106,7 @@ describe("writes from a clock that was a year ahead", () => {
     for (const node of [a, b]) expect(await shown(node, uuid)).toEqual({ hits: 15 });
   });
 
-  test("restamping preserves changed merge types, and references to one of two creations", async () => {
+  test("restamping preserves changed merge types, and references to a UUID that was created twice", async () => {
     const schema = { ...a.replica.schema, owner: { reference: true } };
     for (const { replica } of [a, b, c]) await replica.setSchema(schema);
     const target = "0b1c2d3e-0000-4000-8000-00000000000a" as Uuid;
@@ -124,7 +124,7 @@ describe("writes from a clock that was a year ahead", () => {
     for (const node of [a, c]) expect(await shown(node, uuid)).toEqual({ hits: 8, owner: target });
   });
 
-  test("restamped writes conflict with concurrent writes of other nodes as usual", async () => {
+  test("restamped writes conflict with other nodes' concurrent writes as usual", async () => {
     const uuid = await a.replica.create({ title: "one" });
     await heal([a, b, c]);
     await whileAhead(a, () => a.replica.modify(uuid, { title: "of A" }));
@@ -174,7 +174,7 @@ describe("writes from a clock that was a year ahead", () => {
     }
   });
 
-  test("a restamped creation merges with another node's earlier creation in the same way on every node", async () => {
+  test("a restamped entry merges with another node's earlier entry with the same UUID identically on every node", async () => {
     const uuid = "77777777-7777-4777-8777-777777777777" as Uuid;
     await b.replica.create({ title: "earlier" }, { uuid });
     a.clock.advance(1_000);
@@ -239,7 +239,7 @@ test.each(["the copy", "the original"])(
   },
 );
 
-test("a single node that founded its domain while its clock was ahead accepts its first partner immediately", async () => {
+test("a single node that created its domain while its clock was ahead accepts its first partner immediately", async () => {
   const clock = manualClock(1_700_000_000_000_000 + YEAR_MICROS);
   const alone = { ...(await testNode("alone", { clock })), clock };
   const uuid = await alone.replica.create({ hits: 1 });
@@ -334,7 +334,7 @@ describe("a partner that only pulls", () => {
     const server = a.replica.serverUuid;
     const uuid = await whileAhead(a, () => a.replica.create({ title: "of next year" }));
     const away = partner(a, c, { connect: refused });
-    // A restart forgets the partners' clocks.
+    // After a restart, the node no longer knows its partners' clocks.
     await restart(a);
     a.replica.setPartners([partner(a, b, { type: "allow-pull" }), away]);
     await expect(pullOnce(b, a)).rejects.toMatchObject({ code: "clock_skew" });

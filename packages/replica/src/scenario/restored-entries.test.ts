@@ -146,7 +146,7 @@ describe("a late write to a restored entry", () => {
     expect([(await shown(north, stock))?.hits, await conflictsAt(hq), creations.size]).toEqual([90, [], 1]);
   });
 
-  it("a late write from a restored entry's former area is held until keep-loser, which applies only that write", async () => {
+  it("a late write from a restored entry's former area waits for approval, and keep-loser applies only that write", async () => {
     const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
     const order = await north.replica.create({ hits: 10, tags: ["urgent"] });
     await sync();

@@ -93,7 +93,7 @@ test("a deleted entry that several nodes bring back exists once under its UUID, 
 const eventsOf = (events: ReadonlySet<Event>, uuid: Uuid): Event[] =>
   [...events].filter((event) => event.uuid === uuid).sort((left, right) => left.number - right.number);
 
-/** Returns the creations that no deletion had seen, earliest first. */
+/** Returns the create events for a UUID that are still live because no deletion had seen them, earliest first. */
 const livesIn = (events: ReadonlySet<Event>, uuid: Uuid): Event[] => {
   const own = eventsOf(events, uuid);
   const isLive = (life: Event): boolean => !own.some(({ kind, known }) => kind === "delete" && known.has(life));
@@ -116,7 +116,11 @@ const expectAsKnown = async ({ replica }: TestNode, events: ReadonlySet<Event>):
   expect(await replica.count()).toBe(1 + there.length);
 };
 
-/** A change is stored in the earliest creation that its writer had, and removes the replaced values from the others. */
+/**
+ * Computes the attributes that readers should see. If a UUID was created several times, each creation has its own
+ * stored state. A write goes into the earliest live state that its writer had, and removes the values that it replaces
+ * from the other states.
+ */
 const expectedOf = (events: ReadonlySet<Event>, uuid: Uuid): unknown => {
   const lives = livesIn(events, uuid);
   const own = eventsOf(events, uuid);

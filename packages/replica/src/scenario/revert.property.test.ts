@@ -49,7 +49,7 @@ const kinds = defineKinds({
   },
 });
 
-/** A history takes about half a second, so this test runs a fifth of the usual number of cases. */
+/** Each random case takes about half a second, so this test runs a fifth of the usual number of cases. */
 const RUNS = Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) / 5);
 const ROUNDS = 8;
 const ENTRIES_MAX = 7;
@@ -96,7 +96,7 @@ class World {
    * incomplete.
    */
   readonly #returnedTwice = new Set<Uuid>();
-  /** Only later transactions are reverted, because the earlier ones expire. */
+  /** Only transactions after this point are reverted, because the history records for earlier transactions expire. */
   #revertibleAfter = 0;
   readonly #moments: (readonly [micros: number, entries: ReadonlyMap<Uuid, FlatEntry | undefined>])[] = [];
 
@@ -300,7 +300,10 @@ class World {
     ]);
   }
 
-  /** A site lacks the records of the full nodes, but can always undo what it has just written. */
+  /**
+   * Reverts a write on the site. A site lacks the full nodes' history records, but can always revert its own latest
+   * write.
+   */
   async #undoAtSite(): Promise<void> {
     const regular = this.#model.uuids.filter((uuid) => this.#isRegular(uuid));
     const writes = await this.#write(this.site);

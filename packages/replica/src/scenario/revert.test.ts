@@ -250,7 +250,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "first", hits: 1 });
   });
 
-  it("a point-in-time read finds an entry if only one of its two creations had been deleted by then", async () => {
+  it("a point-in-time read finds an entry that was created twice if only one creation had been deleted by then", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });
     b.clock.advance(1);
@@ -285,7 +285,7 @@ describe("an entry that was created more than once", () => {
     expect((await b.replica.get(page, { at }))?.isComplete).toBe(false);
   });
 
-  it("a revert restores one creation's value even if the attribute was removed from the other creation", async () => {
+  it("a revert restores a value in an entry created twice, even if the other creation's attribute was removed", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });
     b.clock.advance(1);
@@ -327,7 +327,7 @@ describe("an entry that was created more than once", () => {
     return { a, b, page };
   };
 
-  it("a revert does not restore values from a creation that was deleted separately", async () => {
+  it("a revert on an entry created twice does not restore values from the creation that was deleted separately", async () => {
     const { a, b, page } = await createdTwice({ title: "of a" }, { title: "of b" });
     await b.replica.modify(page, { title: "deleted", tags: { add: ["deleted"] } });
     await b.replica.delete(page);
@@ -338,7 +338,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "of a" });
   });
 
-  it("a revert does not subtract an increment whose creation has since been deleted", async () => {
+  it("a revert on an entry created twice does not subtract an increment stored in a creation deleted since", async () => {
     const { a, b, page } = await createdTwice({ hits: 10 }, { hits: 1 });
     await writeAs(b, "job", (tx) => tx.modify(page, { hits: { increment: 5 } }));
     await b.replica.delete(page);
@@ -478,7 +478,7 @@ describe("a revert under constraints", () => {
     });
   });
 
-  it("a revert retries the entries that a later step unblocks, even in a dry run", async () => {
+  it("a revert retries entries that were blocked until a later step, even in a dry run", async () => {
     const [a] = await open();
     const tea = await a.replica.create({ kind: "product", name: "Tea" });
     await writeAs(a, "job", async (tx) => {

@@ -147,7 +147,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
   });
 });
 
-test("changing the policy for unique values re-evaluates the same claims without rebuilding the index", async () => {
+test("changing uniqueConflict re-evaluates existing duplicates without rebuilding the index", async () => {
   const [first] = await mixture();
   await restart(a, { attributes: unique });
   expect(await shown(a, first)).toEqual({ email: "x", title: "first" });

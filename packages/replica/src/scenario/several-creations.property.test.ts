@@ -40,14 +40,17 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 /** A write, and what its replica had seen at the time. Later events have later timestamps. */
 interface Event {
   readonly place: Place;
-  /** A value that is unique to this event, or `undefined` for a removal. Each increment is one digit in base 4. */
+  /**
+   * A value that is unique to this event, or `undefined` for a removal. Each increment uses its own base-4 digit, so
+   * that the total shows how often it was counted.
+   */
   readonly value: number | undefined;
   readonly known: ReadonlySet<Event>;
 }
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 60);
 
-test("writes of several nodes under one UUID form one entry in which nothing is duplicated, lost or revived", async () => {
+test("writes by several nodes to one UUID form one entry in which nothing is duplicated, lost or revived", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 30, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], { attributes: schema });

@@ -67,7 +67,7 @@ const everywhere = async (uuid: Uuid, expected: unknown): Promise<void> => {
 };
 
 describe("a UUID that two nodes create", () => {
-  test("two identical creations form one entry without a conflict", async () => {
+  test("creating the same UUID with identical values on two nodes gives one entry and no conflict", async () => {
     await collide({ kind: "setting", tags: ["x"] }, { kind: "setting", tags: ["x"] });
     for (const node of nodes) {
       expect(await viewsOf(node)).toHaveLength(1);
@@ -78,7 +78,7 @@ describe("a UUID that two nodes create", () => {
     }
   });
 
-  test("the newest values of two creations win, and the others are listed and can be chosen", async () => {
+  test("if two nodes create the same UUID, the newest values win, and the losing values can be chosen instead", async () => {
     await collide({ title: "light", note: "kept" }, { title: "dark" });
     for (const node of nodes) expect(await shown(node, ONE)).toEqual({ title: "dark", note: "kept" });
     const conflict = only(await conflictsOf(c));
@@ -88,7 +88,7 @@ describe("a UUID that two nodes create", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("the sets and maps of two creations are merged, and their counters add up", async () => {
+  test("if two nodes create the same UUID, their sets and maps are merged, and their counters add up", async () => {
     await collide({ sales: 1, tags: ["x"], options: { size: "s" } }, { sales: 2, tags: ["y"], options: { font: "f" } });
     for (const { replica } of nodes) await replica.modify(ONE, { sales: { increment: 1 } });
     await everywhere(ONE, { sales: 6, tags: ["x", "y"], options: { size: "s", font: "f" } });
@@ -128,7 +128,7 @@ describe("a UUID that two nodes create", () => {
     await everywhere(ONE, { title: "again" });
   });
 
-  test("deleting the earlier creation keeps the writes of a node that knew only the later one", async () => {
+  test("deleting the earlier of two entries with one UUID keeps the writes of a node that had only the later entry", async () => {
     await apart([a, created({ title: "a" }, ONE)], [b, created({ title: "b", sales: 3 }, ONE)]);
     await a.replica.delete(ONE);
     await everywhere(ONE, { title: "b", sales: 3 });
@@ -139,7 +139,7 @@ describe("a UUID that two nodes create", () => {
     expect((await c.replica.list()).entries.map(({ uuid }) => uuid)).toEqual([ONE]);
   });
 
-  test("a later creation is stored identically whether the earlier creation was purged or never arrived", async () => {
+  test("the later of two entries with one UUID is stored the same whether the earlier was purged or never arrived", async () => {
     await apart([a, created({ title: "a" }, ONE)], [b, created({ title: "b" }, ONE)]);
     await a.replica.delete(ONE);
     await pullOnce(a, b);
@@ -255,7 +255,7 @@ test("a transaction sees its own writes to an entry that was created twice", asy
   await everywhere(ONE, { title: "d", sales: 0 });
 });
 
-test("an interrupted pull delivers a write to several creations atomically", async () => {
+test("a write to an entry that was created twice arrives atomically, even in an interrupted pull", async () => {
   await collide({ title: "light" }, { title: "dark" });
   await a.replica.modify(ONE, { title: "new" });
   const others = await Promise.all(["x", "y", "z"].map((title) => a.replica.create({ title })));
@@ -266,7 +266,7 @@ test("an interrupted pull delivers a write to several creations atomically", asy
   expect(await shown(c, ONE)).toEqual({ title: "new", sales: 1 });
 });
 
-test("the first pull from another partner also delivers a write to several creations atomically", async () => {
+test("a write to an entry that was created twice arrives atomically in the first pull from another partner", async () => {
   await apart([a, created({ title: "light" }, ONE)], [b, created({ title: "dark" }, ONE)]);
   await pullOnce(a, b);
   await pullOnce(c, a);
@@ -280,7 +280,7 @@ test("the first pull from another partner also delivers a write to several creat
   expect([...titles]).toEqual(["dark", "new"]);
 });
 
-test("a write also resolves a conflict in another creation of the entry", async () => {
+test("a write to an entry that was created twice resolves a conflict in either creation", async () => {
   await apart([a, created({ note: "of a" }, ONE)], [b, created({ title: "first" }, ONE)]);
   await pullOnce(c, b);
   const writes = (title: string | undefined) => (node: TestNode) => node.replica.modify(ONE, { title });
@@ -293,7 +293,7 @@ test("a write also resolves a conflict in another creation of the entry", async 
   for (const node of nodes) expect(await conflictsOf(node), node.name).toEqual([]);
 });
 
-test("a removal also applies to another creation that holds the value as a plain value", async () => {
+test("a removal from an entry that was created twice also applies if one creation stores a plain value", async () => {
   await collide({ options: { size: "s" }, tags: ["x"] }, { note: "of b" });
   const older = await testNode("older", { attributes: {} });
   await refreshFrom(older, a);

@@ -182,7 +182,7 @@ describe("a history record that a compromised site has forged", () => {
 });
 
 describe("a waiting write", () => {
-  /** Restores `hq` to before it moved an entry to `north`, which has changed the entry since. */
+  /** Moves an entry to `north`, changes it there, and then restores `hq` from a backup that predates the move. */
   const afterLostMove = async () => {
     const shops = await open();
     const { hq, north } = shops;
@@ -231,7 +231,7 @@ describe("creations of one UUID in two areas", () => {
     return { ...shops, owners };
   };
 
-  it("creations of one UUID in two areas stay separate when a site reverts its creation and then undoes that", async () => {
+  it("entries with the same UUID in two areas stay separate when a site reverts its create and undoes the revert", async () => {
     const { north, sync, owners } = await createTwice();
     const { revert } = await north.replica.revert({ by: "app" });
     await sync();
@@ -241,7 +241,7 @@ describe("creations of one UUID in two areas", () => {
     expect(await owners()).toEqual(["nobody", "nobody"]);
   });
 
-  it("a revert on a full node does not mix the values of one UUID's creations in two areas", async () => {
+  it("a revert on a full node does not mix the values of entries with the same UUID in two areas", async () => {
     const { hq, sync, owners } = await createTwice();
     expect((await hq.replica.revert({ by: "app south" })).skipped).toBe(1);
     await hq.replica.revert({ by: "app north" });

@@ -35,7 +35,7 @@ describe("new entries at a site", () => {
     expect((await hq.replica.conflicts()).conflicts).toMatchObject([{ kind: "unique" }]);
   });
 
-  test("a site's new entry has its final area and version already within its transaction", async () => {
+  test("a site's new entry has its final area and version before its transaction commits", async () => {
     const { north } = await openShops({ kinds });
     const { result } = await north.replica.transact(async (transaction) => {
       const { customer } = (transaction as KindTransaction<typeof kinds>).kinds;
@@ -47,7 +47,9 @@ describe("new entries at a site", () => {
 });
 
 describe("a waiting write", () => {
-  /** Restores `hq` to before it moved an entry to `south`, after `south` has changed the entry with `write`. */
+  /**
+   * Moves an entry to `south`, changes it there with `write`, and then restores `hq` to a state that predates the move.
+   */
   const afterLostMove = async (
     write: (site: TestNode, uuid: Uuid) => Promise<unknown>,
     options: ShopsOptions = {},
@@ -223,7 +225,7 @@ describe("gives", () => {
     expect(await waitingAt(hq)).toHaveLength(1);
   });
 
-  test("a child whose parent would take it outside `gives` becomes a waiting write", async () => {
+  test("setting a parent that would move a child to an area outside `gives` becomes a waiting write", async () => {
     const { hq, north, sync } = await openShops({ kinds, rights });
     const child = await at(north).folder.create({ parent: await at(hq).folder.create({ area: "salaries" }) });
     await sync();

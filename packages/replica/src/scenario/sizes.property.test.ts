@@ -136,7 +136,7 @@ const REFRESHED_IN_PARTS: Step[] = [
   { kind: "refresh", at: 0, from: 2, ...whole },
 ];
 
-/** The second refresh delivers an entry again that the first one has already stored. */
+/** The second refresh resends an entry that the first refresh has already stored. */
 const REFRESH_CUT_AMONG_PARTS: Step[] = [
   add(0, "tags", 0),
   add(0, "tags", 0, 1),

@@ -109,7 +109,7 @@ describe.each(Object.entries(FILLING))("an entry that merging makes too large by
   });
 });
 
-test("an older node receives changes from before its supplier's last purge", async () => {
+test("a node on an older version receives an oversized entry that was written before its supplier's last purge", async () => {
   await fill(FILLING["a set"] as (node: TestNode) => AttributeChanges);
   const mark = await b.replica.create({ title: "gone" });
   await heal([a, b]);

@@ -102,7 +102,7 @@ it("each entry matches a replay of the unreverted transactions, or is reported a
         await cluster.close();
       }
     }),
-    // A history costs about three times as much as a case of most other properties.
+    // Each case takes about three times as long as a case in most other property tests.
     { numRuns: Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) / 3) },
   );
   const share = verdicts.declined / (verdicts.declined + verdicts.exact);

@@ -168,7 +168,7 @@ describe("a unique value that two entries claim", () => {
     expect(a.replica.ruv()).toBe(before);
   });
 
-  test("either of two losers can be chosen to keep a unique value", async () => {
+  test("a conflict over a unique value can be resolved in favor of either of two losing entries", async () => {
     const [first, second, third] = await apart(
       [a, created({ email: "x" })],
       [b, created({ email: "x" })],
@@ -300,7 +300,7 @@ describe('with uniqueConflict: "all"', () => {
     expect(message).toContain("hidden in all of them");
   });
 
-  test.each([0, 1])("resolving in favor of claimant %i makes the value visible there", async (loser) => {
+  test.each([0, 1])("resolving a unique conflict in favor of entry %i makes the value visible in that entry", async (loser) => {
     const [first, second] = await collide();
     await heal(nodes);
     const id = await conflictId(c);
@@ -401,7 +401,7 @@ describe("writing a value that another entry has", () => {
     await a.replica.create({ email: "y" });
   });
 
-  test("an entry with a hidden value keeps its claim, and its other attributes can be written", async () => {
+  test("an entry keeps its claim to a hidden unique value, and its other attributes can be written", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     await c.replica.modify(second, { title: "still second" });
@@ -410,7 +410,7 @@ describe("writing a value that another entry has", () => {
     expect(await shown(c, second)).toEqual({ title: "still second" });
   });
 
-  test("restoring a losing title creates an entry without the unique address", async () => {
+  test("restoring a losing value as a new entry omits the original entry's unique value", async () => {
     const uuid = await a.replica.create({ email: "x", title: "first" });
     await heal(nodes);
     await apart(

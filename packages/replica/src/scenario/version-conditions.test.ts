@@ -43,7 +43,7 @@ test("an entry's version changes with its visible values, and a write based on a
   const { version } = await read(uuid);
   await node.replica.delete(ABSENT);
   expect((await read(uuid)).version).not.toBe(version);
-  // The reader of this version had seen the owner and all other values.
+  // The older version is still accepted, because its reader had seen the owner and all other values.
   expect(await writes(uuid, version)).toBe(true);
   expect(await writes(uuid, version)).toBe(false);
 });

@@ -95,7 +95,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom("free" as const, "hold" as const), at }) },
 );
 
-/** A later creation has a set of addresses, where the schema has a register. */
+/**
+ * A node without the schema creates the same UUID again, and stores the address as a set although the schema declares a
+ * register.
+ */
 const KEPT_IN_ITS_KIND: Step[] = [
   { kind: "write", at: 0, entry: 3, changes: {} },
   { kind: "free", at: 2 },

@@ -4,9 +4,9 @@ import type { Clock } from "../api/ports.js";
 export interface ManualClock extends Clock {
   /** The wall clock, in microseconds since the Unix epoch. A test may let it jump or stand still. */
   micros: number;
-  /** The remaining time of each sleeper, in milliseconds, in the order of their calls. */
+  /** The remaining time of each pending `sleep` call, in milliseconds, in call order. */
   readonly sleepsMs: readonly number[];
-  /** Advances both clocks, and wakes the sleepers that are due. */
+  /** Advances the wall clock and the monotonic clock, and resolves the `sleep` calls that are due. */
   advance(ms: number): void;
 }
 

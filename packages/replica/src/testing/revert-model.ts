@@ -40,7 +40,7 @@ interface ModelEntry {
   values: FlatEntry;
   stock: number;
   isLive: boolean;
-  /** The times at which a revert has brought the entry back, or somebody has created it. */
+  /** The times at which the entry was created, or was restored by a revert. */
   readonly births: number[];
 }
 

@@ -107,7 +107,10 @@ export class UnequalCluster {
     else await (link % 2 === 0 ? pullOnce(hq, hq2, cut) : pullOnce(hq2, hq, cut));
   }
 
-  /** Pulls over all links. The second round delivers what the full nodes have written on their own in the first. */
+  /**
+   * Pulls over all links. The second round delivers the automatic writes that the full nodes made during the first
+   * round.
+   */
   async meet(rounds = 2): Promise<void> {
     for (let round = 0; round < rounds; round += 1) for (const link of [0, 1, 4, 5, 4, 2, 3]) await this.pull(link);
   }
@@ -205,7 +208,10 @@ export class UnequalCluster {
     this.#add(effects, false);
   }
 
-  /** Takes a snapshot of the second full node, or rolls the node back to it once its writes are safe. */
+  /**
+   * Alternates between taking a snapshot of the second full node, and rolling that node back to the snapshot. The
+   * node's writes are replicated before the rollback.
+   */
   async rollBack(): Promise<void> {
     const [hq, hq2, ...sites] = this.nodes;
     if (this.#photograph) {

@@ -44,11 +44,11 @@ export interface Modification {
   readonly rules: SchemaRules;
   readonly constraints: Constraints;
   readonly limits: Pick<ProtocolLimits, "attributeNameBytesMax">;
-  /** The hidden values, which are kept when the change removes the values that it does not mention. */
+  /** The entry's hidden values. They are kept even by a write that removes every value that it omits. */
   readonly hidden: Mask;
   /**
-   * Whether the entry is new and cannot also be created by another node, whose counter values would be added to this
-   * entry's.
+   * Whether the entry is new and no other node can create the same UUID. If another node could, the two entries'
+   * counter values would be added together.
    */
   readonly isExclusive?: boolean | undefined;
   readonly hasHistory: boolean;
@@ -102,9 +102,9 @@ const schemaFor = ({ attributes }: LiveEntry, { changes, constraints, rules }: M
 };
 
 /**
- * Returns the changes that make an entry equal to `attributes`. Attributes that the caller could not have named are
- * kept: unreadable ones, and those outside its schema. The area is kept too, so that an entry moves only if the write
- * sets its area explicitly.
+ * Returns the changes that make an entry equal to `attributes`. Unreadable attributes and attributes outside the
+ * caller's schema are kept, because the caller could not have specified them. The area is kept too, so that an entry
+ * moves only if the write sets its area explicitly.
  */
 export const replacing = (
   entry: LiveEntry,
@@ -129,7 +129,7 @@ const writeBySchema = (
 ): AttributeState | undefined => {
   const { changeId, constraints, hasHistory, isExclusive } = context;
   const before = entry.attributes.get(name);
-  // Write without the assignment note, which must not affect how the counter is written.
+  // Strip the metadata about earlier counter assignments first, because it must not affect how the counter is written.
   const bare = before && withoutAssignments(before);
   const written = writeValue(name, change, bare, schema, context, entry.attributes.size === 0);
   if (written === bare || written === undefined) return before;
@@ -168,7 +168,7 @@ const writeValue = (
 };
 
 /**
- * Applies the schema's transform to every part of a change, except those that the attribute already holds. A stored
+ * Applies the schema's transform to every value in a change, except values that the attribute already has. A stored
  * value is the transform's output, so transforming it again would turn 480 cents into 48000.
  */
 export const exceptUnchanged = (current: () => Value | undefined, merge: MergeKind | DefinedKind): ConvertPart => {

@@ -65,7 +65,7 @@ describe("an attribute with a custom merge type", () => {
     expect((await unknowing.replica.get(uuid))?.unread.text?.versions).toEqual([["a", "b", "c"]]);
   });
 
-  test("a write that adds nothing to a custom merge type uses no change ID", async () => {
+  test("a write that adds nothing to a custom merge type does not consume a change ID", async () => {
     const uuid = await near.replica.create({ high: 9, text: "a" });
     expect((await write(near, uuid, { high: 3, text: "a" })).changeId).toBeUndefined();
     expect((await write(near, uuid, { high: 10 })).changeId).toBeDefined();

@@ -37,7 +37,7 @@ describe.each(["register", shortest] as const)("many small attributes of the mer
       if (!isSurelyOver(named(count), attributes, ENTRY_BYTES_MAX)) continue;
       counted += 1;
       expect(await isRefused(replica.create(named(count)))).toBe(true);
-      // This bypasses the attribute count, so the record is encoded and measured.
+      // `modify` bypasses the check on the number of attributes, so the record is encoded and measured.
       const uuid = await replica.create({ a0: 1 });
       expect(await isRefused(replica.modify(uuid, named(count)))).toBe(true);
     }

@@ -78,10 +78,14 @@ export class EntryTransaction extends QuerySource implements Transaction {
   readonly calls = new TransactionCalls();
   readonly area: string | undefined;
   readonly written: WrittenEntries;
-  /** The states of individual creations that are written as they are, without a size check. */
+  /**
+   * The states that are written directly for one specific creation of a UUID. They are stored unchanged, without a size
+   * check.
+   */
   readonly creations = new Map<Uuid, EntryState>();
   /**
-   * For each entry, the unique values that it may have even though another entry has them. These values become hidden.
+   * For each entry, the unique values that the transaction may write even though another entry already has them. These
+   * values become hidden.
    */
   readonly lost = new Map<Uuid, Set<ValueKey>>();
   /**
@@ -120,7 +124,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
     return this.written.size + this.creations.size > 0 || this.#isAnnounced;
   }
 
-  /** Makes the transaction use its change ID even if it changes no entry, so that partners pull. */
+  /** Makes the transaction advance the version vector even if it changes no entry, so that partners pull. */
   announce(): void {
     this.#isAnnounced = true;
   }
@@ -231,12 +235,14 @@ export class EntryTransaction extends QuerySource implements Transaction {
     return this.#operation(given, (state) => state);
   }
 
-  /** Returns the state of the one creation that is stored under `uuid`. */
+  /**
+   * Returns the state that is stored under exactly this `uuid`, without combining it with other creations of the entry.
+   */
   creationAt(uuid: Uuid): Promise<EntryState | undefined> {
     return this.#operation(uuid, () => this.creations.get(uuid) ?? this.written.get(uuid) ?? this.batch.current(uuid));
   }
 
-  /** Writes the state of one creation under its UUID. */
+  /** Writes `state` under exactly its own UUID, without changing other creations of the entry. */
   setCreation(state: EntryState): Promise<void> {
     return this.#operation(state.uuid, () => void this.creations.set(state.uuid, state));
   }
@@ -331,8 +337,8 @@ export class EntryTransaction extends QuerySource implements Transaction {
   }
 
   /**
-   * Rewrites `values` in `entry` as defaults, which lose to any other write. Unique attributes are excluded, because
-   * the earliest value would win.
+   * Rewrites `values` in `entry` as defaults, which lose to any other write. Unique attributes are excluded, because a
+   * default has the earliest possible timestamp and would win any uniqueness conflict.
    */
   #withDefaults(entry: LiveEntry, values: Attributes, rules: SchemaRules): LiveEntry {
     const first = { ...this.changeId, ts: DEFAULT_MICROS };

@@ -19,7 +19,7 @@ import { withheldOf } from "../view/entry-view.js";
 import { isNamed } from "../view/kind-view.js";
 
 /**
- * Returns `state` if it is a live entry, and of the writer's `kind` if one is given.
+ * Returns `state` after checking that it is a live entry. If `kind` is given, the entry must also be of that kind.
  *
  * @throws ReplicaError `entry_not_found`, `entry_deleted`.
  */

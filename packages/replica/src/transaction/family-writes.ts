@@ -63,7 +63,7 @@ const followParent = async (transaction: FamilyTransaction, uuid: Uuid, attribut
     written.set(uuid, inAreaOf(child, parent, attribute, changeId));
     return;
   }
-  // The parent may be about to follow an ancestor that this transaction moves.
+  // The parent's own area may be about to change, if this transaction moves one of its ancestors.
   const family = placementOf(await topmostAncestor(transaction, parent), attribute).area;
   if (area === family) return;
   const where = family === undefined ? "has no area" : `is in the area ${JSON.stringify(family)}`;

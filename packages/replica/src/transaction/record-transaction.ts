@@ -38,7 +38,8 @@ export const recordsOf = async (transaction: EntryTransaction): Promise<Tombston
   for (const { area, ...mark } of revertStep?.marks ?? []) inArea(area).marks.push(mark);
   const facts = { changeId, actor, resolvesConflict, revert: revertStep?.id };
   const records = packRecords(facts, areas.values(), context.limits.entryBytesMax);
-  // No stored record is as new as this transaction, so only an ordinary entry could have one of these UUIDs.
+  // Record UUIDs are based on time, and every stored record is older than this transaction. Only an ordinary entry
+  // could therefore already have one of these UUIDs.
   if (state.history?.others !== 0) await batch.load(records.map(({ uuid }) => uuid));
   return records;
 };
@@ -104,7 +105,8 @@ const changeOf = (
   if (change === undefined) return undefined;
   if (revertStep === undefined) return { uuid, change, before, after, area };
   const origins = revertStep.origins.get(uuid);
-  // A field that the revert did not plan, such as the area of a child, counts as written just before the revert.
+  // A field that changed as a side effect of the revert, such as a child's area, is treated as if it had been written
+  // just before the revert.
   const fields = change.fields.map((field) => ({
     ...field,
     originMicros: origins?.get(fieldKey(field)) ?? changeId.ts - 1,
@@ -113,8 +115,8 @@ const changeOf = (
 };
 
 /**
- * Yields the merged state, as readers will see it, of each entry in which the transaction wrote only to individual
- * creations of the UUID.
+ * Yields the merged state, as readers will see it, of each entry that the transaction changed only by writing directly
+ * to a specific creation of its UUID.
  */
 function* entriesOfCreations(transaction: EntryTransaction): Generator<readonly [Uuid, EntryState]> {
   const { batch, constraints, creations, written } = transaction;

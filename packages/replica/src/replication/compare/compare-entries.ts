@@ -99,7 +99,7 @@ export class EntryComparison {
     }
   }
 
-  /** Hashes ranges of this replica's entries in the same way as the partner hashes its own. */
+  /** Hashes ranges of this replica's entries with the same method that the partner uses. */
   async #runsHere(range: UuidRange, entriesPerRange: number, rangesMax: number): Promise<readonly DigestRange[]> {
     const { createHash, isLasting } = this.context;
     const database = this.context.database();

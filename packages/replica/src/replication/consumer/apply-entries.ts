@@ -40,7 +40,10 @@ export const mergedParts = (entries: readonly ReceivedEntry[]): EntryState[] => 
   return states;
 };
 
-/** Merges each state into the stored creation that it belongs to, or adds it as a new creation. */
+/**
+ * Merges each received state into the stored state for the same creation of its UUID. If no such state is stored, adds
+ * the received one.
+ */
 export const mergeStates = async (batch: WriteBatch, states: readonly EntryState[]): Promise<void> => {
   await batch.loadFor(states);
   for (const state of states) {

@@ -141,7 +141,7 @@ afterEach(async () => {
 
 describe("a pull over a corrupt stream", () => {
   for (const { name, code, change } of faults) {
-    test(`a pull with ${name} drops the last step and keeps the version vector, and the next pull recovers`, async () => {
+    test(`a pull with ${name} discards the last chunk and does not advance the version vector, and a retry succeeds`, async () => {
       await refreshFrom(b, a);
       await createEntries(a, 5);
       const before = claimsOfOthers(b);

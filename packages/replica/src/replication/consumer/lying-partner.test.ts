@@ -228,8 +228,8 @@ const laterThanFirst = (dial: () => ReturnType<typeof dialLiar>): PartnerOptions
 };
 
 describe("forged changes that name this node as their author", () => {
-  // A new server UUID has a cost. Nodes with changes under the old UUID may lack the changes that the liar claims to
-  // have, and must be refreshed.
+  // Once the victim has taken a new server UUID, nodes that have changes from its old UUID must be refreshed. They may
+  // lack the changes that the liar claims to have.
   afterEach(async () => {
     if (victim.replica.serverUuid === uuidBefore) return;
     expect(await pullOnce(honest, victim)).toMatchObject({ kind: "refresh-required" });
@@ -247,7 +247,7 @@ describe("forged changes that name this node as their author", () => {
   const pullForged = (lie: Lie = forged()) =>
     victim.replica.pullFrom(dialLiar(victim, lie), { connect: async () => dialLiar(victim, lie) });
 
-  test("forged changes in this node's name are not applied, and the node takes a new server UUID", async () => {
+  test("a node rejects forged changes that carry its own server UUID, and switches to a new UUID", async () => {
     const former = victim.replica.serverUuid;
     const outcome = await pullForged();
     expect(outcome).toMatchObject({ kind: "forked", evidence: { kind: "other-history", server: former } });
@@ -326,7 +326,7 @@ describe("a partner's false claims about other servers", () => {
     expect(await honest.replica.get(doomed as Uuid)).toBeUndefined();
   });
 
-  test("a false claim to have changes cannot be detected, but leaves the existing data intact", async () => {
+  test("a partner that overstates its version vector is not detected, but existing data stays intact", async () => {
     const before = await victim.replica.digest();
     const lie = withRow(claimOf(OTHER, victim.clock.micros - 1));
     await victim.replica.pullFrom(dialLiar(victim, { ...lie, states: [] }));

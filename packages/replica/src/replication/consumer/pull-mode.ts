@@ -22,11 +22,11 @@ export interface PullMode {
   /** Returns whether a local purge since the request has made the stream unsafe to apply. */
   isOutdated(): boolean;
 
-  /** Returns whether the next commit may store the cursor that it reaches. `isEnd` is true for the last commit. */
+  /** Returns whether the next commit may advance the stored cursor. `isEnd` is true for the last commit. */
   advancesCursor(isEnd: boolean): boolean;
   /**
-   * Returns whether the stream can continue. Only a mode that tracks its own progress defines this. Any other stream
-   * continues as long as no other pull has moved the stored cursor.
+   * Returns whether the stream can continue. This method is defined only by modes that track their own progress. In
+   * other modes, the stream continues as long as no other pull has moved the stored cursor.
    */
   continues?(): boolean;
 
@@ -39,7 +39,7 @@ export interface PullMode {
   finish?(): Promise<void>;
 }
 
-/** How a mode changes the commit that ends a stream. */
+/** A mode's adjustments to the last commit of a stream. */
 export interface StreamClaim {
   /** Stages the mode's last changes to entries, before the version vector advances. */
   prepare?(batch: WriteBatch): Promise<void>;

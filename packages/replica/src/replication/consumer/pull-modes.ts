@@ -35,8 +35,9 @@ export const incrementalMode = (stream: PulledStream): PullMode => ({
 });
 
 /**
- * The mode for a full node that does not pull from this node, and has missed deletions that this node has already
- * purged. Data that this node has seen but no longer stores is treated as deleted, and is not restored.
+ * The mode for pulling from a one-way supplier (a full node that never pulls from this node) that has missed deletions
+ * which this node has already purged. Data that this node has seen but no longer stores is treated as deleted, and is
+ * not restored.
  */
 export const laggingSourceMode = (stream: PulledStream): PullMode => ({
   isTrusted: true,
@@ -63,7 +64,8 @@ export const rejoinMode = (stream: PulledStream, copy: Rejoin): PullMode => ({
   isOutdated: () => false,
   advancesCursor: (isEnd) => isEnd,
   continues: () => copy.continuesIn(stream.database),
-  // A node that missed the supplier's purged deletions then needs a full copy from this node too.
+  // Adopt the supplier's purge times, so that any other node that missed those deletions has to request a full copy
+  // from this node too.
   claim: { adoptsPurges: true, addRows: (builder) => copy.claim(builder) },
   onCommitted: (cursor) => copy.committed(cursor),
   finish: () => {
@@ -74,7 +76,7 @@ export const rejoinMode = (stream: PulledStream, copy: Rejoin): PullMode => ({
 });
 
 /**
- * Wraps `mode` so that an unfinished rejoin can observe the entries that it merges. The rejoin may begin while the
+ * Wraps `mode` so that an unfinished rejoin can observe the entries that `mode` merges. The rejoin may begin while the
  * stream is being applied.
  */
 export const watchedByRejoin = (mode: PullMode, unfinished: () => Rejoin | undefined): PullMode => ({
@@ -112,7 +114,7 @@ export const fromSiteMode = (stream: PulledStream, site: FromSite): PullMode => 
 
 /**
  * Applies received entries without the changes that this node has withdrawn. This node already has those changes under
- * a new server UUID, so they would be counted twice. See section 6 of the data model.
+ * a new server UUID, so applying them again would count them twice. See section 6 of the data model.
  */
 const applyUnlessWithdrawn = async (
   batch: WriteBatch,

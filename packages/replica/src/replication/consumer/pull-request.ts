@@ -34,7 +34,7 @@ export interface BegunStream extends Omit<Begin, "servers" | "rows"> {
 export interface Wait {
   /** Called when the supplier replies. */
   readonly onReply: () => void;
-  /** Set only on a site. The site asks to be notified of changes outside its areas only while this demand is active. */
+  /** Set only on a site. While `demand` is active, the site also asks to be notified of changes outside its areas. */
   readonly demand?: NewsDemand | undefined;
 }
 
@@ -144,7 +144,10 @@ export const askCopy = async (
 const streamWithRows = (session: Session, begin: Begin, ours: PartedRuv): BegunStream =>
   begunStream(session, begin, alignedRuv(ruvOfRows(begin.rows), ours));
 
-/** Starts a stream whose version vector arrives in pages. `first` is the page that has already been received. */
+/**
+ * Starts a stream for which the supplier sends its version vector in pages. `first` is the page that has already been
+ * received.
+ */
 const streamAfterPages = async (session: Session, first: RowPage, ours: PartedRuv): Promise<BegunStream> => {
   const { conversation, remembered } = session;
   const before = remembered.baseRuv;
@@ -155,8 +158,8 @@ const streamAfterPages = async (session: Session, first: RowPage, ours: PartedRu
 };
 
 /**
- * Returns the newest row that differs from this node's vector `ours`, if there is one. Pages are checked for
- * consistency as they arrive, so only that row's time remains to be checked.
+ * Returns the newest row that differs from this node's vector `ours`, if there is one. The vector's pages were
+ * validated as they arrived, so only the newest timestamp still has to be checked.
  */
 const newestUnknown = (theirs: PartedRuv, ours: PartedRuv | undefined): WireRuvRow[] => {
   let [newest] = ours ? [] : newestRows(theirs, 1);

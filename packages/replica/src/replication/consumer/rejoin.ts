@@ -39,9 +39,9 @@ export interface RejoinContext {
  * Merges a supplier's full copy into the local database, after this node has missed deletions that the supplier has
  * already purged. See section 6 of the data model.
  *
- * There are no tombstones to compare, so deletions are inferred: if one side's version vector covers a change that it
- * no longer stores, that side has removed it. Progress is kept in memory. The copy resumes after a lost connection, but
- * starts over after a restart.
+ * There are no tombstones to compare, so deletions are inferred: if a node's version vector covers a change that the
+ * node no longer stores, that node must have deleted the data. Progress is kept in memory. The copy resumes after a
+ * lost connection, but starts over after a restart.
  */
 export class Rejoin {
   /** The position at which the supplier should resume the copy. */
@@ -54,16 +54,19 @@ export class Rejoin {
   #hasRevived = false;
   /** The local entries up to this UUID have been compared with the stream. */
   #scanned: Uuid | undefined = NOTHING_SCANNED;
-  /** The local creations that the supplier has seen, but no longer had when the stream passed their UUID. */
+  /**
+   * The local entries that the supplier has seen but that were missing from the stream so far. Each creation of a UUID
+   * is tracked separately.
+   */
   readonly #absent = new Map<string, Creation>();
   /**
-   * The received creations that are stored locally under a different UUID, or that the commit may move to a different
+   * The received entries that are stored locally under a different UUID, or that the commit may move to a different
    * UUID.
    */
   readonly #met = new Set<string>();
   /**
-   * The removals inside entries that one side had deleted. No node stores them any more, so a node that missed them has
-   * to rejoin, as after a purge.
+   * The newest attribute and element removals in entries that one side had deleted. Their tombstones are no longer
+   * stored, so a node that missed these removals has to rejoin, just as if they had been purged.
    */
   readonly removed: Removals = new Map();
   readonly missed: MissedRemovals;
@@ -86,8 +89,9 @@ export class Rejoin {
   }
 
   /**
-   * Returns whether the copy can continue in `database`. It cannot if one of its commits failed, if another pull has
-   * moved an entry, possibly to a UUID that the copy has already passed, or if another pull has revived removed data.
+   * Returns whether the copy can continue in `database`. The copy must start over if one of its commits failed, or if
+   * another pull has revived removed data. It must also start over if another pull has moved an entry to a different
+   * UUID, which the copy may already have passed.
    */
   continuesIn(database: Database): boolean {
     if (this.#isMerging || this.#hasRevived) return false;
@@ -99,7 +103,7 @@ export class Rejoin {
    * data that its supplier has removed. The caller must hold the write lock.
    *
    * The other partner may have missed the same purged deletions as this node. The copy compares each entry only once,
-   * so it would otherwise keep the revived data, and then claim to have seen the removal.
+   * so it would otherwise keep the revived data, even though the version vector would then cover the removal.
    */
   async watch(batch: WriteBatch, entries: readonly ReceivedEntry[], merge: () => Promise<void>): Promise<void> {
     if (!this.continuesIn(batch.database)) return merge();
@@ -156,7 +160,10 @@ export class Rejoin {
     if (group.isEnd) await this.#removeAbsent(batch, seen.theirs);
   }
 
-  /** Records the copy's removals and its own change in the version vector. Call it for the last commit. */
+  /**
+   * Updates the version vector with the removals that the copy has dropped, and with the change that rewrote values, if
+   * there was one. Call it for the last commit.
+   */
   claim(builder: CommitBuilder): void {
     for (const [server, ts] of this.removed) builder.raisePurged(server, ts);
     if (this.#lateChange) builder.addChange(this.#lateChange.server, this.#lateChange.ts);
@@ -210,8 +217,8 @@ export class Rejoin {
 
 /**
  * Returns the received entries that are byte for byte identical to the stored ones, which is most of them if the node
- * was offline only briefly. Later creations of a UUID are excluded, because they may have moved after the stream passed
- * them.
+ * was offline only briefly. If a UUID was created several times, its later creations are excluded, because they may
+ * have moved to another UUID after the stream passed them.
  */
 const sameEntries = (batch: WriteBatch, entries: readonly ReceivedEntry[], servers: ServerList): ReadonlySet<Uuid> => {
   const { limits, table } = batch.database;

@@ -114,7 +114,7 @@ describe("deletions", () => {
     await expectConverged(nodes);
   });
 
-  test("the earlier of two deletions is kept, whichever way they replicate", async () => {
+  test("the earlier of two deletions is kept, regardless of the order of replication", async () => {
     const uuid = await a.replica.create({ title: "short-lived" });
     await settle();
     c.clock.micros += 100;

@@ -26,7 +26,7 @@ describe("a backlog", () => {
     expect(oldestOf(second)).toBe(9);
   });
 
-  test("the backlog never starts earlier than the last change received", () => {
+  test("the backlog's start time is never earlier than the last change received", () => {
     const first = nextBacklog(NO_BACKLOG, ruv({ a: 5 }), ruv({ a: 9 }));
     expect(oldestOf(nextBacklog(first, ruv({ a: 20 }), ruv({ a: 50 })))).toBe(21);
     expect(nextBacklog(first, ruv({ a: 50 }), ruv({ a: 50 }))).toBe(NO_BACKLOG);

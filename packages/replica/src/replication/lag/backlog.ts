@@ -6,11 +6,12 @@ export type Backlog = ReadonlyMap<ServerUuid, number>;
 export const NO_BACKLOG: Backlog = new Map();
 
 /**
- * Updates the backlog of a replica with the version vector `has`, compared with the version vector `offered`.
+ * Returns a replica's new backlog, by comparing its version vector `has` with another replica's vector `offered`.
  *
- * A version vector has only the newest time of each server, so the result is an estimate. A new backlog starts at the
- * offered time. After partial progress, it starts no earlier than the last change received. The cost is linear in the
- * number of rows in `offered`, not counting the pages that both vectors share.
+ * A version vector holds only the newest timestamp for each server, so the result is an estimate. When a replica first
+ * falls behind, the estimate is the timestamp in `offered`. Once the replica has partly caught up, the estimate is no
+ * earlier than the last change received. The cost is linear in the number of rows in `offered`, not counting the pages
+ * that both vectors share.
  */
 export const nextBacklog = (before: Backlog, has: Ruv, offered: Ruv): Backlog => {
   const next = new Map<ServerUuid, number>();

@@ -161,7 +161,7 @@ describe("the lag of a link", () => {
 });
 
 describe("a partner's lag", () => {
-  test("a partner's lag reports the number and age of the changes since its last request", async () => {
+  test("a partner's lag includes the number and age of the changes made since its last request", async () => {
     const { options, cut, reconnect } = cuttable();
     a.replica.setPartners([options(a, b, { type: "allow-pull" })]);
     b.replica.setPartners([options(b, a)]);
@@ -198,7 +198,7 @@ describe("a partner's lag", () => {
   });
 });
 
-test("the status shows what a partner reports about itself, and how long it may stay offline", async () => {
+test("the status shows a partner's self-reported details, and how long that partner may stay offline", async () => {
   const c = await testNode("c", { changelogMaxAgeMs: 86_400_000, software: "c/1" });
   a.replica.setPartners([partner(a, c)]);
   await becomes(a, c, "domain-mismatch");

@@ -8,15 +8,14 @@ import { type Backlog, NO_BACKLOG, nextBacklog, oldestOf, secondsSince } from ".
 export interface Acknowledgement {
   readonly server: ServerUuid;
   readonly ruv: Ruv;
-  /** The partner has everything up to this number in this node's feed. */
+  /** The sequence number in this node's change feed up to which the partner has every change. */
   readonly sequence: number;
 }
 
 const NOTHING: Ruv = PartedRuv.EMPTY;
 
 /**
- * Tracks what a partner has that this node lacks, and the reverse, based on the version vectors that the partner has
- * sent.
+ * Tracks which changes this node and a partner are missing from each other, based on the partner's version vectors.
  */
 export class PartnerPosition {
   /** The partner's latest version vector. It is kept only while the partner has changes that this node lacks. */
@@ -48,9 +47,9 @@ export class PartnerPosition {
   }
 
   /**
-   * Records that the partner had no new changes at a time when this node had `server`'s changes up to `micros`. If the
-   * partner is known to have any of those changes, it must have all of them, because it would otherwise have sent its
-   * version vector. See section 6 of the data model.
+   * Records that the partner had no new changes at a time when this node had `server`'s changes up to `micros`. A
+   * partner that had only some of those changes would have replied with its version vector. So if the partner is known
+   * to have any of them, it must have all of them. See section 6 of the data model.
    */
   metWithoutNews(server: ServerUuid, micros: number): void {
     if ((this.#lastReceived?.get(server)?.seen ?? 0) > 0) this.#shownToHave = { server, micros };
@@ -71,7 +70,8 @@ export class PartnerPosition {
   }
 
   /**
-   * Stops relying on the partner's last version vector, because its disk may be rolled back before the next connection.
+   * Stops relying on the partner's last version vector, because the partner's disk may be rolled back before the next
+   * connection.
    */
   disconnected(): void {
     if (this.#shown) this.#shown = { ...this.#shown, isConnected: false };
@@ -123,7 +123,8 @@ export class PartnerPosition {
   /**
    * Returns how far the partner has acknowledged this node's feed, or `undefined` if it never has.
    *
-   * @param stored the progress from before this link began, which applies until the partner's first request.
+   * @param stored the progress that was saved before this link started, which is used until the partner's first
+   * request.
    */
   progress({ clockMicros, head }: DatabaseState, stored: PartnerProgress | undefined): PartnerProgress | undefined {
     if (this.#acknowledged === undefined) {

@@ -33,7 +33,7 @@ const callHub = (calls: Calls, signal: AbortSignal): (() => void) => {
   };
 };
 
-test("a hub pulls from an outbound-only node over that node's own connections, even several at once", async () => {
+test("a hub pulls from an outbound-only node over connections that the node opens, even several at a time", async () => {
   const calls = new Calls();
   const stop = new AbortController();
   hub.replica.setPartners([

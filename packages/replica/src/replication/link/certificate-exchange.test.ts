@@ -18,14 +18,14 @@ const saying = (byte: number): HelloCertificates => ({
   accepted: [new Uint8Array(32).fill(byte)],
 });
 
-/** Makes the node exchange certificates, and returns those that it receives. */
+/** Enables certificate exchange on the node, and returns the certificates that the node receives. */
 const exchanging = async (node: TestNode, tell: () => HelloCertificates | undefined): Promise<HelloHeard[]> => {
   const received: HelloHeard[] = [];
   await restart(node, { certificates: { tell, hear: (one) => received.push(one) } });
   return received;
 };
 
-test("each end receives the other's announced certificates, and the one that authenticated the connection", async () => {
+test("each node receives its peer's announced certificates, and the certificate that the peer connected with", async () => {
   const receivedByA = await exchanging(a, () => saying(1));
   const receivedByB = await exchanging(b, () => saying(2));
   const certificate = Uint8Array.of(7, 7);

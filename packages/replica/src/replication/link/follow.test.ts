@@ -43,7 +43,7 @@ const watchedLink = async (
   return replies;
 };
 
-test("a node pushes its own change to a following partner without another request", async () => {
+test("a node pushes its own change to a waiting partner without needing another request", async () => {
   const replies = await watchedLink(b, a);
   await createEntries(a, 1, "own");
   await settled();
@@ -64,7 +64,7 @@ test("changes are pushed in both directions, and none is echoed back", async () 
   await expectConverged([a, b]);
 });
 
-test("changes from other nodes are only announced, because they may arrive over another link", async () => {
+test("relayed changes are announced rather than pushed, because they may arrive over another link", async () => {
   const c = await testNode("c");
   await refreshFrom(c, a);
   await watchedLink(b, a);
@@ -76,7 +76,7 @@ test("changes from other nodes are only announced, because they may arrive over 
   await c.replica.close();
 });
 
-test("a partner on an older version is notified while a change is being committed, and then requests it", async () => {
+test("a partner on an older version is notified during a commit, and then requests the change", async () => {
   const storage = gatedCommits(memoryStorage());
   const writer = await testNode("writer", { storage });
   await refreshFrom(writer, b);

@@ -3,8 +3,8 @@ import type { LinkState } from "../../api/replica-status.js";
 import type { LinkReport } from "./link-state.js";
 
 /**
- * The link states caused by individual entries. A pull can still end in one of these states after it has applied other
- * entries.
+ * The error states of a link that are caused by individual entries. A pull can still end in one of these states after
+ * it has applied other entries.
  */
 const OF_CONTENT: ReadonlySet<LinkState> = new Set(["clock-skew", "duplicate-server-uuid", "protocol-error"]);
 
@@ -39,7 +39,10 @@ export class LinkHealth {
     this.report = this.#explained;
   }
 
-  /** Records that a pull is making progress. The current problem is kept if the pull could still fail because of it. */
+  /**
+   * Records that a pull is making progress. The link's current problem is not cleared if it could still cause the pull
+   * to fail.
+   */
   advance(report: LinkReport): void {
     const { state } = this.report;
     const isOver = state === "storage-full" ? this.taken > this.#takenByLast : !OF_CONTENT.has(state);

@@ -53,14 +53,14 @@ describe("a protocol error", () => {
   });
 });
 
-test("the report for a duplicate change ID names the server UUID that is used twice", () => {
+test("the report for a duplicate change ID includes the server UUID that is used twice", () => {
   const server = "33333333-3333-4333-8333-333333333333" as ServerUuid;
   const report = reportOfError(new DuplicateChangeError({ ts: 1, server }), ORIGIN);
   expect(report.state).toBe("duplicate-server-uuid");
   expect(report.remedy).toContain(server);
 });
 
-test("a full disk is reported as a problem of this node, with a remedy", () => {
+test("a full disk is reported as a local problem, with a remedy", () => {
   const report = reportOfError(new StorageError("store_full", "cannot commit to x: no space left"), ORIGIN);
   expect(report).toMatchObject({ state: "storage-full", remedy: expect.stringContaining("disk space on this node") });
   expect(report.message).toContain("no space left");

@@ -104,7 +104,7 @@ describe("an unreachable partner", () => {
     await c.replica.close();
   });
 
-  test("two nodes that both wait for an operator do not trigger each other's retries endlessly", async () => {
+  test("two nodes that both need operator intervention do not trigger each other's retries in a loop", async () => {
     const stranger = await testNode("stranger");
     await createEntries(stranger, 1);
     let connections = 0;
@@ -172,7 +172,8 @@ test("a link whose pull was overtaken by another pull continues immediately", as
   const channels = [held(dial(b, a), ({ type }) => (type === "end" ? gate.pass() : undefined))];
   b.replica.setPartners([partner(b, a, { connect: async () => channels.shift() ?? dial(b, a) })]);
   await gate.reached;
-  // The link may still be committing its first chunks. That commit would overtake the other pull instead.
+  // The link may still be committing its first chunks. Wait for that commit, or the link would overtake the other pull
+  // instead of being overtaken.
   await settled();
   const overtaking = await pullOnce(b, a).finally(() => gate.open());
   expect(overtaking).toMatchObject({ kind: "applied" });

@@ -17,8 +17,8 @@ export interface MembershipDigests {
    */
   readonly tell: (origin: string) => Uint8Array | undefined;
   /**
-   * On a site, receives the digest from the full node at `origin`. `undefined` marks the start of a connection, on
-   * which an older version sends no digest.
+   * On a site, receives the digest from the full node at `origin`. It is called with `undefined` at the start of each
+   * connection, because a full node on an older version never sends a digest.
    */
   readonly hear: (origin: string, digest: Uint8Array | undefined) => void;
 }
@@ -40,8 +40,8 @@ export interface MemberLink {
 }
 
 /**
- * Connects the links of a replica with the membership of its node. Unlike `Replica.status`, its methods run in constant
- * time, regardless of the number of partners.
+ * The interface between a replica's links and the node's cluster membership service. Unlike `Replica.status`, its
+ * methods run in constant time, regardless of the number of partners.
  *
  * @internal
  */

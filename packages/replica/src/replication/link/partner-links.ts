@@ -25,7 +25,7 @@ export class PartnerLinks {
   #links = new Map<string, PartnerLink>();
   /**
    * When each paused partner was paused, by origin, in microseconds since the Unix epoch. The map is stored in the
-   * database and survives a refresh. It also keeps partners that are not currently configured.
+   * database and survives a refresh. It also includes paused partners that are not currently configured.
    */
   #paused: ReadonlyMap<string, number> = new Map();
   /**
@@ -56,7 +56,8 @@ export class PartnerLinks {
     const ended = [...before.values()].filter((link) => this.get(link.options.origin) !== link);
     for (const { record } of ended) record.end();
     this.#ending = Promise.all([this.#ending, ...ended.map((link) => link.stop())]);
-    // A connection keeps the site rights that it started with, so it must be closed when the rights change.
+    // A site's permissions are fixed when a connection opens, so the connection must be closed when the permissions
+    // change.
     for (const origin of new Set([...before.keys(), ...this.#links.keys()]))
       if (!hasSameRights(before.get(origin), this.get(origin))) void this.context.endSupply(origin);
     this.area = this.#all.find(({ site }) => site)?.site?.attribute;
@@ -175,8 +176,8 @@ export class PartnerLinks {
   }
 
   /**
-   * Returns the partner to refresh from. Without an origin, that is the node that this site follows, or the only
-   * partner that this node can connect to.
+   * Returns the partner to refresh from. If no origin is given, it returns this site's hub, or else the only partner
+   * that this node can connect to.
    */
   pullPartner(origin: string | undefined): PartnerOptions | undefined {
     const pulling = this.#all.filter(isWriter);

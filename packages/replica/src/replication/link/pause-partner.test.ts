@@ -24,7 +24,7 @@ const differ = async (): Promise<void> => {
 };
 
 describe("a paused partner", () => {
-  test("pausing stops replication in both directions and is reported by both nodes, which catch up on resume", async () => {
+  test("pausing stops replication in both directions until it is resumed, and both nodes report the pause", async () => {
     await link(a, b);
     const before = statusOf(a);
     await a.replica.pausePartner("repl://b");
@@ -56,7 +56,7 @@ describe("a paused partner", () => {
     expect(statusOf(a).pausedSinceMicros).toBeUndefined();
   });
 
-  test("a pause survives a restart, a refresh, a restore and new options for the same origin", async () => {
+  test("a partner stays paused after a restart, a refresh, a restore or a change to its options", async () => {
     const c = await testNode("c");
     await refreshFrom(c, a);
     await createEntries(c, 1, "only on c");

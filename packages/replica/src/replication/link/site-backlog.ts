@@ -10,15 +10,18 @@ import { behindByOf } from "../lag/partner-position.js";
  */
 export class SiteBacklog {
   #watched: { readonly database: Database; readonly stop: () => void } | undefined;
-  /** The feed number that the site has acknowledged, and the node's clock at that moment in microseconds. */
+  /** The feed sequence number that the site has acknowledged, and the node's clock at that moment in microseconds. */
   #acknowledged = { sequence: 0, atMicros: 0 };
-  /** The feed number of the last unacknowledged commit in the site's areas, and the time of the first one. */
+  /**
+   * The sequence number of the last unacknowledged commit in the site's areas, and the time of the first such commit.
+   */
   #missing: { readonly sequence: number; readonly oldestMicros: number } | undefined;
 
   constructor(private readonly site: SiteRights) {}
 
   /**
-   * Records that the site has the version vector `has`, and everything in its areas up to the feed number `sequence`.
+   * Records the site's acknowledgement: its version vector is `has`, and it has every change in its areas up to
+   * `sequence` in the feed.
    */
   acknowledged(database: Database, has: Ruv, sequence: number): void {
     const { clockMicros, head, ruv } = database.state;

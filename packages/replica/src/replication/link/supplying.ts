@@ -140,7 +140,7 @@ export class Supplying {
         signal: stop.signal,
         link: () => links.get(partner),
         isHelloOutdated: () => site !== undefined && storageFailures.cannotStore() !== saidCannotStore,
-        // A fork that a read-only partner reports is shown in the status, but never acted on.
+        // If a read-only partner reports a fork, the status shows it, but no fork recovery is started.
         onFork: async (evidence) => {
           if (links.mayOnlyRead(partner) || !(await heal(partner, evidence)))
             links.get(partner)?.observeShownFork(evidence);

@@ -25,7 +25,10 @@ export type Removals = Map<ServerUuid, number>;
 
 export interface JoinedCopy {
   readonly missed: MissedRemovals;
-  /** Collects the newest removals inside entries that are dropped because this node had deleted them. */
+  /**
+   * Collects the times of the newest attribute and element removals in received entries that this node drops because it
+   * had deleted them.
+   */
   readonly removed: Removals;
 }
 
@@ -35,8 +38,9 @@ export interface JoinedCopy {
  */
 export class Joining {
   /**
-   * The temporary server UUID under which deletions of late updates are written. The UUID must be new, because a real
-   * server's changes imply that it has seen its own earlier updates.
+   * The temporary server UUID for the tombstones that this node writes when an update arrives for a purged entry. The
+   * UUID must be new, because a deletion by an existing server would imply that it had seen that server's earlier
+   * updates.
    */
   #deleting: { readonly server: ServerUuid; readonly database: Database } | undefined;
 
@@ -63,8 +67,8 @@ export class Joining {
   /**
    * Rewrites deletions on which the two nodes would otherwise not converge. Call it after `sent` has been merged.
    *
-   * There are two cases. The supplier may keep different lost updates or deletions in a tombstone than this node does.
-   * Or the supplier may have deleted data in an entry that this node has since republished after a fork.
+   * There are two cases. The supplier's tombstone and this node's tombstone may record different deletions or lost
+   * updates. Or the supplier may have deleted data in an entry that this node has since republished after a fork.
    *
    * @param theirs the supplier's version vector.
    */

@@ -63,8 +63,8 @@ export const connectPartner = async ({ connect, origin }: Connecting, signal: Ab
 };
 
 /**
- * Exchanges hellos, runs `work`, and closes `channel`. An error is also sent to the partner, whose operator may have to
- * act.
+ * Exchanges hellos, runs `work`, and closes `channel`. If an error occurs, it is also sent to the partner, because
+ * the partner's operator may have to fix the problem.
  */
 export const converseOver = async <T>(
   context: SessionContext,

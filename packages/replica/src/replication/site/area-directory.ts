@@ -30,8 +30,8 @@ interface Listed {
 }
 
 /**
- * The cached directory of each database. It takes 16 bytes per entry, and lets a single scan serve the copies for many
- * sites.
+ * The cached directory of each database. It takes 16 bytes per entry, and lets the node build copies for many sites
+ * from a single scan.
  */
 const DIRECTORIES = new WeakMap<Database, AreaDirectory>();
 

@@ -26,9 +26,9 @@ const WORKING: ReadonlySet<LinkState> = new Set(["never-connected", "in-sync", "
 const FAILING: ReadonlySet<LinkState> = new Set(["clock-skew", "protocol-error"]);
 
 /**
- * Decides whether a site leaves its hub, which is the full node that it follows. The site leaves after `switchAfterMs`
- * without progress, unless the site itself is at fault or the alternative hub is no healthier. See section 10 of the
- * data model.
+ * Decides whether a site switches away from its hub (the full node that it follows). The site switches after
+ * `switchAfterMs` without progress, unless the site itself is at fault or the alternative hub is no healthier. See
+ * section 10 of the data model.
  */
 export class HubFaults {
   /** The full nodes whose last hello said that they cannot store changes. */
@@ -64,7 +64,7 @@ export class HubFaults {
 
   /**
    * Returns whether this site should stay with its current hub after receiving a hello from `origin`. If the site's own
-   * clock is wrong, it differs from the clock of every full node, so the site stays.
+   * clock is wrong, every full node appears to have clock skew, and switching hubs would not help.
    */
   staysDespite(origin: string): boolean {
     if (!this.#isAlternative(origin)) return false;
@@ -93,7 +93,7 @@ export class HubFaults {
     return follows !== undefined && follows !== origin && linkTo(follows) !== undefined;
   }
 
-  /** Returns the fault of the hub if it has lasted for `switchAfterMs`. */
+  /** Returns the hub's fault if that fault has lasted for `switchAfterMs`. */
   #lastingFault(): HubFault | undefined {
     const { clock, database, live } = this.context;
     const { pullTimes, site } = database();

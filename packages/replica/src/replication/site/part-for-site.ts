@@ -34,7 +34,8 @@ export const partForSite = (database: Database, site: SiteRights, seen: Seen | u
     const placement = placementOfRecord(record, database.table.servers, attribute);
     const isHere = isIn(reads, placement);
     if (seen === undefined) return isHere ? record : undefined;
-    // A site has seen its own move, but not the result of merging it, so the site's own changes are treated as unseen.
+    // A site that moved an entry itself has seen that move, but not the merged result on the full node. Treat the
+    // site's own changes as unseen, so that it receives the result.
     const isNews = (change: ChangeId): boolean => isUnseen(change, seen) || isServerOf(site, change.server);
     if (isHere) {
       const changes = placement.changes;

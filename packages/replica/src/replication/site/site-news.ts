@@ -8,8 +8,8 @@ export interface SiteListener {
   /** A commit has written an entry that is or was in the site's areas. */
   readonly onTouched: () => void;
   /**
-   * Called when a commit advances the version vector over more of the site's own changes, even outside the site's
-   * areas.
+   * Called when a commit makes the version vector cover more of the site's own changes, even if those changes are
+   * outside the site's areas.
    */
   readonly onCovered: () => void;
   /** The domain's rules or the site's membership may have changed. */

@@ -73,8 +73,9 @@ export class SitePermissions {
   }
 
   /**
-   * A restored copy of an entry is merged with the source creations that its metadata lists. The site must therefore be
-   * allowed to change each source, and must not use the merge to move a source into an area that the site can read.
+   * Restoring a deleted entry creates a copy, which is merged with the earlier creations (sources) that its metadata
+   * lists. The site must therefore be allowed to change each source, and must not use the merge to move a source into
+   * an area that the site can read.
    */
   #allowsLine(after: EntryState): boolean {
     if (!isCopy(after)) return true;
@@ -89,7 +90,10 @@ export class SitePermissions {
       .every((from) => isIn(site.was, from) || (this.#mayHaveBeenOwn(from) && !isRead(site, stateOfLine(joined))));
   }
 
-  /** A child follows its parent, so giving an entry another parent is a way to move it. */
+  /**
+   * Checks a change of parent. A child is kept in its parent's area, so changing the parent can move an entry to
+   * another area.
+   */
   async #allowsParent(held: EntryState | undefined, after: EntryState): Promise<boolean> {
     const { batch, site } = this;
     const [before, now] = [held, after].map((entry) => parentOf(batch.database, entry)?.uuid);
@@ -105,7 +109,8 @@ export class SitePermissions {
   }
 
   /**
-   * A full node does not know where an entry was before its last move, so it gives the site the benefit of the doubt.
+   * Returns whether the site may once have been allowed to write the entry. A full node does not know an entry's
+   * previous area, so any entry that has moved since the site joined qualifies.
    */
   #mayHaveBeenOwn(placement: Placement): boolean {
     return isIn(this.site.was, placement) || placement.movedMicros > this.site.sinceMicros;

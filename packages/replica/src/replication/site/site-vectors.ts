@@ -5,12 +5,15 @@ import type { Database } from "../../database/database.js";
 /*
  * A connection carries only the version vector rows that have changed. Between a full node and a site, those would be
  * the rows of all other sites that have written, so the traffic for one shared change would be quadratic in the number
- * of sites. The full node therefore raises only the rows that concern the site, and repeats earlier values for the
- * others. That is safe, because an earlier row only understates what the full node has. See section 13.9 of the
+ * of sites. The full node therefore advances only the rows that concern the site, and keeps the earlier values in all
+ * other rows. That is safe, because an earlier row only understates what the full node has. See section 13.9 of the
  * protocol.
  */
 
-/** Returns `earlier` with the current rows of the site's own writers, and of the writers in `named`. */
+/**
+ * Returns the version vector `earlier`, updated with the current rows for the site's own writers and for the writers in
+ * `named`.
+ */
 export const raisedForSite = (
   { tag }: SiteRights,
   earlier: PartedRuv,
@@ -32,7 +35,7 @@ export interface SiteSupply {
 
 const VECTORS = new WeakMap<Database, SiteVectors>();
 
-/** Chooses the version vectors with which a full node asks its sites for their changes. */
+/** Chooses the version vector that a full node sends when it pulls from one of its sites. */
 export class SiteVectors {
   /** The connection that most recently supplied each site, keyed by the site's tag. */
   readonly #supplies = new Map<string, SiteSupply>();
@@ -57,8 +60,8 @@ export class SiteVectors {
 
   /**
    * Returns the version vector for the next request on `connection`. It covers everything that the site has been sent,
-   * so that the site does not send it back. If it is not known what the site has been sent, the result is this node's
-   * complete vector.
+   * so that the site does not send it back. If there is no record of what the site has been sent, the result is this
+   * node's complete vector.
    */
   requestFor(site: SiteRights, connection: object): PartedRuv {
     const { ruv } = this.database.state;

@@ -33,7 +33,7 @@ import type { Selection } from "../site/part-for-site.js";
 import { FillingChunk } from "./filling-chunk.js";
 
 export interface FeedPart {
-  /** The stream starts after this position, and ends at the feed number `head`. */
+  /** The stream starts after this position, and ends at the sequence number `head`. */
   readonly after: FeedPlace;
   readonly head: number;
   /** What the consumer has seen. If it is `undefined`, all entries are sent without being decoded. */
@@ -194,9 +194,9 @@ const partsToSend = (
 };
 
 /**
- * For each row, reads the other creations of the same UUID. They are sent in one chunk if they fit, because one
- * write can change several of them, and an interrupted pull would otherwise deliver only part of that write. See
- * section 3 of the data model.
+ * For each row whose UUID was created more than once, reads the states stored for the other creations. All of these
+ * states are sent in one chunk if they fit, because one write can change several of them, and an interrupted pull would
+ * otherwise deliver only part of that write. See section 3 of the data model.
  */
 const otherCreations = async (snapshot: Snapshot, rows: readonly StoredRow[]): Promise<OtherCreations> => {
   const uuids = rows.map(({ uuid }) => uuidFromBytes<Uuid>(uuid));
@@ -213,7 +213,10 @@ const otherCreations = async (snapshot: Snapshot, rows: readonly StoredRow[]): P
   );
 };
 
-/** The other creations for each row. An element is `undefined` if the row's UUID was created only once. */
+/**
+ * For each row, the states stored for other creations of the same UUID. An element is `undefined` if the row's UUID was
+ * created only once.
+ */
 type OtherCreations = readonly ({ readonly uuid: Uuid; readonly entries: readonly Uint8Array[] } | undefined)[];
 
 interface StoredRow {

@@ -49,8 +49,8 @@ export class NewsWait {
     const endWait = (): void => waiting.abort();
     // This timer need not keep the process alive, because the connection does.
     void clock.sleep(REPLICA_LIMITS.subscribeHeartbeatMs, waiting.signal, true).then(endWait);
-    // A site may send `Wake`. If this node is the site, it has no spare connection to supply on, so it must notice when
-    // this connection closes.
+    // A site may send `Wake`. If this node is the site, it keeps no spare connection for sending its changes, so it
+    // must notice when this connection closes.
     if (pace || database.site) this.requests.listen(endWait);
     const isDue = (): boolean =>
       pace?.isResting ? this.#hasRules() : this.#hasNews() || pace?.owesCover(database.pendingRuv) === true;

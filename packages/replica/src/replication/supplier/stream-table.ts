@@ -27,8 +27,9 @@ const SERVERS_PER_RECORD = 16;
 /**
  * Chooses the server table of an incremental stream, or of a copy that follows an exchange of version vectors.
  *
- * In an old domain, most servers no longer write. With `sent`, the stream therefore names only the servers in its
- * records. Without it, that is possible only if the stream has one short chunk, which is then encoded again.
+ * In an old domain, most servers no longer write. If `sent` is given, the stream's table therefore lists only the
+ * servers that its records refer to. Without `sent`, the table can be reduced only if the stream is a single short
+ * chunk, which is then re-encoded.
  *
  * @param tableLength the number of servers in the stream's snapshot.
  */

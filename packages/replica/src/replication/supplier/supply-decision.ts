@@ -63,8 +63,8 @@ const isAhead = (ruv: Ruv, consumer: Ruv, except?: ServerUuid): boolean => {
 };
 
 /**
- * Returns whether a consumer with the version vector `theirs` has everything in this database. It is false while the
- * database has changes beyond its own version vector.
+ * Returns whether a consumer with the version vector `theirs` has everything in this database. The result is false
+ * while the database stores changes that its own version vector does not cover yet.
  *
  * @param shared a version vector that the consumer is known to cover. Parts that equal it are skipped.
  */

@@ -102,7 +102,8 @@ export class SiteWorld {
   async decide(node: TestNode, isAccepted: boolean): Promise<number> {
     const waiting = (await conflictsAt(node)).filter(({ kind }) => kind === "waiting");
     for (const { id, uuid } of waiting) {
-      // One decision can resolve the same changes from another site.
+      // Skip a conflict that an earlier decision has already resolved, which happens if two sites sent the same
+      // changes.
       if (!(await conflictsAt(node)).some((conflict) => conflict.id === id)) continue;
       await node.replica.resolveConflict(id, { action: isAccepted ? "keep-loser" : "keep-winner" });
       if (!isAccepted) this.ledger.of(uuid).isRejected = true;
@@ -255,7 +256,7 @@ export class SiteWorld {
       return outcome === "cut" ? outcome : outcome.kind;
     }
     const outcome = await follow(consumer, supplier, cut);
-    // A refresh has replaced the consumer's partners.
+    // The refresh has replaced the consumer's partners, so register them again.
     if (outcome === "refreshed") this.#admit(consumer);
     return outcome;
   }

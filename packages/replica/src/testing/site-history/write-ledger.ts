@@ -22,7 +22,10 @@ export class WriteLedger {
   readonly entries = new Map<Uuid, WrittenEntry>();
   /** The write markers that are allowed to be missing, because their entry was deleted or their only disk was lost. */
   readonly excused = new Set<string>();
-  /** Maps each write marker in a keyed entry to the area in which it was written. */
+  /**
+   * Maps each write marker to the area in which it was written, for entries that several nodes may have created
+   * (`isKeyed`).
+   */
   readonly #areaOfMark = new Map<string, string>();
   /** Maps each site to all areas that it was ever allowed to read. */
   readonly #everRead = new Map<string, ReadonlySet<unknown>>();
@@ -53,7 +56,7 @@ export class WriteLedger {
     for (const mark of marks) this.excused.add(mark);
   }
 
-  /** @param surviving the marks that other nodes hold when a node loses its content. */
+  /** @param surviving the write markers that still exist on other nodes when one node loses its data. */
   noteLoss(surviving: ReadonlySet<string>): void {
     for (const entry of this.entries.values()) {
       if (entry.isDeleted) entry.mayReturn = true;
