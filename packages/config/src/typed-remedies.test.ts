@@ -29,6 +29,9 @@ const suggested = (Object.keys(HEADERS) as TableKind[]).flatMap((kind) =>
   ),
 );
 
-it.each(suggested)("accepts $key = $suggestion, the fix that is suggested for the invalid value $value", ({ kind, key, suggestion }) => {
-  expect(issueOf(textOf(kind, key, suggestion), key)).toBeUndefined();
-});
+it.each(suggested)(
+  "accepts $key = $suggestion, the fix that is suggested for the invalid value $value",
+  ({ kind, key, suggestion }) => {
+    expect(issueOf(textOf(kind, key, suggestion), key)).toBeUndefined();
+  },
+);

@@ -211,18 +211,21 @@ describe("a packed version vector", () => {
 });
 
 describe("a server table", () => {
-  test.each([0, 1, 255, 256, 1_000])("finds every server after the table has grown beyond its reserved capacity of %i", (capacity) => {
-    const grown = new ServerTable();
-    grown.reserve(capacity);
-    const indexes = Array.from({ length: 3_000 }, (_, at) => at);
-    expect(indexes.map((at) => [grown.find(serverOf(at)), grown.indexOf(serverOf(at))])).toEqual(
-      indexes.map((at) => [-1, at]),
-    );
-    const packed = newPackedRow();
-    const found = indexes.map((at) => {
-      grown.copyTo(at, packed);
-      return [grown.findPacked(packed), grown.findPacked(packed, at), grown.findPacked(packed, at + 1)];
-    });
-    expect(found).toEqual(indexes.map((at) => [at, at, at]));
-  });
+  test.each([0, 1, 255, 256, 1_000])(
+    "finds every server after the table has grown beyond its reserved capacity of %i",
+    (capacity) => {
+      const grown = new ServerTable();
+      grown.reserve(capacity);
+      const indexes = Array.from({ length: 3_000 }, (_, at) => at);
+      expect(indexes.map((at) => [grown.find(serverOf(at)), grown.indexOf(serverOf(at))])).toEqual(
+        indexes.map((at) => [-1, at]),
+      );
+      const packed = newPackedRow();
+      const found = indexes.map((at) => {
+        grown.copyTo(at, packed);
+        return [grown.findPacked(packed), grown.findPacked(packed, at), grown.findPacked(packed, at + 1)];
+      });
+      expect(found).toEqual(indexes.map((at) => [at, at, at]));
+    },
+  );
 });

@@ -57,16 +57,19 @@ test("the marker does not apply to a copy of the directory", () => {
   expect(exchange("")).toBe("original");
 });
 
-test.skipIf(process.platform === "win32")("the marker is private, and is ignored if another user could have written it", () => {
-  exchange("text");
-  const paths = [place.directory, ...readdirSync(place.directory).map((name) => join(place.directory, name))];
-  expect(paths.map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o600]);
-  expect(exchange("text", { userId: (place.userId ?? 0) + 1 })).toBe("");
-  symlinkSync(place.directory, join(root, "link"));
-  expect(exchange("text", { directory: join(root, "link") })).toBe("");
-  chmodSync(place.directory, 0o777);
-  expect(exchange("text")).toBe("");
-});
+test.skipIf(process.platform === "win32")(
+  "the marker is private, and is ignored if another user could have written it",
+  () => {
+    exchange("text");
+    const paths = [place.directory, ...readdirSync(place.directory).map((name) => join(place.directory, name))];
+    expect(paths.map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o600]);
+    expect(exchange("text", { userId: (place.userId ?? 0) + 1 })).toBe("");
+    symlinkSync(place.directory, join(root, "link"));
+    expect(exchange("text", { directory: join(root, "link") })).toBe("");
+    chmodSync(place.directory, 0o777);
+    expect(exchange("text")).toBe("");
+  },
+);
 
 test("the marker stays empty if its directory cannot be created", () => {
   writeFileSync(place.directory, "a file is in the way");
@@ -86,12 +89,15 @@ test("removes old markers instead of accumulating them", () => {
   expect([readdirSync(place.directory).length, exchange("")]).toEqual([501, "text"]);
 });
 
-test.skipIf(systemMarkerPlace() === undefined)("the marker survives reopening an LMDB storage on this system", async () => {
-  const [first, second] = [lmdbStorage(database), lmdbStorage(database)];
-  await first.open();
-  first.marker?.write("text");
-  await first.close();
-  await second.open();
-  expect(second.marker?.read()).toBe("text");
-  await second.close();
-});
+test.skipIf(systemMarkerPlace() === undefined)(
+  "the marker survives reopening an LMDB storage on this system",
+  async () => {
+    const [first, second] = [lmdbStorage(database), lmdbStorage(database)];
+    await first.open();
+    first.marker?.write("text");
+    await first.close();
+    await second.open();
+    expect(second.marker?.read()).toBe("text");
+    await second.close();
+  },
+);

@@ -80,21 +80,24 @@ describe.runIf(inject("postgresUrl") !== undefined)("a hosted server that is set
     },
   );
 
-  it.runIf(hasPool)("detects and rejects a pooler in transaction mode even while other clients are using the pooler", async () => {
-    const address = await server.startPool("transaction");
-    const { hostname: host, port, pathname } = new URL(`postgres://${address}`);
-    const { user, password } = server;
-    const settings = { host, port: Number(port), database: pathname.slice(1), user, password };
-    for (const pauseMs of [0, 2, 3]) {
-      const other = new pg.Client({ ...settings, ssl: { rejectUnauthorized: false } }).on("error", () => undefined);
-      await other.connect();
-      onTestFinished(() => other.end());
-      const keepBusy = async (): Promise<void> => {
-        for (;;) await other.query("SELECT pg_sleep(0.002)").then(() => pause(pauseMs));
-      };
-      keepBusy().catch(() => undefined);
-    }
-    for (let start = 0; start < 40; start += 1)
-      await expect(writeOnce(`${urlOf(address)}?schema=busy_${start}`, "1")).rejects.toThrow(/transaction mode/);
-  });
+  it.runIf(hasPool)(
+    "detects and rejects a pooler in transaction mode even while other clients are using the pooler",
+    async () => {
+      const address = await server.startPool("transaction");
+      const { hostname: host, port, pathname } = new URL(`postgres://${address}`);
+      const { user, password } = server;
+      const settings = { host, port: Number(port), database: pathname.slice(1), user, password };
+      for (const pauseMs of [0, 2, 3]) {
+        const other = new pg.Client({ ...settings, ssl: { rejectUnauthorized: false } }).on("error", () => undefined);
+        await other.connect();
+        onTestFinished(() => other.end());
+        const keepBusy = async (): Promise<void> => {
+          for (;;) await other.query("SELECT pg_sleep(0.002)").then(() => pause(pauseMs));
+        };
+        keepBusy().catch(() => undefined);
+      }
+      for (let start = 0; start < 40; start += 1)
+        await expect(writeOnce(`${urlOf(address)}?schema=busy_${start}`, "1")).rejects.toThrow(/transaction mode/);
+    },
+  );
 });

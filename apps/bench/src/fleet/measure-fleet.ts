@@ -89,7 +89,9 @@ export const measureFleet = async (sizes: readonly number[], options: FleetOptio
   if (!sizes.every((size, at) => Number.isInteger(size) && size >= (sizes[at - 1] ?? 0) + JOINS + WRITERS))
     throw new RangeError(`Each number of sites must exceed the previous one by at least ${JOINS + WRITERS}.`);
   if (!(options.busyShare > 0 && options.busyShare <= 1))
-    throw new RangeError(`The busy hub's fraction of a CPU core must be above 0 and at most 1, but got ${options.busyShare}.`);
+    throw new RangeError(
+      `The busy hub's fraction of a CPU core must be above 0 and at most 1, but got ${options.busyShare}.`,
+    );
   const results: Figures[] = [];
   try {
     const fleet = await Fleet.start(options.formerWriters);

@@ -102,7 +102,8 @@ const PARTNERS = {
   },
   "writer-budget-reached": {
     cause: "The node has used up its [budget of writers](../internals/guarantees.md#the-budget-of-writers).",
-    remedy: "See [writer-budget-near](#writer-budget-near). Until the condition clears, do not copy or roll back the node's disk.",
+    remedy:
+      "See [writer-budget-near](#writer-budget-near). Until the condition clears, do not copy or roll back the node's disk.",
   },
   "partner-restarts-often": {
     cause:

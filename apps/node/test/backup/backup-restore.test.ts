@@ -35,24 +35,21 @@ const databases = async (node: TestNode): Promise<string[]> =>
 const ENTRIES = 1_000;
 
 describe("concordat restore", () => {
-  it.skipIf(process.getuid?.() !== 0)(
-    "preserves file ownership when root runs a restore",
-    async () => {
-      const node = await createNode();
-      await node.start();
-      await load(node, 1);
-      const backup = join(node.directory, "night.concordat");
-      expect(await node.run("backup", backup)).toMatchObject({ exitCode: 0 });
-      await node.stop();
-      const data = join(node.directory, "data");
-      const files = async () => (await readdir(data, { recursive: true })).map((name) => join(data, name));
-      for (const path of [data, ...(await files())]) await chown(path, 65_534, 65_534);
-      await chown(node.configFile, 65_534, 65_534);
-      expect(await node.run("restore", backup, "--discard-local-changes")).toMatchObject({ exitCode: 0 });
-      expect(await node.run("members", "rename", node.origin, "repl://localhost:1")).toMatchObject({ exitCode: 0 });
-      for (const path of [node.configFile, ...(await files())]) expect((await stat(path)).uid, path).toBe(65_534);
-    },
-  );
+  it.skipIf(process.getuid?.() !== 0)("preserves file ownership when root runs a restore", async () => {
+    const node = await createNode();
+    await node.start();
+    await load(node, 1);
+    const backup = join(node.directory, "night.concordat");
+    expect(await node.run("backup", backup)).toMatchObject({ exitCode: 0 });
+    await node.stop();
+    const data = join(node.directory, "data");
+    const files = async () => (await readdir(data, { recursive: true })).map((name) => join(data, name));
+    for (const path of [data, ...(await files())]) await chown(path, 65_534, 65_534);
+    await chown(node.configFile, 65_534, 65_534);
+    expect(await node.run("restore", backup, "--discard-local-changes")).toMatchObject({ exitCode: 0 });
+    expect(await node.run("members", "rename", node.origin, "repl://localhost:1")).toMatchObject({ exitCode: 0 });
+    for (const path of [node.configFile, ...(await files())]) expect((await stat(path)).uid, path).toBe(65_534);
+  });
 
   it("restores under load without rejecting or losing any write", async () => {
     const [a, b] = await startedPair(ENTRIES);

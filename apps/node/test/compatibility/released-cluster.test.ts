@@ -47,12 +47,15 @@ describe.each(CLUSTER_RELEASES)("a cluster stored by version %s", (release) => {
     for (const node of [hq, laptop, shop]) await node.start();
   };
 
-  it.each(["hq", "laptop", "shop"] as const)("the stored node %s opens with its entries, schema and members intact", async (name) => {
-    const node = { hq, laptop, shop }[name];
-    await node.start();
-    expect(await shownMember(async (...args) => (await node.run(...args)).stdout)).toMatchObject(shown.nodes[name]);
-    expect((await node.verify()).problems).toEqual([]);
-  });
+  it.each(["hq", "laptop", "shop"] as const)(
+    "the stored node %s opens with its entries, schema and members intact",
+    async (name) => {
+      const node = { hq, laptop, shop }[name];
+      await node.start();
+      expect(await shownMember(async (...args) => (await node.run(...args)).stdout)).toMatchObject(shown.nodes[name]);
+      expect((await node.verify()).problems).toEqual([]);
+    },
+  );
 
   it("delivers the offline writes, and restricts the site to its areas", async () => {
     const { salaries, order, transferred, offlineOrder, offlineNote } = shown.uuids;

@@ -172,19 +172,22 @@ describe.each(RELEASES)("in a cluster with nodes running release %s", (release) 
     expect(current.replica.status().serverLimit).toMatchObject({ serversMax: 1_000, isReached: false });
   });
 
-  it.skipIf(EARLY_RELEASES.includes(release))("the older release opens a database that has several writer UUIDs", async () => {
-    const { current, witness, uuid } = await cluster();
-    const snapshot = await reboot(current);
-    await count(current, uuid, 10);
-    await pull(witness, current);
-    await reboot(current, snapshot);
-    await count(current, uuid, 100);
-    await pull(current, witness);
-    const downgraded = { ...current, library: released };
-    nodes[0] = downgraded;
-    await reboot(downgraded);
-    await count(downgraded, uuid, 1_000);
-    await expectNothingLost(uuid);
-    expect((await witness.replica.get(uuid))?.attributes.total).toBe(1_111);
-  });
+  it.skipIf(EARLY_RELEASES.includes(release))(
+    "the older release opens a database that has several writer UUIDs",
+    async () => {
+      const { current, witness, uuid } = await cluster();
+      const snapshot = await reboot(current);
+      await count(current, uuid, 10);
+      await pull(witness, current);
+      await reboot(current, snapshot);
+      await count(current, uuid, 100);
+      await pull(current, witness);
+      const downgraded = { ...current, library: released };
+      nodes[0] = downgraded;
+      await reboot(downgraded);
+      await count(downgraded, uuid, 1_000);
+      await expectNothingLost(uuid);
+      expect((await witness.replica.get(uuid))?.attributes.total).toBe(1_111);
+    },
+  );
 });

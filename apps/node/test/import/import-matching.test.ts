@@ -39,13 +39,16 @@ describe("kinds and areas", () => {
   it.each([
     ["--kind product --area all", { kind: "product", area: "all" }],
     ["--no-kind --no-area", {}],
-  ])("requires flags such as %s if the matched entries have a kind and area, but new rows do not", async (flags, scope) => {
-    const desk = await ImportingNode.start();
-    await desk.node.put({ kind: "product", area: "all", sku: "A-1", name: "Assam", price: 1 });
-    expect(await desk.refusal(JANUARY, ...BY_SKU)).toContain(flags);
-    await desk.import(JANUARY, ...BY_SKU, ...flags.split(" "));
-    expect((await desk.content()).slice(1)).toEqual([{ ...scope, sku: "A-2", name: "Sencha", price: 9.8 }]);
-  });
+  ])(
+    "requires flags such as %s if the matched entries have a kind and area, but new rows do not",
+    async (flags, scope) => {
+      const desk = await ImportingNode.start();
+      await desk.node.put({ kind: "product", area: "all", sku: "A-1", name: "Assam", price: 1 });
+      expect(await desk.refusal(JANUARY, ...BY_SKU)).toContain(flags);
+      await desk.import(JANUARY, ...BY_SKU, ...flags.split(" "));
+      expect((await desk.content()).slice(1)).toEqual([{ ...scope, sku: "A-2", name: "Sencha", price: 9.8 }]);
+    },
+  );
 });
 
 it("lists all columns that differ from existing attributes in case or type, and suggests flags to fix them", async () => {
@@ -123,10 +126,13 @@ it("undo keeps an entry from which somebody has removed an attribute", async () 
   expect(await desk.content()).toEqual([{ name: "Ben" }]);
 });
 
-it.each(["point", "comma"])("a CSV export with a decimal %s quotes cells that contain any common separator", async (decimal) => {
-  const desk = await ImportingNode.start();
-  const cells = ["thanks;=1+3", "welcome,=1+4", "bye|=1+5"];
-  for (const remark of cells) await desk.node.put({ remark });
-  const { stdout } = await desk.node.run("export", "--csv", "--decimal", decimal);
-  for (const cell of cells) expect(stdout).toContain(`"${cell}"`);
-});
+it.each(["point", "comma"])(
+  "a CSV export with a decimal %s quotes cells that contain any common separator",
+  async (decimal) => {
+    const desk = await ImportingNode.start();
+    const cells = ["thanks;=1+3", "welcome,=1+4", "bye|=1+5"];
+    for (const remark of cells) await desk.node.put({ remark });
+    const { stdout } = await desk.node.run("export", "--csv", "--decimal", decimal);
+    for (const cell of cells) expect(stdout).toContain(`"${cell}"`);
+  },
+);

@@ -104,18 +104,21 @@ it.for(cases)("headquarters shows a site's condition, and its remedy works: %s",
   await situation.release?.();
 });
 
-it.each(["remove", "retire"])("after `members %s`, following the printed remedy lets the shop rejoin and write again", async (act) => {
-  const { hub, shop } = await startChain();
-  await hub.json("members", act, shop.origin);
-  await eventually(() => conditionAt(shop, "membership-ended"), Boolean);
-  const findings = (await findingsOf(shop)).filter(({ code }) => code !== "disk-low");
-  expect(findings.map(({ code }) => code)).toEqual(["membership-ended"]);
-  await expect(shop.put({ title: "too late" })).rejects.toThrow(/status 403: .*no longer a member of its cluster/);
+it.each(["remove", "retire"])(
+  "after `members %s`, following the printed remedy lets the shop rejoin and write again",
+  async (act) => {
+    const { hub, shop } = await startChain();
+    await hub.json("members", act, shop.origin);
+    await eventually(() => conditionAt(shop, "membership-ended"), Boolean);
+    const findings = (await findingsOf(shop)).filter(({ code }) => code !== "disk-low");
+    expect(findings.map(({ code }) => code)).toEqual(["membership-ended"]);
+    await expect(shop.put({ title: "too late" })).rejects.toThrow(/status 403: .*no longer a member of its cluster/);
 
-  await followRemedy(findings[0]?.remedies ?? [], 0, { node: shop, others: [hub], words: { AREAS: shop.origin } });
-  const sale = await shop.put({ title: "afterwards" });
-  await eventually(() => hub.has(sale), Boolean);
-});
+    await followRemedy(findings[0]?.remedies ?? [], 0, { node: shop, others: [hub], words: { AREAS: shop.origin } });
+    const sale = await shop.put({ title: "afterwards" });
+    await eventually(() => hub.has(sale), Boolean);
+  },
+);
 
 it("a shop's problem makes status exit with 6 on the hub, but the hub's probes and upgrade check still pass", async () => {
   const chain = await startChain();

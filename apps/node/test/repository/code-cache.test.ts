@@ -16,12 +16,9 @@ const PRINT_IS_REJECTED = `
 // A build has caches only for the Node.js version that produced the build.
 const caches = readdirSync(DIST).filter((name) => name.endsWith(SUFFIX));
 
-it.runIf(caches.length > 0)(
-  "V8 accepts the build's code caches, which speed up the start of every command",
-  () => {
-    for (const name of caches) {
-      const args = ["-e", PRINT_IS_REJECTED, join(DIST, name), join(DIST, name.slice(0, -SUFFIX.length))];
-      expect(execFileSync(process.execPath, args, { encoding: "utf8", env: {} }), name).toBe("false");
-    }
-  },
-);
+it.runIf(caches.length > 0)("V8 accepts the build's code caches, which speed up the start of every command", () => {
+  for (const name of caches) {
+    const args = ["-e", PRINT_IS_REJECTED, join(DIST, name), join(DIST, name.slice(0, -SUFFIX.length))];
+    expect(execFileSync(process.execPath, args, { encoding: "utf8", env: {} }), name).toBe("false");
+  }
+});

@@ -143,16 +143,19 @@ describe.runIf(hasChromium)("the layout of the web UI", () => {
     },
   );
 
-  it.each([1_280, 1_440])("keeps every value in the node list within its column at a width of %i pixels", async (width) => {
-    overview = { ...SAMPLE_FLEET, status: { ...SAMPLE_FLEET.status, version: "0.10.0-beta.12+d74bdd0b" } };
-    await page.setViewportSize({ width, height: 900 });
-    await showSection(page, "Nodes");
-    await page.getByText("1–50 of 1,007").waitFor();
-    const overflowing = await page
-      .locator(".node-table :is(th, td)")
-      .evaluateAll((cells) => cells.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent));
-    expect(overflowing).toEqual([]);
-  });
+  it.each([1_280, 1_440])(
+    "keeps every value in the node list within its column at a width of %i pixels",
+    async (width) => {
+      overview = { ...SAMPLE_FLEET, status: { ...SAMPLE_FLEET.status, version: "0.10.0-beta.12+d74bdd0b" } };
+      await page.setViewportSize({ width, height: 900 });
+      await showSection(page, "Nodes");
+      await page.getByText("1–50 of 1,007").waitFor();
+      const overflowing = await page
+        .locator(".node-table :is(th, td)")
+        .evaluateAll((cells) => cells.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent));
+      expect(overflowing).toEqual([]);
+    },
+  );
 
   it("lists 1,000 sites one page at a time, and searches, filters and sorts all of them", async () => {
     overview = SAMPLE_FLEET;

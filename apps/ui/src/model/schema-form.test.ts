@@ -18,6 +18,9 @@ it("turns an attribute's history off and back on", () => {
   expect(changedWords({ history: "false" }, { history: "" })).toEqual(["history=true"]);
 });
 
-it.each(["price", "product.price", "product.size.eu", ".size.eu"])("splits the name %s into a kind and an attribute, and joins them again", (name) => {
-  expect(joinName(splitName(name))).toBe(name);
-});
+it.each(["price", "product.price", "product.size.eu", ".size.eu"])(
+  "splits the name %s into a kind and an attribute, and joins them again",
+  (name) => {
+    expect(joinName(splitName(name))).toBe(name);
+  },
+);

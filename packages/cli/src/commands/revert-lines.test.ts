@@ -15,10 +15,13 @@ const skippedFor = (reason: RevertOutcomeJson["skippedEntries"][number]["reason"
   skippedEntries: [{ uuid: UUID, reason, attributes: [], message: "The reason." }],
 });
 
-it.each(["plan", "done"] as const)("prints a remedy only for entries that were skipped because their earlier values are rejected (%s)", (stage) => {
-  expect(revertLines(skippedFor("rejected"), stage).join("\n")).toMatch(/remove the cause, and run the revert again/);
-  expect(revertLines(skippedFor("changed-since"), stage).at(-1)).toBe(`    ${UUID}  The reason.`);
-});
+it.each(["plan", "done"] as const)(
+  "prints a remedy only for entries that were skipped because their earlier values are rejected (%s)",
+  (stage) => {
+    expect(revertLines(skippedFor("rejected"), stage).join("\n")).toMatch(/remove the cause, and run the revert again/);
+    expect(revertLines(skippedFor("changed-since"), stage).at(-1)).toBe(`    ${UUID}  The reason.`);
+  },
+);
 
 const NOW = new Date("2026-11-27T12:00:00.000Z");
 it("warns of a gap only if the selected period starts before the oldest history record", () => {

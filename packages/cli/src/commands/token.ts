@@ -70,7 +70,10 @@ const addCreate = (token: Command): void => {
           ? ["The node does not serve the data API over TCP yet. Set bindaddress and restart it."]
           : []),
         ...(everywhere && unreached.length + outdated.length === 0 ? ["Every full node now accepts the token."] : []),
-        ...warning("These nodes could not be reached, and reject the token until they next contact a member", unreached),
+        ...warning(
+          "These nodes could not be reached, and reject the token until they next contact a member",
+          unreached,
+        ),
         ...warning("These nodes run an older version, and reject the token until they are upgraded", outdated),
       ],
     };
@@ -178,7 +181,10 @@ const revokeEverywhere = async (context: CommandContext, name: string): Promise<
     json: [answer],
     says: [
       `Revoked ${name}.${unreached.length === 0 ? " No full node accepts it any more." : ""}`,
-      ...warning("These nodes could not be reached, and may accept the token until they next contact a member", unreached),
+      ...warning(
+        "These nodes could not be reached, and may accept the token until they next contact a member",
+        unreached,
+      ),
     ],
   };
 };

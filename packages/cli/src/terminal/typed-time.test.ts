@@ -39,6 +39,9 @@ it.each([
   expect(() => typedTime("--since", text, NOW)).toThrow(reason);
 });
 
-it.each(["2026-11-05T09:00:07.000Z", "2026-07-01T08:00:00.000Z"])("prints %s in a format that can be parsed back", (iso) => {
-  expect(typedTime("--at", shortTimeText(iso, NOW), NOW)).toBe(iso);
-});
+it.each(["2026-11-05T09:00:07.000Z", "2026-07-01T08:00:00.000Z"])(
+  "prints %s in a format that can be parsed back",
+  (iso) => {
+    expect(typedTime("--at", shortTimeText(iso, NOW), NOW)).toBe(iso);
+  },
+);

@@ -174,20 +174,23 @@ it("rejects an integer sum that would lose precision, but allows intermediate su
 it.each([
   ["no schema", {}],
   ["a declared kind", { kinds: { order: { address: { type: "json" }, cents: { type: "integer" } } } }],
-] as const)("a nested attribute name means the same in the `filter`, `by`, `of` and `sort` parameters, with %s", async (_, options) => {
-  const api = await openApi(options);
-  for (const [town, cents] of Object.entries({ York: 1, Bath: 20, Leeds: 300 }))
-    await api.create({ kind: "order", address: { town, floor: cents }, cents });
-  await api.create({ kind: "order", cents: 4_000 });
-  const json = async (path: string): Promise<unknown> => (await api.send("GET", path)).json();
-  expect(await sums(api, `by=address.town&filter=${encodeURIComponent('address.town ne "York"')}`)).toEqual([
-    [{ "address.town": "Bath" }, 20],
-    [{ "address.town": "Leeds" }, 300],
-    [{}, 4_000],
-  ]);
-  expect(await json("/v1/totals?kind=order&of=address.floor")).toMatchObject({ totals: [{ sum: 321 }] });
-  expect(await json("/v1/entries?kind=order&sort=-address.town&limit=2&total=true")).toMatchObject({
-    entries: [1, 300].map((cents) => ({ attributes: { cents } })),
-    total: 3,
-  });
-});
+] as const)(
+  "a nested attribute name means the same in the `filter`, `by`, `of` and `sort` parameters, with %s",
+  async (_, options) => {
+    const api = await openApi(options);
+    for (const [town, cents] of Object.entries({ York: 1, Bath: 20, Leeds: 300 }))
+      await api.create({ kind: "order", address: { town, floor: cents }, cents });
+    await api.create({ kind: "order", cents: 4_000 });
+    const json = async (path: string): Promise<unknown> => (await api.send("GET", path)).json();
+    expect(await sums(api, `by=address.town&filter=${encodeURIComponent('address.town ne "York"')}`)).toEqual([
+      [{ "address.town": "Bath" }, 20],
+      [{ "address.town": "Leeds" }, 300],
+      [{}, 4_000],
+    ]);
+    expect(await json("/v1/totals?kind=order&of=address.floor")).toMatchObject({ totals: [{ sum: 321 }] });
+    expect(await json("/v1/entries?kind=order&sort=-address.town&limit=2&total=true")).toMatchObject({
+      entries: [1, 300].map((cents) => ({ attributes: { cents } })),
+      total: 3,
+    });
+  },
+);

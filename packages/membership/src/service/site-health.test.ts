@@ -62,19 +62,22 @@ test("a site whose health keeps changing contacts its hub only a few times", asy
   expect(site.dialled.length).toBeLessThan(45);
 });
 
-test.each([30 * DAY_MS, -30 * DAY_MS])("a site's report is delivered even if the site's clock is off by %i ms", async (offMs) => {
-  const { network, a, b, site } = await chain();
-  for (const clockOffMs of [offMs, 0]) {
-    site.clockOffMs = clockOffMs;
-    site.health = clockOffMs === 0 ? healthWith() : healthWith(condition("clock-skew"));
-    await site.service.exchange();
-    await b.service.exchange();
-    for (const hub of [a, b]) {
-      expect(healthAt(hub)?.clockAheadMs).toBeCloseTo(clockOffMs, -2);
-      expect(healthAt(hub)?.atMs).toBeCloseTo(network.nowMs, -2);
+test.each([30 * DAY_MS, -30 * DAY_MS])(
+  "a site's report is delivered even if the site's clock is off by %i ms",
+  async (offMs) => {
+    const { network, a, b, site } = await chain();
+    for (const clockOffMs of [offMs, 0]) {
+      site.clockOffMs = clockOffMs;
+      site.health = clockOffMs === 0 ? healthWith() : healthWith(condition("clock-skew"));
+      await site.service.exchange();
+      await b.service.exchange();
+      for (const hub of [a, b]) {
+        expect(healthAt(hub)?.clockAheadMs).toBeCloseTo(clockOffMs, -2);
+        expect(healthAt(hub)?.atMs).toBeCloseTo(network.nowMs, -2);
+      }
     }
-  }
-});
+  },
+);
 
 test("a connection problem is listed only while the site is offline and keeps reporting it", async () => {
   const { network, a, site } = await chain();

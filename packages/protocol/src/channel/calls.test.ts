@@ -112,25 +112,28 @@ test("keeps only the newest idle connection per partner, and returns it for that
 test.each([
   { keepsSpare: true, keptCalls: 1 },
   { keepsSpare: false, keptCalls: 0 },
-])("treats the active connection as lost when the partner opens an unexpected extra connection (%o)", async (partner) => {
-  const calls = new Calls(() => partner.keepsSpare);
-  const call = (): Channel => {
-    const [near, far] = channelPair({ partners: ["hub", "laptop"] });
-    calls.arrived(far);
-    return near;
-  };
-  const first = call();
-  const used = await calls.next("laptop", never);
-  for (let count = 0; count < partner.keptCalls; count += 1) call();
-  await first.send([Uint8Array.of(1)]);
-  expect(await used.receive()).toEqual(Uint8Array.of(1));
+])(
+  "treats the active connection as lost when the partner opens an unexpected extra connection (%o)",
+  async (partner) => {
+    const calls = new Calls(() => partner.keepsSpare);
+    const call = (): Channel => {
+      const [near, far] = channelPair({ partners: ["hub", "laptop"] });
+      calls.arrived(far);
+      return near;
+    };
+    const first = call();
+    const used = await calls.next("laptop", never);
+    for (let count = 0; count < partner.keptCalls; count += 1) call();
+    await first.send([Uint8Array.of(1)]);
+    expect(await used.receive()).toEqual(Uint8Array.of(1));
 
-  const listening = used.receive();
-  const fromAnotherNetwork = call();
-  await expect(listening).rejects.toMatchObject({ code: "connection_lost" });
-  await (await calls.next("laptop", never)).send([Uint8Array.of(2)]);
-  expect(await fromAnotherNetwork.receive()).toEqual(Uint8Array.of(2));
-});
+    const listening = used.receive();
+    const fromAnotherNetwork = call();
+    await expect(listening).rejects.toMatchObject({ code: "connection_lost" });
+    await (await calls.next("laptop", never)).send([Uint8Array.of(2)]);
+    expect(await fromAnotherNetwork.receive()).toEqual(Uint8Array.of(2));
+  },
+);
 
 test("without a spare connection, waits for the current connection to end and pauses before reconnecting", async () => {
   const stop = new AbortController();

@@ -106,7 +106,10 @@ export class LiveQuery {
 /** Returns `query`, or throws ReplicaError `invalid_argument` if it cannot be used as a live query. */
 export const expectLiveQuery = (query: ParsedQuery): ParsedQuery => {
   if (!query.hasTotal) return query;
-  throw new ReplicaError("invalid_argument", "A live query cannot include a total. Use liveTotals() to track the total.");
+  throw new ReplicaError(
+    "invalid_argument",
+    "A live query cannot include a total. Use liveTotals() to track the total.",
+  );
 };
 
 /** Computes the differences between the result `now` and the result `before` that a reader last received. */

@@ -20,10 +20,13 @@ test("a calendar day is returned unchanged, and is grouped into the same month i
   await expect(invoice.count(where)).rejects.toMatchObject({ code: "invalid_argument" });
 });
 
-test.each(["2026-02-30", "2026-2-1", "01.02.2026", "2026-02-01T00:00:00.000Z"])("rejects %s as a calendar day", async (issued) => {
-  const { invoice } = (await open()).kinds;
-  await expect(invoice.create({ issued })).rejects.toThrow("must be a day");
-});
+test.each(["2026-02-30", "2026-2-1", "01.02.2026", "2026-02-01T00:00:00.000Z"])(
+  "rejects %s as a calendar day",
+  async (issued) => {
+    const { invoice } = (await open()).kinds;
+    await expect(invoice.create({ issued })).rejects.toThrow("must be a day");
+  },
+);
 
 test("an invalid day written by a node that lacks the format rule is listed as a conflict", async () => {
   const db = await open();

@@ -281,23 +281,26 @@ describe("an entry that one node deletes while another modifies it", () => {
     }
   });
 
-  test.each(["keep-loser", "restore"] as const)("resolving with %s restores the complete deleted entry", async (action) => {
-    const uuid = await a.replica.create({ title: "first", tags: ["x"], settings: { colour: "red" }, hits: 7 });
-    await heal(nodes);
-    await apart([a, ({ replica }) => replica.delete(uuid)], [b, titled(uuid, "changed")]);
-    await heal(nodes);
-    const { result } = await c.replica.resolveConflict(`deletion.${uuid}`, { action });
-    await heal(nodes);
-    for (const node of nodes) {
-      expect(await shown(node, result as Uuid)).toEqual({
-        title: "changed",
-        tags: ["x"],
-        settings: { colour: "red" },
-        hits: 7,
-      });
-      expect(await conflictsOf(node)).toEqual([]);
-    }
-  });
+  test.each(["keep-loser", "restore"] as const)(
+    "resolving with %s restores the complete deleted entry",
+    async (action) => {
+      const uuid = await a.replica.create({ title: "first", tags: ["x"], settings: { colour: "red" }, hits: 7 });
+      await heal(nodes);
+      await apart([a, ({ replica }) => replica.delete(uuid)], [b, titled(uuid, "changed")]);
+      await heal(nodes);
+      const { result } = await c.replica.resolveConflict(`deletion.${uuid}`, { action });
+      await heal(nodes);
+      for (const node of nodes) {
+        expect(await shown(node, result as Uuid)).toEqual({
+          title: "changed",
+          tags: ["x"],
+          settings: { colour: "red" },
+          hits: 7,
+        });
+        expect(await conflictsOf(node)).toEqual([]);
+      }
+    },
+  );
 
   test("an update that lost to a deletion survives a refresh", async () => {
     const uuid = await shared({ title: "first" });

@@ -72,7 +72,10 @@ test("the attribute order is added once to a schema from an older version, witho
   expect(declare(list, product("name"))).toBe(list);
 });
 
-test.each([null, 7, "text", { order: 7, since: "now" }, { order: [null] }])("ignores the malformed attribute order %j from a peer", (bad) => {
-  const list = Object.fromEntries(Object.entries(RELEASED).map(([name, one]) => [name, [...one, bad]]));
-  expect(sortedAsDeclared(list as unknown as RuleList, "product", ["name", "sku"])).toEqual(["name", "sku"]);
-});
+test.each([null, 7, "text", { order: 7, since: "now" }, { order: [null] }])(
+  "ignores the malformed attribute order %j from a peer",
+  (bad) => {
+    const list = Object.fromEntries(Object.entries(RELEASED).map(([name, one]) => [name, [...one, bad]]));
+    expect(sortedAsDeclared(list as unknown as RuleList, "product", ["name", "sku"])).toEqual(["name", "sku"]);
+  },
+);

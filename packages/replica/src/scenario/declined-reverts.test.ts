@@ -65,14 +65,17 @@ describe("a counter that was corrected by hand", () => {
     ["revert", {}, { increment: 100 }],
     ["revert", { again: true }, { increment: 100 }],
     ["revert", {}, { by: "till", step: 1, total: 100 }],
-  ] as const)("a manual counter correction and a concurrent revert are listed as a conflict (%s first, %j, %j)", async (first, options, amount) => {
-    const [a, b] = await correctTwice(first, options, amount);
-    const { conflicts } = await b.replica.conflicts();
-    expect(conflicts).toMatchObject([{ attribute: "hits", winner: { value: -90 }, losers: [{ value: 10 }] }]);
-    await a.replica.resolveConflict(conflicts[0]?.id ?? "", { action: "keep-loser" });
-    await a.replica.revert(JOB);
-    expect([await shown(a, FIXED), (await a.replica.conflicts()).conflicts]).toEqual([{ hits: 10 }, []]);
-  });
+  ] as const)(
+    "a manual counter correction and a concurrent revert are listed as a conflict (%s first, %j, %j)",
+    async (first, options, amount) => {
+      const [a, b] = await correctTwice(first, options, amount);
+      const { conflicts } = await b.replica.conflicts();
+      expect(conflicts).toMatchObject([{ attribute: "hits", winner: { value: -90 }, losers: [{ value: 10 }] }]);
+      await a.replica.resolveConflict(conflicts[0]?.id ?? "", { action: "keep-loser" });
+      await a.replica.revert(JOB);
+      expect([await shown(a, FIXED), (await a.replica.conflicts()).conflicts]).toEqual([{ hits: 10 }, []]);
+    },
+  );
 
   it("repeating a revert repairs a counter that was concurrently corrected just before the first revert", async () => {
     const [a] = await correctTwice("correction", {}, { increment: 100 });

@@ -166,18 +166,21 @@ describe("an entry that was deleted and created again many times", () => {
     return { replica, uuid, rows: counter.rows, changes: transactions.flatMap(({ entries }) => entries) };
   };
 
-  it.each([4, 12])("the history of an entry that was recreated %i times shows the values from each creation", async (lives) => {
-    const { replica, uuid, changes } = await afterLives(lives);
-    const day = lives - 3;
-    expect(changes.slice(-3)).toMatchObject([
-      { action: "deleted", before: { day: -day - 1, hits: 3, tags: ["used"] } },
-      { action: "changed", before: { day } },
-      { action: "created", after: { day, hits: 1, tags: ["new"] } },
-    ]);
-    const { transactions } = await replica.history({ entry: uuid, oldestFirst: true });
-    expect(transactions).toHaveLength(2 + 3 * lives);
-    expect(transactions.flatMap(({ entries }) => entries).slice(-9)).toEqual(changes.toReversed());
-  });
+  it.each([4, 12])(
+    "the history of an entry that was recreated %i times shows the values from each creation",
+    async (lives) => {
+      const { replica, uuid, changes } = await afterLives(lives);
+      const day = lives - 3;
+      expect(changes.slice(-3)).toMatchObject([
+        { action: "deleted", before: { day: -day - 1, hits: 3, tags: ["used"] } },
+        { action: "changed", before: { day } },
+        { action: "created", after: { day, hits: 1, tags: ["new"] } },
+      ]);
+      const { transactions } = await replica.history({ entry: uuid, oldestFirst: true });
+      expect(transactions).toHaveLength(2 + 3 * lives);
+      expect(transactions.flatMap(({ entries }) => entries).slice(-9)).toEqual(changes.toReversed());
+    },
+  );
 
   it("a history page takes the same number of reads, no matter how often the entry was recreated", async () => {
     const { rows } = await afterLives(12);
@@ -218,19 +221,22 @@ describe("an entry that was restored many times", () => {
     return b;
   };
 
-  it.each([false, true])("the history of a repeatedly restored entry shows the values that it had at each point (late write: %s)", async (hasLateWrite) => {
-    const { replica, uuid, pageOf } = await afterRestores(10, hasLateWrite);
-    const { transactions } = await pageOf({ entry: uuid });
-    expect(transactions).toEqual((await pageOf({})).transactions.filter(({ entries }) => entries.length > 0));
-    const whole = transactions.filter(({ entries }) => entries[0]?.action !== "changed");
-    expect(whole).toHaveLength(22);
-    for (const { changeId, entries } of whole) {
-      const isDeletion = entries[0]?.action === "deleted";
-      const then = await replica.get(uuid, { at: { ...changeId, ts: changeId.ts - (isDeletion ? 1 : 0) } });
-      expect(isDeletion ? entries[0]?.before : entries[0]?.after).toEqual(then?.attributes);
-    }
-    expect(whole[0]?.entries[0]?.before).toMatchObject({ day: 9, born: true, hits: hasLateWrite ? 121 : 21 });
-  });
+  it.each([false, true])(
+    "the history of a repeatedly restored entry shows the values that it had at each point (late write: %s)",
+    async (hasLateWrite) => {
+      const { replica, uuid, pageOf } = await afterRestores(10, hasLateWrite);
+      const { transactions } = await pageOf({ entry: uuid });
+      expect(transactions).toEqual((await pageOf({})).transactions.filter(({ entries }) => entries.length > 0));
+      const whole = transactions.filter(({ entries }) => entries[0]?.action !== "changed");
+      expect(whole).toHaveLength(22);
+      for (const { changeId, entries } of whole) {
+        const isDeletion = entries[0]?.action === "deleted";
+        const then = await replica.get(uuid, { at: { ...changeId, ts: changeId.ts - (isDeletion ? 1 : 0) } });
+        expect(isDeletion ? entries[0]?.before : entries[0]?.after).toEqual(then?.attributes);
+      }
+      expect(whole[0]?.entries[0]?.before).toMatchObject({ day: 9, born: true, hits: hasLateWrite ? 121 : 21 });
+    },
+  );
 
   it.each([
     ["restores", false, 9],

@@ -77,31 +77,34 @@ describe("a version vector that needs several messages", () => {
     await expectConverged([a, b]);
   });
 
-  test.each(["full node", "site"])("a slow %s does not keep the supplier waiting while it stores a large version vector", async (role) => {
-    const [a, b] = [await oldNode(), await open("s1")];
-    for (let count = 0; count < 12; count += 1) await a.replica.create({ area: "all", text: "x".repeat(500_000) });
-    if (role === "site") admit(a, [b]);
-    let nowMs = 0;
-    vi.spyOn(b.clock, "monotonicMs").mockImplementation(() => nowMs);
-    const { storage } = b.options;
-    const openStore = storage.openStore.bind(storage);
-    vi.spyOn(storage, "openStore").mockImplementation(async (name) => {
-      const store = await openStore(name);
-      const commit = store.commit.bind(store);
-      vi.spyOn(store, "commit").mockImplementation((batch) => {
-        nowMs += 2_000;
-        return commit(batch);
+  test.each(["full node", "site"])(
+    "a slow %s does not keep the supplier waiting while it stores a large version vector",
+    async (role) => {
+      const [a, b] = [await oldNode(), await open("s1")];
+      for (let count = 0; count < 12; count += 1) await a.replica.create({ area: "all", text: "x".repeat(500_000) });
+      if (role === "site") admit(a, [b]);
+      let nowMs = 0;
+      vi.spyOn(b.clock, "monotonicMs").mockImplementation(() => nowMs);
+      const { storage } = b.options;
+      const openStore = storage.openStore.bind(storage);
+      vi.spyOn(storage, "openStore").mockImplementation(async (name) => {
+        const store = await openStore(name);
+        const commit = store.commit.bind(store);
+        vi.spyOn(store, "commit").mockImplementation((batch) => {
+          nowMs += 2_000;
+          return commit(batch);
+        });
+        return store;
       });
-      return store;
-    });
-    const readAtMs: number[] = [];
-    const over = observed(dial(b, a), () => readAtMs.push(nowMs));
-    expect(await refreshFrom(b, a, { over })).toMatchObject({ kind: "refreshed" });
-    // Storing the rows takes eight commits. A supplier gives up if its frames are not read for too long.
-    expect(Math.max(...readAtMs.slice(1).map((ms, at) => ms - (readAtMs[at] as number)))).toBeLessThanOrEqual(6_000);
-    expect(await shownAt(b, ["all"])).toEqual(await shownAt(a, ["all"]));
-    await expectSound([b]);
-  });
+      const readAtMs: number[] = [];
+      const over = observed(dial(b, a), () => readAtMs.push(nowMs));
+      expect(await refreshFrom(b, a, { over })).toMatchObject({ kind: "refreshed" });
+      // Storing the rows takes eight commits. A supplier gives up if its frames are not read for too long.
+      expect(Math.max(...readAtMs.slice(1).map((ms, at) => ms - (readAtMs[at] as number)))).toBeLessThanOrEqual(6_000);
+      expect(await shownAt(b, ["all"])).toEqual(await shownAt(a, ["all"]));
+      await expectSound([b]);
+    },
+  );
 
   test("a reconnection sends only new version vector rows, and a long stream sends only the servers that it uses", async () => {
     const a = await oldNode();

@@ -76,23 +76,26 @@ const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 30);
 test.each([
   ["attributes", { attributes: schema }],
   ["kinds", { kinds }],
-])("resolving a conflict of %s affects only the values in that conflict, even with concurrent resolutions", async (_, options) => {
-  await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {
-      const nodes = await topology(["a", "b", "c"], options);
-      for (const item of steps) {
-        const now = Math.max(...nodes.map(({ clock }) => clock.micros)) + 1_000;
-        for (const { clock } of nodes) clock.micros = now;
-        await play(nodes, item);
-      }
-      await heal(nodes);
-      await expectConverged(nodes);
-      await expectSameViews(nodes);
-      await closeAll(nodes);
-    }),
-    { numRuns: ROUNDS },
-  );
-});
+])(
+  "resolving a conflict of %s affects only the values in that conflict, even with concurrent resolutions",
+  async (_, options) => {
+    await fc.assert(
+      fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {
+        const nodes = await topology(["a", "b", "c"], options);
+        for (const item of steps) {
+          const now = Math.max(...nodes.map(({ clock }) => clock.micros)) + 1_000;
+          for (const { clock } of nodes) clock.micros = now;
+          await play(nodes, item);
+        }
+        await heal(nodes);
+        await expectConverged(nodes);
+        await expectSameViews(nodes);
+        await closeAll(nodes);
+      }),
+      { numRuns: ROUNDS },
+    );
+  },
+);
 
 const play = async (nodes: readonly TestNode[], item: Step): Promise<void> => {
   const node = nodes[item.at] as TestNode;

@@ -35,27 +35,30 @@ const conflictOf = async (node: TestNode, kind: string) =>
   only((await conflictsOf(node)).filter((conflict) => conflict.kind === kind));
 
 describe("a value that a resolution keeps", () => {
-  test.each(["a", "b", "c"])("confirming an entry's unique value on node %s preserves that entry's priority over a later claim", async (name) => {
-    await begin({ attributes: { login: { unique: true } } });
-    const [first, second] = (await shared({ note: "first" }, { note: "second" })) as [Uuid, Uuid];
-    await apart(
-      [b, modified(first, { login: "anna" })],
-      [a, modified(first, { login: "ann" })],
-      [b, modified(second, { login: "ann" })],
-    );
-    await heal(nodes);
-    const settling = nodes.find((node) => node.name === name) as TestNode;
-    const before = await c.replica.lookup(first);
-    await settling.replica.resolveConflict((await conflictOf(a, "overwrite")).id, { action: "keep-winner" });
-    await heal(nodes);
-    expect([await shown(c, first), await shown(c, second)]).toEqual([
-      { note: "first", login: "ann" },
-      { note: "second" },
-    ]);
-    const after = await c.replica.lookup(first);
-    if (before.kind !== "live" || after.kind !== "live") throw new Error("it was deleted");
-    expect(after.entry.written).toEqual(before.entry.written);
-  });
+  test.each(["a", "b", "c"])(
+    "confirming an entry's unique value on node %s preserves that entry's priority over a later claim",
+    async (name) => {
+      await begin({ attributes: { login: { unique: true } } });
+      const [first, second] = (await shared({ note: "first" }, { note: "second" })) as [Uuid, Uuid];
+      await apart(
+        [b, modified(first, { login: "anna" })],
+        [a, modified(first, { login: "ann" })],
+        [b, modified(second, { login: "ann" })],
+      );
+      await heal(nodes);
+      const settling = nodes.find((node) => node.name === name) as TestNode;
+      const before = await c.replica.lookup(first);
+      await settling.replica.resolveConflict((await conflictOf(a, "overwrite")).id, { action: "keep-winner" });
+      await heal(nodes);
+      expect([await shown(c, first), await shown(c, second)]).toEqual([
+        { note: "first", login: "ann" },
+        { note: "second" },
+      ]);
+      const after = await c.replica.lookup(first);
+      if (before.kind !== "live" || after.kind !== "live") throw new Error("it was deleted");
+      expect(after.entry.written).toEqual(before.entry.written);
+    },
+  );
 
   test("a confirmed unique value keeps its priority over a claim that the resolving node had not seen yet", async () => {
     await begin({ attributes: { aliases: { merge: "set", unique: true } } });

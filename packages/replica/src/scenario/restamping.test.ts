@@ -445,23 +445,26 @@ describe("a node that changes its server UUID while its clock is ahead", () => {
     "a restore": async () => a.replica.restore({ backup: inPieces(await backupOf(a)) }),
   };
 
-  test.each(Object.entries(renewals))("a node still corrects its future timestamps after %s has changed its server UUID", async (_, renew) => {
-    const uuid = await a.replica.create({ title: "before", hits: 1 });
-    await heal([a, b, c]);
-    await a.replica.modify(uuid, { hits: { increment: 2 } });
-    await whileAhead(a, async () => {
-      for (const title of ["first", "second"]) {
-        await a.replica.modify(uuid, { title, hits: { increment: 4 } });
-        await renew();
-      }
-    });
-    await restart(a);
-    await a.replica.modify(uuid, { hits: { increment: 8 } });
-    a.clock.advance(1_000);
-    await heal([a, b, c]);
-    expect(await shown(b, uuid)).toEqual({ title: "second", hits: 19 });
-    expect(await conflictsOf(b)).toEqual([]);
-  });
+  test.each(Object.entries(renewals))(
+    "a node still corrects its future timestamps after %s has changed its server UUID",
+    async (_, renew) => {
+      const uuid = await a.replica.create({ title: "before", hits: 1 });
+      await heal([a, b, c]);
+      await a.replica.modify(uuid, { hits: { increment: 2 } });
+      await whileAhead(a, async () => {
+        for (const title of ["first", "second"]) {
+          await a.replica.modify(uuid, { title, hits: { increment: 4 } });
+          await renew();
+        }
+      });
+      await restart(a);
+      await a.replica.modify(uuid, { hits: { increment: 8 } });
+      a.clock.advance(1_000);
+      await heal([a, b, c]);
+      expect(await shown(b, uuid)).toEqual({ title: "second", hits: 19 });
+      expect(await conflictsOf(b)).toEqual([]);
+    },
+  );
 
   test("a node does not correct timestamps that a partner has received, even after its server UUID changes", async () => {
     b.clock.micros += YEAR_MICROS;

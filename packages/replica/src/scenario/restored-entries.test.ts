@@ -57,21 +57,24 @@ describe("an entry that two nodes restore", () => {
     ["the repeating node", 1, 1],
     ["a third node", 2, 1],
     ["nobody", undefined, 0],
-  ])("an entry restored on two nodes can be deleted again, and any concurrent write is a conflict (writer: %s)", async (_, writer, conflicts) => {
-    const nodes = await historyNodes(3);
-    const [a, b] = nodes;
-    const user = await a.replica.create({ name: "Pat", hits: 3 });
-    await restoreTwice(a, b, user);
-    await pullOnce(nodes[2], b);
-    await a.replica.delete(user);
-    if (writer !== undefined) await nodes[writer]?.replica.modify(user, { name: "Sam" });
-    await pullOnce(b, nodes[2]);
-    await pullOnce(b, a);
-    await heal(nodes);
-    expect(await shown(b, user)).toBeUndefined();
-    expect((await conflictsAt(a)).map(({ kind }) => kind)).toEqual(Array(conflicts).fill("deletion"));
-    await expectConverged(nodes);
-  });
+  ])(
+    "an entry restored on two nodes can be deleted again, and any concurrent write is a conflict (writer: %s)",
+    async (_, writer, conflicts) => {
+      const nodes = await historyNodes(3);
+      const [a, b] = nodes;
+      const user = await a.replica.create({ name: "Pat", hits: 3 });
+      await restoreTwice(a, b, user);
+      await pullOnce(nodes[2], b);
+      await a.replica.delete(user);
+      if (writer !== undefined) await nodes[writer]?.replica.modify(user, { name: "Sam" });
+      await pullOnce(b, nodes[2]);
+      await pullOnce(b, a);
+      await heal(nodes);
+      expect(await shown(b, user)).toBeUndefined();
+      expect((await conflictsAt(a)).map(({ kind }) => kind)).toEqual(Array(conflicts).fill("deletion"));
+      await expectConverged(nodes);
+    },
+  );
 
   it("a node can correct its future timestamps in an entry that two nodes have restored", async () => {
     const [a, b] = await historyNodes(2);
@@ -161,42 +164,45 @@ describe("a late write to a restored entry", () => {
     expect([await shown(hq, order), await shown(north, order)]).toEqual([{ area: "south", hits: 7 }, undefined]);
   });
 
-  it.each(["a timestamp correction", "a fork"])("each increment in a restored entry is counted once after %s", async (event) => {
-    const nodes = await historyNodes(2);
-    const [a, first] = nodes;
-    const item = await a.replica.create({ hits: 10, tags: ["x"] });
-    await heal([a, first]);
-    await first.replica.modify(item, { hits: { increment: 1 } });
-    await heal([a, first]);
-    if (event === "a fork") {
-      const photograph = await photographDisk(first);
-      await first.replica.create({ title: "only in the first history" });
-      await pullOnce(a, first);
-      nodes[1] = await goBack(first, photograph);
-      first.clock.advance(1_000);
-    } else first.clock.micros += YEAR_MICROS;
-    const b = nodes[1];
-    const { result: created } = await b.replica.transact(
-      async (tx) => {
-        await tx.modify(item, { hits: { increment: 100 } });
-        return tx.create({ hits: 5, tags: ["x"] });
-      },
-      { by: "clerk" },
-    );
-    await writeAs(b, "job", (tx) => Promise.all([tx.delete(item), tx.delete(created)]));
-    await b.replica.revert(JOB);
-    if (event !== "a fork") b.clock.micros -= YEAR_MICROS;
-    await a.replica.modify(item, { hits: { increment: 1_000 } });
-    const { serverUuid } = b.replica;
-    await pullOnce(b, a);
-    await heal([a, b]);
-    expect(b.replica.serverUuid).not.toBe(serverUuid);
-    expect([(await shown(a, item))?.hits, (await shown(a, created))?.hits]).toEqual([1_111, 5]);
-    expect(await conflictsAt(a)).toEqual([]);
-    // The history records still link the restored entries to their original creations.
-    await a.replica.revert({ by: "app clerk" });
-    expect([(await shown(a, item))?.hits, await shown(a, created)]).toEqual([1_011, undefined]);
-  });
+  it.each(["a timestamp correction", "a fork"])(
+    "each increment in a restored entry is counted once after %s",
+    async (event) => {
+      const nodes = await historyNodes(2);
+      const [a, first] = nodes;
+      const item = await a.replica.create({ hits: 10, tags: ["x"] });
+      await heal([a, first]);
+      await first.replica.modify(item, { hits: { increment: 1 } });
+      await heal([a, first]);
+      if (event === "a fork") {
+        const photograph = await photographDisk(first);
+        await first.replica.create({ title: "only in the first history" });
+        await pullOnce(a, first);
+        nodes[1] = await goBack(first, photograph);
+        first.clock.advance(1_000);
+      } else first.clock.micros += YEAR_MICROS;
+      const b = nodes[1];
+      const { result: created } = await b.replica.transact(
+        async (tx) => {
+          await tx.modify(item, { hits: { increment: 100 } });
+          return tx.create({ hits: 5, tags: ["x"] });
+        },
+        { by: "clerk" },
+      );
+      await writeAs(b, "job", (tx) => Promise.all([tx.delete(item), tx.delete(created)]));
+      await b.replica.revert(JOB);
+      if (event !== "a fork") b.clock.micros -= YEAR_MICROS;
+      await a.replica.modify(item, { hits: { increment: 1_000 } });
+      const { serverUuid } = b.replica;
+      await pullOnce(b, a);
+      await heal([a, b]);
+      expect(b.replica.serverUuid).not.toBe(serverUuid);
+      expect([(await shown(a, item))?.hits, (await shown(a, created))?.hits]).toEqual([1_111, 5]);
+      expect(await conflictsAt(a)).toEqual([]);
+      // The history records still link the restored entries to their original creations.
+      await a.replica.revert({ by: "app clerk" });
+      expect([(await shown(a, item))?.hits, await shown(a, created)]).toEqual([1_011, undefined]);
+    },
+  );
 });
 
 describe("a restore", () => {
@@ -245,25 +251,28 @@ describe("a restore", () => {
     },
   );
 
-  it.each(["south", "a third area"])("a site cannot restore an entry that was deleted outside its areas (in %s)", async (area) => {
-    const { hq, north, south, sync } = await openShops({ attributes: SCHEMA, history: true });
-    await south.replica.create({ secret: "south's" }, { uuid: FIXED });
-    const { createdAt } = (await south.replica.get(FIXED)) ?? expect.unreachable();
-    await sync();
-    if (area !== "south") await hq.replica.modify(FIXED, { area });
-    await writeAs(hq, "job", (tx) => tx.delete(FIXED));
-    await sync();
-    north.clock.advance(1_000);
-    await north.replica.transact(async (tx) => {
-      const own = ownTransaction(tx);
-      const blank = await own.stateOf(await tx.create({ area: "north" }));
-      const note = { role: "restore", isDeleted: false, sources: [{ createdAt, role: "original" }] } as const;
-      const attributes = new Map(blank?.attributes).set(LINE, writtenLineNote(undefined, note, tx.changeId));
-      await own.setCreation({ kind: "live", uuid: FIXED, createdAt: tx.changeId, conflictOf: undefined, attributes });
-    });
-    await give(north, hq);
-    expect(await conflictsAt(hq)).toMatchObject([{ kind: "waiting", uuid: FIXED }]);
-    await hq.replica.revert(JOB);
-    expect(await shown(hq, FIXED)).toEqual({ area, secret: "south's" });
-  });
+  it.each(["south", "a third area"])(
+    "a site cannot restore an entry that was deleted outside its areas (in %s)",
+    async (area) => {
+      const { hq, north, south, sync } = await openShops({ attributes: SCHEMA, history: true });
+      await south.replica.create({ secret: "south's" }, { uuid: FIXED });
+      const { createdAt } = (await south.replica.get(FIXED)) ?? expect.unreachable();
+      await sync();
+      if (area !== "south") await hq.replica.modify(FIXED, { area });
+      await writeAs(hq, "job", (tx) => tx.delete(FIXED));
+      await sync();
+      north.clock.advance(1_000);
+      await north.replica.transact(async (tx) => {
+        const own = ownTransaction(tx);
+        const blank = await own.stateOf(await tx.create({ area: "north" }));
+        const note = { role: "restore", isDeleted: false, sources: [{ createdAt, role: "original" }] } as const;
+        const attributes = new Map(blank?.attributes).set(LINE, writtenLineNote(undefined, note, tx.changeId));
+        await own.setCreation({ kind: "live", uuid: FIXED, createdAt: tx.changeId, conflictOf: undefined, attributes });
+      });
+      await give(north, hq);
+      expect(await conflictsAt(hq)).toMatchObject([{ kind: "waiting", uuid: FIXED }]);
+      await hq.replica.revert(JOB);
+      expect(await shown(hq, FIXED)).toEqual({ area, secret: "south's" });
+    },
+  );
 });

@@ -95,21 +95,24 @@ test("a deleted entry can also be recreated through its kind", async () => {
   await replica.close();
 });
 
-test.each(["before", "after"])("an untyped read includes an increment that was made %s a concurrent assignment", async (order) => {
-  const kinds = defineKinds({ product: { stock: { merge: "counter" } } });
-  const nodes = (await topology(["c", "d"], { kinds })) as [TestNode, TestNode];
-  const [c, d] = nodes;
-  // A recreated entry's counter starts from a plain number, so an assignment is also stored as a plain number.
-  await c.replica.create({ kind: "product", stock: 10 }, { uuid: ONE, again: true });
-  await heal(nodes);
-  (order === "before" ? c : d).clock.advance(1_000);
-  await c.replica.modify(ONE, { stock: 100 });
-  await d.replica.modify(ONE, { stock: { increment: 1 } });
-  await heal(nodes);
-  for (const node of nodes) expect(await shown(node, ONE)).toEqual({ kind: "product", stock: 101 });
-  await c.replica.modify(ONE, { stock: 105 }, { seen: { stock: 101 } });
-  expect(await shown(c, ONE)).toEqual({ kind: "product", stock: 105 });
-  await heal(nodes);
-  await expectConverged(nodes);
-  await closeAll(nodes);
-});
+test.each(["before", "after"])(
+  "an untyped read includes an increment that was made %s a concurrent assignment",
+  async (order) => {
+    const kinds = defineKinds({ product: { stock: { merge: "counter" } } });
+    const nodes = (await topology(["c", "d"], { kinds })) as [TestNode, TestNode];
+    const [c, d] = nodes;
+    // A recreated entry's counter starts from a plain number, so an assignment is also stored as a plain number.
+    await c.replica.create({ kind: "product", stock: 10 }, { uuid: ONE, again: true });
+    await heal(nodes);
+    (order === "before" ? c : d).clock.advance(1_000);
+    await c.replica.modify(ONE, { stock: 100 });
+    await d.replica.modify(ONE, { stock: { increment: 1 } });
+    await heal(nodes);
+    for (const node of nodes) expect(await shown(node, ONE)).toEqual({ kind: "product", stock: 101 });
+    await c.replica.modify(ONE, { stock: 105 }, { seen: { stock: 101 } });
+    expect(await shown(c, ONE)).toEqual({ kind: "product", stock: 105 });
+    await heal(nodes);
+    await expectConverged(nodes);
+    await closeAll(nodes);
+  },
+);

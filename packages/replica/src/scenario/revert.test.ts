@@ -586,17 +586,20 @@ describe("a revert after a failure or recovery", () => {
   it.each<[string, Schema]>([
     ["the writer's", {}],
     ["another", SCHEMA],
-  ])("a revert undoes plain values that replaced a set, a map and a counter, under %s schema", async (_, attributes) => {
-    const [a, b] = await historyNodes(2);
-    const before = { tags: ["x", "y"], settings: { size: "s" }, hits: 10 };
-    const tea = await a.replica.create(before);
-    await restart(b, { attributes: {} });
-    await heal([a, b]);
-    await writeAs(b, "job", (tx) => tx.modify(tea, { tags: ["a"], settings: { colour: "red" }, hits: 3 }));
-    await writeAs(b, "job", (tx) => tx.modify(tea, { tags: ["b", "x"], settings: { size: "m" }, hits: 4 }));
-    await restart(b, { attributes });
-    expect((await b.replica.revert(JOB)).skipped).toBe(0);
-    await heal([a, b]);
-    expect([await shown(a, tea), await shown(b, tea)]).toEqual([before, before]);
-  });
+  ])(
+    "a revert undoes plain values that replaced a set, a map and a counter, under %s schema",
+    async (_, attributes) => {
+      const [a, b] = await historyNodes(2);
+      const before = { tags: ["x", "y"], settings: { size: "s" }, hits: 10 };
+      const tea = await a.replica.create(before);
+      await restart(b, { attributes: {} });
+      await heal([a, b]);
+      await writeAs(b, "job", (tx) => tx.modify(tea, { tags: ["a"], settings: { colour: "red" }, hits: 3 }));
+      await writeAs(b, "job", (tx) => tx.modify(tea, { tags: ["b", "x"], settings: { size: "m" }, hits: 4 }));
+      await restart(b, { attributes });
+      expect((await b.replica.revert(JOB)).skipped).toBe(0);
+      await heal([a, b]);
+      expect([await shown(a, tea), await shown(b, tea)]).toEqual([before, before]);
+    },
+  );
 });

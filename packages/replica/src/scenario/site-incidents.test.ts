@@ -172,13 +172,16 @@ describe("switching hubs", () => {
     await arrives(await b.replica.create({ area: "all" }), site);
   });
 
-  test.each([MONTH_MICROS, -MONTH_MICROS])("a site switches away from a hub whose clock is off by %d microseconds", async (micros) => {
-    const { a, arrives, b, follows, sell, until } = await openCluster();
-    a.clock.micros += micros;
-    await a.replica.create({ area: "all" });
-    await arrives(await sell(), b);
-    await until(() => expect(follows()).toBe(originOf(b)));
-  });
+  test.each([MONTH_MICROS, -MONTH_MICROS])(
+    "a site switches away from a hub whose clock is off by %d microseconds",
+    async (micros) => {
+      const { a, arrives, b, follows, sell, until } = await openCluster();
+      a.clock.micros += micros;
+      await a.replica.create({ area: "all" });
+      await arrives(await sell(), b);
+      await until(() => expect(follows()).toBe(originOf(b)));
+    },
+  );
 });
 
 describe("staying with a hub", () => {
@@ -216,15 +219,18 @@ describe("staying with a hub", () => {
     expect(copies).toEqual([]);
   });
 
-  test.each([MONTH_MICROS, -MONTH_MICROS])("a site stays with its hub if the site's own clock is off by %d microseconds", async (micros) => {
-    const { a, b, copies, sell, site, wait } = await openCluster();
-    site.clock.micros += micros;
-    await sell();
-    await a.replica.create({ area: "all" });
-    await wait();
-    expect([linkState(site, a), linkState(site, b)]).toEqual(["clock-skew", "away"]);
-    expect(copies).toEqual([]);
-  });
+  test.each([MONTH_MICROS, -MONTH_MICROS])(
+    "a site stays with its hub if the site's own clock is off by %d microseconds",
+    async (micros) => {
+      const { a, b, copies, sell, site, wait } = await openCluster();
+      site.clock.micros += micros;
+      await sell();
+      await a.replica.create({ area: "all" });
+      await wait();
+      expect([linkState(site, a), linkState(site, b)]).toEqual(["clock-skew", "away"]);
+      expect(copies).toEqual([]);
+    },
+  );
 });
 
 describe("a site whose disk is full", () => {

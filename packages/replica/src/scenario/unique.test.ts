@@ -300,18 +300,21 @@ describe('with uniqueConflict: "all"', () => {
     expect(message).toContain("hidden in all of them");
   });
 
-  test.each([0, 1])("resolving a unique conflict in favor of entry %i makes the value visible in that entry", async (loser) => {
-    const [first, second] = await collide();
-    await heal(nodes);
-    const id = await conflictId(c);
-    const resolving = c.replica.resolveConflict(id, { action: "keep-winner" });
-    await expect(resolving).rejects.toMatchObject({ code: "invalid_change" });
-    await c.replica.resolveConflict(id, { action: "keep-loser", loser });
-    await expectSettled([
-      [first, { title: "first", ...(loser === 1 && { email: "x@y.z" }) }],
-      [second, { title: "second", ...(loser === 0 && { email: "x@y.z" }) }],
-    ]);
-  });
+  test.each([0, 1])(
+    "resolving a unique conflict in favor of entry %i makes the value visible in that entry",
+    async (loser) => {
+      const [first, second] = await collide();
+      await heal(nodes);
+      const id = await conflictId(c);
+      const resolving = c.replica.resolveConflict(id, { action: "keep-winner" });
+      await expect(resolving).rejects.toMatchObject({ code: "invalid_change" });
+      await c.replica.resolveConflict(id, { action: "keep-loser", loser });
+      await expectSettled([
+        [first, { title: "first", ...(loser === 1 && { email: "x@y.z" }) }],
+        [second, { title: "second", ...(loser === 0 && { email: "x@y.z" }) }],
+      ]);
+    },
+  );
 
   test('with the policy "all", an uncontested value is visible', async () => {
     const uuid = await a.replica.create({ email: "x" });

@@ -75,12 +75,15 @@ test.each([
   { hours: 5, isKept: true },
   { hours: 7, isKept: false },
   { hours: -7, isKept: false },
-])("a node reuses its writer UUID only if its last change is within six hours of the current time (%o)", async ({ hours, isKept }) => {
-  const { job, kept } = await overBudget();
-  job.clock.micros += hours * HOUR_MS * 1_000;
-  await reboot(job);
-  expect(writerOf(job) === kept).toBe(isKept);
-});
+])(
+  "a node reuses its writer UUID only if its last change is within six hours of the current time (%o)",
+  async ({ hours, isKept }) => {
+    const { job, kept } = await overBudget();
+    job.clock.micros += hours * HOUR_MS * 1_000;
+    await reboot(job);
+    expect(writerOf(job) === kept).toBe(isKept);
+  },
+);
 
 test("a boot marker that does not match the disk forces a new writer UUID, even if the machine reboots before a write", async () => {
   const { job, kept, nodes, uuid } = await overBudget();

@@ -105,7 +105,9 @@ export const describePlace = (subject: Subject): void => {
       await storage.open();
     });
 
-    it("preserves the databases, their content and the name of the current database after reopening", async ({ skip }) => {
+    it("preserves the databases, their content and the name of the current database after reopening", async ({
+      skip,
+    }) => {
       const { storage, reopen } = subject();
       if (reopen === undefined) return skip("this adapter keeps no data after it is closed");
       const first = await storage.openStore("first");

@@ -39,10 +39,7 @@ export const MembershipPanel = ({ row, actions }: { readonly row: NodeRow; reado
             text="For a site that is closing. It sends its pending writes, erases its data and leaves."
           >
             <ChangeButton act="retire" row={row} verb="Retire" action="Retire and erase" title={`Retire ${label}?`}>
-              <p>
-                The site will stop accepting writes, send its pending writes, erase its data and leave the
-                cluster.
-              </p>
+              <p>The site will stop accepting writes, send its pending writes, erase its data and leave the cluster.</p>
               {!isOnline && (
                 <Callout tone="warning">
                   The site is offline, and retires when it reconnects. Do not wipe it before then, because it may have

@@ -17,6 +17,9 @@ it.each<[string, JsonObject, number, object]>([
   ["note", { title: "Hello" }, 1_000_000, {}],
   ["sale", { state: "paid" }, 100, { isNewestFirst: true }],
   ["sale", { state: "paid" }, 1_000_000, { sort: "-at" }],
-])("chooses the default sort order for the kind %s, given the sample %j and %i entries", (kind, attributes, count, order) => {
-  expect(defaultOrder(schema, kind, [{ uuid: "u", attributes: { kind, ...attributes } }], count)).toEqual(order);
-});
+])(
+  "chooses the default sort order for the kind %s, given the sample %j and %i entries",
+  (kind, attributes, count, order) => {
+    expect(defaultOrder(schema, kind, [{ uuid: "u", attributes: { kind, ...attributes } }], count)).toEqual(order);
+  },
+);
