@@ -2,17 +2,8 @@ import { writeFile } from "node:fs/promises";
 import { Command, Option } from "commander";
 import { compareVersions } from "./against/compare-versions.js";
 import { checkAgainstBaseline, takeBaseline } from "./check.js";
-import { measureClient } from "./client/measure-client.js";
-import { measureFleet } from "./fleet/measure-fleet.js";
-import { measureRows } from "./fleet/measure-rows.js";
-import { measureGrowth } from "./growth/measure-growth.js";
-import { measureLookup } from "./growth/measure-lookup.js";
 import type { Measurement } from "./report/measurement.js";
 import { tableHead } from "./report/table.js";
-import { compareSites } from "./sites/compare-sites.js";
-import { measureSizes } from "./sizes/measure-sizes.js";
-import { compareReports, compareSqlite } from "./sqlite/compare-sqlite.js";
-import { compareStorages } from "./storage/compare-storages.js";
 import { runWorkload } from "./workload/run-workload.js";
 import type { Workload } from "./workload/workload.js";
 import { PEER_WORKLOADS, WORKLOADS } from "./workload/workloads.js";
@@ -74,12 +65,15 @@ bench
   .option("--runs <number>", "With --against, the number of runs per version and workload.", Number, 5)
   .action(run);
 
+// These commands load their modules on demand. A larger process takes longer to spawn a child, and that time would be
+// attributed to the commands that the workloads measure.
 bench
   .command("growth")
   .description("Measure how each command, route and library call scales to ten times as many entries.")
   .option("--entries <number>", "The number of entries in the smaller database.", Number, 3_000)
   .option("--only <text>", "Run only the jobs whose names contain this text.", "")
   .action(async ({ entries, only }: { readonly entries: number; readonly only: string }) => {
+    const { measureGrowth } = await import("./growth/measure-growth.js");
     process.stdout.write(`${await measureGrowth(entries, only)}\n`);
   });
 
@@ -87,6 +81,7 @@ bench
   .command("storages")
   .description("Compare LMDB and PostgreSQL storage. Starts a temporary PostgreSQL server.")
   .action(async () => {
+    const { compareStorages } = await import("./storage/compare-storages.js");
     process.stdout.write(`${await compareStorages()}\n`);
   });
 
@@ -95,6 +90,7 @@ bench
   .description("Measure a lookup by a unique value over HTTP, in databases of different sizes.")
   .option("--sizes <numbers>", "The numbers of entries.", "1000,1000000")
   .action(async ({ sizes }: { readonly sizes: string }) => {
+    const { measureLookup } = await import("./growth/measure-lookup.js");
     process.stdout.write(`${await measureLookup(sizes.split(",").map(Number))}\n`);
   });
 
@@ -104,6 +100,7 @@ bench
   .option("--orders <numbers>", "The numbers of orders for the reports, in ascending order.", "100000,1000000")
   .option("--only <part>", 'Measure only the "operations" or only the "reports".')
   .action(async ({ orders, only }: { readonly orders: string; readonly only?: string }) => {
+    const { compareReports, compareSqlite } = await import("./sqlite/compare-sqlite.js");
     if (only !== "reports") process.stdout.write(`${await compareSqlite()}\n\n`);
     if (only !== "operations") process.stdout.write(`${await compareReports(orders.split(",").map(Number))}\n`);
   });
@@ -113,6 +110,7 @@ bench
   .description("Measure the CPU time of joining as a site, and of writes with twenty connected sites.")
   .option("--entries <number>", "The total number of entries across all sites.", Number, 100_000)
   .action(async ({ entries }: { readonly entries: number }) => {
+    const { compareSites } = await import("./sites/compare-sites.js");
     process.stdout.write(`${await compareSites(entries)}\n`);
   });
 
@@ -135,6 +133,8 @@ bench
       readonly busyShare: number;
       readonly vectorRows: string;
     }) => {
+      const { measureFleet } = await import("./fleet/measure-fleet.js");
+      const { measureRows } = await import("./fleet/measure-rows.js");
       const numbersIn = (list: string): number[] => list.split(",").map(Number);
       if (sites !== "none")
         process.stdout.write(`${await measureFleet(numbersIn(sites), { formerWriters: rows, busyShare })}\n\n`);
@@ -147,6 +147,7 @@ bench
   .description("Measure the browser client and its sync route.")
   .option("--chromium <path>", "The browser in which to measure the startup time.", "/usr/bin/chromium")
   .action(async ({ chromium }: { readonly chromium: string }) => {
+    const { measureClient } = await import("./client/measure-client.js");
     await measureClient(chromium, (text) => process.stdout.write(text));
   });
 
@@ -154,6 +155,7 @@ bench
   .command("sizes")
   .description("Measure the disk space and memory of a node, and a refresh over a slow link.")
   .action(async () => {
+    const { measureSizes } = await import("./sizes/measure-sizes.js");
     process.stdout.write(`${await measureSizes()}\n`);
   });
 
