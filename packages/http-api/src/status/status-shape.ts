@@ -15,7 +15,7 @@ export const lagShape = shape({
     v.description("The age of the oldest change that is known to be missing, or 0 if nothing is missing."),
   ),
   secondsMax: optional(
-    v.pipe(seconds, v.description("An upper bound on how long the partner has had any other missing changes.")),
+    v.pipe(seconds, v.description("An upper bound on the age of missing changes, including unknown ones.")),
   ),
   changes: optional(v.pipe(count, v.description("An upper bound on the number of entries still to be pulled."))),
 });

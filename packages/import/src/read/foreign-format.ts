@@ -88,7 +88,7 @@ const TEXTS: readonly Format[] = [
 const LOOSE_YAML: Format = ["YAML", /^\s*(?:#[^\n]*\n\s*)*(?:---|%YAML|- |[\w"' -]+:(?:\s|$))/, WRITE_JSON];
 
 const NO_BACKUPS: readonly Format[] = [
-  ["This file is empty.", /^$/, "Use a different backup. This one was never written."],
+  ["This file is empty.", /^$/, "Use a different backup."],
   [
     "This backup was corrupted by being copied as text.",
     /^(?:\xef\xbb\xbf|\xff\xfe)?c\0?o\0?n\0?c\0?o\0?r\0?d\0?a\0?t\0?-\0?b/,

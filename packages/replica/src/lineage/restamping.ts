@@ -186,8 +186,8 @@ export class Restamping {
     }
     const { countedSinceMicros, newestOtherMicros, times } = changes;
     // A clone of this disk may correct the same writer's timestamps. Whichever disk has more of the writer's commits
-    // must get the later `after` time. Partners then request the counter totals from that disk, regardless of which
-    // disk they connect to first.
+    // must get the later `after` time. Partners then request the counter totals from the node with that disk,
+    // regardless of which of the two nodes they connect to first.
     const commits = await countCommitsAfter(current, from, lastMicros);
     const after = Math.max(lastMicros, countedSinceMicros) + Math.max(1, commits);
     const first = Math.max(Math.max(newestOtherMicros, othersMicros) + 2, after + 1, nowMicros - times.length + 1);
