@@ -28,7 +28,7 @@ it.each([
   [{ ...delay, value: 136 }, 1],
   [{ ...rate, what: "something new", value: 1 }, 0],
 ] satisfies [Measurement, number][])(
-  "reports a regression only if a result is more than a third worse than the baseline: %j, %s",
+  "reports a regression only if a result is more than 33 percent worse than the baseline: %j, %s",
   (measurement, count) => {
     expect(regressedFrom(baseline, "W1", [measurement])).toHaveLength(count);
   },

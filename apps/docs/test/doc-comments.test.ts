@@ -64,7 +64,7 @@ it("every method of a replica, a transaction and a kind has a doc comment", () =
   expect(methods.filter((one) => !isDocumented(one)).map(({ name }) => name)).toEqual([]);
 });
 
-it("the most used functions have an example", () => {
+it("the most commonly used functions have an example", () => {
   const withExample = exported.filter((one) => examplesOf(one).length > 0).map(({ name }) => name);
   expect(NEED_AN_EXAMPLE.filter((name) => !withExample.includes(name))).toEqual([]);
 });

@@ -19,7 +19,7 @@ beforeAll(async () => {
   files = readdirSync(SITE, { recursive: true, encoding: "utf8" }).map((file) => file.replaceAll("\\", "/"));
 });
 
-it("every link and image in the site leads to an existing file and anchor", () => {
+it("every link and image on the documentation site points to an existing file and anchor", () => {
   const pages = new Map(files.filter((file) => file.endsWith(".html")).map((file) => [`/${file}`, read(file)]));
   const broken = [...pages].flatMap(([page, html]) =>
     [...html.matchAll(/<(?:a|img)\b[^>]*? (?:href|src)="(?!https?:)([^"]+)"/g)]
@@ -36,7 +36,7 @@ it("every link and image in the site leads to an existing file and anchor", () =
   expect([...new Set(broken)]).toEqual([]);
 });
 
-it("the site loads no external resources", () => {
+it("the documentation site loads no external resources", () => {
   const external =
     /<(?:script|link|img|iframe)\b[^>]*? (?:href|src)="(?:https?:)?\/\/|(?:@import|url\()\s*["']?https?:/;
   expect(files.filter((file) => /\.(html|css)$/.test(file) && external.test(read(file)))).toEqual([]);
@@ -51,7 +51,7 @@ describe("the API reference", () => {
   const pageAt = (route: string): string => readFileSync(join(PACKAGE, "dist/pages/api/concordat", route), "utf8");
   const groupsIn = (page: string): string[] => page.match(/(?<=^## ).*/gm) ?? [];
 
-  it("starts with the functions that applications use, and leaves out internal exports", () => {
+  it("lists application-facing functions first, and omits internal exports", () => {
     const page = pageAt("index.md");
     expect(groupsIn(page)[0]).toBe("Start here");
     expect(/^function .*/m.exec(page)?.[0]).toMatch(/^function openReplica</);
@@ -89,7 +89,7 @@ describe("the search", () => {
     ["give a shop only its own orders", "partial-replication"],
   ] as const;
 
-  it("ranks the right guide in the top three search results for at least 90% of the tasks", () => {
+  it("ranks the relevant guide in the top three results for at least 90% of the sample searches", () => {
     const missed = TASKS.filter(([phrase, guide]) => !search(phrase).slice(0, 3).includes(`/guides/${guide}`));
     expect(missed.length, JSON.stringify(missed)).toBeLessThanOrEqual(1);
   });

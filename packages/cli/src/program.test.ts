@@ -19,7 +19,7 @@ it("prints the same help whether or not the commands are loaded", async () => {
   expect(quick.helpInformation()).toBe(program.helpInformation());
 });
 
-it("registers each command under the name that the command list gives it", async () => {
+it("registers each command under its name in the command list", async () => {
   const listed = Object.values(COMMAND_GROUPS).flatMap((commands) => Object.keys(commands));
   for (const name of [...listed, ...Object.keys(HIDDEN_COMMANDS)]) {
     const { commands } = await createProgram(OPTIONS, name);
@@ -28,7 +28,7 @@ it("registers each command under the name that the command list gives it", async
   expect(tree.subcommands.filter(({ isHidden }) => !isHidden).map(({ path }) => path.join())).toEqual(listed);
 });
 
-it("fits the help of the program and of every command into 80 columns", () => {
+it("fits the top-level help and every command's help into 80 columns", () => {
   const withSubcommands = (command: (typeof program.commands)[number]): string[] => [
     command.helpInformation(),
     ...command.commands.flatMap(withSubcommands),

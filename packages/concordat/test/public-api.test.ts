@@ -16,7 +16,7 @@ it("concordat exports every name that the replica declares in its api folder", (
   expect(declared.filter((name) => !exported.includes(name))).toEqual([]);
 });
 
-it("the published declarations mark the accidental exports as deprecated", () => {
+it("the published declarations mark unintentionally exported names as deprecated", () => {
   const declarations = read("../dist/types/concordat/src/deprecated.d.ts");
   const names = exportsOf(declarations);
   expect(names).toContain("notesIn");

@@ -291,7 +291,7 @@ type = "lmbd"
   ]);
 });
 
-test("names the environment variable that holds an invalid value", () => {
+test("reports which environment variable contains an invalid value", () => {
   const name = "CONCORDAT_I_ACKNOWLEDGE_THAT_REPLICATION_IS_IN_DEVELOPMENT";
   expect(errorsOf("", { CONCORDAT_BINDADDRESS: "nowhere", [name]: "yes" })).toMatchObject([
     { file: "$CONCORDAT_BINDADDRESS", line: 1, column: 1, code: "invalid_address", text: "nowhere" },

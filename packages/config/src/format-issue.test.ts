@@ -28,7 +28,7 @@ test("widens the margin for a two-digit line number", () => {
   );
 });
 
-test("names the right certificate key for the partner's type", () => {
+test("suggests the correct certificate key for the partner's type", () => {
   const text = `${acknowledgementLine}
 [replication]
 origin = "repl://a:1"

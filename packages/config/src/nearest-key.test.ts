@@ -14,7 +14,7 @@ test.each([
   ["colour", undefined],
   ["", undefined],
   ["x".repeat(10_000), undefined],
-])("for the unknown key %s, suggests %s", (typed, expected) => {
+])("given the unknown key %s, suggests the key %s", (typed, expected) => {
   expect(nearestKey(typed, keys)).toBe(expected);
 });
 

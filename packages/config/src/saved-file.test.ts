@@ -35,11 +35,11 @@ describe("encodings and spacing", () => {
     'log_level =\u202f"warn"',
     '\u00a0log_level = "warn"\u200b',
     "\u3000\n[api]\n#",
-  ])("treats special spaces from a web page as ordinary spaces in %j", (line) => {
+  ])("treats Unicode spaces pasted from a web page as ordinary spaces in %j", (line) => {
     expect(outcomeOf(line)).toBe(outcomeOf(line.replace(/[^ -~\n]/g, " ")));
   });
 
-  test("preserves special spaces inside a string", () => {
+  test("preserves Unicode spaces inside a string", () => {
     expect(parseConfig('db_path\u00a0= "a\u00a0b"', options)).toMatchObject({
       config: { dbPath: resolve("/srv/a/a\u00a0b") },
     });
@@ -82,7 +82,7 @@ describe("a file that is not TOML", () => {
     ["this is YAML", "# node\nlog_level: warn\ndb_path: data\n"],
     ["this is XML or HTML", "<!DOCTYPE html>\n<pre>"],
     ["this is rich text", "{\\rtf1\\ansi\nlog_level = warn}"],
-  ])("names the format of a non-TOML file in the error: %s", (message, written) => {
+  ])("identifies the format of a non-TOML file in the error: %s", (message, written) => {
     expect(outcomeOf(written)).toMatch(new RegExp(`^server\\.toml:1:1: ${message}[^\\n]*, not TOML\\n`));
   });
 

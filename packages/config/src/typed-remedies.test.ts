@@ -30,7 +30,7 @@ const suggested = (Object.keys(HEADERS) as TableKind[]).flatMap((kind) =>
 );
 
 it.each(suggested)(
-  "accepts $key = $suggestion, the fix that is suggested for the invalid value $value",
+  "accepts the suggested fix $key = $suggestion for the invalid value $value",
   ({ kind, key, suggestion }) => {
     expect(issueOf(textOf(kind, key, suggestion), key)).toBeUndefined();
   },

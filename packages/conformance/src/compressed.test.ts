@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { compressed } from "./compressed.js";
 
 it.each([1, 300, 65_535, 65_536, 200_000])(
-  "compresses a payload of %i bytes so that zlib inflates it unchanged",
+  "compresses a payload of %i bytes into data that zlib decompresses to the original",
   (length) => {
     const payload = Uint8Array.from({ length }, (_, at) => at * 7);
     // The deflated bytes follow an array header, the message type, the length and a binary header.

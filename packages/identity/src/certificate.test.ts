@@ -24,7 +24,7 @@ import { fingerprint } from "./fingerprint.js";
 const { certificate, privateKeyPem } = identityOf("a", "repl://node-a.example:8444");
 const { der, base64, pem } = certificate;
 
-test("issues certificates from which Node.js reads the same fields", () => {
+test("issues certificates that Node.js parses to the same field values", () => {
   const node = new X509Certificate(der);
   expect(node.raw).toEqual(Buffer.from(der));
   expect(node.toString()).toBe(pem);

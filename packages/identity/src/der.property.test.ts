@@ -8,7 +8,7 @@ const bytesOf = (block: { toBER(): ArrayBuffer }): Uint8Array => new Uint8Array(
 /** Generates lengths around the boundaries at which the DER length encoding grows by a byte. */
 const anyLength = fc.oneof(fc.nat(3), fc.integer({ min: 126, max: 130 }), fc.integer({ min: 254, max: 258 }));
 
-test("reads DER elements of any length from an independent encoder", () => {
+test("reads DER elements of any length produced by an independent encoder", () => {
   fc.assert(
     fc.property(fc.array(anyLength, { maxLength: 5 }), (lengths) => {
       const value = lengths.map((length) => new OctetString({ valueHex: new Uint8Array(length).fill(length) }));
@@ -20,7 +20,7 @@ test("reads DER elements of any length from an independent encoder", () => {
   );
 });
 
-test("reads object identifiers from an independent encoder", () => {
+test("reads object identifiers produced by an independent encoder", () => {
   const any = fc.tuple(fc.nat(2), fc.nat(39), fc.array(fc.nat(2 ** 31 - 1), { maxLength: 6 }));
   fc.assert(
     fc.property(any, ([first, second, others]) => {

@@ -143,7 +143,7 @@ test.each([0o600, 0o400, 0o660, 0o440])("accepts an identity file with mode %o",
   expect(await loadIdentity(directory)).toEqual(identityOf("a"));
 });
 
-test("rejects a key that does not match the certificate, and names the file", async () => {
+test("rejects a key that does not match the certificate, and includes the file path in the error", async () => {
   write(identityOf("a").privateKeyPem + identityOf("b").certificate.pem);
   await expect(loadIdentity(directory)).rejects.toMatchObject({ code: "key_mismatch" });
   await expect(loadIdentity(directory)).rejects.toThrow(identityFilePath(directory));
@@ -281,7 +281,7 @@ test("a process killed while saving leaves a valid identity", async () => {
   }
 });
 
-test("stores a renewed identity next to the current one, with the same file mode, until it takes over", async () => {
+test("stores a renewed identity next to the current identity, with the same file mode, until it becomes active", async () => {
   const identity = identityOf("a");
   await saveIdentity(directory, identity);
   expect(await loadSuccessor(directory)).toBeUndefined();

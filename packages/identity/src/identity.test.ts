@@ -118,7 +118,7 @@ test("issues a certificate that passes strict openssl verification as both clien
   }
 });
 
-test("issues a certificate in which openssl finds the fields that the protocol requires", (context) => {
+test("issues a certificate that contains the fields required by the protocol, according to openssl", (context) => {
   needOpenssl(context);
   const { certificate } = identityOf("a", "repl://[2001:db8::1]:8444");
   const text = openssl(["x509", "-noout", "-text", "-fingerprint", "-sha256"], certificate.pem).replace(/\s+/g, " ");
@@ -183,7 +183,7 @@ test("rejects an identity that does not have exactly one key and one certificate
   }
 });
 
-test("names an unknown PEM block in the error for an identity file", () => {
+test("reports the label of an unknown PEM block in an identity file", () => {
   const text = `${encodeIdentity(identityOf("a"))}-----BEGIN ROTATION PLAN-----\nAAAA\n-----END ROTATION PLAN-----\n`;
   expect(() => decodeIdentity(text)).toThrow(/contains a ROTATION PLAN block/);
 });

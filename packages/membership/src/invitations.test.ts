@@ -22,7 +22,7 @@ beforeEach(() => {
   invitations.add(token, { role: "writer" }, nowMs);
 });
 
-it("an invitation admits only the first node that proves it knows the secret, and lets that node retry", () => {
+it("an invitation admits only the first node that proves knowledge of the secret, and allows that node to retry", () => {
   const redeemed = invitations.redeem(id, proof, context, nowMs);
   expect(redeemed?.terms).toEqual({ role: "writer" });
   expect(redeemed?.take()).toBe(true);

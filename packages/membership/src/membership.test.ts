@@ -44,7 +44,7 @@ describe("members", () => {
     });
   });
 
-  it("members stay when the administrator that admitted them is removed", () => {
+  it("members remain in the cluster when the administrator that admitted them is removed", () => {
     const removed = withStatements(three, [removeMember(three, founder, second.key, 2_000)]);
     expect(rolesIn(removed)).toEqual({ [founder.key]: "administrator", [third.key]: "writer" });
   });
@@ -102,7 +102,7 @@ describe("an introduction", () => {
     expect(answer).toMatchObject({ kind: "member", membership: { digest: renewed.digest } });
   });
 
-  it("an introduction reveals nothing to a non-member, even if it has copied a member's statements", () => {
+  it("an introduction reveals nothing to a non-member, even if the non-member has copied a member's statements", () => {
     expect(answerIntroduction(three, introduce(renewed, third.key), certificateOf(fourth))).toEqual({
       kind: "stranger",
     });

@@ -31,7 +31,7 @@ const rowsFrom = (space: string, from: number, count: number, valueBytes = 182):
     row(`${space}${String(from + at).padStart(7, "0")}`, "x".repeat(valueBytes)),
   );
 
-test("a database copy fills its pages, even though each commit also writes metadata with a higher key", async () => {
+test("copying a database produces densely packed pages, even if each commit also writes a higher metadata key", async () => {
   const { environment, write } = await openCopy();
   await write([row("m-unfinished", "yes")]);
   for (let from = 0; from < 4_000; from += 500) await write([row("m-count", `${from}`), ...rowsFrom("e", from, 500)]);

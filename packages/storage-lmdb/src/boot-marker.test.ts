@@ -40,7 +40,7 @@ const exchange = (text: string, changes: Partial<MarkerPlace> = {}, directory = 
   return previous;
 };
 
-test("the next process reads the marker text that was last written", () => {
+test("the next process reads the most recently written marker text", () => {
   expect([exchange("a longer text"), exchange("short"), exchange("")]).toEqual(["", "a longer text", "short"]);
 });
 
@@ -76,7 +76,7 @@ test("the marker stays empty if its directory cannot be created", () => {
   expect([exchange("text"), exchange("text")]).toEqual(["", ""]);
 });
 
-test("the marker does not keep outdated text after a write has failed", () => {
+test("the marker does not retain stale text after a failed write", () => {
   exchange("outdated");
   exchange("too long ".repeat(100));
   expect(exchange("")).toBe("");

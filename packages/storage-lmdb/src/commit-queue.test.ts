@@ -88,7 +88,7 @@ describe("the write-ahead log", () => {
     expect(["a", "b", "c", "large"].map(inFile)).toEqual([10, 10, 10, LARGE_BYTES]);
   });
 
-  it("writes large commits to the log too once the database has become the current database", async () => {
+  it("also writes large commits to the log once the database is the current database", async () => {
     isCurrent = true;
     const first = transactions();
     await commit("large", LARGE_BYTES);
@@ -213,7 +213,7 @@ describe("during a checkpoint", () => {
     );
   });
 
-  it("checkpoints the commits made during a checkpoint, even if no other commit follows", async () => {
+  it("checkpoints commits that arrived during the previous checkpoint, even if no further commit follows", async () => {
     const names = await fill(0, DUE_COMMITS + 5);
     openGate();
     await vi.waitFor(() => expect(queue.memtable.isEmpty).toBe(true));
@@ -232,7 +232,7 @@ describe("during a checkpoint", () => {
     openGate();
   });
 
-  it.runIf(deletesOpenFiles)("rejects a log whose older file is missing", async () => {
+  it.runIf(deletesOpenFiles)("reports store_corrupt if the older of the two log files is missing", async () => {
     await fill(0, 20);
     const [older, newer] = [join(directory, "main.journal"), join(directory, "main.2.journal")];
     await rm(older);
@@ -282,7 +282,7 @@ describe("during a checkpoint", () => {
     expect(await waiting).toBe(SMALL_BYTES);
   });
 
-  it("accepts commits while there is no disk space for the checkpoint, until the log is full too", async () => {
+  it("accepts commits while there is no disk space for a checkpoint, until the log also fills up", async () => {
     const full = Object.assign(new Error("No space left on device"), { code: DISK_FULL });
     queue = await openQueue(failingTimes(Number.POSITIVE_INFINITY, full));
     await expect(fill(0, 200)).rejects.toMatchObject({ code: "store_full", isFinal: false });

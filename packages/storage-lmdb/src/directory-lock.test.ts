@@ -29,7 +29,7 @@ const kill = async ({ child }: { readonly child: ChildProcess }): Promise<void> 
   await exited;
 };
 
-it("refuses to open a directory that another process has open, and names the directory and the process", async () => {
+it("refuses to open a directory that another process has open, and reports the directory and the process", async () => {
   const other = await holder();
   expect(other.said).toBe("open");
   const refusal = lmdbStorage(directory).open();

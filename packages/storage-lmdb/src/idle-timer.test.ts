@@ -16,7 +16,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test("calls back once when the delay has passed since the last restart", () => {
+test("invokes the callback once when the delay has elapsed since the last restart", () => {
   timer.restart();
   for (let restart = 0; restart < 5; restart += 1) {
     vi.advanceTimersByTime(60);

@@ -57,7 +57,7 @@ describe("files", () => {
     await storage.close();
   });
 
-  it("ignores the log of a dropped database when a new database takes its name", async () => {
+  it("ignores a dropped database's log when a new database reuses the name", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     const store = await storage.openStore("main");
@@ -123,7 +123,7 @@ describe("CURRENT", () => {
     },
   );
 
-  it("reports store_corrupt if CURRENT is corrupt or names a missing database, and recovers after makeCurrent", async () => {
+  it("reports store_corrupt if CURRENT is corrupt or points to a missing database, and recovers after makeCurrent", async () => {
     await mkdir(directory, { recursive: true });
     const storage = lmdbStorage(directory);
     for (const content of ["", "\0\0\0", "../elsewhere", "missing\n", "restored\nwith two jour"]) {
@@ -174,7 +174,7 @@ describe("a database written by a newer version", () => {
 });
 
 describe("a database that was set aside", () => {
-  it("reuses a database after setAside if the CURRENT file still names it, or is restored to name it again", async () => {
+  it("reuses a database after setAside if the CURRENT file still points to it, or is restored to point to it", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     await (await storage.openStore("main")).close();
@@ -251,7 +251,7 @@ describe("unusable storage", () => {
     },
   );
 
-  it("reports store_corrupt and names the file if the log is corrupt in the middle", async () => {
+  it("reports store_corrupt with the file path if the middle of the log is corrupt", async () => {
     const storage = lmdbStorage(directory);
     await storage.open();
     const store = await storage.openStore("main");
@@ -281,7 +281,7 @@ describe("unusable storage", () => {
       expect(() => lmdbStorage(directory, { mapBytesMax })).toThrow(RangeError);
   });
 
-  it("reports store_io and names the directory if its parent is a file", async () => {
+  it("reports store_io with the directory path if the directory's parent is a file", async () => {
     await writeFile(join(parent, "deep"), "");
     const refusal = lmdbStorage(directory).open();
     await expect(refusal).rejects.toMatchObject({ code: "store_io" });

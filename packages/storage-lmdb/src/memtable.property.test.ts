@@ -60,7 +60,7 @@ it("returns the latest rows before, during and after a checkpoint", () => {
   );
 });
 
-it("reads ranges longer than one page of the tree", () => {
+it("reads ranges that span more than one tree page", () => {
   const rows = Array.from({ length: 200 }, (_, at) => ({ key: Uint8Array.of(1, at), value: Uint8Array.of(at) }));
   const memtable = withAll(Memtable.none, rows);
   const file = [{ key: Uint8Array.of(1, 100, 0), value: Uint8Array.of() }];

@@ -18,7 +18,7 @@ const read = async (from: Reader): Promise<string> => Buffer.from((await from.ge
 /** A projection that returns no entries, because these tests only need the table and its view. */
 const entries = async () => () => [];
 
-describe.runIf(postgresUrl !== "")("a server with other workloads", () => {
+describe.runIf(postgresUrl !== "")("a server that is shared with other workloads", () => {
   let administrator: Connection;
   const closing: (() => Promise<unknown>)[] = [];
   let count = 0;
@@ -57,7 +57,7 @@ describe.runIf(postgresUrl !== "")("a server with other workloads", () => {
     return () => client.run("COMMIT");
   };
 
-  test("a long query on the entries view blocks neither a new database nor a write", async () => {
+  test("a long-running query on the entries view does not block database creation or writes", async () => {
     const { storage, schema } = await opened(postgresUrl, { entries });
     const old = await storage.openStore("old");
     await storage.makeCurrent("old");
@@ -76,7 +76,7 @@ describe.runIf(postgresUrl !== "")("a server with other workloads", () => {
     expect(await shown()).not.toBe(before);
   });
 
-  test("gives a stalled snapshot's session to a waiting reader, and leaves active snapshots open", async () => {
+  test("reassigns a stalled snapshot's session to a waiting reader, and leaves active snapshots open", async () => {
     const { storage } = await opened(postgresUrl, { snapshotsMax: 2 });
     const store = await storage.openStore("main");
     await write(store, "first");
@@ -130,7 +130,7 @@ describe.runIf(postgresUrl !== "")("a server with other workloads", () => {
     await snapshot.close();
   });
 
-  test("rejects SQL entries in a database whose encoding is not Unicode, and names the encoding", async () => {
+  test("rejects SQL entries in a database whose encoding is not Unicode, and reports the encoding", async () => {
     const name = `latin_${process.pid}`;
     await administrator.run(`CREATE DATABASE ${name} ENCODING 'LATIN1' TEMPLATE template0 LC_COLLATE 'C' LC_CTYPE 'C'`);
     onTestFinished(() => administrator.run(`DROP DATABASE ${name} WITH (FORCE)`));

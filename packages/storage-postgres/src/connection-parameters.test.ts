@@ -38,7 +38,7 @@ it.each([
   expect(() => warningsOf(query)).not.toThrow("hunter2");
 });
 
-it("checks the parameters of a keyword/value string too", () => {
+it("also validates the parameters of a keyword/value connection string", () => {
   expect(() => postgresStorage("host=127.0.0.1 sslMode=require")).toThrow("Write sslmode");
 });
 
@@ -54,7 +54,7 @@ it("emits a process warning for an ignored parameter by default", async () => {
   expect(String(await warned)).toContain("pool_size");
 });
 
-it("accepts the parameters that hosting providers print, and empty values", () => {
+it("accepts empty values and the parameters that hosting providers include in their URLs", () => {
   const query = "sslmode=require&channel_binding=require&gssencmode=disable&target_session_attrs=read-write&service=";
   expect(warningsOf(query)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { endsSession } from "./medium-error.js";
 
-it("a socket error ends the session even if its code has five letters like a SQLSTATE", () => {
+it("a socket error ends the session even if its five-letter code looks like a SQLSTATE", () => {
   expect(["EPIPE", "EPERM", "ECONNRESET", "57P01"].map((code) => endsSession({ code }))).toEqual([
     true,
     true,

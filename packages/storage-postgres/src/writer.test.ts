@@ -197,7 +197,7 @@ describe.runIf(inject("postgresUrl") !== undefined)("the writer", () => {
     await storage.close();
   });
 
-  it("names the client that holds the schema lock, and reports missing privileges or a missing database", async () => {
+  it("reports which client holds the schema lock, and reports missing privileges or a missing database", async () => {
     await expect(postgresStorage(url, { lockWaitMs: 50 }).open()).rejects.toMatchObject({
       code: "storage_locked",
       message: expect.stringMatching(/is already in use by a client at 127\.0\.0\.1 \(server process \d+\)/),

@@ -35,7 +35,7 @@ test("collects commits that arrive during a write into the next group, in order"
   await Promise.all(second);
 });
 
-test("ends a group with the commit that reaches the size limit", async () => {
+test("closes a commit group once the group reaches the size limit", async () => {
   const { groups, queue } = heldQueue(10);
   const commits = ["a", "b", "c", "d"].map((name) => queue.commit(name, 5));
   await turn();
@@ -49,7 +49,7 @@ test("ends a group with the commit that reaches the size limit", async () => {
   ]);
 });
 
-test("becomes idle once all commits have resolved or rejected, and then accepts more", async () => {
+test("becomes idle once all commits have resolved or rejected, and then accepts new commits", async () => {
   const { groups, queue } = heldQueue(10);
   await queue.idle();
   const failed = queue.commit("a", 1);

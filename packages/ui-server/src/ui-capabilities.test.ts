@@ -15,7 +15,7 @@ it("grants an administrator every capability, but none in read-only mode", () =>
   expect(Object.values(readOnly)).not.toContain(true);
 });
 
-it("lets a node invite others before it joins a cluster, but not after it joins as an ordinary member", () => {
+it("allows a standalone node to invite other nodes, but not a node that has joined as an ordinary member", () => {
   const invites = (facts: Partial<DaemonFacts>) => capabilitiesOf(FULL, false, { ...ADMINISTRATOR, ...facts }).invite;
   expect(invites({ role: "unjoined" })).toBe(true);
   expect(invites({ role: "unjoined", isOutboundOnly: true })).toBe(false);
@@ -28,6 +28,6 @@ it("lets a site write only if it has a writable area, and never lets it change t
   expect(capabilitiesOf(site(), false, facts).writeEntries).toBe(false);
 });
 
-it("offers no administration for a replica inside an application", () => {
+it("grants no administrative capabilities for a replica that is embedded in an application", () => {
   expect(capabilitiesOf(FULL, false)).toMatchObject({ writeEntries: true, operate: false, downloadBackup: false });
 });

@@ -46,7 +46,7 @@ it("ends a session after 12 hours, even with constant requests", () => {
   expect(session.accepts("secret 2", SESSION_AGE_MAX_MS + 1)).toBe(false);
 });
 
-it("gives each link its own session", () => {
+it("creates a separate session for each link", () => {
   const sessions = new UiSessions(numberedSecrets());
   const [first, second] = [sessions.newLink(0), sessions.newLink(TOKEN_AGE_MAX_MS + 1)];
   expect(sessions.exchange(first, TOKEN_AGE_MAX_MS + 1)).toBeUndefined();

@@ -7,7 +7,7 @@ test.each([
   { ours: [106, 108, 107], verdict: "within noise" },
   { ours: [120, 124, 118], verdict: "worse" },
   { ours: [80, 84, 78], verdict: "better" },
-])("a time counts as changed only if the difference exceeds the noise (%o)", ({ ours, verdict }) => {
+])("reports a timing change only if the difference exceeds the measurement noise (%o)", ({ ours, verdict }) => {
   expect(differenceOf([95, 100, 105], ours, false).verdict).toBe(verdict);
 });
 

@@ -14,6 +14,6 @@ it("allows a job's time to grow with the database size only if the job reads all
   expect(growsTooFast(figure(false, 10, 14))).toBe(true);
 });
 
-it("ignores growth in times that are below two milliseconds", () => {
+it("ignores growth in timings below two milliseconds", () => {
   expect(growsTooFast(figure(false, 0.1, 1.9))).toBe(false);
 });

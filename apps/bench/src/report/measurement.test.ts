@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { isAsGood, median, mediansOf, percentile } from "./measurement.js";
 
-it("treats higher rates and lower times as better", () => {
+it("treats higher throughput and shorter durations as improvements", () => {
   expect([isAsGood({ unit: "/s" }, 2, 1), isAsGood({ unit: "/s" }, 1, 2)]).toEqual([true, false]);
   expect([isAsGood({ unit: "ms" }, 2, 1), isAsGood({ unit: "ms" }, 1, 2)]).toEqual([false, true]);
 });

@@ -20,7 +20,7 @@ const startWith = async (section: string): Promise<TestNode> => {
 
 const download = ({ socketPath }: TestNode, name: string) => fetchOnce({ socketPath, path: `${BACKUPS}/${name}` });
 
-it("keeps all on-demand backups if there is no schedule, and `compact` reports them", async () => {
+it("retains all on-demand backups if no schedule is configured, and `compact` reports that they exist", async () => {
   const node = await startWith("");
   const directory = join(node.directory, "backups");
   expect(await node.ask("GET", BACKUPS)).toEqual({ directory, files: [] });
@@ -49,7 +49,7 @@ it("applies the retention limit to on-demand backups, and forbids downloading a 
   expect([refused.status, refused.body]).toEqual([403, expect.stringContaining("private keys")]);
 });
 
-it("names the directory if the backup cannot be written, and records no backup", async () => {
+it("reports the backup directory in the error if a backup cannot be written, and does not record the backup", async () => {
   const node = await startWith("");
   await writeFile(join(node.directory, "backups"), "a file instead of a directory");
   await expect(node.ask("POST", BACKUPS)).rejects.toThrow(/No backup was made in .*backups\./);

@@ -58,7 +58,7 @@ describe("concordat compact", () => {
     expect((await node.verify()).problems).toEqual([]);
   });
 
-  it("erases deleted entries from the changes that a restore discarded, and keeps the other discarded changes", async () => {
+  it("erases deleted entries from the changes that a restore discarded, and preserves the remaining changes", async () => {
     const node = await createNode();
     await node.addReplicationLines('changelog_max_age = "1s"');
     await node.start();

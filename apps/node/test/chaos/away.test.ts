@@ -30,7 +30,7 @@ interface Subjects {
   readonly late: string;
 }
 
-it("a node that was offline beyond the tombstone retention period rejoins, even if it is killed midway", {
+it("a node that was offline longer than the tombstone retention period rejoins, even if killed while rejoining", {
   timeout: 8 * 3_600_000,
 }, async () => {
   const random = new Random(seed);

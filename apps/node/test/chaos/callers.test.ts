@@ -30,7 +30,7 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const tokenOf = async (node: TestNode, ...options: string[]): Promise<string> =>
   (await node.json<{ token: string }>("invite", ...options)).token;
 
-it("three nodes behind NAT join and keep replicating through reboots, dropped connections and a dead partner", {
+it("three nodes behind NAT join and keep replicating despite reboots, dropped connections and a failed partner", {
   timeout: 8 * 3_600_000,
 }, async ({ skip }) => {
   const random = new Random(seed);

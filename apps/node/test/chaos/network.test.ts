@@ -158,7 +158,7 @@ describe("replication over a faulty network", () => {
     expect(connections()).toEqual(before);
   });
 
-  it("reports a silent partner after the timeout, retries, and resumes when the network recovers", async () => {
+  it("reports an unresponsive partner after the timeout, retries, and resumes when the network recovers", async () => {
     const [a, b] = setting.pair;
     const [toA, toB] = setting.proxies;
     for (const node of setting.pair) {

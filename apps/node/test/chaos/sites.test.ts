@@ -27,7 +27,7 @@ afterEach(async () => {
 
 const arrives = (uuid: string, at: TestNode): Promise<unknown> => eventually(() => at.has(uuid), Boolean, WITHIN_MS);
 
-it("three sites behind NAT keep their own data and lose no write through reboots, dropped connections and a dead full node", {
+it("three sites behind NAT retain their data and lose no writes despite reboots, dropped connections and a failed full node", {
   timeout: 8 * 3_600_000,
 }, async ({ skip }) => {
   const random = new Random(seed);

@@ -109,7 +109,7 @@ describe("the command line", () => {
     });
   });
 
-  it("reads the configuration file that CONCORDAT_CONFIG names", async () => {
+  it("reads the configuration file specified by CONCORDAT_CONFIG", async () => {
     const node = await createNode();
     const environment = { CONCORDAT_CONFIG: node.configFile };
     const { exitCode, stdout } = await runCommand(["configtest"], { cwd, environment });

@@ -68,7 +68,7 @@ describe("configtest rejects configurations that the server would reject", () =>
     });
   });
 
-  it("rejects the same certificate for two partners, unless the node only pulls from them", async () => {
+  it("rejects two partners that share a certificate, unless both partners are pull-only", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await a.addPartner(b, { origin: "repl://localhost:2" });

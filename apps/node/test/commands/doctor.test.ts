@@ -181,7 +181,7 @@ describe("doctor", () => {
     expect(codesOf(missing.findings)).toEqual(["config-unreadable"]);
   });
 
-  it("reports problems that need an operator's decision while the node is running", async () => {
+  it("reports problems that require operator intervention on a running node", async () => {
     const [a, b] = await createSyncedPair("task_poll_interval = 1\n");
     await a.put({ title: "without a name" });
     await a.editConfig((text) => `read_only = true\n${text}\n[attributes.name]\nrequired = true\n`);

@@ -11,7 +11,7 @@ import { createNode } from "../testing/nodes.js";
 const rightsOf = async (path: string): Promise<number> => (await stat(path)).mode & 0o777;
 
 describe("concordat init", () => {
-  it("writes a valid configuration and an identity that only the owner can read", async () => {
+  it("writes a valid configuration, and an identity file that only its owner can read", async () => {
     const cwd = await mkdtemp(join(tmpdir(), "concordat-test-"));
     const { exitCode, stderr } = await runCommand(["init", "--origin", "repl://localhost:8444"], { cwd });
     expect(exitCode, stderr).toBe(0);

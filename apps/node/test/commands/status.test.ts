@@ -10,7 +10,7 @@ beforeAll(checkStatusShape);
 const DAY_MS = 86_400_000;
 
 describe("concordat status", () => {
-  it("reports the lag between two nodes, and when certificates and changelogs expire", async () => {
+  it("reports the lag between two nodes, and the expiry times of certificates and changelogs", async () => {
     const [a, b] = await createSyncedPair();
     const status = await eventually(
       () => b.status(),

@@ -111,7 +111,7 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     expect(entriesIn(await node.export())).toHaveLength(shown.node.entries.length + 1);
   });
 
-  it("commands print the same JSON fields and return the same exit codes as the release", async () => {
+  it("commands print the same JSON fields and return the same exit codes as in the older release", async () => {
     ({ node } = await openReleasedNode(release, "stopped-node"));
     await node.start();
     const released = JSON.parse(
@@ -125,7 +125,7 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     expect(unexplained, unexplained.join("; ")).toEqual([]);
   });
 
-  it("a new node can import the release's exports and discarded entries, and restore its backup", async () => {
+  it("a new node can import the older release's exports and discarded entries, and restore its backup", async () => {
     ({ node } = await openReleasedNode(release, "stopped-node"));
     const target = await createNode();
     await target.start();

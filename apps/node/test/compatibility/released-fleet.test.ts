@@ -67,7 +67,7 @@ describe.each(WITH_MEMBERS)("a full node running release %s", (release) => {
   });
 
   it.runIf((CLUSTER_RELEASES as readonly string[]).includes(release))(
-    "an older node reports its sites to a newer node, and can start with files written by this version",
+    "an older node reports its sites to a newer node, and can start from files written by the current version",
     async () => {
       const { hq, released } = await startMixedCluster();
       const shop = await createCaller("shop-1");

@@ -40,7 +40,7 @@ describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (rel
     expect([await scrape(stored.token), await scrape(stored.token, "/v1/entries")]).toEqual([200, 403]);
   };
 
-  it("opens with its entries, history, cluster token and the changes from all writer UUIDs intact", async () => {
+  it("opens with its entries, history, cluster token and every writer's changes intact", async () => {
     await startAndExpectContent();
     expect((await node.entry(tea)).attributes).toMatchObject({ price: 480, stock: 10 });
     expect(Object.keys((await node.status()).ruv).length).toBeGreaterThanOrEqual(3);
@@ -62,7 +62,7 @@ describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (rel
     expect(await node.has(line)).toBe(false);
   });
 
-  it("can undo and redo a revert that the released version recorded", async () => {
+  it("can undo and redo a revert that was recorded by the older release", async () => {
     await node.start();
     const { attributes } = await node.entry(order);
     const undone = await node.json<{ revert: { id: string } }>("revert", stored.restoringRevert, "--yes");

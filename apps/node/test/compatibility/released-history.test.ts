@@ -12,7 +12,7 @@ import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 describe.each(RELEASES)("a node running release %s in a cluster that records history", (release) => {
   const records = HISTORY_RELEASES.includes(release);
 
-  it("an older node relays history records and reverts, hides records from lists, and is flagged if it lacks history", async () => {
+  it("an older node relays history records and reverts, omits the records from listings, and is flagged if it lacks history support", async () => {
     const directory = await unpackProgram(release);
     onTestFinished(() => rm(directory, { recursive: true }));
     const nodes = await createLine();

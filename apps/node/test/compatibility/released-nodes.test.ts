@@ -99,7 +99,7 @@ describe.each(RELEASES)("a cluster that mixes release %s and this version", (rel
     expect((await current.status()).conditions?.map(({ code }) => code)).not.toContain("no-backups");
   });
 
-  it("an older node either opens this version's data or rejects it without changing anything", async () => {
+  it("an older node either opens data written by the current version or rejects the data without modifying it", async () => {
     const node = await createNode();
     node.isProcess = true;
     await node.start();
@@ -124,7 +124,7 @@ describe.each(RELEASES)("a cluster that mixes release %s and this version", (rel
     expect(await node.digest()).toBe(digest);
   });
 
-  it("this version passes the release's conformance tests", async () => {
+  it("the current version passes the older release's conformance tests", async () => {
     const [current, scratch] = await createPair();
     scratch.program = program;
     await current.addPartner(scratch);

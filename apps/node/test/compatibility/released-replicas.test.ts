@@ -231,7 +231,7 @@ describe.each(RELEASES)("replication between release %s and this version", (rele
     for (const { replica: here } of [a, b, c]) await here.close();
   });
 
-  it("an older replica handles recreated entries and defaults as this version does", async () => {
+  it("an older replica handles recreated entries and defaults in the same way as the current version", async () => {
     nowMicros = Date.parse("2026-01-01") * 1_000;
     const [a, b, c] = [await open("a", CURRENT), await open("b", released), await open("c", CURRENT)] as const;
     const [settings, deleted] = [1, 2].map((n) => `6a1d3f0e-0000-4000-8000-00000000000${n}` as Uuid) as [Uuid, Uuid];

@@ -134,7 +134,7 @@ describe.each(RELEASES)("in a cluster with nodes running release %s", (release) 
     expect(current.replica.status().rollback).toMatchObject({ recoveredEntries: 1 });
   });
 
-  it("every surviving increment is counted once in random scenarios with many rollbacks", async () => {
+  it("every surviving increment is counted exactly once in randomised scenarios with many rollbacks", async () => {
     const index = fc.nat(11);
     const step = fc.tuple(
       fc.constantFrom("count", "count", "pull", "pull", "pull", "reboot", "roll back"),
@@ -160,7 +160,7 @@ describe.each(RELEASES)("in a cluster with nodes running release %s", (release) 
     await fc.assert(property.afterEach(closeNodes), { numRuns: 20, seed: 1 });
   });
 
-  it.runIf(release === "06b3216")("a node remembers the reduced server limit across a reboot", async () => {
+  it.runIf(release === "06b3216")("the reduced server limit persists across a reboot", async () => {
     const { current, witness, uuid } = await cluster();
     await pull(witness, current);
     for (let boot = 0; boot < 250; boot += 1) {

@@ -174,7 +174,7 @@ describe("version 0.5", () => {
     expect((await b.replica.verify()).problems).toEqual([]);
   });
 
-  it("a 0.5 node is rejected above 100,000 version vector rows, and delivers its writes after an upgrade", async () => {
+  it("a 0.5 node is rejected if the version vector exceeds 100,000 rows, and delivers its writes once upgraded", async () => {
     const a = await open("a", CURRENT);
     const old = await copyOf(a, "old", released);
     await a.replica.raiseServerLimit({ force: true });

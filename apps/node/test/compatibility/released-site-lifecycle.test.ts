@@ -51,7 +51,7 @@ describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s
   it.each([
     { released: "shop", rolledBack: "hub" },
     { released: "hub", rolledBack: "shop" },
-  ] as const)("an older $released sends back the orders that a rolled-back $rolledBack has lost", async (roles) => {
+  ] as const)("an older $released resends the orders that the $rolledBack lost in a rollback", async (roles) => {
     const chain = await startChain(roles.released);
     const { hub, shop } = chain;
     const before = await shop.put({ title: "before the snapshot" });
@@ -71,7 +71,7 @@ describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s
     await holdsItsPart(shop, hub);
   });
 
-  it("an older site delivers its writes when it retires, but erases its files and leaves only after an upgrade", async () => {
+  it("a retired site on an older release delivers its writes, but erases its files and leaves only once upgraded", async () => {
     const { hub, shop } = await startChain("shop");
     await hub.stop();
     const order = await shop.put({ title: "written offline" });

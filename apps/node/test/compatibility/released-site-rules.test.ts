@@ -62,7 +62,7 @@ describe.each(CLUSTER_RELEASES)("release %s", (release) => {
     return shop;
   };
 
-  it("an older site works with cascading moves, held or rejected moves, and permission changes", async () => {
+  it("an older site handles cascading moves, moves that are held for review or rejected, and permission changes", async () => {
     const hub = await startHub();
     const shop = await startShop(hub, true, "--gives", "south");
     const patient = await shop.put({ kind: "patient", name: "Pat" });

@@ -37,14 +37,14 @@ describe("a database written by a newer version", () => {
     await writeFile(current, `${name}\n${LATER}\n`);
   });
 
-  it("the node and doctor report a database from a newer version instead of calling it damaged", async () => {
+  it("the node and doctor report that a database is from a newer version, rather than that it is corrupt", async () => {
     await expect(node.start()).rejects.toThrow("written by a newer version");
     const found = await findings();
     expect(found.map(({ code }) => code)).toContain("database-newer");
     expect(found.map(({ code }) => code)).not.toContain("database-damaged");
   });
 
-  it("repeated restores keep the newer database and explain how to switch back to it", async () => {
+  it("repeated restores preserve a newer version's database, and print how to switch back to it", async () => {
     const { exitCode, stderr } = await node.run("restore", backup);
     expect(exitCode, stderr).toBe(0);
     const aside = /move (\S+\.set-aside) to/.exec(stderr)?.[1] ?? "";
@@ -65,7 +65,7 @@ describe("a database written by a newer version", () => {
 });
 
 describe("a data directory with a corrupt CURRENT file", () => {
-  it("refuses to start with a corrupt CURRENT file, lists the databases, and keeps them during a restore", async () => {
+  it("refuses to start if CURRENT is corrupt, lists the existing databases, and preserves them during a restore", async () => {
     const [name = ""] = (await readFile(current, "utf8")).split("\n");
     await writeFile(current, name.slice(0, -2));
     await expect(node.start()).rejects.toThrow(`available: ${name}`);
@@ -78,13 +78,13 @@ describe("a data directory with a corrupt CURRENT file", () => {
 });
 
 describe("a data directory without a CURRENT file", () => {
-  it("starts without a CURRENT file if only one database has data", async () => {
+  it("starts without a CURRENT file if only one database contains data", async () => {
     await rm(current);
     await node.start();
     expect(await node.export()).toContain("since the backup");
   });
 
-  it("refuses to start without a CURRENT file if several databases have data, and keeps all of them", async () => {
+  it("refuses to start if CURRENT is missing and several databases contain data, and deletes none of them", async () => {
     expect((await node.run("restore", backup)).exitCode).toBe(0);
     const [name] = (await readFile(current, "utf8")).split("\n");
     await rm(current);

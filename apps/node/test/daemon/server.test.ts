@@ -60,7 +60,7 @@ describe("concordat server", () => {
     expect((await node.daemon.logged("admin_directory_open")).msg).toContain("chmod 700");
   });
 
-  it("warns about an empty server.toml, because the default settings may miss an existing database", async () => {
+  it("warns about an empty server.toml, because the default path may not point to the existing database", async () => {
     const node = await createNode();
     await writeFile(node.configFile, "");
     await node.start();
@@ -191,7 +191,7 @@ describe("concordat server", () => {
     expect(stderr).toContain("add [api] with tls_cert and tls_key, or use 127.0.0.1:8443");
   });
 
-  it("enforces the constraints in its configuration, and reports the imported line that violates one", async () => {
+  it("enforces the configured constraints, and reports which imported line violates a constraint", async () => {
     const node = await createNode();
     await node.editConfig((text) => `${text}\n[attributes.name]\nunique = true\nrequired = true\n`);
     await node.start();

@@ -96,7 +96,7 @@ describe("concordat conflicts", () => {
     await converge(a, b);
   });
 
-  it("lists a concurrent overwrite on both nodes until one of them resolves it", async () => {
+  it("lists a concurrent overwrite as a conflict on both nodes until either node resolves it", async () => {
     const uuid = await a.put({ title: "first" });
     await converge(a, b);
     await apart(
@@ -118,7 +118,7 @@ describe("concordat conflicts", () => {
     expect(await succeeds(a, "conflicts", "list")).toContain("There are no conflicts");
   });
 
-  it("keeps an update that lost to a concurrent deletion, and can restore the updated entry", async () => {
+  it("preserves an update that was discarded by a concurrent deletion, and can restore the updated entry", async () => {
     const uuid = await a.put({ title: "first", note: "kept" });
     await converge(a, b);
     await apart(
@@ -210,7 +210,7 @@ describe("concordat conflicts", () => {
     expect((await b.entry(first)).attributes).toEqual({});
   });
 
-  it("hides a reference to an entry that another node deleted, and shows it again once the entry exists", async () => {
+  it("hides a reference to an entry that another node deleted, and exposes the reference once the entry exists again", async () => {
     const target = await a.put({ title: "target" });
     const group = await a.put({ title: "group" });
     await converge(a, b);
@@ -290,7 +290,7 @@ describe("concordat conflicts", () => {
   });
 });
 
-it("entry get names the node that wrote each value", async () => {
+it("`entry get` shows which node wrote each value", async () => {
   const uuid = await a.put({ kind: "room", title: "written here", floor: 1 });
   await converge(a, b);
   await b.patch(uuid, { floor: 2 });

@@ -16,7 +16,7 @@ const refusesAnn = async (node: TestNode): Promise<void> => {
   expect(stderr).toContain("must be unique");
 };
 
-test("schema rules in one node's configuration reach the other node, including after a reload", async () => {
+test("schema rules in one node's configuration replicate to the other node, including after a reload", async () => {
   const [a, b] = await createPair();
   await a.addPartner(b);
   await b.addPartner(a, { automaticRefresh: true });

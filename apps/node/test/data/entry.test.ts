@@ -170,7 +170,7 @@ describe("concordat import and export", () => {
     expect(await titles("--filter", 'kind eq "task"')).toEqual(["two"]);
   });
 
-  it("stops at an invalid line, keeps the earlier entries, and explains how to continue", async () => {
+  it("stops importing at an invalid line, keeps the entries imported so far, and explains how to resume", async () => {
     const node = await startedNode();
     const text = [...lines(700), "{oops", ...lines(50)].join("\n");
     await writeFile(join(node.directory, "data.ndjson"), text);

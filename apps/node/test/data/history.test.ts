@@ -55,7 +55,7 @@ const attributesByUuid = async (node: TestNode): Promise<Record<string, unknown>
 const historyOf = async (node: TestNode, query = "") =>
   (await node.ask<HistoryPageJson>("GET", `/v1/history?${query}`)).transactions;
 
-it("one revert undoes a script's mistake on three nodes, and keeps all later changes", async () => {
+it("a single revert undoes a script's erroneous writes on three nodes, and preserves all later changes", async () => {
   const nodes = await createLine();
   const [a, b, c] = nodes;
   const port = await freePort();
@@ -135,7 +135,7 @@ it("one revert undoes a script's mistake on three nodes, and keeps all later cha
   expect((await historyOf(a, "limit=1"))[0]?.by).toMatch(/^cli \S+/);
 });
 
-it("history stays off in an existing cluster when a new node joins, and one command turns it on everywhere", async () => {
+it("history remains disabled when a new node joins an existing cluster, and one command enables it on all nodes", async () => {
   const [old, added] = await createPair();
   await old.start();
   await old.put({ title: "before" });
@@ -227,7 +227,7 @@ it("revert rejects a selection that is empty or matches nothing, and a revert ca
   expect((await node.entry(uuid)).attributes).toEqual({ price: 0 });
 });
 
-it("history shows all entries of a transaction that needs several pages, and suggests similar actors", async () => {
+it("`history` shows every entry of a multi-page transaction, and suggests similar actor names", async () => {
   const node = await startWithHistory();
   const operations = Array.from({ length: 4 }, () => ({ op: "create", attributes: { data: "x".repeat(1_500_000) } }));
   const { transactionId } = await node.ask<{ transactionId: string }>("POST", "/v1/transactions", { operations });

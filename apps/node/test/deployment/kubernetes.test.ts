@@ -77,7 +77,7 @@ describe("the Kubernetes manifest", () => {
     }
   });
 
-  it("the manifest refers only to names that it defines", () => {
+  it("every name that the manifest references is defined in the manifest", () => {
     const labels = set.spec?.template.metadata?.labels;
     const selectors = [
       set.spec?.selector.matchLabels,
@@ -178,7 +178,7 @@ describe("a three-node cluster from the manifest", () => {
     expect(await first.exec("members", "promote", origin)).toMatchObject({ exitCode: 0 });
   });
 
-  it("a rolling restart under load rejects no request", async () => {
+  it("no requests are rejected during a rolling restart under load", async () => {
     /** The pods to which the service routes clients. A change takes a second to propagate. */
     const endpoints = new Set(pods);
     const created = await (pods[0] as Pod).exec("token", "create", "shop", "--scope", "write", "--everywhere");

@@ -108,7 +108,7 @@ describe("the systemd unit file", () => {
     expect(unit).not.toMatch(/^Exec(StartPre|Condition)=/m);
   });
 
-  it("the unit refers to a man page that the documented installation puts on the man path", async () => {
+  it("the man page that the unit references is on the man path after the documented installation", async () => {
     expect(setting("Documentation")).toEqual(["man:concordat(1)"]);
     const page = await readFile(new URL("../../../../docs/guides/deployment.md", import.meta.url), "utf8");
     const [, manual = ""] =

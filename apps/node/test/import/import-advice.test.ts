@@ -20,7 +20,7 @@ const typeUndo = async (node: TestNode, { stderr }: CommandResult): Promise<Comm
   return result;
 };
 
-it("following the advice that import prints preserves references and a partner's writes", async () => {
+it("following the import command's suggestions preserves references and a partner's writes", async () => {
   const [a, b] = await createSyncedPair("", "[attributes.leader]\nreference = true\n");
   const importing = async (name: string, rows: string, ...options: string[]): Promise<CommandResult> => {
     await writeFile(join(a.directory, name), `number,name,town,phone\n${rows}`);

@@ -66,7 +66,7 @@ describe("an edit that does not match its column's type", () => {
 });
 
 describe("importing an unedited export", () => {
-  it("an unedited export reverts entries only on its first import, in any row order, as the dry run predicts", async () => {
+  it("an unedited export reverts entries only on the first import, regardless of row order, as the dry run predicts", async () => {
     const { desk, text, phone } = await exported();
     expect(await desk.import(text, "--dry-run")).toMatch(/would revert.*phone new → old/s);
     await desk.import(text);
@@ -93,7 +93,7 @@ describe("importing an unedited export", () => {
     },
   );
 
-  it("applies an export from another database, even if it was made before the previous export was imported", async () => {
+  it("imports an export from another database, even if it was created before the previous export was imported", async () => {
     const source = await ImportingNode.start("stock merge=counter");
     const tea = await source.node.put({ name: "tea" });
     const rum = await source.node.put({ name: "rum" });
@@ -109,7 +109,7 @@ describe("importing an unedited export", () => {
     expect(await desk.content()).toEqual(await source.content());
   });
 
-  it("reverts all entries to an export, even after an older export was imported", async () => {
+  it("reverts all entries to their exported values, even after an older export was imported", async () => {
     const { desk, ann, text } = await exported("lines");
     const newer = await desk.node.export();
     const content = await desk.content();
@@ -142,7 +142,7 @@ describe("importing an unedited export", () => {
   });
 });
 
-it("applies a corrected line after the import of the wrong line was undone", async () => {
+it("imports a corrected line after the import of the incorrect line was undone", async () => {
   const { desk, ann, text, phone } = await exported("lines");
   await desk.import(text.replace("Bern", "Zugg"));
   await desk.undo();
@@ -185,7 +185,7 @@ describe("importing a file again", () => {
     expect((await desk.content())[0]?.stock ?? 0).toBe(stock);
   });
 
-  it("remembers an import that changed nothing, so that repeating it does not revert later changes", async () => {
+  it("records an import that changed nothing, so that repeating the import does not revert later changes", async () => {
     const desk = await ImportingNode.start("name unique");
     const ann = await desk.node.put({ name: "Ann", phone: "old" });
     await desk.import("name,phone\nAnn,old\n");
@@ -230,7 +230,7 @@ describe("importing a file again", () => {
     expect(await desk.import(list + more)).not.toContain("the file has");
   });
 
-  it("keeps the counter value of a later import when an earlier import is undone", async () => {
+  it("undoing an earlier import preserves the counter value that a later import wrote", async () => {
     const desk = await ImportingNode.start("name unique", "stock merge=counter");
     for (const stock of [10, 100, 12]) await desk.importAs(`list-${stock}`, `name,stock\ntea,${stock}\n`);
     for (const [name, stock] of [
@@ -242,7 +242,7 @@ describe("importing a file again", () => {
     }
   });
 
-  it("updates an attribute that has since become a counter", async () => {
+  it("updates an attribute that was changed to a counter after the previous import", async () => {
     const desk = await ImportingNode.start("name unique");
     await desk.import("name,stock\ntea,10\n");
     await desk.node.run("rules", "set", "stock", "merge=counter");

@@ -72,7 +72,7 @@ describe("matching rows to entries by key", () => {
     ["a later import was undone", "sku,price\nA,3\n", true],
     ["the file has an extra column", "sku,price,stock\nA,3,1\n", false],
     ["the file is JSON with an extra field", '{"sku":"A","price":3,"offer":true}\n', false],
-  ])("reuses the previous key even though %s", async (_, list, undoes) => {
+  ])("reuses the key from the previous import even though %s", async (_, list, undoes) => {
     const desk = await ImportingNode.start();
     for (const price of [1, 2]) await desk.import(`sku,price\nA,${price}\n`, "--key", "sku");
     if (undoes) await desk.undo();
@@ -80,7 +80,7 @@ describe("matching rows to entries by key", () => {
     expect(await desk.content()).toMatchObject([{ sku: "A", price: 3 }]);
   });
 
-  it("after an entry's key is changed, its original row still matches it, but an edited row creates a new entry", async () => {
+  it("after an entry's key changes, the original row still matches the entry, but an edited row creates a new entry", async () => {
     const desk = await ImportingNode.start("number unique");
     await desk.import(JANUARY);
     await desk.node.patch(await desk.uuidOf("Bob"), { number: 20 });
@@ -155,7 +155,7 @@ describe("rejected imports", () => {
   );
 
   it.each(["number,name\n1,Kitchen\n", "number,name,town,seats\n1,Kitchen,,4\n"])(
-    "does not reuse the key from a list of people when importing the list of rooms %j",
+    "does not reuse the key from a file of people when importing the file of rooms %j",
     async (rooms) => {
       const desk = await ImportingNode.start();
       await desk.import("number,name,town\n1,Ann,\n", ...BY_NUMBER);
@@ -331,7 +331,7 @@ describe("imports on disconnected nodes", () => {
     expect(await namesIn(new ImportingNode(a))).toEqual([...names, "zz"]);
   });
 
-  it("when two nodes undo the same import, each node reports what remains", async () => {
+  it("when two nodes undo the same import, each node reports the entries that it removed or left in place", async () => {
     const [a, b] = await createSyncedPair();
     await Promise.all([a.pause(b), b.pause(a)]);
     for (const node of [a, b]) await new ImportingNode(node).import(JANUARY);

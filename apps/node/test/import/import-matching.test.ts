@@ -30,7 +30,7 @@ describe("kinds and areas", () => {
     expect((await desk.content()).map(({ count }) => count)).toEqual(areas.map(() => 2));
   });
 
-  it("does not match a row to an entry of another kind, even by a unique key", async () => {
+  it("does not match a row to an entry of a different kind, even if their unique keys are equal", async () => {
     const desk = await ImportingNode.start("sku unique");
     await desk.import(JANUARY, "--kind", "product");
     expect(await desk.refusal(JANUARY, "--kind", "offer")).toContain("must be unique");
@@ -117,7 +117,7 @@ it("imports an LDIF attribute as an array in all entries, even if only the last 
   expect((await desk.content()).map(({ member }) => member)).toEqual([["x"], ["x", "y"]]);
 });
 
-it("undo keeps an entry from which somebody has removed an attribute", async () => {
+it("undo does not delete an imported entry if a user has since removed one of its attributes", async () => {
   const desk = await ImportingNode.start();
   await desk.import("name,phone\nAnn,a\nBen,b\n");
   const ben = await desk.uuidOf("Ben");

@@ -43,7 +43,7 @@ describe.skipIf(!hasTerminal)("import prompts on a terminal", () => {
   it.each([
     ["y", ["Zug"]],
     ["n", ["Bern", "Zug"]],
-  ])("the answer %s decides whether an ambiguous row updates an existing entry", async (keys, towns) => {
+  ])("answering %s determines whether an ambiguous row updates an existing entry", async (keys, towns) => {
     const desk = await ImportingNode.start();
     await desk.import("name,phone,town\nAnn,a,Bern\n");
     const command = await importing(desk, "name,phone,town\nAnn,a,Zug\n");

@@ -23,7 +23,7 @@ const restored = async ({ reboots = false } = {}): Promise<ImportingNode> => {
 };
 
 it.each([false, true])(
-  "a file can be imported again after a restore has removed its import (reboot: %s)",
+  "a file can be imported again after a restore has discarded the earlier import (reboot: %s)",
   async (reboots) => {
     const desk = await restored({ reboots });
     expect(await desk.import(FEBRUARY.replace("300", "30"))).toContain("1 created, 1 updated");
@@ -34,7 +34,7 @@ it.each([false, true])(
   },
 );
 
-it("undoing an import that a restore has removed changes nothing", async () => {
+it("undoing an import has no effect if a restore has already discarded the import", async () => {
   const desk = await restored();
   await desk.undo();
   expect(await desk.content()).toEqual([{ name: "Ann", town: "Bern", stock: 10 }]);

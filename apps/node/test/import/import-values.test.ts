@@ -22,7 +22,7 @@ const attributesOf = async (name: string): Promise<unknown> => {
   return (JSON.parse(stdout) as { attributes: unknown }).attributes;
 };
 
-describe("import keeps values as written", () => {
+describe("import preserves values as written", () => {
   it.each([
     ["1895131128281567233", { $integer: "1895131128281567233" }],
     ["-9223372036854775808", { $integer: "-9223372036854775808" }],
@@ -45,7 +45,7 @@ describe("import keeps values as written", () => {
     expect(await attributesOf("empty")).toEqual({ name: "empty", home: { $object: { $bytes: "aGk=" } } });
   });
 
-  it("accepts a UUID in capitals and braces, and reports a line that repeats it", async () => {
+  it("accepts an uppercase UUID in braces, and reports a later line with the same UUID", async () => {
     const uuid = "7b0e4f0e-55a6-4b8c-9d0a-0c5a9be0a001";
     const lines = [uuid, `{${uuid.toUpperCase()}}`].map(
       (typed) => `{"uuid":"${typed}","attributes":{"name":"same"}}\n`,

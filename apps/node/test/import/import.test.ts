@@ -83,7 +83,7 @@ it("import reports the attributes with custom merge types that it cannot import"
   expect((await node.run("export")).stdout).toContain('"attributes":{"title":"x"}');
 });
 
-it("import fails if the file does not contain an entry named by --uuid", async () => {
+it("import fails if the file does not contain an entry specified by --uuid", async () => {
   const there = randomUUID();
   const missing = randomUUID();
   await writeFile(join(node.directory, "one.ndjson"), `{"uuid":"${there}","attributes":{"title":"x"}}\n`);
@@ -169,7 +169,7 @@ describe("import previews and safeguards", () => {
     expect(other).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("with unrelated content") });
   });
 
-  it("writes nothing if a key matches several entries, even late in the file", async () => {
+  it("writes nothing if a key matches several entries, even if the key appears late in the file", async () => {
     for (const name of ["Ann", "Ben"]) await node.put({ number: 600, name });
     const rows = Array.from({ length: 700 }, (_, number) => `${number},Cy\n`);
     const { exitCode, stderr } = await node.runWith(`number,name\n${rows.join("")}`, "import", "--key", "number", "-");
@@ -202,7 +202,7 @@ describe("import previews and safeguards", () => {
     expect(await shown()).toEqual(['"name":"cup","price":2', '"name":"tea","price":6']);
   });
 
-  it("keeps the type that an attribute already has", async () => {
+  it("preserves an attribute's existing type", async () => {
     for (const rows of ["A-17,pot\n4711,tea\n", "4712,milk\n"]) {
       await writeFile(join(node.directory, "list.csv"), `sku,name\n${rows}`);
       expect(await node.run("import", "list.csv")).toMatchObject({ exitCode: 0 });

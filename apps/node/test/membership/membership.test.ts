@@ -192,7 +192,7 @@ it("if no administrator is left, an operator can promote a new one and approve i
   await haveEachOther([c, d]);
 });
 
-it("a cloned machine reports that it is a copy, and can join using the printed command", async () => {
+it("a cloned machine reports that it is a clone, and can join using the suggested command", async () => {
   const a = await createNode();
   await a.start();
   const b = await addNode(a);
@@ -224,7 +224,7 @@ it("a cloned machine reports that it is a copy, and can join using the printed c
 });
 
 describe("renaming a member", () => {
-  it("rejects a new origin that does not reach the node, and changes nothing", async () => {
+  it("rejects a new origin at which the node is unreachable, and changes nothing", async () => {
     const a = await createNode();
     await a.start();
     const b = await addNode(a);
@@ -333,7 +333,7 @@ describe("a rejected join", () => {
     }
   });
 
-  it("join reports a wrong clock", async () => {
+  it("join reports an incorrect system clock", async () => {
     const a = await createNode();
     await a.start();
     const token = await invite(a);
@@ -403,7 +403,7 @@ it("a read-only member rejects writes, because no partner would receive them", a
   await expectReplicating([a, node]);
 });
 
-it("partners from server.toml and members can be used together", async () => {
+it("partners configured in server.toml can coexist with cluster members", async () => {
   const [a, byHand] = await createPair();
   await a.addPartner(byHand);
   await byHand.addPartner(a, { automaticRefresh: true });
@@ -427,7 +427,7 @@ it("partners from server.toml and members can be used together", async () => {
   expect((await a.status()).partners.map(({ origin }) => origin)).toEqual([byHand.origin]);
 });
 
-it("status shows the new origin of a member whose section in server.toml still has the old one", async () => {
+it("status shows a member's new origin even if server.toml still contains the old origin", async () => {
   const a = await createNode();
   await a.start();
   const b = await addNode(a);

@@ -28,7 +28,7 @@ const fingerprintOf = async (node: TestNode): Promise<string | undefined> =>
 const acceptedBy = async (node: TestNode): Promise<string[]> =>
   ((await node.status()).partners[0]?.certificates ?? []).map(({ fingerprintSha256 }) => fingerprintSha256);
 
-it("renews certificates without rejecting or losing any write, and remembers them after a restart", async () => {
+it("renews certificates without rejecting or losing any writes, and persists the certificates across a restart", async () => {
   const [a, b] = await createPair();
   await a.addPartner(b);
   await b.addPartner(a, { automaticRefresh: true });

@@ -91,7 +91,7 @@ describe.runIf(promtool !== undefined)("Prometheus alerts", () => {
     await fires([up, ...unready], "ConcordatNotReady");
   });
 
-  it("fires one alert for a silent site, unless another full node still sees the site", async () => {
+  it("fires one alert for an unresponsive site, unless another full node is still in contact with the site", async () => {
     const overdue = (instance: string, value: number): Series => ({
       series: labelled("concordat_site_overdue", { ...target, instance, domain: "chain", site: "shop-7" }),
       values: `${value}x60`,
@@ -106,7 +106,7 @@ describe.runIf(promtool !== undefined)("Prometheus alerts", () => {
     await firesOf([...node, overdue("node-b.example:8443", 0)]);
   });
 
-  it("fires one alert for a site that reports a problem, and one for a site that is short of disk space", async () => {
+  it("fires one alert for a site that reports a problem, and another for a site that is low on disk space", async () => {
     const site = { domain: "chain", site: "shop-7" };
     const problems = (code: string, count: number) => sample("concordat_site_problems", count, { ...site, code });
     const free = (bytes: number) => sample("concordat_site_disk_free_bytes", bytes, site);

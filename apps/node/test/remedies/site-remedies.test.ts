@@ -69,7 +69,7 @@ const cases = Object.entries(SITE_SITUATIONS)
   .flatMap(([code, plant]) => (typeof plant === "string" ? [] : [[code, plant] as const]))
   .filter(([code]) => process.env.CONCORDAT_SITE_CONDITIONS === "all" || SAMPLE.includes(code));
 
-it.for(cases)("headquarters shows a site's condition, and its remedy works: %s", async ([code, plant], { skip }) => {
+it.for(cases)("headquarters reports a problem at a site, and the suggested remedy fixes it: %s", async ([code, plant], { skip }) => {
   const situation = await plant();
   if (situation === undefined) return skip("This problem cannot be set up on this machine.");
   const { headquarters, hub, isFoundAtHeadquarters, others = [], shop, way = 0 } = situation;
@@ -120,7 +120,7 @@ it.each(["remove", "retire"])(
   },
 );
 
-it("a shop's problem makes status exit with 6 on the hub, but the hub's probes and upgrade check still pass", async () => {
+it("a problem at a site makes status exit with 6 on the hub, but the hub's probes and upgrade check still pass", async () => {
   const chain = await startChain();
   const { hub, shop } = chain;
   await hub.json("backup", "before-upgrade.concordat");

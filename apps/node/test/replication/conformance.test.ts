@@ -70,7 +70,7 @@ describe("concordat conformance", () => {
     expect([exitCode, stdout]).toEqual([7, expect.stringContaining("did not open a concordat-supply/1 connection")]);
   });
 
-  it("acts as a malicious site, and confirms that it cannot write or read outside its areas", async () => {
+  it("impersonates a malicious site, and verifies that the site cannot read or write outside its areas", async () => {
     const hq = await createNode();
     await hq.start();
     for (const area of ["all", "shop-9"]) await hq.put({ title: "tea", area });

@@ -5,7 +5,7 @@ import { createPair } from "../testing/nodes.js";
 
 const readyz = ({ socketPath }: TestNode) => fetchOnce({ socketPath, path: "/readyz" });
 
-it("pauses replication with a partner, reports the pause everywhere, keeps it across a restart, and resumes", async () => {
+it("paused replication with a partner is reported everywhere, stays paused after a restart, and can be resumed", async () => {
   const [a, b] = await createPair();
   await a.addPartner(b);
   await b.addPartner(a, { automaticRefresh: true });

@@ -103,7 +103,7 @@ const replicating = async (): Promise<[TestNode, TestNode]> => {
 
 const titles = async (node: TestNode): Promise<string> => (await node.run("entry", "list")).stdout;
 
-describe("changes that only this node has", () => {
+describe("changes that exist only on this node", () => {
   it("a refresh within the same domain keeps the node's local changes", async () => {
     const [a, b] = await replicating();
     await b.run("pause", a.origin);
@@ -115,7 +115,7 @@ describe("changes that only this node has", () => {
     expect(await titles(a)).toContain("written during the pause");
   });
 
-  it("discarded changes are saved to a file that status names, and import restores one or all of them", async () => {
+  it("discarded changes are saved to a file that status reports, and import can restore one or all of them", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await b.addPartner(a);

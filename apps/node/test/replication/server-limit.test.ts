@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createPair } from "../testing/nodes.js";
 
-it("raise-server-limit names a partner that has never connected, and raises the limit with --force", async () => {
+it("raise-server-limit reports a partner that has never connected, and raises the limit anyway with --force", async () => {
   const [node, other] = await createPair();
   await node.addPartner(other);
   await node.start();

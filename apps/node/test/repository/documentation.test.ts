@@ -49,7 +49,7 @@ it.each([
   "errors/README.md#unreachable",
   "monitoring.md#alerts",
   "operations.md#the-status",
-])("docs/%s, which released versions refer to, still exists", (link) => {
+])("docs/%s still exists, because released versions refer to it", (link) => {
   const [page = "", anchor] = link.split("#");
   expect(anchorsIn(textOf(page))).toContain(`#${anchor}`);
 });
@@ -67,7 +67,7 @@ describe("errors/README.md", () => {
     expect(explained.filter(([code, { meaning }]) => code in FINDINGS && meaning !== undefined)).toEqual([]);
   });
 
-  it.each(ERRORS_WITH_PAGE)("%s is listed in the tables of codes, and its remedy names a command", (code) => {
+  it.each(ERRORS_WITH_PAGE)("%s is listed in the code tables, and its remedy includes a command", (code) => {
     expect(new Map(explained).get(code)?.remedy).toContain("`concordat ");
     expect(page + textOf("reference/http-api.md")).toMatch(
       new RegExp(`^\\| \\[\`${code}\`\\]\\(.*#${code}\\) \\| `, "m"),

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { REPOSITORY_FILES, textOfFile } from "../testing/repository-files.js";
 
-it("every threat on the security page names a test file that exists", () => {
+it("every threat on the security page references an existing test file", () => {
   const tables = textOfFile("docs/internals/security.md").matchAll(/^\| Threat \|.*\n.*\n((?:\|.*\n)+)/gim);
   const rows = [...tables].flatMap(([, body = ""]) => body.trim().split("\n"));
   expect(rows.length).toBeGreaterThan(30);

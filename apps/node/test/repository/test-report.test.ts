@@ -73,7 +73,7 @@ it("the summary lists each failed test, and each test that passed on retry with 
   expect(text).toMatch(/\nSKIPPED in apps\/node\/test\/\S+: needs a server\n/);
 });
 
-it("the summary fails a run in which more than three tests needed a retry", () => {
+it("the summary marks a run as failed if more than three tests needed a retry", () => {
   const refusal = "FAILED: more than 3 tests needed a second attempt";
   expect(summaryOf([report])).toEqual({ isRefused: true, text: expect.stringContaining(refusal) });
   expect(summaryOf([without("unlucky a")])).toEqual({ isRefused: false, text: expect.not.stringContaining(refusal) });

@@ -84,7 +84,7 @@ describe("the data API over TCP", () => {
   });
 
   it.each(["10.0.3.17:8443", "10.0.3.17", "[2001:db8::17]:8443"])(
-    "accepts the IP address %s as the Host header, as load balancers and Prometheus send it",
+    "accepts the IP address %s in the Host header, as sent by load balancers and Prometheus",
     async (host) => {
       expect((await fetchOnce({ port, path: "/readyz", headers: { host } })).status).toBe(200);
       const token = await authorise(`by-${host.replace(/\W/g, "-")}`, "monitor");

@@ -107,7 +107,7 @@ it("token names must be unique, and creating a cluster token requires cluster me
   });
 });
 
-it("an expired cluster token is rejected, and the remedy replaces it everywhere", async () => {
+it("an expired cluster token is rejected, and the suggested remedy replaces the token on all nodes", async () => {
   const node = await createNode();
   const at = await withApiPort(node);
   await node.start();

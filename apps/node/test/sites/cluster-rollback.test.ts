@@ -29,7 +29,7 @@ const setDatabaseAside = async ({ directory }: TestNode): Promise<void> => {
       await rename(join(directory, "data", name), join(directory, "before-rollback", name));
 };
 
-it("the guide's steps roll back a cluster with sites, and keep the sales", async () => {
+it("following the guide rolls back a cluster with sites without losing the sites' sales", async () => {
   const hubs = await startHeadquarters();
   const [a, b] = hubs;
   const shops = [await startShop(a, "shop-1"), await startShop(b, "shop-2"), await startShop(a, "shop-3")] as const;
@@ -96,7 +96,7 @@ it("the guide's steps roll back a cluster with sites, and keep the sales", async
     );
 });
 
-it("restore warns that deleted entries can return, but only if the backup is older than the purge interval", async () => {
+it("restore warns that deleted entries may reappear, but only if the backup is older than the purge interval", async () => {
   const hq = await createNode();
   await hq.start();
   await hq.json("backup", "old.concordat");

@@ -105,7 +105,7 @@ describe("members retire", () => {
   });
 });
 
-it("`concordat areas` lists each area with its entries and sites, and names the areas that no site reads", async () => {
+it("`concordat areas` lists each area with its entries and sites, and flags areas that no site reads", async () => {
   const hub = await startHub();
   await startShop(hub, "shop-7");
   for (const attributes of [{ area: "all" }, { area: "all" }, { area: "shop7" }, { title: "payroll" }])
@@ -124,7 +124,7 @@ it("`concordat areas` lists each area with its entries and sites, and names the 
   expect(stderr).toContain('"shop7"');
 });
 
-it("`unsent` counts the writes that no full node has yet, even on a stopped node, and can wait for delivery", async () => {
+it("`unsent` counts writes that have not reached a full node, even on a stopped node, and can wait for delivery", async () => {
   const hub = await startHub();
   const shop = await startShop(hub, "shop-7");
   await shop.put({ title: "sent" });
@@ -178,7 +178,7 @@ describe("the shared schema", () => {
 });
 
 describe("a backup with the node's identity", () => {
-  it("rebuilds headquarters on an empty disk, and the sites send back the changes that the backup lacks", async () => {
+  it("rebuilds headquarters on an empty disk, and the sites resend the changes that are missing from the backup", async () => {
     const hub = await startHub();
     const shop = await startShop(hub, "shop-7");
     await hub.json("token", "create", "till", "--scope", "write");

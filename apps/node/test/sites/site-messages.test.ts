@@ -45,7 +45,7 @@ it("a site logs the reason for its refresh, and reports that its lost writes wer
   expect((await shop.run("members", "areas", "shop-2", "--reads", "all")).stderr).toContain("Only an administrator");
 });
 
-it("the remedy on a site recovers the changes that a rolled-back hub running version 0.4 has lost", async () => {
+it("running the remedy on a site recovers the changes that a version 0.4 hub lost in a rollback", async () => {
   const released = await unpackProgram("700e82c");
   onTestFinished(() => rm(released, { recursive: true }));
   const hub = await createNode();

@@ -24,7 +24,7 @@ const startNode = async (): Promise<TestNode> => {
 
 const refusal = (text: string) => ({ exitCode: expect.toSatisfy(Boolean), stderr: expect.stringContaining(text) });
 
-it("a site joins with a token, holds only its areas, and commands report that it is a site", async () => {
+it("a site joins with a token, stores only its own areas, and is reported as a site by the CLI", async () => {
   const hq = await startNode();
   const tea = await hq.put({ title: "tea", area: "all" });
   await hq.put({ title: "of another shop", area: "shop-9" });
@@ -199,7 +199,7 @@ it("a full node never sends a site data from other areas, even if sites.json is 
   expect(await readFile(join(hq.directory, "data/membership.json"), "utf8")).not.toContain("shop-1");
 });
 
-it("if a site's disk is cloned, one copy can join again and both keep their writes", async () => {
+it("if a site's disk is cloned, one clone can rejoin and neither clone loses writes", async () => {
   const hq = await startNode();
   const shop = await startShop(hq, "shop-1");
   const copy = await createCaller("shop-1");

@@ -58,7 +58,7 @@ describe("the declaration comparison", () => {
       return { ...one, files: new Map([...one.files].map(([path, text]) => [path, edit(text)])) };
     });
 
-  it("the declaration comparison reports changes that would break a program", () => {
+  it("the declaration comparison reports breaking changes", () => {
     const messages = compileClaims(
       released,
       changed([

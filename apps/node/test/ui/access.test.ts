@@ -144,7 +144,7 @@ describe("the web UI session", () => {
     expect((await get("api/backup?name=../backup%3Fidentity=true", headers)).status).toBe(400);
   });
 
-  it("rejects creating or downloading backups and creating tokens in read-only mode", async () => {
+  it("rejects backup creation, backup downloads and token creation in read-only mode", async () => {
     const { port, path, token, stop } = await startUi(node, "--no-open", "--read-only");
     const origin = `http://127.0.0.1:${port}`;
     const entered = await fetchOnce({ port, method: "POST", path: `${path}session`, body: token, headers: { origin } });

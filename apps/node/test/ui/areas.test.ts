@@ -30,7 +30,7 @@ const namesAt = async (replica: Replica) => (await replica.list()).entries.map((
 describe.runIf(hasChromium)("areas and sites in the data browser", () => {
   const open = pageOpener();
 
-  it("assigns a new product to the same area as the other products, and shows which sites hold it", async () => {
+  it("assigns a new product to the same area as the other products, and shows which sites replicate it", async () => {
     const { hq, shop } = await openShop();
     const page = await open(hq, "/new?kind=product");
     await page.getByLabel("name", { exact: true }).fill("Christmas Blend");
@@ -43,7 +43,7 @@ describe.runIf(hasChromium)("areas and sites in the data browser", () => {
     await expect.poll(() => namesAt(shop)).toContain("Christmas Blend");
   });
 
-  it("warns about an entry that no site will hold, and moves an entry with the keyboard", async () => {
+  it("warns if an entry will not be replicated to any site, and moves an entry using the keyboard", async () => {
     const { hq, assam } = await openShop();
     const page = await open(hq, "/new?kind=salary");
     await page.getByText("No site holds an entry without an area.").waitFor();

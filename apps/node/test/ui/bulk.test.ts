@@ -19,7 +19,7 @@ const openProducts = async (options: Partial<ReplicaOptions> = {}) => {
 
 const firstPrices = async (page: Page) => (await page.locator('td[data-label="price"]').allInnerTexts()).slice(0, 3);
 
-describe.runIf(hasChromium)("lists of more than one page", () => {
+describe.runIf(hasChromium)("lists that span multiple pages", () => {
   const open = pageOpener();
 
   it("sorts by a column that has no index, and keeps the entries without a value at the end", async () => {
@@ -54,7 +54,7 @@ describe.runIf(hasChromium)("lists of more than one page", () => {
     expect(first).toBeCloseTo(last, 0);
   });
 
-  it("filters by comparison, and edits and deletes all matches with the keyboard", async () => {
+  it("filters with a comparison operator, and edits and deletes all matching entries using the keyboard", async () => {
     const replica = await openProducts();
     const page = await open(replica, "/data?kind=product");
     await tabAndEnter(page.getByRole("button", { name: "Filter by price" }));

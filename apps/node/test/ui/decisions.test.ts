@@ -109,7 +109,7 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     return { ...shop, tea };
   };
 
-  it("names a deleted entry that is still referenced, and restores its latest values with one key press", async () => {
+  it("shows the name of a deleted entry that is still referenced, and restores the entry with one key press", async () => {
     const { here, there, page, tea } = await openWithoutTea();
     for (const price of [4.5, 5]) {
       await page.getByRole("article").press("2");

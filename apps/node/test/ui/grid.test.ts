@@ -30,7 +30,7 @@ describe.runIf(hasChromium)("the editable table", () => {
   const cell = (page: Page, row: string, name: string) =>
     page.getByRole("row", { name: `Select ${row}` }).locator(`[data-name="${name}"]`);
 
-  it("keeps a cell's input if it is invalid or someone else changed the value", async () => {
+  it("preserves the text typed into a cell if it is invalid or another user has changed the value", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const uuid = await replica.create({ kind: "product", name: "Tea", price: 1 });
     const cup = await replica.create({ kind: "product", name: "Cup" });
@@ -81,7 +81,7 @@ describe.runIf(hasChromium)("the editable table", () => {
     await expect.poll(async () => (await page.getByRole("rowheader").allInnerTexts())[0]).toBe("Tea 0");
   });
 
-  it("keeps the layout stable during other people's writes, and keeps input in a row that was deleted", async () => {
+  it("keeps the layout stable while other users write, and preserves unsaved input in a deleted row", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const uuid = await replica.create({ kind: "tea", name: "Assam", garden: "x", price: 1 });
     const page = await open(replica, "/data?kind=tea");

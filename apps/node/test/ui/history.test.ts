@@ -22,7 +22,7 @@ const priceOf = async (replica: Replica, uuid: Uuid) => (await replica.get(uuid)
 describe.runIf(hasChromium)("the history in the web UI", () => {
   const open = pageOpener();
 
-  it("previews the revert of a script's mistakes, and reverts only what the preview showed", async () => {
+  it("previews reverting a script's erroneous writes, and reverts only the previewed changes", async () => {
     const { replica, assam, sencha, mate } = await openShop();
     const by = "price-job";
     await replica.transact((tx) => Promise.all([assam, sencha].map((uuid) => tx.modify(uuid, { price: 0 }))), { by });
@@ -75,7 +75,7 @@ describe.runIf(hasChromium)("the history in the web UI", () => {
     expect((await replica.get(assam))?.attributes).toEqual({ kind: "tea", name: "Assam", price: 10, secret: "old" });
   });
 
-  it("restores one deleted entry without the others that were deleted with it", async () => {
+  it("restores a single deleted entry without restoring the other entries that were deleted with it", async () => {
     const replica = await openReplica({ storage: memoryStorage(), history: true });
     onTestFinished(() => replica.close());
     const [alone, ...together] = await Promise.all(["Assam", "Sencha", "Mate"].map((name) => replica.create({ name })));

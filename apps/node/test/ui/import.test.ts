@@ -13,7 +13,7 @@ const choose = (page: Page, name: string, text: string): Promise<void> =>
 describe.runIf(hasChromium)("importing a file in the web UI", () => {
   const open = pageOpener();
 
-  it("asks how rows match entries, shows the plan, imports into a daemon, and undoes the import", async () => {
+  it("asks how to match rows to entries, previews the import, runs it on a daemon, and undoes it", async () => {
     const node = await createNode();
     await node.start();
     const assam = await node.put({ kind: "product", sku: "T1", name: "Assam", price: 9.5 });

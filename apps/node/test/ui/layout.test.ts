@@ -124,7 +124,7 @@ describe.runIf(hasChromium)("the layout of the web UI", () => {
   });
 
   it.each(SCREENS)(
-    "shows each remedy's commands and the node to run them on, at a width of $width pixels",
+    "shows each remedy's commands and which node to run them on, at a width of $width pixels",
     async (screen) => {
       await showOn(screen, "light");
       const problem = page.locator("details.finding", { hasText: "node-e" });

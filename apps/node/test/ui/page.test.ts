@@ -99,7 +99,7 @@ describe.runIf(hasChromium)("the Overview, Nodes and Settings sections", () => {
     expect(await button.evaluate((element) => element === element.ownerDocument.activeElement)).toBe(true);
   });
 
-  it("passes the accessibility checks for a partner with a problem in light and dark mode, on narrow and wide screens", async () => {
+  it("passes accessibility checks while showing a partner problem, in both colour schemes and on narrow and wide screens", async () => {
     expect(await barriersOnAnyScreen(page)).toEqual([]);
   });
 
@@ -280,7 +280,7 @@ describe.runIf(hasChromium)("the Overview, Nodes and Settings sections", () => {
     expect(await row.count()).toBe(0);
   });
 
-  it("reports a stopped daemon, keeps the last status, and recovers when the daemon restarts", async () => {
+  it("reports that the daemon has stopped, keeps showing the last status, and recovers when the daemon restarts", async () => {
     await b?.stop();
     await said("The daemon is not responding");
     await said("concordat server");

@@ -100,7 +100,7 @@ describe.runIf(hasChromium)("typing faster than the web UI renders", () => {
     }
   });
 
-  it("keeps the first typed character in a cell of any type", async () => {
+  it("does not drop the first character typed into a cell of any type", async () => {
     await cell("Assam", "tags").focus();
     await hurry(..."malty", "Enter", "Enter");
     await page.getByText("Changed tags of Assam").waitFor();
@@ -141,7 +141,7 @@ describe.runIf(hasChromium)("typing faster than the web UI renders", () => {
     expect(await shop.count({ price: 7 })).toBe(0);
   });
 
-  it("accepts keys in a confirmation dialog as soon as it opens", async () => {
+  it("a confirmation dialog accepts keyboard input as soon as it opens", async () => {
     await page.getByLabel("Select Assam").check();
     await page.getByRole("button", { name: "Delete" }).focus();
     await hurry("Enter", "Tab", "Enter");

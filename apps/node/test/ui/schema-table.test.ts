@@ -136,7 +136,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
     expect(await page.getByRole("textbox", { name: "state" }).inputValue()).toBe("draft");
   });
 
-  it("filters by a whole day and by a referenced entry's name, and does not sort by a hidden UUID", async () => {
+  it("filters by calendar day and by a referenced entry's name, and does not sort a reference column by UUID", async () => {
     const { replica } = await openShop();
     const { customer, order } = replica.kinds;
     const [ann, bo] = [await customer.create({ name: "Ann Lee", town: "Bern" }), await customer.create({ name: "Bo" })];
@@ -190,7 +190,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
     expect(await barriersOn(page)).toEqual([]);
   });
 
-  it("names a deleted entry in the history, and suggests the full name of an actor", async () => {
+  it("shows a deleted entry's name in the history, and suggests an actor's full name for a partial match", async () => {
     const { replica, uuids } = await openShop();
     await actingAs(replica, "app ann").modify(uuids[0] as Uuid, { price: 5 });
     await replica.delete(uuids[0] as Uuid);

@@ -58,7 +58,7 @@ describe.runIf(hasChromium)("web UI sections", () => {
     expect(found).toEqual([]);
   });
 
-  it("empty sections explain what is missing on a new node", async () => {
+  it("on a new node, each empty section explains why it is empty", async () => {
     const node = await createNode();
     await node.start();
     const page = await openPage(node);

@@ -76,7 +76,7 @@ describe.runIf(hasChromium)("unsaved input in the web UI", () => {
     expect((await replica.get(uuid))?.attributes.name).toBe("Green tea");
   });
 
-  it("merges an edit to a set with other people's additions", async () => {
+  it("merges an edit to a set with elements that other users have added", async () => {
     const replica = await openReplica({ storage: memoryStorage(), attributes: { tags: { merge: "set" } } });
     const uuid = await replica.create({ kind: "product", name: "Teapot", tags: ["new"] });
     const page = await openEntry(replica, uuid);
@@ -88,7 +88,7 @@ describe.runIf(hasChromium)("unsaved input in the web UI", () => {
     expect([...(tags as Iterable<string>)].toSorted()).toEqual(["heavy", "iron", "new"]);
   });
 
-  it("parses times in the user's time zone, and parses input as a number if other entries have numbers", async () => {
+  it("parses times in the user's time zone, and parses a new attribute as a number if it is numeric in other entries", async () => {
     const replica = await openReplica({ storage: memoryStorage() });
     const uuid = await replica.create({ kind: "order", placedAt: "2026-10-21T09:37:00.000Z" });
     await replica.create({ kind: "order", price: 7.5 });

@@ -35,7 +35,7 @@ it("splits a large action into transactions, and undoes all of them together", a
   expect(sizes).toEqual([10_000, 10_000, 5_000]);
 });
 
-it("reports how much of a failed action was written, and can resume an interrupted undo of those writes", async () => {
+it("reports how much of a failed action was written, and can resume undoing the action after an interruption", async () => {
   const { sizes, changeAll } = writerWith(false, 3, 5);
   const failure: unknown = await changeAll().catch((error: unknown) => error);
   if (!(failure instanceof PartlyDone) || failure.act.undoing.kind !== "write-back") throw failure;

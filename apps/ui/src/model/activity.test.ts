@@ -14,7 +14,7 @@ it("sums the entries received per second across all partners, and ignores a coun
   expect(withActivity([], at(0, 10, 500), at(2, 16, 0, 4))).toEqual([{ atMs: 2_000, entriesPerSecond: 5 }]);
 });
 
-it("keeps only the samples of the last five minutes", () => {
+it("retains only the last five minutes of samples", () => {
   const samples = [1_000, 200_000].map((atMs) => ({ atMs, entriesPerSecond: 1 }));
   expect(withActivity(samples, at(400), at(401)).map(({ atMs }) => atMs)).toEqual([200_000, 401_000]);
 });

@@ -14,7 +14,7 @@ const FORM: InvitationForm = {
   requiresApproval: false,
 };
 
-it("invites a site with its areas", () => {
+it("includes the site's areas in a site invitation", () => {
   const areas = { reads: ["all", "basel"], writes: ["basel"], gives: ["shop-*"] };
   expect(inviteRequest(FORM)).toEqual({ name: "basel", ...areas, expectEveryMs: 86_400_000, ttlMs: 900_000 });
   expect(inviteTwin(FORM)?.("")).toBe(
@@ -27,7 +27,7 @@ it("allows a site to move entries only if the form lists destination areas", () 
   expect(inviteTwin({ ...FORM, gives: "" })?.("")).toContain("--gives none");
 });
 
-it("never turns a site without areas into a full node", () => {
+it("never creates a full node invitation for a site that has no areas", () => {
   const empty = { ...FORM, reads: " , " };
   expect(inviteRequest(empty).reads).toEqual([]);
   expect(inviteTwin(empty)).toBeUndefined();

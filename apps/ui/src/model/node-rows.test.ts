@@ -29,7 +29,7 @@ describe("nodeRows", () => {
     ]);
   });
 
-  it("shows a site that is switched off as offline, with neither a green tick nor a lag of 0", () => {
+  it("shows a powered-off site as offline, without a green tick or a lag of 0", () => {
     const link = partnerAnswer("zug", { ...AWAY, behindBy: { seconds: 0, changes: 0 } });
     const row = rowOf(siteAnswer("zug", contact({ isOnline: false, lastSeenAt: EARLIER })), link);
     expect(row).toMatchObject({ state: "Offline", tone: "neutral", lastSeenAt: EARLIER, lagMs: undefined });
@@ -40,7 +40,7 @@ describe("nodeRows", () => {
     expect(row).toMatchObject({ state: "Offline", isOnline: false });
   });
 
-  it("shows a site that is connected to another full node as online, without the lag of the idle link", () => {
+  it("shows a site that is connected to another full node as online, and ignores the lag of its idle link", () => {
     const link = partnerAnswer("zug", { ...AWAY, behindBy: { seconds: 900, changes: 3 } });
     expect(rowOf(siteAnswer("zug", contact({ follows: B })), link)).toMatchObject({
       state: "Online",

@@ -21,7 +21,7 @@ const status = statusAnswer({
   },
 });
 
-it("lists this node first, then the servers with the newest changes, and names partners by origin", () => {
+it("lists this node first, then the servers with the newest changes, and labels partners by origin", () => {
   const { columns, rows } = ruvMatrix(status);
   expect(columns).toEqual(["this node", "repl://b:1"]);
   expect(rows.map(({ shortName, owner, newest, purged }) => [shortName, owner, newest, purged])).toEqual([

@@ -20,7 +20,7 @@ it("changes only the lists that were edited", () => {
   expect(areaOptions(areaChange(SITE, { ...texts, writes: "" }))).toEqual(["--writes", "none"]);
 });
 
-it("lets a site move entries anywhere only if the user asks for that", () => {
+it("allows a site to move entries to any area only if the user explicitly requests it", () => {
   expect(areaChange(SITE, { ...areaTextsOf(SITE), gives: "" })).toEqual({ gives: [] });
   expect(areaChange(SITE, { ...areaTextsOf(SITE), gives: "*" })).toEqual({ gives: ["*"] });
   const { gives: _, ...unlimited } = SITE;

@@ -10,6 +10,6 @@ it.each([
   ["is about to expire", "warning", 1],
   ["expires now", "trouble", 0],
   ["expired yesterday", "trouble", -DAY_MS],
-])("a certificate that %s has the tone %s", (_, tone, leftMs) => {
+])("a certificate that %s is displayed with the tone %s", (_, tone, leftMs) => {
   expect(toneOfExpiry(leftMs)).toBe(tone);
 });

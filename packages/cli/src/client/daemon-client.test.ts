@@ -91,7 +91,7 @@ it("returns undefined for a response without a body", async () => {
   expect(await against(empty, (daemon) => daemon.json({ method: "DELETE", path: "/v1/x" }))).toBeUndefined();
 });
 
-it("throws an error response from json(), but returns it unchanged from response()", async () => {
+it("json() throws on an error response, whereas response() returns the error response unchanged", async () => {
   const refuse: RequestListener = (_, response) =>
     void response
       .writeHead(409, { "content-type": "application/problem+json" })

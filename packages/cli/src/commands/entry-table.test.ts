@@ -12,7 +12,7 @@ const entry = (attributes: EntryJson["attributes"], more: Partial<EntryJson> = {
   ...more,
 });
 
-it("gives each attribute a column, with the most common attribute first", () => {
+it("shows one column per attribute, with the most common attribute first", () => {
   const entries = [entry({ tags: ["new"], title: "Tea" }), entry({ title: "" }), entry({ title: "two\nlines" })];
   expect(entryTable(entries, 100)).toEqual({
     lines: [

@@ -28,7 +28,7 @@ it("shows the name and the values of a changed entry on one line of 80 columns",
   ]);
 });
 
-it("shortens the column of changes last, and always shows that a transaction was reverted", () => {
+it("truncates the changes column last, and never truncates the 'reverted' label", () => {
   const by = `import ${COFFEE} /var/imports/prices.csv`;
   const old = { by, at: new Date(2026, 0, 31, 12).toISOString(), isReverted: true, areas: ["shop-7", "shop-8"] };
   const lines = historyTable([rowOf(), rowOf(old, "x".repeat(100))], 80);

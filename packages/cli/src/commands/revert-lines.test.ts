@@ -24,7 +24,7 @@ it.each(["plan", "done"] as const)(
 );
 
 const NOW = new Date("2026-11-27T12:00:00.000Z");
-it("warns of a gap only if the selected period starts before the oldest history record", () => {
+it("warns about missing history only if the selected period starts before the oldest history record", () => {
   const outcome = skippedFor("unrecorded");
   expect(gapLines(outcome, NOW)).toEqual([]);
   expect(gapLines({ ...outcome, recordsSince: "2026-11-20T12:00:00.000000Z" }, NOW)[0]).toContain("2026-11-2");

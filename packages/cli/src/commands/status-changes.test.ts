@@ -12,7 +12,7 @@ const status = (health: "ok" | "degraded", states: Readonly<Record<string, strin
 const changes = (...[before, after]: Parameters<typeof stateChanges>) =>
   stateChanges(before, after).map(({ of, from, to }) => [of, from, to]);
 
-it("reports every state at first, and then only state changes", () => {
+it("reports all states initially, and only state changes afterwards", () => {
   const first = status("ok", { b: "in-sync", c: "in-sync" });
   expect(changes(undefined, first)).toEqual([
     ["node", undefined, "ok"],

@@ -44,7 +44,7 @@ it.each([
   expect(sent.counts).toMatchObject({ [outcome]: 1 });
 });
 
-it("an emptied cell removes a value that a constraint hides", async () => {
+it("clearing a cell removes a value that is hidden by a constraint", async () => {
   const node = await nodeUnderTest({ maker: { reference: true } });
   await node.import(Buffer.from(`uuid,name,maker\n${ID},tea,${randomUUID()}\n`));
   expect((await compare(node, `uuid,name,maker\n${ID},tea,\n`)).counts).toMatchObject({ changed: 1 });

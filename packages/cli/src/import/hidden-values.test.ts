@@ -39,7 +39,7 @@ const nodeWithHidden = async (): Promise<NodeUnderTest> => {
 };
 
 test.each(["into the node that it comes from", "into a new one"])(
-  "keeps values that the schema hides through an export and an import %s",
+  "preserves values hidden by the schema across an export and an import %s",
   async (where) => {
     const from = await nodeWithHidden();
     const hidden = { name: "x", owner: late, members: [late] };
@@ -58,7 +58,7 @@ test.each(["into the node that it comes from", "into a new one"])(
 test.each([
   ["PUT", { title: "new" }],
   ["PATCH", { title: "new", members: [] }],
-])("keeps values that the schema hides through a %s of other attributes", async (method, written) => {
+])("preserves values hidden by the schema across a %s of other attributes", async (method, written) => {
   const { replica, send } = await nodeWithHidden();
   const answer = await send(method, `/v1/entries/${LOSER}`, { attributes: written });
   expect(answer.status).toBe(200);

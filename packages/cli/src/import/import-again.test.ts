@@ -62,7 +62,7 @@ it("the later of two lines with the same UUID wins, regardless of their sizes or
   }
 });
 
-it("a keyed import keeps corrections to an entry that 0.2.0 imported", async () => {
+it("a keyed import preserves corrections to an entry that was imported by version 0.2.0", async () => {
   const node = await nodeUnderTest();
   const [uuid] = new RowIdentity("list").of({ line: 1, attributes: { number: 1, town: "Bern" } }).former ?? [];
   await node.replica.create({ number: 1, town: "Zug" }, { uuid });
@@ -107,7 +107,7 @@ it("merges a UUID conflict entry from an old export into the original entry, wit
   }
 });
 
-it("an emptied cell removes the nested property that an earlier import wrote", async () => {
+it("clearing a cell removes the nested property that an earlier import wrote", async () => {
   const node = await nodeUnderTest();
   await node.import(Buffer.from("name,home.town,home.zip\nAnna,Lund,2\n"), { key: "name" });
   await node.import(Buffer.from("name,home.town,home.zip\nAnna,,2\n"), { key: "name", id: OTHER });
@@ -172,7 +172,7 @@ it("repeated nightly imports do not accumulate import records, and the records e
 });
 
 describe("undoing an import", () => {
-  it("undo reverts only unmodified values, works once, and allows the file to be imported again", async () => {
+  it("undo reverts only unmodified values, can be run only once, and allows the file to be imported again", async () => {
     const node = await nodeUnderTest();
     const before = await node.replica.create({ name: "before", town: "Lund" });
     const lines = [
@@ -203,7 +203,7 @@ describe("undoing an import", () => {
     expect((await node.replica.get(uuid))?.hiddenValues).toBeUndefined();
   });
 
-  it("undo keeps a change that another node made before the import but that arrived afterwards", async () => {
+  it("undo preserves a change that another node made before the import but replicated after it", async () => {
     const [node, away] = [await nodeUnderTest(), await nodeUnderTest()];
     const meet = async (): Promise<void> => {
       const connection = connect(node.replica, away.replica);

@@ -136,7 +136,7 @@ it("a map with different keys in each entry is exported as one column and round-
   expect(await attributes()).toEqual(before);
 });
 
-it("an edited cell changes only its attribute, and an emptied cell removes the attribute", async () => {
+it("editing a cell changes only that attribute, and clearing a cell removes the attribute", async () => {
   const { replica, import: importTable } = await nodeUnderTest(SCHEMA);
   const uuid = (await replica.create({ name: "Anna", phone: "046 1", town: "Lund", groups: ["staff"] })) as Uuid;
   await importTable(Buffer.from(`uuid,phone,town\n${uuid},046 2,\n`));

@@ -11,7 +11,7 @@ it.each([
   ["on repl://b.example:8444: concordat resume repl://a.example:8444", false],
   ["Run this on each of the others: concordat members approve repl://b.example:8444", false],
   ["nothing is wrong", false],
-])("adds -c only to a trailing command for this node: %s", (line, isNamed) => {
+])("appends -c only if the line ends with a command for this node: %s", (line, isNamed) => {
   expect(namingFile(line, "/etc/my node/server.toml")).toBe(isNamed ? `${line} -c '/etc/my node/server.toml'` : line);
   expect(namingFile(line, undefined)).toBe(line);
 });

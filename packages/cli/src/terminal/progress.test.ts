@@ -3,7 +3,7 @@ import { progressLine } from "./progress.js";
 
 const PROGRESS = { entries: 69_199, entriesTotal: 138_398, bytes: 18_300_000, bytesTotal: undefined };
 
-it("fills half of the progress bar when half of the entries are done", () => {
+it("fills half of the progress bar when half of the entries have been processed", () => {
   expect(progressLine("refreshing", PROGRESS, 7_000, 120)).toBe(
     `refreshing ${"█".repeat(14)}${"░".repeat(14)}  50 % 69,199 of 138,398 entries · 17.5 MiB · 9,886/s`,
   );

@@ -22,7 +22,7 @@ describe("refused connections", () => {
     ]);
   });
 
-  it("remembers a limited number of refused connections and drops the oldest", () => {
+  it("retains a limited number of refused connections, and evicts the oldest", () => {
     const refused = new RefusedConnections();
     for (let index = 0; index < 1_000; index += 1) refused.note(refusal(`10.0.0.${index}`, 1), index);
     expect(refused.list()).toHaveLength(16);
@@ -30,7 +30,7 @@ describe("refused connections", () => {
     expect(refused.list().at(-1)).toMatchObject({ from: "10.0.0.984" });
   });
 
-  it("forgets refused connections once the partner or its certificate is accepted", () => {
+  it("clears the record of refused connections once the partner or its certificate is accepted", () => {
     const refused = new RefusedConnections();
     refused.note({ ...refusal("10.0.0.1", 1), fingerprintSha256: "AA:BB" }, 0);
     refused.note({ ...refusal("10.0.0.2", 1), partner: "repl://b:1" }, 0);

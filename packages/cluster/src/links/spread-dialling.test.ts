@@ -24,7 +24,7 @@ it("a site in a large fleet waits for a random delay after its hub refuses a con
   expect(await retriesAtOnce(60_000, "ECONNREFUSED")).toBe(false);
 });
 
-it("a site retries immediately if its fleet is small, it dials a different hub, or its own network was down", async () => {
+it("a site retries immediately if the fleet is small, the hub is a different one, or the site's network was down", async () => {
   expect(await retriesAtOnce(0, "ECONNREFUSED")).toBe(true);
   expect(await retriesAtOnce(60_000, "ECONNREFUSED", "another hub")).toBe(true);
   expect(await retriesAtOnce(60_000, "ENETUNREACH")).toBe(true);

@@ -38,7 +38,7 @@ it("accepts both the pinned certificate and its successor until the successor is
   expect(accepted([one], [learned(one, two, 5)])).toEqual(["two"]);
 });
 
-it("accepts the certificate in a member's profile even after its successor was in use", () => {
+it("accepts the certificate in a member's profile even after a successor certificate has been used", () => {
   const chain = followChain([one.certificate.der], [learned(one, two, 5), learned(two, three, 9)], nobody, true);
   expect([...chain.accepted.keys()].map((key) => names.get(key))).toEqual(["one", "three"]);
 });

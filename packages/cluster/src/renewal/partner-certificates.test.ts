@@ -66,7 +66,7 @@ const hear = async (
 const accepted = (certificates: PartnerCertificates): string[] => [...certificates.accepted(B).keys()];
 const fingerprints = (...all: Identity[]): string[] => all.map(({ certificate }) => certificate.fingerprintSha256);
 
-it("learns and supersedes certificates, and remembers them after a restart", async () => {
+it("stores announced certificates, replaces superseded ones, and persists them across a restart", async () => {
   const [one, two, three] = [identity(), identity(), identity()];
   const config = [partner("b", one)];
   const before = await open(config);
@@ -115,7 +115,7 @@ it("rejects an announcement with a bad signature, another partner's certificate 
   expect(greeted).toEqual([]);
 });
 
-it("forgets the announcement of a member that was removed while this node was stopped", async () => {
+it("discards the certificate announcement of a member that was removed while this node was stopped", async () => {
   const [one, two] = [identity(), identity()];
   const before = await open([partner("b", one)]);
   await hear(before, one, { by: one, of: two });

@@ -7,7 +7,7 @@ const successor = { notBeforeMs: NOW_MS - 5 * 60_000 };
 const current = { notAfterMs: NOW_MS + 30 * DAY_MS };
 const partners = (...having: string[]) => ({ all: ["a", "b"], having: new Set(having) });
 
-it("switches certificates once all partners have the new one, or after the overlap period", () => {
+it("switches certificates once all partners have received the new certificate, or after the overlap period", () => {
   expect(decideSwitch(current, successor, partners("a"), NOW_MS)).toEqual({
     kind: "wait",
     having: ["a"],
@@ -26,7 +26,7 @@ it("switches certificates before the current one expires", () => {
   expect(decideSwitch({ notAfterMs: NOW_MS }, successor, partners("b"), NOW_MS).kind).toBe("overlap-over");
 });
 
-it("keeps a certificate while no partner accepts its successor, even if the clock is years ahead", () => {
+it("keeps the current certificate until a partner accepts its successor, even if the clock is years ahead", () => {
   const yearsAheadMs = NOW_MS + 4_000 * DAY_MS;
   expect(decideSwitch(current, successor, partners(), yearsAheadMs).kind).toBe("wait");
 });

@@ -116,7 +116,7 @@ it("lets applications join with a token from any member", async () => {
   await expect(b.served.members.join("hello")).rejects.toMatchObject({ code: "not_a_token" });
 });
 
-it("throws when a join fails, with a message that names library calls instead of commands", async () => {
+it("throws when a join fails, with a message that refers to library calls instead of CLI commands", async () => {
   const [a, b] = [await node("a"), await node("b")];
   await a.replica.create({ title: "what the others have" });
   await b.replica.create({ title: "its own" });
@@ -133,7 +133,7 @@ it("throws when a join fails, with a message that names library calls instead of
   await expect(c.served.members.join("hello")).rejects.not.toThrow(/concordat /);
 });
 
-it("rejects invalid serve() options with the reason", async () => {
+it("rejects invalid serve() options and explains why", async () => {
   const { replica, origin, served } = await node("a");
   const directory = join(folder, "other");
   const { certificate } = served;
@@ -210,7 +210,7 @@ it("starts even if a site's profile contains an invalid certificate", async () =
   expect(again.status().partners).toEqual([]);
 });
 
-it("a site invitation uses the replica's area attribute, and is rejected if it names another attribute", async () => {
+it("a site invitation uses the replica's area attribute, and is rejected if it specifies a different attribute", async () => {
   const [hq, shop] = [
     await openReplica({ storage: memoryStorage(), area: "branch" }),
     await openReplica({ storage: memoryStorage() }),

@@ -37,7 +37,7 @@ it("stops reporting a full disk after five minutes if free space cannot be measu
   expect(room.isFull).toBe(false);
 });
 
-it("stops reporting a full disk after five minutes if it has free space and smaller commits succeed", () => {
+it("stops reporting a full disk after five minutes if space is available and smaller commits succeed", () => {
   let nowMs = 0;
   const room = new DiskSpace(tmpdir(), () => nowMs);
   room.note(SALE, FULL);

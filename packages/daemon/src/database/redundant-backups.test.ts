@@ -28,7 +28,7 @@ test("deletes the backup with the oldest content, regardless of its timestamp", 
   expect(gone(former.slice(2), backup(5, { [A]: 5 }), 2)).toEqual(["day 400"]);
 });
 
-test("reads a backup whose header has only a digest, and deletes it only if the new backup has all its changes", async () => {
+test("reads a backup whose header contains only a digest, and deletes it only if the new backup supersedes it", async () => {
   const summarized = (day: number): FoundBackup => {
     const { header, path } = backup(day, {});
     return { path, header: { ...header, vector: { servers: 200_000 + day, newestMicros: day, digest: "" } } };
@@ -40,7 +40,7 @@ test("reads a backup whose header has only a digest, and deletes it only if the 
   expect([read, selected.map(({ path }) => path)]).toEqual([["day 1", "day 2"], ["day 2"]]);
 });
 
-test("a second backup on the same day replaces the first rather than another day's backup", () => {
+test("a second backup on the same day replaces that day's first backup, not a backup from another day", () => {
   const former = [1, 2, 3].map((day) => backup(day, { [A]: day }));
   expect(gone(former, backup(3.1, { [A]: 3.1 }), 3)).toEqual(["day 3"]);
 });

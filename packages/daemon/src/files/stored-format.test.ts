@@ -39,7 +39,7 @@ describe("files written by a newer version", () => {
   it.each([
     ["a token", () => join(directory, "tokens/shop.json"), () => new TokenDirectory(directory).find("shop")],
     ["the learned certificates", () => learnedCertificatesPath(directory), () => readLearnedCertificates(directory)],
-  ])("rejects %s from a newer version with its path and a remedy", async (_, pathOf, read) => {
+  ])("rejects %s from a newer version, and reports the path and a remedy", async (_, pathOf, read) => {
     const path = pathOf();
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, '{"format":2}');

@@ -42,7 +42,7 @@ it("keeps a pending deletion across a restart, but does not apply it again to a 
   expect(await statusOf(again, path)).toBe(200);
 });
 
-it("a pending deletion ignores an entry that this node creates later, but a new late deletion removes it", async () => {
+it("a pending deletion does not affect an entry that this node creates later, but a new `late` deletion does", async () => {
   const { b, path } = await apart();
   await b.send("DELETE", `${path}?late=true`);
   await b.send("PUT", path, { attributes: { title: "anew" } });
@@ -51,7 +51,7 @@ it("a pending deletion ignores an entry that this node creates later, but a new 
   expect((await b.send("DELETE", `${path}?late=true`)).status).toBe(204);
 });
 
-it("a pending deletion ignores an entry that this node created, even after a reboot", async () => {
+it("a pending deletion does not affect an entry that this node created, even after a reboot", async () => {
   const storage = memoryStorage();
   const { b, path } = await apart(storage);
   const uuid = path.slice(path.lastIndexOf("/") + 1) as Uuid;

@@ -18,7 +18,7 @@ const readiness = async (token?: string) => {
   return [response.status, await response.json()];
 };
 
-it("/readyz reveals why the node is not ready only to a valid token", async () => {
+it("/readyz reveals why the node is not ready only to clients with a valid token", async () => {
   expect(await readiness("valid")).toEqual([503, { ready: false, reasons: [expect.any(String)] }]);
   for (const token of [undefined, "made-up", "expired"])
     expect(await readiness(token), token).toEqual([503, { ready: false }]);

@@ -73,7 +73,7 @@ describe("a node that is no longer a member", () => {
   });
 });
 
-describe("a node that returns after a long time offline", () => {
+describe("a node that reconnects after a long time offline", () => {
   const refresh = { origin: B, entries: 1, entriesEstimate: 9, bytes: 1, bytesEstimate: 9 };
 
   it("a node is ready during a refresh only if it was recently in sync with another partner", () => {
@@ -191,7 +191,7 @@ describe("with three clocks", () => {
   const sentencesOf = (partners: readonly PartnerStatus[]) =>
     healthOf({ status: status(partners), node: node() }).conditions.map(({ message }) => message.replace(/.*\. /, ""));
 
-  it("identifies the wrong clock among three nodes", () => {
+  it("identifies which of three nodes has an incorrect clock", () => {
     expect(sentencesOf([clock(B, 1_200, "clock-skew"), clock(C, 1)])[0]).toBe(
       `The other partners agree with this node, so the clock of ${B} is wrong.`,
     );
@@ -200,7 +200,7 @@ describe("with three clocks", () => {
     expect(statusJson(status(own), "1", node()).verdict).toMatch(/^Attention: this node's clock is wrong; holding/);
   });
 
-  it("identifies the wrong clock even if the clocks are only minutes apart", () => {
+  it("identifies which node has an incorrect clock, even if the clocks differ by only a few minutes", () => {
     expect(sentencesOf([clock(B, 120), clock(C, 1)])).toEqual([
       `The other partners agree with this node, so the clock of ${B} is wrong.`,
     ]);

@@ -109,7 +109,7 @@ it.each<[string, Partial<PartnerStatus>, string[]]>([
   ],
 ])("reports %s", (_, more, expected) => expect(codes(more)).toEqual(expected));
 
-it("reports an expiring or unused pinned certificate, but not an old one if a valid one is also pinned", () => {
+it("reports an expiring or outdated pinned certificate, but ignores an expired pin if a valid pin also exists", () => {
   expect(codes({}, pinned(certificate(-1), certificate(100)))).toEqual([]);
   expect(codes({}, pinned(certificate(29)))).toEqual(["pin-expiring"]);
   expect(codes({}, { ...pinned(certificate(100)), isOutdated: true })).toEqual(["pin-outdated"]);
@@ -132,7 +132,7 @@ it("does not report a silent partner if that partner also pulls from other nodes
   expect(codes(silent, undefined, { occasional: new Set([B]) })).toEqual([]);
 });
 
-it("blames the clock if both this node's and a partner's certificates are not valid yet", () => {
+it("reports a clock problem if neither this node's certificate nor a partner's certificate is valid yet", () => {
   const early = (fingerprintSha256: string) => ({ ...certificate(1_000, fingerprintSha256), notBeforeMs: NOW_MS + 1 });
   const found = (own: CertificateFacts) =>
     certificateConditions({ me: "a", own, pins: new Map([["b", pinned(early("theirs"))]]) }, NOW_MS);
@@ -142,7 +142,7 @@ it("blames the clock if both this node's and a partner's certificates are not va
   expect(found(certificate(1_000, "own")).map(({ code }) => code)).toEqual(["pin-not-yet-valid"]);
 });
 
-it("the remedy pins a new certificate on all partners before any of them reloads", () => {
+it("the remedy pins a new certificate on all partners before reloading any partner", () => {
   const pins = new Map(["b", "c"].map((origin) => [origin, pinned(certificate(1_000, origin))]));
   const [expired] = certificateConditions({ me: "a", own: certificate(0, "own"), pins }, NOW_MS);
   expect(expired?.remedy[1]?.steps.map(({ on, argv }) => [on, argv?.[1]])).toEqual([

@@ -51,7 +51,7 @@ describe("on a site", () => {
     },
   );
 
-  it("a site refers the operator to a full node to recover an administrator or set up backups", () => {
+  it("a site directs the operator to a full node for administrator recovery and backup setup", () => {
     const facts = { succession: {}, topologyBackups: { isKnown: true } };
     expect(reported(status([partner("in-sync", { hasOwnChanges: true })], AT_SITE), facts)).toMatchObject([
       { code: "administrator-missing", remedy: expect.stringMatching(/^on a full node: concordat members recover/) },

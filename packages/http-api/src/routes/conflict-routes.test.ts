@@ -92,7 +92,7 @@ describe("references to a deleted entry", () => {
     }
   });
 
-  it("restoring a deleted entry also restores an update that lost to the deletion, and resolves that conflict", async () => {
+  it("restoring a deleted entry also restores an update that the deletion discarded, and resolves that conflict", async () => {
     const { a, b, tea, bringBack } = await openShop();
     await deleted(a, tea);
     await b.replica.modify(tea, { stock: { increment: 3 } });
@@ -226,7 +226,7 @@ describe("/v1/conflicts", () => {
     expect(await problemOf(await send(method, path, body))).toMatchObject({ status, code });
   });
 
-  it("rejects a resolution with a loser index that does not exist", async () => {
+  it("rejects a resolution whose `loser` index is out of range", async () => {
     const { a, uuid } = await apart({ title: "first" }, patched("by a"), patched("by b"));
     const body = { action: "keep-loser", loser: 1 };
     expect(await problemOf(await a.send("POST", `/v1/conflicts/overwrite.${uuid}.title/resolve`, body))).toMatchObject({

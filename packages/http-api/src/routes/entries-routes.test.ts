@@ -126,7 +126,7 @@ describe("listing", () => {
     expect((await post({ text: `\\"${"[{".repeat(600_000)}` })).status).toBe(201);
   });
 
-  it("ends a page early if its entries are large", async () => {
+  it("returns a shorter page if the entries are large", async () => {
     const api = await openApi();
     await fill(api, 40, "x".repeat(1_000));
     const page = async (cursor?: string): Promise<Page> => {
@@ -247,7 +247,7 @@ it("exports entries filtered by a referenced entry, and rejects an invalid filte
   expect(await problemOf(await exported("note[town pr]"))).toMatchObject({ code: "invalid_parameter" });
 });
 
-it("returns every entry of a wide range in UUID order, and ends a page early if very few entries match", async () => {
+it("returns all entries in a wide range in UUID order, and returns a short page if very few entries match", async () => {
   const api = await openApi({ attributes: { number: { ordered: true } } });
   await fill(api, 21_000);
   const found = async (parameters: Readonly<Record<string, string>>) => {

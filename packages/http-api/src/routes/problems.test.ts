@@ -139,7 +139,7 @@ describe("problems", () => {
     expect(await problemOf(response)).toMatchObject({ status: 413, code: "entry_too_large" });
   });
 
-  it("reports full storage with a Retry-After header", async () => {
+  it("responds with a Retry-After header when the storage is full", async () => {
     let isFull = false;
     const storage = faultyStorage(memoryStorage(), ({ operation }) =>
       isFull && operation === "commit" ? { kind: "error", code: "store_full" } : undefined,

@@ -215,7 +215,7 @@ describe("GET /v1/export", () => {
 });
 
 describe("one entry", () => {
-  it("an entry's response says when and on which node each value was written, and can be sent back as a write", async () => {
+  it("an entry response includes when and on which node each value was written, and is valid as a write request", async () => {
     const api = await openApi();
     const { uuid, createdAt } = await api.create({ title: "x", floor: 1 });
     const { modifiedAt } = (await (

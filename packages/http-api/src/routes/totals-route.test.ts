@@ -64,7 +64,7 @@ describe.each(SCHEMAS)("GET /v1/totals with %s", (_, options) => {
     ['placedAt ge "2026-01-31T23:00-02:00" and placedAt lt "2026-02-02T09:00:00.000Z"', options.kinds ? 300 : 320],
     ['kind eq "order" and placedAt sw "2026-02"', 4_300],
     ["shop eq 5", undefined],
-  ])("totals the same entries that a listing returns for the filter %s", async (text, sum) => {
+  ])("aggregates the same entries that a listing returns for the filter %s", async (text, sum) => {
     const api = await withOrders(options);
     const filter = `filter=${encodeURIComponent(text)}`;
     expect(await sums(api, filter)).toEqual(sum === undefined ? [] : [sum]);
@@ -146,7 +146,7 @@ it("rejects totals with too many groups", async () => {
   });
 });
 
-it("ignores the time zone when grouping days and timestamps that have no UTC offset", async () => {
+it("ignores the requested time zone when grouping dates and timestamps that have no UTC offset", async () => {
   const api = await openApi();
   const issued = ["2026-01-31", "2026-02-01", "2026-02-01 00:00:00.000", "2026-02-01T00:30", "2026-02-01 00:30:00+01"];
   for (const [at, one] of issued.entries()) await api.create({ kind: "order", issued: one, cents: 10 ** at });
@@ -175,7 +175,7 @@ it.each([
   ["no schema", {}],
   ["a declared kind", { kinds: { order: { address: { type: "json" }, cents: { type: "integer" } } } }],
 ] as const)(
-  "a nested attribute name means the same in the `filter`, `by`, `of` and `sort` parameters, with %s",
+  "a nested attribute name is interpreted identically in `filter`, `by`, `of` and `sort`, with %s",
   async (_, options) => {
     const api = await openApi(options);
     for (const [town, cents] of Object.entries({ York: 1, Bath: 20, Leeds: 300 }))

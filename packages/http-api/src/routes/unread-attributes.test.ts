@@ -56,7 +56,7 @@ const meeting = async (): Promise<Meeting> => {
 };
 
 describe("an attribute with a merge type that the node does not know", () => {
-  it("returns an attribute of an unknown merge type as written, next to the other attributes", async () => {
+  it("returns an attribute of an unknown merge type unchanged, alongside the other attributes", async () => {
     const { api, path, uuid } = await meeting();
     const response = await api.send("GET", path);
     expect(await response.json()).toMatchObject({ uuid, attributes: { title: "x" }, unread: UNREAD });

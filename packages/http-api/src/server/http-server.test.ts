@@ -44,7 +44,7 @@ describe("malformed requests", () => {
     ["no host", "GET / HTTP/1.1\r\nConnection: close\r\n\r\n", 400, "host"],
     ["an invalid host", "GET / HTTP/1.1\r\nHost: a b\r\nConnection: close\r\n\r\n", 400, "invalid URL or Host header"],
     ["too many headers", request("/", `X-Long: ${"x".repeat(200_000)}`), 431, "98304 bytes"],
-  ])("responds with a problem that explains %s", async (_, text, status, detail) => {
+  ])("responds with problem details for %s", async (_, text, status, detail) => {
     const answer = await answerTo(text);
     expect(answer.head.toLowerCase()).toContain("content-type: application/problem+json");
     expect(answer.status).toBe(status);
@@ -61,11 +61,11 @@ it("accepts a filter of the maximum length in any writing system", async () => {
   });
 });
 
-it("serves an HTTP/1.0 request without a Host header, as load balancers send it", async () => {
+it("serves an HTTP/1.0 request without a Host header, as sent by load balancers", async () => {
   expect((await answerTo("GET /readyz HTTP/1.0\r\n\r\n")).status).toBe(200);
 });
 
-it("keeps idle connections open for longer than the proxies listed in docs/guides/deployment.md do", async () => {
+it("uses a longer idle timeout than the proxies listed in docs/guides/deployment.md", async () => {
   const { head } = await answerTo("GET / HTTP/1.1\r\nHost: localhost\r\n\r\nGET / HTTP/1.0\r\n\r\n");
   expect(Number(/^keep-alive: timeout=(\d+)/im.exec(head)?.[1])).toBeGreaterThan(600);
 });

@@ -77,7 +77,7 @@ describe("readinessOf", () => {
       status([partner("domain-mismatch"), partner("in-sync", PULLED)]),
       true,
     ],
-  ])("decides readiness correctly: %s", (_, given, ready) => {
+  ])("determines readiness: %s", (_, given, ready) => {
     expect(readinessOf(given).ready).toBe(ready);
   });
 

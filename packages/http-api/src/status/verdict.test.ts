@@ -83,12 +83,12 @@ describe("the status summary of a full node with sites", () => {
   });
 });
 
-it("the status summary names a node's only site when that site is offline", () => {
+it("the status summary shows the site's name if a node's only site is offline", () => {
   const { verdict } = statusJson(status([shop("zug", "away")]), "1", nodeWith([site("zug")]));
   expect(verdict).toBe("No partner is connected at the moment (zug is offline), holding 1,234 entries.");
 });
 
-it("a site's status summary counts only the full node that the site follows", () => {
+it("a site's status summary considers only the site's current hub", () => {
   const partners = [partner("in-sync", { origin: HQ }), partner("away")];
   const { verdict } = statusJson({ ...status(partners), site: { ...AREAS, follows: HQ } }, "1");
   expect(verdict).toBe(`In sync with ${HQ}, holding 1,234 entries in the area all.`);

@@ -97,7 +97,7 @@ it.each([
   expect(await replica.count()).toBe(0);
 });
 
-it("a day attribute accepts timestamps from an SQL export, but does not guess the order of day and month", async () => {
+it("a day attribute accepts timestamps from an SQL export, but does not guess the day/month order", async () => {
   const { replica, importing } = await openImporter({}, { order: { name: {}, on: { type: "string", format: "day" } } });
   await importing("orders.csv", "name,on\nfirst,1996-07-04 00:00:00.000\n", { kind: "order" });
   await expect(importing("more.csv", "name,on\nnext,03/04/2026\n", { kind: "order" })).rejects.toThrow("must be a day");

@@ -191,7 +191,7 @@ it.each<[string, string, unknown, Partial<ImportOptions>?]>([
   expect(((await read(text, options)) as unknown[])[0]).toEqual(expected);
 });
 
-it("reports an error when --rows names an array that does not exist", async () => {
+it("reports an error if --rows specifies a nonexistent array", async () => {
   expect(await read('{"data":[{"a":1}]}', { rows: "dat" })).toEqual([expect.stringContaining('has no array at "dat"')]);
   expect(await read('{"data":[]}', { rows: "data" })).toEqual([]);
 });
@@ -209,7 +209,7 @@ it("rejects a JSON object with one property per record, even if the object exten
   expect(() => planImport(head, false, { bare: true }, {})).toThrow("one property per entry");
 });
 
-it("reads an LDIF group with very many members", async () => {
+it("reads an LDIF group with a very large number of members", async () => {
   const members = Array.from({ length: 200_000 }, (_, index) => `member: uid=${index}\n`).join("");
   const text = `dn: cn=all\n${members}`;
   // Copying the values for each member, which takes quadratic time, would exceed the test's timeout.
@@ -306,7 +306,7 @@ it.each(['{"$minKey":1}', '{"$maxKey":1}', '{"$binary":{"base64":"c//SZESzTGmQ6O
   },
 );
 
-it("suggests --rows for a file of several paginated responses", async () => {
+it("suggests --rows for a file that contains several paginated responses", async () => {
   expect(await read('{"data":[{"a":1}]}\n{"data":[{"a":2}]}\n')).toEqual([expect.stringContaining("--rows data")]);
 });
 

@@ -74,7 +74,7 @@ it("recovery promotes a member to administrator, but every other node must appro
   expect(f.origins).toEqual(d.origins);
 });
 
-it("a self-promoted administrator needs no more approvals once a returning administrator approves it", async () => {
+it("a self-promoted administrator needs no further approvals once a previous administrator returns and approves it", async () => {
   const [a, b, c, d] = nodes;
   for (const lost of [a, b]) network.nodes.delete(lost.origin);
   await c.service.recover();

@@ -98,7 +98,7 @@ test("an outbound-only node that retries a join after a lost response is admitte
   expectEachOther([a, caller]);
 });
 
-test("detects two machines that run from copies of one disk, and lets one rejoin under another name", async () => {
+test("detects two machines that run from clones of the same disk, and lets one rejoin under a new name", async () => {
   const network = new ServiceNetwork();
   const a = network.node("a");
   const till = await joined(a, network.caller("till"), "till");

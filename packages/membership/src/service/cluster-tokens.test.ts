@@ -22,7 +22,7 @@ const exchangeAll = async (nodes: readonly ServiceNode[]): Promise<void> => {
 const NOBODY = { unreached: [], outdated: [] };
 
 describe("cluster tokens", () => {
-  it("a new token is on every full node when the command returns, and survives a restart", async () => {
+  it("a new token has reached every full node by the time the command returns, and survives a restart", async () => {
     const { nodes } = await fiveMembers();
     const token = tokenOf("prometheus", nodes[0]);
     expect(await nodes[0].service.tokens.issue(token)).toEqual(NOBODY);
@@ -115,7 +115,7 @@ describe("cluster tokens", () => {
     expect(b.start().tokens.all).toEqual([]);
   });
 
-  it("the encoding of the settings does not change", async () => {
+  it("the encoding of cluster settings is stable", async () => {
     const { secret } = (await fiveMembers()).nodes[0].kept as MembershipState;
     const [author, sha256] = [secret.key, "ab".repeat(32)];
     const signed = [

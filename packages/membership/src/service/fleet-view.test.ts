@@ -61,7 +61,7 @@ describe("the connection status of sites", () => {
     expect(contactAt(shop)).toBeUndefined();
   });
 
-  it("the sites of a hub that has died count as offline, until they follow another hub", async () => {
+  it("the sites of a failed hub are reported as offline until they switch to another hub", async () => {
     a.siteLinks.set("shop", IN_SYNC);
     await after(10_000, b);
     const diedAtMs = network.nowMs;
@@ -74,7 +74,7 @@ describe("the connection status of sites", () => {
     expect(contactAt(b)).toMatchObject({ isOnline: true, follows: b.origin, writesArrivedUntilMs: about(diedAtMs) });
   });
 
-  it("sites count as online even if their hub's clock is off by minutes and a third node relays the status", async () => {
+  it("sites are reported as online even if their hub's clock is off by minutes and a third node relays the status", async () => {
     const c = network.node("c");
     await c.service.join((await a.service.invite()).token);
     a.clockOffMs = -200_000;
@@ -103,7 +103,7 @@ describe("the connection status of sites", () => {
     },
   );
 
-  it("full nodes exchange only the sightings that have changed, and send no sightings to sites", async () => {
+  it("full nodes exchange only the site connection statuses that have changed, and never send them to sites", async () => {
     for (let number = 0; number < 20; number += 1) {
       await openShop(`shop-${number}`, { expectEveryMs: HOUR_MS });
       a.siteLinks.set(`shop-${number}`, IN_SYNC);
@@ -124,7 +124,7 @@ describe("the connection status of sites", () => {
     expect(shop.settings).toEqual([]);
   });
 
-  it("a removed site is forgotten", async () => {
+  it("the connection status of a removed site is discarded", async () => {
     a.siteLinks.set("shop", IN_SYNC);
     await a.service.expectEvery(["shop"], HOUR_MS);
     await after(10_000, b);
@@ -137,7 +137,7 @@ describe("the connection status of sites", () => {
   });
 });
 
-describe("an expected interval", () => {
+describe("a site's expected contact interval", () => {
   it("every full node reports a site as overdue once it has been offline for longer than expected", async () => {
     await openShop("till", { expectEveryMs: 12 * HOUR_MS });
     a.siteLinks.set("till", offline(network.nowMs));
@@ -150,7 +150,7 @@ describe("an expected interval", () => {
     expect(a.start().member("till").contact).toMatchObject({ expectEveryMs: undefined, isOverdue: false });
   });
 
-  it("for a site that has never been seen, the interval starts when it is set", async () => {
+  it("if a site has never connected, its expected contact interval starts when the interval is configured", async () => {
     await after(100 * HOUR_MS, a);
     await a.service.expectEvery("all", HOUR_MS);
     expect(contactAt(b)).toMatchObject({ lastSeenAtMs: undefined, isOverdue: false });

@@ -26,13 +26,13 @@ test("a cluster can grow up to its member limit, and open invitations count towa
   expect(await codeOf(b.service.invite(SHOP))).toMatch(/^too_many_members: .* limit of 2000 members\./);
 }, 60_000);
 
-test("a cluster allows fewer full nodes than sites", () => {
+test("the limit on full nodes is lower than the limit on sites", () => {
   const fullNodes = Array.from({ length: FULL_NODES_MAX }, () => ({}) as Member);
   expect(() => assertRoomFor(fullNodes, [{ isSite: true }])).not.toThrow();
   expect(() => assertRoomFor(fullNodes, [{ isSite: false }])).toThrow(/limit of 256 full nodes/);
 });
 
-test("inviting a 257th member fails if a full node is outdated or unreachable, and the error names that node", async () => {
+test("inviting a 257th member fails if a full node is outdated or unreachable, and the error identifies that node", async () => {
   const { network, a, b } = await cluster(RELEASED_MEMBERS_MAX - 1);
   b.isReleased = true;
   await a.service.invite(SHOP);
@@ -44,7 +44,7 @@ test("inviting a 257th member fails if a full node is outdated or unreachable, a
   expect(await codeOf(a.service.invite(SHOP))).toBe("done");
 });
 
-test("beyond 256 members, an offline full node does not block joins, and old versions join only as sites", async () => {
+test("with more than 256 members, an offline full node does not block joins, and older versions can join only as sites", async () => {
   const { network, a, b } = await cluster(RELEASED_MEMBERS_MAX + 1);
   network.nodes.delete(b.origin);
   const [fullNode, site] = [network.node("old"), network.caller("box")];

@@ -51,7 +51,7 @@ it("a non-administrator can rename only itself, and no member can take another m
   expectEachOther(nodes);
 });
 
-it("members that have all moved at once reconnect when one of them is given the others' new origins", async () => {
+it("if all members change origin at once, they reconnect once one member is given the new origins", async () => {
   const [a, ...others] = nodes;
   network.nodes.clear();
   for (const node of nodes) {

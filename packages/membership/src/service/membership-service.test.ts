@@ -29,7 +29,7 @@ it("a running member learns of its removal immediately and drops its partners", 
   expectEachOther([a, ...others]);
 });
 
-it("a removed node knows when and by whom it was removed, until it forgets the cluster", async () => {
+it("a removed node records when and by whom it was removed, until its cluster state is cleared", async () => {
   const [a, b, c] = nodes;
   expect(b.service.removal).toBeUndefined();
   const atMs = network.nowMs;
@@ -64,7 +64,7 @@ it("a not_administrator error never tells the user to run the command on the sam
   expect(await codeOf(other.service.invite())).toMatch(/^not_administrator: .*Run the command on repl:..a:1\. /);
 });
 
-it("the members recognise a node that moved and renewed its certificate while it was stopped", async () => {
+it("members recognise a node that changed its origin and renewed its certificate while it was stopped", async () => {
   const [, , c] = nodes;
   c.certificate = network.chance.bytes(12);
   await c.moveTo("repl://new:1");

@@ -38,7 +38,7 @@ test("a site accepts a full node again after that node is restored with an earli
   expect(certificatesOf(hub, site)).toEqual([backup.certificate]);
 });
 
-test("a node with an unknown certificate at a member's origin learns only that member's profile", async () => {
+test("a node that presents an unknown certificate at a member's origin receives only that member's profile", async () => {
   const { network, hub, site } = await cluster();
   const backup = { kept: hub.kept, certificate: hub.certificate };
   hub.certificate = network.chance.bytes(12);

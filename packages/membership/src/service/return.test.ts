@@ -86,7 +86,7 @@ it("a clone detects that it is a copy while the original still runs at the same 
   expectEachOther([...nodes, copy]);
 });
 
-it("whichever member leaves, the cluster still has an administrator as long as a writer remains", async () => {
+it("a cluster that still has a writable member always has an administrator, regardless of which member leaves", async () => {
   const left: ServiceNode[] = [...nodes];
   while (left.length > 1) {
     const leaving = left.shift() as ServiceNode;

@@ -21,7 +21,7 @@ it("a token admits only one node, even if several use it concurrently", async ()
   expect(a.service.invitations.map(({ usedBy }) => usedBy)).toEqual(joined.map(({ origin }) => origin));
 });
 
-it("an unreachable node does not use up a token that a reachable node also presents", async () => {
+it("an unreachable node does not consume a token that a reachable node also presents", async () => {
   const { token } = await a.service.invite();
   const [b, c] = nodesNamed("b", "c") as [ServiceNode, ServiceNode];
   network.nodes.delete(b.origin);

@@ -79,7 +79,7 @@ test.each([30 * DAY_MS, -30 * DAY_MS])(
   },
 );
 
-test("a connection problem is listed only while the site is offline and keeps reporting it", async () => {
+test("a connection problem is listed only while the site is offline and its report is recent", async () => {
   const { network, a, site } = await chain();
   site.health = healthWith(condition("certificate-refused"), condition("disk-full"));
   site.links = [{ origin: a.origin, state: "certificate-refused", lagSeconds: undefined }];
@@ -106,7 +106,7 @@ test("site health reports are never sent to sites", async () => {
   expect(new Set(received)).toEqual(new Set([undefined]));
 });
 
-test("a site gets not_administrator when it tries to change the areas of an unknown member", async () => {
+test("a site receives not_administrator when it tries to change the areas of an unknown member", async () => {
   const { site } = await chain();
   await expect(site.service.setAreas("other-shop", { reads: ["all"] })).rejects.toMatchObject({
     code: "not_administrator",

@@ -52,7 +52,7 @@ const rounds = async (site: ServiceNode, count: number): Promise<readonly string
   return [...site.dialled];
 };
 
-test("a site whose digest matches its hub's starts no exchanges, even if other sites join and leave", async () => {
+test("a site starts no membership exchange while its digest matches the hub's, even if other sites join and leave", async () => {
   const { a, site } = await chain();
   await joinSite(a, "other");
   await a.service.remove("other");
@@ -60,7 +60,7 @@ test("a site whose digest matches its hub's starts no exchanges, even if other s
   expect(await rounds(site, BEFORE_VISIT)).toEqual([]);
 });
 
-test("a site contacts its hub in every round if the hub sends no digest, or the link does not work", async () => {
+test("a site contacts its hub in every round if the hub sends no digest or the link is down", async () => {
   const { a, site } = await chain();
   const meetings = async (): Promise<number> => (await rounds(site, 3)).filter((one) => one === a.origin).length;
   expect(await meetings()).toBe(3);
@@ -87,7 +87,7 @@ test.each<[string, (hub: ServiceNode) => Promise<unknown>]>([
   expect(await rounds(site, 5)).toEqual([]);
 });
 
-test("a hub pulls from a site whose last report predates the site's initial copy", async () => {
+test("a hub pulls from a site whose last report was sent before the site's initial sync", async () => {
   const { a, site } = await chain();
   a.domainUuid = "11111111-1111-4111-8111-111111111111" as DomainUuid;
   site.domainUuid = "22222222-2222-4222-8222-222222222222" as DomainUuid;
@@ -113,7 +113,7 @@ test("an idle site learns of its hub's removal from another full node, even if t
   expect(site.origins).toEqual([b.origin, "shop"]);
 });
 
-test("two sites that run from copies of one disk are detected even if both are idle", async () => {
+test("two sites that run from clones of the same disk are detected even if both are idle", async () => {
   const { network, a, site } = await chain();
   network.nowMs += 3_600_000;
   const copy = network.caller("shop");
@@ -126,7 +126,7 @@ test("two sites that run from copies of one disk are detected even if both are i
   expect([site.service.isCopied, copy.service.isCopied]).toEqual([true, true]);
 });
 
-test("a hub announces no statements to an up-to-date site beyond those that the site already has", async () => {
+test("a hub announces no new statements to a site that is up to date", async () => {
   const { network, a, site } = await chain(20);
   const { membership, secret } = site.kept as MembershipState;
   const { statements: credentials, ...introduction } = introduce(membership, secret.key);
@@ -136,7 +136,7 @@ test("a hub announces no statements to an up-to-date site beyond those that the 
   await meeting.close();
 });
 
-test("the sites' preferred hubs are spread about evenly over the full nodes", async () => {
+test("preferred hubs are distributed roughly evenly across the full nodes", async () => {
   const { a } = await chain(600);
   await a.network.node("c").service.join((await a.service.invite()).token);
   const { members, sites } = a.service;
@@ -170,7 +170,7 @@ test.each([
   expect(site.applied).toMatchObject([{ origin: hub.origin }]);
 });
 
-test("a hub answers a site without looking at the statements about other sites", async () => {
+test("a hub responds to a site without scanning the statements about other sites", async () => {
   const { a, site } = await chain(UNSPREAD_SITES_MAX);
   await site.service.exchange();
   const { statements } = (a.kept as MembershipState).membership;

@@ -56,7 +56,7 @@ const adding = (node: ServiceNode, ...statements: readonly Statement[]): void =>
 const rightsOf = (site: ServiceNode): Rights =>
   membersOf(stateOf(site).membership).sites?.get(site.service.key as MemberKey)?.rights.content as Rights;
 
-test("every full node knows a site's rights, while the site knows only itself and the full nodes", async () => {
+test("every full node stores a site's rights, whereas a site's member list contains only itself and the full nodes", async () => {
   const { a, b, c, one, two } = await chain();
   for (const node of [a, b, c]) {
     const site = { attribute: "area", reads: ["all", "shop-1"], writes: ["shop-1"], sinceMs: expect.any(Number) };
@@ -69,7 +69,7 @@ test("every full node knows a site's rights, while the site knows only itself an
   expect(partnersAt(two)).toMatchObject([{ origin: a.origin, type: "pull" }]);
 });
 
-test("a site links to other full nodes while its hub responds but replication makes no progress", async () => {
+test("a site connects to other full nodes if its hub responds but replication is stalled", async () => {
   const { a, b, c, one } = await chain();
   one.avoidedHubs.add(a.origin);
   await meet(one);
@@ -85,7 +85,7 @@ test("a site links to other full nodes while its hub responds but replication ma
   expect(namesAt(one)).toEqual([a.origin]);
 });
 
-test("a site stays with the full node that it follows, and adds a second while that node is not responding", async () => {
+test("a site keeps its current hub, and also connects to a second full node while the hub is unresponsive", async () => {
   const { network, a, b, c, one } = await chain();
   network.nodes.delete(a.origin);
   one.start();
@@ -116,7 +116,7 @@ test.each<[InviteOptions, RegExp]>([
   [{ reads: ["x"], writes: ["y"] }, /Add "y" to the areas that it reads/],
   [{ reads: ["x"], role: "administrator" }, /cannot have the role "administrator"/],
   [{ reads: ["x"], writes: ["x"], role: "reader" }, /cannot have the role "reader"/],
-])("an invitation with %j is rejected and does not found a cluster", async (options, message) => {
+])("an invitation with %j is rejected and does not create a cluster", async (options, message) => {
   const a = new ServiceNetwork().node("a");
   const code = await codeOf(a.service.invite(options));
   expect(code).toMatch(/^areas_invalid/);
@@ -194,7 +194,7 @@ test("a removed site pulls from its new inviter, even if an exchange under its o
   expect(namesAt(one)).toContain(b.origin);
 });
 
-test("a site that is invited again under the same name keeps the history of its rights", async () => {
+test("a site that is re-invited under the same name retains its permission history", async () => {
   const { network, a } = await chain();
   const sinceMs = partnerAt(a, "shop-1")?.site?.sinceMs;
   await a.service.remove("shop-1");
@@ -226,7 +226,7 @@ test("all sites in a cluster use the same area attribute", async () => {
   expect((await joined(b, network.caller("box"), shop("next"))).service.site?.attribute).toBe("shop");
 });
 
-test("a token is for either a site or a full node, and cannot change an existing member", async () => {
+test("a token is valid for either a site or a full node, and cannot change an existing member's type", async () => {
   const { network, a, one } = await chain();
   expect(await codeOf(joined(a, network.node("d"), shop("d")))).toMatch(/^join_refused: This token is for a site/);
   expect(await codeOf(joined(a, one))).toMatch(/^join_refused: This node is a site/);
@@ -278,7 +278,7 @@ describe("removing the administrator that admitted a site", () => {
   });
 });
 
-test("a node that knows a site also knows the site's rights, whichever subset of the statements it has", async () => {
+test("a node that lists a site as a member also has the site's rights on record, for any subset of the statements", async () => {
   const { network, a, b, c, one, two } = await chain();
   const all = new Map<string, Statement>();
   const note = (): void => {

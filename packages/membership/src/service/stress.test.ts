@@ -76,7 +76,7 @@ class Operators {
 }
 
 it.each(Array.from({ length: ROUNDS }, (_, index) => index + 1))(
-  "six nodes that found, join, leave and crash at random can all join one cluster afterwards (seed %i)",
+  "six nodes that randomly create clusters, join, leave and crash can all join one cluster afterwards (seed %i)",
   async (seed) => {
     const operators = new Operators(seed);
     const { network, nodes } = operators;

@@ -35,7 +35,7 @@ describe("joining a cluster", () => {
     expect(a.applied).toEqual(ofInviter());
   });
 
-  it("the inviter pulls from a new node after their first exchange, even after an earlier removal", async () => {
+  it("the inviter pulls from a new node after their first exchange, even if another node was removed earlier", async () => {
     for (const name of ["b", "c"]) {
       const node = network.node(name);
       await node.service.join((await a.service.invite()).token);
@@ -69,7 +69,7 @@ describe("joining a cluster", () => {
     expect(a.applied).toMatchObject([{ origin: b.origin, type: "mutual-pull" }]);
   });
 
-  it("a new node can ask the inviter for an empty change to confirm replication", async () => {
+  it("a new node can confirm replication by asking the inviter to write an empty change", async () => {
     await b.service.join((await a.service.invite()).token);
     expect(await b.service.askForChange("repl://a:1")).toEqual({ server: SERVER, ts: network.nowMs });
     network.nodes.delete(a.origin);
@@ -86,7 +86,7 @@ describe("joining a cluster", () => {
     await expect(c.service.invite()).rejects.toMatchObject({ code: "not_administrator" });
   });
 
-  it("a repeated join resumes where it stopped", async () => {
+  it("rerunning a join resumes where the previous attempt stopped", async () => {
     const { token } = await a.service.invite();
     await b.service.join(token);
     await b.service.join(token);

@@ -25,7 +25,7 @@ const withTask = async () => {
 const attributesOf = async (db: Pick<Client<Board>, "kinds">, id: Uuid) => (await db.kinds.task.get(id))?.attributes;
 
 describe("reads", () => {
-  test("a kind on the client has all of the library's methods, except those that need a server", async () => {
+  test("a kind on the client exposes all of the library's methods, except those that require a server", async () => {
     const { server, task } = await withTask();
     const callsOf = (object: object | null): string[] =>
       object === Object.prototype || object === null
@@ -299,7 +299,7 @@ describe("storage", () => {
     expect(await kept()).toEqual([]);
   });
 
-  test("erasing removes the data and closes the client in other tabs, but needs discardUnsent for unsent writes", async () => {
+  test("erasing removes the data and closes the client in other tabs, but requires discardUnsent if writes are unsent", async () => {
     const { device, id, db, task } = await withTask();
     const other = await device.openTab();
     await task.modify(id, { title: "unsent" });

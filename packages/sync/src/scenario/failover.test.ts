@@ -100,7 +100,7 @@ test.for(["confirmed", "unconfirmed"])(
 );
 
 test.for(["confirmed", "unconfirmed"])(
-  "a write that is %s does not count as applied if its receipt replicates before its entries",
+  "a write that is %s is not treated as applied if its receipt replicates before its entries",
   async (state) => {
     const { world, a, b, id, device, db, read } = await setUp();
     const order = await sell(db, id);
@@ -122,7 +122,7 @@ test.for(["confirmed", "unconfirmed"])(
   },
 );
 
-test("a node waits for the writes that its client has seen, instead of repeating them", async () => {
+test("a node waits for writes that the client has already seen to replicate, instead of reapplying them", async () => {
   const { world, a, b, id, device, db } = await setUp({ sync: { replicationTimeoutMs: 30_000 } });
   await vote(db, id);
   await db.sync();
@@ -192,7 +192,7 @@ test("a client resends the writes that were lost when the server was restored fr
   for (const one of [a.db, db]) expect((await read(one))?.votes).toBe(12);
 });
 
-test("with waitForReplication, a write stays unsent until another node has it", async () => {
+test("with waitForReplication, a write is reported as unsent until it has replicated to another node", async () => {
   const { world, a, b, id, db, read } = await setUp({ sync: { waitForReplication: true } });
   await vote(db, id);
   for (const _attempt of [1, 2]) await expect(db.sync()).rejects.toMatchObject({ code: "not_replicated" });

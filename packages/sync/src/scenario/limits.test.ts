@@ -86,7 +86,7 @@ test("a user may write from only a limited number of clients per day", async () 
   expect(await write("ann", "3")).toBe(200);
 });
 
-test("the cache evicts unused parts, and rejects an oversized part without affecting other cached parts", async () => {
+test("the cache evicts unused response parts, and rejects an oversized part without affecting the others", async () => {
   const { world, node } = await setUp({ cacheBytesMax: 30_000 });
   for (const [area, length] of [
     ["ann", 10_000],
@@ -99,7 +99,7 @@ test("the cache evicts unused parts, and rejects an oversized part without affec
   expect([(await node.post("bob", {})).status, world.logged]).toEqual([200, [expect.any(RangeError)]]);
 });
 
-test("a large part is delivered in full, and is compressed if the request allows it", async () => {
+test("a large response part is delivered in full, and is compressed if the client accepts compression", async () => {
   const { world, node } = await setUp();
   await node.db.transact(async ({ kinds }) => {
     for (let at = 0; at < 1_100; at += 1) await kinds.task.create({ area: "ann", title: `é${at}` });

@@ -107,7 +107,7 @@ test("the allows callback is called for the children that a transaction deletes 
   ]);
 });
 
-test("a client drops entries that it may no longer read, and never receives entries without permission", async () => {
+test("a client drops entries that it may no longer read, and never receives entries that it may not read", async () => {
   const { world, node, own, readable, secret, deleted, pay, device, db } = await setUp();
   const { task } = node.db.kinds;
   const [moved, lost] = [

@@ -14,7 +14,7 @@ const failureOf = async (attempt: Promise<unknown>) =>
     ),
   );
 
-test("describes operating system errors in words, with their code", async () => {
+test("describes operating system errors in plain English, and includes the error code", async () => {
   const directory = await mkdtemp(join(tmpdir(), "concordat-system-reason-"));
   try {
     const [file, folder] = [join(directory, "file"), join(directory, "folder")];

@@ -34,7 +34,7 @@ test("finds temporary files left by dead processes, but not files that are being
   expect((await readdir(directory)).sort()).toEqual([".hidden", alive.slice(directory.length + 1), "night.backup"]);
 });
 
-test("treats temporary files from another machine or the first release as abandoned after an idle hour", async () => {
+test("treats temporary files from another machine or the first release as abandoned after an hour without changes", async () => {
   const directory = await emptyDirectory();
   const [idle, fresh] = [".a.backup.0123456789ab", ".b.backup.0123456789ab"].map((name) => join(directory, name));
   await writeFile(idle as string, "");

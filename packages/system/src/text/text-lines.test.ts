@@ -16,7 +16,7 @@ const linesOf = async (text: string, sizes: readonly number[]): Promise<string[]
   return lines;
 };
 
-it("splits text into the same lines however it is chunked", async () => {
+it("splits text into the same lines regardless of chunk boundaries", async () => {
   const text = fc.array(fc.string({ unit: "grapheme" }).map((line) => line.replaceAll(/[\r\n]/g, "")));
   await fc.assert(
     fc.asyncProperty(text, fc.array(fc.nat(7)), async (lines, sizes) => {

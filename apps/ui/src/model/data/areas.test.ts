@@ -24,7 +24,7 @@ it("returns no areas for a cluster without sites", () => {
   expect([mayWrite(undefined, {}), mayCreate(undefined, INITIAL_ALL)]).toEqual([true, true]);
 });
 
-it("lists the sites that hold an area without duplicates, and warns if no site holds it", () => {
+it("lists each site that replicates an area once, and warns if no site replicates the area", () => {
   const areas = headquarters("bern", "basel") as Areas;
   expect(["all", "bern", "bren", undefined].map((area) => reachOf(areas, area))).toEqual([
     { text: "Held by 2 sites: basel and bern.", isWarning: false },
@@ -46,7 +46,7 @@ it("lets a site write only the entries of its own areas", () => {
   expect(mayCreate({ ...shop(), own: { reads: ["all"], writes: [] } }, NO_SCHEMA)).toBe(false);
 });
 
-it("offers a site only the areas that it may create entries in or move them to", () => {
+it("on a site, offers only the areas that the site may create entries in or move entries to", () => {
   expect(areaChoices(shop(), true)).toEqual({ known: ["basel"], allowsNone: false, allowsOthers: false });
   expect(areaChoices(shop(["bern"]), false)).toEqual({
     known: ["basel", "bern"],

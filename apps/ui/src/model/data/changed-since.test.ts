@@ -36,7 +36,7 @@ it.each<[string, JsonObject | undefined, JsonObject, string[]]>([
   expect(overwrittenBy(changeOf(ours), seenWith(theirs), schema)).toEqual(overwritten);
 });
 
-it("makes an update conditional on changed maps and filtered attributes, and a deletion on all visible values", () => {
+it("guards an update with the values of changed maps and filtered attributes, and a deletion with all visible values", () => {
   const guarded = guardedValues(changeOf({ price: 2, sizes: {} }), seenWith({}), schema, ["kind", "note", "stock"]);
   expect(guarded).toEqual({ sizes: SEEN.sizes, kind: "tea", note: null });
   const { tags: _, ...visible } = SEEN;

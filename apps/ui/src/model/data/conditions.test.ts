@@ -39,7 +39,7 @@ describe("filter conditions", () => {
     expect([ofKind("order", undefined), ofKind(undefined, "a pr")]).toEqual(['kind eq "order"', "a pr"]);
   });
 
-  it("builds conditions from values and describes them in plain words", () => {
+  it("builds conditions from values and describes them in plain English", () => {
     const words = (name: string, value: Parameters<typeof conditionFor>[1]): string =>
       conditionWords(conditionsOf(conditionFor(name, value))[0] as never, (uuid) => (uuid === "u" ? "Ada" : undefined));
     expect([words("state", "paid"), words("customer", "u"), words("n", { $integer: "9007199254740993" })]).toEqual([

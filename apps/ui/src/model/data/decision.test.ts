@@ -118,7 +118,7 @@ it("labels the choices for removed values and long values without quoting the va
   ]);
 });
 
-it("names both entries that have the same unique value", () => {
+it("shows the names of both entries in a uniqueness conflict", () => {
   const [winner, loser] = ["first", "second"].map((uuid) => ({ ...side, uuid, value: "T-2" }));
   const unique = conflict({ kind: "unique", attribute: "sku", ...(winner && loser && { winner, losers: [loser] }) });
   const named = (...names: readonly string[]): Entries =>

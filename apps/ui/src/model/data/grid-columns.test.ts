@@ -6,7 +6,7 @@ import { firstColumns, heldRows, namingAttribute } from "./grid-columns.js";
 const entry = (uuid: string, attributes: EntryJson["attributes"]): EntryJson => ({ uuid, attributes }) as EntryJson;
 const schema = { attributes: { due: { merge: "register", ordered: true } } };
 
-it("shows the most useful of sixty columns by default", () => {
+it("selects the most useful columns by default when there are sixty attributes", () => {
   const rare = Object.fromEntries(Array.from({ length: 57 }, (_, at) => [`a${at}`, 1]));
   const rows = [
     entry("1", { ...rare, name: "x", total: 1, text: "long ".repeat(50) }),
@@ -22,7 +22,7 @@ it("shows the most useful of sixty columns by default", () => {
   ]);
 });
 
-it("labels entries with the attribute that most of them have", () => {
+it("labels entries with an attribute only if most entries have a value for it", () => {
   const rows = [entry("1", { name: "a" }), entry("2", { name: "b", number: 1 }), entry("3", { number: 3 })];
   expect([namingAttribute(rows, schema), namingAttribute(rows, schema, true)]).toEqual(["name", undefined]);
   expect(namingAttribute([...rows, entry("4", { number: 4 })], schema)).toBeUndefined();

@@ -8,7 +8,7 @@ const steps = (keys: string, isEditing: boolean, hasLines = false): readonly (st
     return step && `${step.act} ${step.rows} ${step.columns}`;
   });
 
-it("maps keys to moving between cells, opening a cell and typing into it", () => {
+it("maps key presses to cell navigation, opening a cell for editing, and text input", () => {
   expect(steps("ArrowUp ArrowRight End Enter F2 7 Tab Escape", false)).toEqual([
     "move -1 0",
     "move 0 1",
@@ -21,7 +21,7 @@ it("maps keys to moving between cells, opening a cell and typing into it", () =>
   ]);
 });
 
-it("moves out of an open cell on Enter or Tab, and leaves editing keys to the input", () => {
+it("exits the cell editor on Enter or Tab, and lets the input field handle editing keys", () => {
   expect(steps("Enter Tab ArrowDown ArrowLeft Escape a", true)).toEqual([
     "move 1 0",
     "edit 0 1",

@@ -13,7 +13,7 @@ const { value } = fc.letrec((tie) => ({
 }));
 const attributes = fc.dictionary(name, value as fc.Arbitrary<never>, { noNullPrototype: true });
 
-it("a merge patch turns the old attributes into the new ones, and is empty if they are equal", () => {
+it("a merge patch transforms the old attributes into the new attributes, and is empty if nothing changed", () => {
   fc.assert(
     fc.property(attributes, attributes, (before, after) => {
       const patched = Object.fromEntries(
