@@ -74,7 +74,7 @@ describe("renewed removals", () => {
     return left && text(left);
   };
 
-  test("rewriting removals with a new change ID keeps the visible values, and protects the removals from a purge", () => {
+  test("rewriting removals with a new change ID preserves visible values, and prevents the removals from being purged", () => {
     fc.assert(
       fc.property(pairs, (all) => {
         for (const { ours } of all) {
@@ -102,7 +102,7 @@ describe("renewed removals", () => {
     );
   });
 
-  test("removals recreated after a purge remove the same values on the other replica as the originals", () => {
+  test("removals that are recreated after a purge have the same effect on another replica as the original removals", () => {
     let removed = 0;
     fc.assert(
       fc.property(pairs, (all) => {

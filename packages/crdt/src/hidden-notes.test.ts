@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ASSIGNED, COUNTED, HIDDEN_NOTES } from "./hidden-notes.js";
 
 it.each([ASSIGNED, COUNTED])(
-  "restamping corrects the timestamps in the note %s, but leaves a client's sequence numbers unchanged",
+  "restamping corrects the timestamps in %s metadata, but leaves a client's sequence numbers unchanged",
   (type) => {
     const rows = [
       ["", 900, 5],

@@ -122,7 +122,7 @@ test.each<readonly [why: string, history: (replicas: Replicas) => void, isConfli
   expect(first.includes("tags")).toBe(isConflict);
 });
 
-test("rewrites the deletion of a tombstone with a lost update if a supplier resends a purged deletion", () => {
+test("gives a deletion a new change ID if the tombstone has a lost update and a supplier resends a purged deletion", () => {
   const [a, b, c] = toyReplicas() as unknown as Replicas;
   a.write(uuid, create, 1);
   b.pull(a);

@@ -125,7 +125,7 @@ test("every replica keeps exactly the writes that no other writer had seen, for 
   expect(siblings).toBeGreaterThan(100);
 });
 
-test("an update is listed as lost exactly when no deletion of the entry had seen it", () => {
+test("an update is reported as lost if and only if it was not seen by any deletion of the entry", () => {
   let lost = 0;
   fc.assert(
     fc.property(histories, (steps) => {
@@ -177,7 +177,7 @@ const onlyRegister = (state: EntryState, name: string): boolean => {
   return !set && !map && !counter && !named;
 };
 
-test("after any purges, exactly the values that no other writer had seen remain, and no deleted entry returns", () => {
+test("purging preserves exactly the values that no other writer had seen, and never resurrects a deleted entry", () => {
   let rejoined = 0;
   let exact = 0;
   fc.assert(

@@ -32,7 +32,7 @@ describe("names of custom merge types", () => {
   });
 });
 
-test("breaks a tie between merge types with the same latest change in alphabetical order", () => {
+test("orders merge types alphabetically when their latest changes are tied", () => {
   const server = "11111111-1111-4111-8111-111111111111" as ServerUuid;
   const at = (ts: number) => writtenRegister(undefined, { ts, server }, Uint8Array.of(1));
   const state: AttributeState = {

@@ -139,7 +139,7 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("queries by time and by node return the same results as a scan of a plain map", () => {
+  test("lookups by time and by node return the same results as scanning a plain map", () => {
     forFamilies((family) => {
       const { map, ruv } = family.at(-1) as Pair;
       const times = [...map.values()]
@@ -185,7 +185,7 @@ describe("a packed version vector", () => {
     });
   });
 
-  test("yields a row for each server in a list or table, with zeros for servers that the vector lacks", () => {
+  test("yields a row for every server in a list or table, using zeros for servers missing from the vector", () => {
     const blank: RuvRow = { seen: 0, purged: 0, lineage: NO_LINEAGE };
     forFamilies((family, over) => {
       const { map, ruv } = family.at(-1) as Pair;
@@ -203,7 +203,7 @@ describe("a packed version vector", () => {
     expect(alignedRuv(PartedRuv.of(new Map(all)), ours)).toBe(ours);
   });
 
-  test("has no row for a string that is not a UUID", () => {
+  test("returns no row when the lookup key is not a UUID", () => {
     const ruv = PartedRuv.EMPTY.with([[serverOf(0), { seen: 1, purged: 0, lineage: NO_LINEAGE }]]);
     for (const text of ["", serverOf(0).replace("0", "g"), serverOf(0).replace("-", "0")])
       expect(ruv.has(text as ServerUuid)).toBe(false);

@@ -29,7 +29,7 @@ describe("PartedRuv", () => {
     );
   });
 
-  test("a PartedRuv gives the same differences as a Map, regardless of which parts are shared", () => {
+  test("diffing PartedRuvs matches diffing Maps, regardless of which parts they share", () => {
     fc.assert(
       fc.property(rows, rows, rows, (shared, ours, theirs) => {
         const common = PartedRuv.EMPTY.with(shared);

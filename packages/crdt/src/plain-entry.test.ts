@@ -37,7 +37,7 @@ const entry = (state: AttributeState, conflictOf?: Uuid): EntryState => ({
   ]),
 });
 
-test("treats an entry whose registers each have one value as plain", () => {
+test("classifies an entry as plain if each of its registers has a single value", () => {
   const plain = entry({ register: register() });
   expect(isPlainEntry(plain)).toBe(true);
   expect(isPlainEntry({ ...plain, attributes: new Map() } as EntryState)).toBe(true);

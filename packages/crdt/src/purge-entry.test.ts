@@ -109,7 +109,7 @@ test("keeps a tombstone with a lost update until a later deletion covers that up
   expect(purgeEntry(settled, always)?.purged).toEqual(new Map([[a, 8]]));
 });
 
-test("keeps an element tombstone that beat a concurrent write or may hide another merge type", () => {
+test("keeps an element tombstone that won over a concurrent write or may be hiding a value of another merge type", () => {
   const name = { register: writtenRegister(undefined, at(2), value) };
   const concurrent = mergeEntry(
     live({ name }),
@@ -139,7 +139,7 @@ test("purges element tombstones inside a deleted entry, and does not count remov
   expect([...(withoutMarks(updated)?.attributes.keys() ?? [])]).toEqual(["new"]);
 });
 
-test("purges a custom merge type like a register, unless it has siblings or shares its attribute with another type", () => {
+test("purges a removed custom-type value only if the attribute has no concurrent versions and no other merge type", () => {
   const removed = writtenRegister(undefined, at(3), undefined);
   const other = mergeEntry(
     live({ high: { named: new Map([["example.com/max", writtenRegister(undefined, at(2, b), value)]]) } }),

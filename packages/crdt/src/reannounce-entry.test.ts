@@ -123,7 +123,7 @@ describe("commonChanges", () => {
     [...commonChanges(left, right, FROM)].sort((one, other) => one - other);
   const valued = (name: string, state: AttributeState): LiveEntry => entry(new Map([[name, state]]));
 
-  test("returns the server's changes that both states have at the same location", () => {
+  test("returns a server's changes that appear at the same location in both states", () => {
     const mine = withTitle(shared, at(70), 2);
     expect(common(mine, withTitle(shared, at(80), 3))).toEqual([1]);
     expect(common(mine, withTitle(shared, at(70), 2))).toEqual([1, 70]);

@@ -56,7 +56,7 @@ describe("diffRuv", () => {
     );
   });
 
-  test("reports no lag if the other side has seen changes exactly up to the purge point", () => {
+  test("does not treat a consumer as lagging if it has seen changes exactly up to the purge point", () => {
     expect(diffRuv(ruv({ [a]: { seen: 3 } }), ruv({ [a]: { seen: 9, purged: 3 } })).kind).toBe("supply");
   });
 

@@ -39,7 +39,7 @@ test("reports each claim to a unique value exactly once, as the holder or as mas
   );
 });
 
-test("with the earliest policy, exactly one claim keeps the value and no other claim is older", () => {
+test("with the 'earliest' policy, only the oldest claim keeps the unique value", () => {
   fc.assert(
     fc.property(claims, (some) => {
       const { holder, masked } = settleUnique(some, "earliest");
@@ -50,7 +50,7 @@ test("with the earliest policy, exactly one claim keeps the value and no other c
   );
 });
 
-test("with the all policy, a claim keeps the value only if there is no other claim", () => {
+test("with the 'all' policy, a claim keeps the unique value only if it is uncontested", () => {
   fc.assert(
     fc.property(claims, (some) => {
       const { holder, masked } = settleUnique(some, "all");

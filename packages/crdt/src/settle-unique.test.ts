@@ -8,18 +8,18 @@ const claim = (entry: number, ts: number, server = 1): UniqueClaim => ({
   changeId: { ts, server: uuid<ServerUuid>(server) },
 });
 
-describe("the earliest policy", () => {
-  test("gives a unique value to the earliest claim, and masks the others, newest first", () => {
+describe("the 'earliest' policy", () => {
+  test("awards a unique value to the earliest claim, and lists the masked claims newest first", () => {
     const [first, second, third] = [claim(3, 10), claim(1, 20), claim(2, 30)];
     expect(settleUnique([second, third, first], "earliest")).toEqual({ holder: first, masked: [third, second] });
   });
 
-  test("gives a unique value to the lower server UUID if the timestamps are equal", () => {
+  test("breaks a timestamp tie between unique claims in favor of the lower server UUID", () => {
     const [lower, higher] = [claim(2, 10, 1), claim(1, 10, 2)];
     expect(settleUnique([higher, lower], "earliest")).toEqual({ holder: lower, masked: [higher] });
   });
 
-  test("gives a unique value to the lower entry UUID within one transaction", () => {
+  test("breaks a tie between unique claims from one transaction in favor of the lower entry UUID", () => {
     const [lower, higher] = [claim(1, 10), claim(2, 10)];
     for (const claims of [
       [higher, lower],
@@ -29,8 +29,8 @@ describe("the earliest policy", () => {
   });
 });
 
-describe("the all policy", () => {
-  test("gives a unique value to no entry if several claim it", () => {
+describe("the 'all' policy", () => {
+  test("masks a unique value in every entry if several entries claim it", () => {
     const [first, second] = [claim(1, 10), claim(2, 20)];
     expect(settleUnique([first, second], "all")).toEqual({ holder: undefined, masked: [second, first] });
   });

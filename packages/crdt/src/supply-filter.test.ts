@@ -51,7 +51,7 @@ test("sends a whole entry if the consumer has not seen its creation, but only th
   expect(tombstone && unseenPart(tombstone, before)).toEqual(tombstone);
 });
 
-test("sends a tombstone in full if it has both a seen and an unseen deletion, because the consumer may have purged it", () => {
+test("sends the full tombstone if the consumer has seen only one of its deletions, and so may have purged it", () => {
   const [a, b, c] = [replica(1), replica(2), replica(3)];
   a.write(uuid, { kind: "create" }, 1);
   a.write(uuid, { kind: "register", name: "title", value: 1 }, 2);

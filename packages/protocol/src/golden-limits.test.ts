@@ -75,6 +75,6 @@ describe("limits", () => {
   });
 });
 
-test("inserts the repetition number into a repeated piece of a test vector", () => {
+test("substitutes the repetition index into each repeated segment of a test vector", () => {
   expect(hexOf(bytesOfPieces(["00", { repeat: 2, of: "ff########" }]))).toBe("00ff00000000ff00000001");
 });

@@ -58,7 +58,7 @@ const sell: Workload = async ({ writer, kinds, random, turn }) => {
 };
 
 test.each(Array.from({ length: 20 }, (_, at) => at + 1))(
-  "nodes with two versions of an application's schema converge despite the faults from seed %i",
+  "nodes with two versions of an application's schema converge despite injected faults (seed %i)",
   async (seed) => {
     const outcome = await simulate({ seed, steps: 600, kinds: [old, young], workload: sell });
     expect(outcome.kind === "violation" ? `${outcome.checker}: ${outcome.message}` : "converged").toBe("converged");

@@ -111,7 +111,7 @@ test("a retiring site learns that its full node accepted pending writes made und
 
 // The clone's write and its history record arrive in two chunks. The stream to the original site used to skip the first
 // chunk.
-test("a site receives a write made by its clone, even if the stream begins in the middle of that write", async () => {
+test("a site receives a write made by its clone, even if the stream starts partway through that write", async () => {
   const actions: Action[] = [
     { atMs: 9_000, kind: "clone", node: 1 },
     { atMs: 9_010, kind: "write", node: 0, seed: 888_776_403 },

@@ -135,7 +135,7 @@ test.each([
   },
 );
 
-test("without a spare connection, waits for the current connection to end and pauses before reconnecting", async () => {
+test("waits for the current connection to close, then reconnects after a delay, if no spare connection is kept", async () => {
   const stop = new AbortController();
   const steps: string[] = [];
   await keepCalling({

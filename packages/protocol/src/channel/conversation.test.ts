@@ -97,7 +97,7 @@ describe("a conversation", () => {
     await expect(consumer.receive()).rejects.toThrow(code("peer_error"));
   });
 
-  test("send throws the partner's last error after the partner has closed the connection", async () => {
+  test("send throws the partner's last error if the partner has already closed the connection", async () => {
     const { consumer, supplier } = conversations();
     await supplier.close(new ProtocolError("paused", "not now", { blame: "us" }));
     await expect(consumer.send({ type: "ping" })).rejects.toThrow("The partner reported paused: not now");

@@ -83,7 +83,7 @@ describe("FrameReader", () => {
     expect(Buffer.compare(reader.next() as Uint8Array, Buffer.concat([Uint8Array.of(1), rest]))).toBe(0);
   });
 
-  test("counts the bytes of frames that have not been returned yet", () => {
+  test("counts the buffered bytes of frames that have not been read yet", () => {
     const reader = new FrameReader({ frameBytesMax: 100 });
     reader.push(Uint8Array.of(0, 0));
     expect(reader.pendingBytes).toBe(2);

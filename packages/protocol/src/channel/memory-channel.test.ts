@@ -38,7 +38,7 @@ describe("channelPair", () => {
     expect(await waiting).toEqual(Uint8Array.of(1));
   });
 
-  test("makes send wait while the queue is full", async () => {
+  test("blocks send while the queue is full", async () => {
     const [left, right] = channelPair({ queueFramesMax: 2 });
     await left.send([Uint8Array.of(1)]);
     const second = left.send([Uint8Array.of(2)]);
@@ -86,7 +86,7 @@ describe("channelPair", () => {
     await expect(left.receive()).rejects.toBe(reason);
   });
 
-  test("closing a channel with a reason makes receive fail on both sides", async () => {
+  test("closing a channel with a reason causes receive to fail on both sides", async () => {
     const [left, right] = channelPair();
     const reason = new Error("out of luck");
     const here = expect(left.receive()).rejects.toBe(reason);

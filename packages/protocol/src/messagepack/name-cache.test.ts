@@ -8,7 +8,7 @@ const decoded = (text: string): string => {
   return decodeName(bytes, 1, bytes.length - 1);
 };
 
-test("decodes names correctly when there are more than the cache can hold", () => {
+test("decodes names correctly when their number exceeds the cache capacity", () => {
   for (let round = 0; round < 3; round += 1) {
     for (let index = 0; index < 5_000; index += 1) expect(decoded(`name${index}`)).toBe(`name${index}`);
   }

@@ -112,7 +112,7 @@ describe("encodeValue with invalid input", () => {
     expect(errorOf(() => encodeValue(cycle)).message).toContain("nested deeper than 16");
   });
 
-  test("rejects a value that contains too many arrays", () => {
+  test("rejects a value that exceeds the limit on the number of arrays", () => {
     const error = errorOf(() => encodeValue(new Array<Value>(262_144).fill([])));
     expect(error.message).toContain("262144 arrays");
   });

@@ -101,7 +101,7 @@ describe("decodeMessage limits", () => {
   });
 });
 
-test("names the invalid field in a decoding error", () => {
+test("identifies the invalid field in a decoding error", () => {
   const payload = payloadOf({ type: "end", cursor, count: 1, digest: new Uint8Array(32) });
   const shorter = Uint8Array.from([...payload.subarray(0, -34), 0xc4, 31, ...new Uint8Array(31)]);
   expect(errorOf(() => decodeMessage(shorter, "reply", DEFAULT_LIMITS)).message).toBe(

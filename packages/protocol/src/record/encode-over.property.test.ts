@@ -42,7 +42,7 @@ const registers = ({ uuid, createdAt, attributes }: EntryState, hasEmptied: bool
 const only = (attributes: EntryState["attributes"], isWanted: (name: string) => boolean) =>
   new Map([...attributes].filter(([name]) => isWanted(name)));
 
-test("encodes a partly decoded state over its base record to the same bytes as the full state", () => {
+test("encoding a partly decoded state against its base record produces the same bytes as encoding the full state", () => {
   const counts = { whole: 0, part: 0, added: 0, changed: 0 };
   const expectSameRecord = (record: Uint8Array, other: EntryState, more: number): void => {
     const whole = decoded(record);
@@ -71,7 +71,7 @@ test("encodes a partly decoded state over its base record to the same bytes as t
   expect(Math.min(...Object.values(counts)), JSON.stringify(counts)).toBeGreaterThan(20);
 });
 
-test("encodes an unchanged state to its original record", () => {
+test("re-encoding an unchanged state reproduces the original record", () => {
   fc.assert(
     fc.property(arbitraryEntry, (entry) => {
       const record = encodeEntry(entry, indexOfServer);

@@ -26,7 +26,7 @@ const memberCount = ({ attributes }: EntryState): number =>
     0,
   );
 
-test("splits an entry into valid records that merge back to it in any order", () => {
+test("splits an entry into valid records that can be merged in any order to reproduce the entry", () => {
   fc.assert(
     fc.property(arbitraryEntry, arbitraryBytesMax, fc.boolean(), (state, bytesMax, isReversed) => {
       const parts = [...entryParts(state, bytesMax)];

@@ -29,7 +29,7 @@ const comparable = (state: EntryState): unknown =>
   );
 
 describe("an entry record", () => {
-  test("round-trips any entry state, and reads the same header fields without decoding", () => {
+  test("round-trips any entry state, and can read the header fields without decoding the record", () => {
     fc.assert(
       fc.property(arbitraryEntry, (state) => {
         const record = encodeEntry(state, indexOfServer);
@@ -67,7 +67,7 @@ describe("an entry record", () => {
     );
   });
 
-  test("accepts only canonical records, with validateEntry and decodeEntry in agreement", () => {
+  test("validateEntry and decodeEntry both accept only canonical records", () => {
     let accepted = 0;
     let refused = 0;
     fc.assert(

@@ -230,7 +230,7 @@ describe("encodeEntry", () => {
     expect(errorOf(() => encodeEntry(entry, indexOfServer))).toMatchObject({ code: "shape", blame: "caller" });
   });
 
-  test("rejects a server without an index, and a name with a lone surrogate", () => {
+  test("rejects a server that is missing from the server table, and a name that contains a lone surrogate", () => {
     expect(errorOf(() => encodeEntry(live({}), () => -1))).toMatchObject({ code: "shape", blame: "caller" });
     const error = errorOf(() => encodeEntry(live({ "\uD800": { register: removedAt(1) } }), indexOfServer));
     expect(error).toMatchObject({ code: "shape", blame: "caller" });

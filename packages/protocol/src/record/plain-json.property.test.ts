@@ -69,7 +69,7 @@ test("JSON written directly from a plain record equals the JSON of its decoded v
   expect(written).toBeGreaterThan(20);
 });
 
-test("returns undefined for a corrupt record, and keeps the JSON written before it", () => {
+test("returns undefined for a corrupt record, and preserves the JSON that was already written", () => {
   const attributes = new Map([["name", { register: writtenRegister(undefined, earlier, encodeValue("value")) }]]);
   const state: LiveEntry = { kind: "live", uuid: UUID, createdAt: earlier, conflictOf: undefined, attributes };
   const record = encodeEntry(state, (server) => SERVERS.indexOf(server));

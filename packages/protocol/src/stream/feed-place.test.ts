@@ -16,7 +16,7 @@ const ascend = (named: readonly NamedPlace[]): void => {
     if (index > 0) expect(comparePlaces(place, (named[index - 1] as NamedPlace).place)).toBeGreaterThan(0);
 };
 
-test("the parts of a split entry get unused sequence numbers, and are not resumable once those run out", () => {
+test("the parts of a split entry use spare sequence numbers, and are not resumable when none are left", () => {
   const places = new PlacesOfStream(placeAfter(3));
   const next = placeAfter(6);
   const named = [
@@ -31,7 +31,7 @@ test("the parts of a split entry get unused sequence numbers, and are not resuma
   ascend(named);
 });
 
-test("during a scan, the parts of a split entry get positions between the previous UUID and the entry's UUID", () => {
+test("during a scan, the parts of a split entry are positioned between the previous UUID and the entry's UUID", () => {
   const places = new PlacesOfStream(beforeScan(9));
   const at = (last: string) => ({ sequence: 9, scanned: uuid(last) });
   const named = [
@@ -46,7 +46,7 @@ test("during a scan, the parts of a split entry get positions between the previo
   ascend(named);
 });
 
-test("if no UUID is free between two entries, positions ascend but are not resumable until the scan catches up", () => {
+test("if two entries have adjacent UUIDs, positions still increase but are not resumable until the scan catches up", () => {
   const places = new PlacesOfStream({ sequence: 9, scanned: uuid("ff") });
   const at = (last: string) => ({ sequence: 9, scanned: uuid(last) });
   const named = [

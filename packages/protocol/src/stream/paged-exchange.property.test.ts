@@ -64,7 +64,7 @@ const sortedRows = (ruv: Ruv): unknown =>
 const storedRuv = (rows: readonly (readonly [ServerUuid, RuvRow])[]): PartedRuv =>
   emptyRuvOver(new ServerTable(rows.map(([server]) => server))).with(rows);
 
-test("each side reconstructs the other's version vector, however both change between requests", async () => {
+test("each side reconstructs the other's version vector, regardless of how the vectors change between requests", async () => {
   const seen = fc.oneof(
     fc.nat(3),
     fc.nat(40).map((days) => NOW_MICROS - days * DAY_MICROS),
@@ -136,7 +136,7 @@ describe("a consumer that receives invalid data", () => {
     expect(await errorAfter((page) => page, limits)).toMatchObject({ message: expect.stringContaining("limit is 2") });
   });
 
-  test("rejects a reply that asks the consumer to split a range that it marked as final", async () => {
+  test("rejects a request to split a range that the consumer has already marked as final", async () => {
     const { asking, consumer, supplier } = connection();
     const compared = compareVectors(consumer, asking, theirs);
     const request = await supplier.receive();

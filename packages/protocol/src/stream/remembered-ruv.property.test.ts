@@ -24,7 +24,7 @@ const rows = fc.array(fc.tuple(server, row), { maxLength: 100 });
 const sortedRows = (ruv: Ruv): unknown =>
   [...ruv].filter(([, { seen }]) => seen > 0).sort(([one], [other]) => (one < other ? -1 : 1));
 
-test("lets each side reconstruct the other's version vector, however both change between requests", () => {
+test("each side reconstructs the other's version vector, regardless of how the vectors change between requests", () => {
   const moves = fc.array(fc.tuple(rows, rows), { minLength: 1, maxLength: 5 });
   fc.assert(
     fc.property(rows, rows, rows, moves, (shared, ofConsumer, ofSupplier, steps) => {

@@ -21,7 +21,7 @@ const transferMs = async (from: Channel, to: Channel): Promise<number> => {
   return performance.now() - startedAtMs;
 };
 
-it("a bandwidth limit on either the sender or the receiver limits the transfer rate", async () => {
+it("a bandwidth limit on either the sender or the receiver throttles the transfer", async () => {
   const bytesPerSecond = 2_000_000;
   const least = ((FRAMES - 1) * FRAME.length * 1_000) / bytesPerSecond;
   const one = await fixture.pair();

@@ -33,7 +33,7 @@ it("keeps compressing when compression raises the throughput, and stops on a fas
   expect(gauge.isWorthwhile(FRAME)).toBe(false);
 });
 
-it("suspends compression for a while when a frame does not shrink", () => {
+it("temporarily suspends compression after an incompressible frame", () => {
   const gauge = gaugeOf(1_250_000);
   expect(gauge.hasShrunk(FRAME, FRAME / 2)).toBe(true);
   expect(gauge.isWorthwhile(FRAME)).toBe(true);

@@ -129,7 +129,7 @@ describe("network failures", () => {
     await once(socket, "close");
   });
 
-  it("waits for `queueTimeoutMs` once the peer's machine has accepted the connection", async () => {
+  it("uses `queueTimeoutMs` as the timeout once the TCP connection has been accepted", async () => {
     const port = await serve(createTcpServer());
     const startedAtMs = performance.now();
     const error = await failureOf(fixture.connect(port, { ...quick, queueTimeoutMs: 600 }));
@@ -174,7 +174,7 @@ describe("the protocol version", () => {
     expect(error.message).toContain(`127.0.0.1:${supplier.port}`);
   });
 
-  it("reports a firewall that intercepts TLS as such, and not as a version mismatch", async () => {
+  it("reports TLS interception by a firewall instead of a version mismatch", async () => {
     // A server with an RSA or ECDSA certificate sends handshake_failure to a client that offers only Ed25519.
     const handshakeFailure = Uint8Array.of(21, 3, 3, 0, 2, 2, 40);
     const firewall = createTcpServer((client) =>
@@ -238,7 +238,7 @@ describe("the supplier's certificate", () => {
     }
   });
 
-  it("rejects a different certificate that has the key of a pinned one", async () => {
+  it("rejects an unpinned certificate that has the same key as a pinned certificate", async () => {
     const { port } = await fakeSupplier(fixture.certificates.make({ keyOf: fixture.supplier }));
     expect(await failureOf(fixture.connect(port))).toMatchObject({ code: "certificate_not_pinned" });
   });

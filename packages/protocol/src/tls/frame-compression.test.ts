@@ -24,7 +24,7 @@ it.each(vectors)("matches the compressed payload vector $name", async ({ hex, pa
   else expect(new Uint8Array(await reading)).toEqual(bytesOf(payload));
 });
 
-it("decompresses a payload that was given in several parts as one buffer", async () => {
+it("decompresses a multi-part payload into a single buffer", async () => {
   const compressed = await compress([bytesOf("91"), bytesOf("10")]);
   expect(isCompressed(compressed)).toBe(true);
   expect(new Uint8Array(await decompress(compressed, 2))).toEqual(bytesOf("9110"));

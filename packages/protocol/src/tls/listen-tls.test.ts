@@ -47,7 +47,7 @@ const expectServing = async (served: Served): Promise<void> => {
 };
 
 describe("unknown clients", () => {
-  it("closes cleanly on a client with an unpinned certificate, and reports its fingerprint", async () => {
+  it("closes the connection cleanly if the client's certificate is not pinned, and reports the fingerprint", async () => {
     const served = await fixture.listen();
     const stranger = fixture.certificates.make();
     const consumer = await fixture.connect(portOf(served), { identity: stranger });
@@ -62,7 +62,7 @@ describe("unknown clients", () => {
     await expectServing(served);
   });
 
-  it("suggests which partner a rejected client is likely to be", async () => {
+  it("suggests the likely partner name for a rejected client", async () => {
     const served = await fixture.listen();
     const named = fixture.certificates.make({ subjectAltName: "DNS:consumer.example" });
     const sameKey = fixture.certificates.make({ keyOf: fixture.consumer });
@@ -237,7 +237,7 @@ describe("partners", () => {
     }
   });
 
-  it("rejects a partner whose certificate has expired by the system's or the caller's clock, and names the partner", async () => {
+  it("rejects and identifies a partner whose certificate has expired according to the system or caller's clock", async () => {
     const expired = fixture.certificates.make({ days: -1 });
     const bySystem = await fixture.listen({ partners: new Map([[CONSUMER, [expired.der]]]) });
     await connectAs(bySystem, expired);
@@ -263,7 +263,7 @@ describe("partners", () => {
     expect((await served.refusals.next()).error.message).toContain("CA:TRUE");
   });
 
-  it("limits the connections per partner, and frees a slot when one closes", async () => {
+  it("limits the number of connections per partner, and frees a slot when a connection closes", async () => {
     const limits = { ...DEFAULT_LIMITS, connectionsPerPartnerMax: 2 };
     const served = await fixture.listen({ limits });
     const first = await fixture.connect(portOf(served));
@@ -354,7 +354,7 @@ describe("close", () => {
     await fixture.listen({ port });
   });
 
-  it("closes the listener without waiting for a peer that never closes", async () => {
+  it("closes the listener even if a peer never closes its connection", async () => {
     const served = await fixture.listen();
     const peer: TLSSocket = fixture.stranger(portOf(served));
     await served.channels.next();

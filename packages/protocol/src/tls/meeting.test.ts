@@ -12,7 +12,7 @@ afterAll(() => fixture.dispose());
 const meet = (port: number, identity = fixture.certificates.make()) =>
   meetTls({ host: "127.0.0.1", port, partner: "repl://a:1", identity, limits: DEFAULT_LIMITS });
 
-it("gives each side the other's certificate, and derives a key unique to the connection", async () => {
+it("exchanges certificates, and derives a key that is unique to the connection", async () => {
   const met = new Inbox<Meeting>();
   const { listener, channels } = await fixture.listen({ onMeeting: met.put });
   const stranger = fixture.certificates.make();

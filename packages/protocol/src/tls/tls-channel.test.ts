@@ -52,7 +52,7 @@ describe("a TLS channel", () => {
     });
   });
 
-  it("carries frames in both directions, joins their parts, and counts bytes", async () => {
+  it("transfers frames in both directions, concatenates multi-part frames, and counts bytes", async () => {
     const { consumer, supplier } = await fixture.pair();
     expect([consumer.partner, supplier.partner]).toEqual([SUPPLIER, CONSUMER]);
     await consumer.send([bytes(3), new Uint8Array(0), bytes(2, 9)]);
@@ -63,7 +63,7 @@ describe("a TLS channel", () => {
     expect(supplier.traffic).toEqual({ bytesSent: 70_000 + FRAME_HEADER_BYTES, bytesReceived: 5 + FRAME_HEADER_BYTES });
   });
 
-  it("carries frames of 8 MiB, in one part or many", async () => {
+  it("transfers 8 MiB frames, whether they are sent in one part or several", async () => {
     const { consumer, supplier } = await fixture.pair();
     const payload = bytes(DEFAULT_LIMITS.replyFrameBytesMax);
     const parts = Array.from({ length: 8192 }, (_, i) => payload.subarray(i * 1024, (i + 1) * 1024));
@@ -201,7 +201,7 @@ describe("back-pressure", () => {
     await sent;
   });
 
-  it("times out a send that the peer does not read, without buffering much data", async () => {
+  it("times out a send without excessive buffering if the peer stops reading", async () => {
     const { consumer, supplier } = await fixture.pair({ frameTimeoutMs: 300 });
     const payload = bytes(1024 * 1024);
     const failure = await sendAll(supplier, Array(1_000).fill(payload)).catch((error: unknown) => error);
@@ -263,7 +263,7 @@ describe("close", () => {
     expect(await supplier.receive()).toBeUndefined();
   });
 
-  it("closing with a reason makes calls fail with that reason as the cause, and still delivers sent frames", async () => {
+  it("closing with a reason delivers the frames already sent, and rejects calls with that reason as the cause", async () => {
     const { consumer, supplier } = await fixture.pair();
     const reason = new Error("the disk is full");
     await supplier.send([bytes(7)]);
@@ -272,7 +272,7 @@ describe("close", () => {
     expect(await consumer.receive()).toEqual(bytes(7));
   });
 
-  it("reports connection_lost if the peer resets", async () => {
+  it("reports connection_lost if the peer resets the connection", async () => {
     const served = await fixture.listen();
     const { port } = served.listener.address;
     const tcp = fixture.tcp(port);

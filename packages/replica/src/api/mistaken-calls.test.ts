@@ -215,7 +215,7 @@ test("rejects a misspelled partner option both at startup and later", async () =
   await expect(openReplica({ storage: memoryStorage(), partners })).rejects.toEqual(refused);
 });
 
-test("maintenance calls reject an option that they would ignore", async () => {
+test("maintenance methods reject unknown options", async () => {
   const { replica } = node;
   const unknown = { dryRun: true } as object;
   const backup = replica.backup();
@@ -238,7 +238,7 @@ test("maintenance calls reject an option that they would ignore", async () => {
   for (const call of calls) await expect(call(), `${call}`).rejects.toThrow('Unknown option "dryRun"');
 });
 
-test("rejects an option value that would be misinterpreted", async () => {
+test("rejects invalid option values instead of misinterpreting them", async () => {
   const { replica } = node;
   const open = (options: object) => () => openReplica({ storage: memoryStorage(), ...options });
   const partner = (options: object) => open({ partners: [{ origin: "repl://x", type: "allow-pull", ...options }] });

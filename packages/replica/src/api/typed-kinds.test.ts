@@ -36,7 +36,7 @@ export const use${kind} = async ({ kinds: { k${kind} } }: KindReplica<typeof kin
   return entries.map(({ attributes, included }) => [attributes.a3.toFixed(), included.a5?.attributes.a7?.getTime()]);
 };`;
 
-test("type-checking 40 kinds of 20 attributes with queries needs few type instantiations", async () => {
+test("type-checking queries on 40 kinds with 20 attributes each requires few type instantiations", async () => {
   // The program and the sources need one root directory. On Windows, the temporary directory can be on another drive.
   const folder = await mkdtemp(fileURLToPath(new URL("../../node_modules/concordat-kinds-", import.meta.url)));
   const index = fileURLToPath(new URL("../index.js", import.meta.url));

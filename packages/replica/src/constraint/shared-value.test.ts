@@ -34,7 +34,7 @@ const countedStorage = (): Storage & { writtenBytes: number } => {
   return storage;
 };
 
-test("changing another attribute does not rewrite the row of a unique value that many entries share", async () => {
+test("updating an unrelated attribute does not rewrite the index row of a widely duplicated unique value", async () => {
   const storage = countedStorage();
   const node = await testNode("a", { storage });
   const uuids = await createEntries(node, 300);
@@ -51,7 +51,7 @@ test("changing another attribute does not rewrite the row of a unique value that
   await node.replica.close();
 });
 
-test("the holder of a shared unique value is computed once, however many entries have it", async () => {
+test("the holder of a duplicated unique value is computed only once, regardless of the number of duplicates", async () => {
   const changeId = { ts: 1, server: "33333333-3333-4333-8333-333333333333" as ServerUuid };
   const uuids = Array.from({ length: 50 }, (_, n) => `44444444-4444-4444-8444-4444444444${10 + n}` as Uuid);
   const register = writtenRegister(undefined, changeId, encodeValue("open"));

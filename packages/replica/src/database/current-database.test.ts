@@ -39,7 +39,7 @@ async function* inPieces(pieces: readonly Uint8Array[]): AsyncGenerator<Uint8Arr
   yield* pieces;
 }
 
-describe("a storage that has lost the name of its current database", () => {
+describe("storage with no pointer to the current database", () => {
   let storage: Storage;
   let backup: Uint8Array[];
 
@@ -52,7 +52,7 @@ describe("a storage that has lost the name of its current database", () => {
     await replica.close();
   });
 
-  test("if no database is marked as current, the only one that has data is opened", async () => {
+  test("opens the only non-empty database if no database is marked as current", async () => {
     const lost = forgetful(storage);
     expect(await hasReplica(lost)).toBe(true);
     const replica = await openReplica({ storage: lost });
@@ -63,7 +63,7 @@ describe("a storage that has lost the name of its current database", () => {
     await storage.close();
   });
 
-  test("if no database is marked as current and none has data, a new one is created", async () => {
+  test("creates a new database if no database is marked as current and all are empty", async () => {
     const empty = memoryStorage();
     await (await openReplica({ storage: empty })).close();
     expect(await hasReplica(forgetful(empty))).toBe(false);
@@ -71,7 +71,7 @@ describe("a storage that has lost the name of its current database", () => {
     expect(await namesIn(empty)).toHaveLength(2);
   });
 
-  test("if several databases have data and none is marked as current, open and restore fail and delete nothing", async () => {
+  test("open and restore fail without deleting anything if several databases contain data and none is current", async () => {
     const restored = await restoreStorage({ storage, backup: inPieces(backup), discardLocalChanges: true });
     expect(restored.kind).toBe("restored");
     const names = await namesIn(storage);

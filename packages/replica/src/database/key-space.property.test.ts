@@ -57,7 +57,7 @@ describe("UUIDs", () => {
     });
   }
 
-  test("a UUID gives the same entry key as bytes and as a string", () => {
+  test("the binary and string forms of a UUID produce the same entry key", () => {
     fc.assert(
       fc.property(uuid, (value) => {
         expect(entryKeyOfBytes(entryKey(value).subarray(1))).toEqual(entryKey(value));

@@ -67,7 +67,7 @@ const expectTrue = async (database: Database, seen: number): Promise<void> => {
   await snapshot.close();
 };
 
-it("the version vector comes from memory when no commit is running", async () => {
+it("the version vector is read from memory when no commit is in progress", async () => {
   const { database, commitAt } = await open();
   await commitAt(1);
   await expectTrue(database, 1);
@@ -82,7 +82,7 @@ it("the version vector matches the snapshot even if a commit happens while the s
   await expectTrue(database, 2);
 });
 
-it("the snapshot includes a commit that is stored but has not resolved yet", async () => {
+it("the snapshot includes a commit that has been written but whose promise has not resolved yet", async () => {
   const { database, store, commitAt } = await open();
   await commitAt(1);
   store.after = () => expectTrue(database, 2);

@@ -9,7 +9,7 @@ const CHARACTERS = [
 
 const text = fc.array(fc.constantFrom(...CHARACTERS), { maxLength: 4 }).map((characters) => characters.join(""));
 
-test("the spellings listed for a string's normal form include that string, and are all equivalent", () => {
+test("the Unicode spellings of a normalized string are all equivalent, and include the original string", () => {
   fc.assert(
     fc.property(text, (written) => {
       const spellings = spellingsOf(written.normalize(), 10_000);
@@ -21,7 +21,7 @@ test("the spellings listed for a string's normal form include that string, and a
   );
 });
 
-test("a string starts with one of the spellings listed for any prefix of its normal form", () => {
+test("a string always starts with one of the Unicode spellings of each prefix of its normalized form", () => {
   fc.assert(
     fc.property(text, fc.nat(3), (written, length) => {
       const prefixes = prefixesOf([...written.normalize()].slice(0, length + 1).join(""), 10_000);
@@ -32,7 +32,7 @@ test("a string starts with one of the spellings listed for any prefix of its nor
   );
 });
 
-test("common names have few Unicode spellings, and no list is returned for a string with too many", () => {
+test("lists the few Unicode spellings of a common name, but returns no list if there are too many spellings", () => {
   const names = ["Bern", "Zürich", "Nguyễn Thị Minh Khai", "東京", "김민준"];
   expect(names.map((name) => (spellingsOf(name, 1_024)?.length ?? Number.NaN) <= 32)).not.toContain(false);
   expect(spellingsOf("ü".repeat(11), 1_024)).toBeUndefined();

@@ -36,7 +36,7 @@ const titles = async (query: QueryOptions): Promise<unknown[]> =>
   (await node.replica.query(query)).entries.map(({ attributes }) => attributes.title);
 
 describe("a query", () => {
-  test("a query does not iterate over its `in` list again for every entry", async () => {
+  test("a query does not rescan its `in` list for every entry", async () => {
     let looks = 0;
     const sought = Array.from({ length: 200 }, (_, at) => ({
       get at() {
@@ -63,7 +63,7 @@ describe("a query", () => {
     expect(await node.replica.count()).toBe(1_000);
   });
 
-  test("explain reports that the index with the fewest entries is used", async () => {
+  test("explain shows that the most selective index is used", async () => {
     const explain = (query: QueryOptions) => node.replica.explain(query);
     const due = { gte: day(500) };
     const alongDue = { index: "due", answered: ["due"], orderBy: "due", sorts: false };
@@ -142,7 +142,7 @@ describe("a query", () => {
   });
 });
 
-test("an `eq` value matches nothing if it fails another operator in the same condition", async () => {
+test("a condition that combines `eq` with another operator matches only if both are satisfied", async () => {
   const { replica } = node;
   await replica.create({ state: "new" });
   const found = async (state: ValueComparison): Promise<number> =>

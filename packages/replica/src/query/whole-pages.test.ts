@@ -31,7 +31,7 @@ const ordersFrom = (first: number, count: number): string[] =>
   Array.from({ length: count }, (_, at) => `b${100 + first + at}`);
 
 describe("a page is full as long as enough entries match", () => {
-  test("fills a page that is sorted by a different attribute than the condition uses", () =>
+  test("returns a full page when filtering and sorting on different attributes", () =>
     withLimits(LIMITS, async () => {
       const options = { where: { kind: "order" }, orderBy: "name", limit: 5 } as const;
       const first = await replica.query(options);
@@ -44,13 +44,13 @@ describe("a page is full as long as enough entries match", () => {
       expect(namesOf(result.entries)).toEqual(ordersFrom(0, 5));
     }));
 
-  test("fills a page for a condition without an index", () =>
+  test("returns a full page when filtering on an unindexed attribute", () =>
     withLimits(LIMITS, async () => {
       const page = await replica.query({ where: { place: "x" }, orderBy: "name", limit: 3 });
       expect(namesOf(page.entries)).toEqual(ordersFrom(0, 3));
     }));
 
-  test("fills a page after skipping many deleted entries", () =>
+  test("returns a full page after skipping many deleted entries", () =>
     withLimits(LIMITS, async () => {
       const other = await openReplica({ storage: memoryStorage() });
       const last = "ffffffff-ffff-4fff-bfff-ffffffffffff" as Uuid;
@@ -66,7 +66,7 @@ describe("a page is full as long as enough entries match", () => {
     }));
 });
 
-describe("a filter that rejects very many entries", () => {
+describe("a highly selective filter", () => {
   const filter = ({ attributes }: { readonly attributes: { readonly kind?: string } }) => attributes.kind === "order";
 
   test("a selective filter ends a page early, and returns a cursor", () =>

@@ -205,7 +205,7 @@ describe("a reader that was offline", () => {
     expect(summaryOf(await take(follow({ after: newest }), 1))).toEqual(["last 0"]);
   });
 
-  test("a reader is reset if the disk was rolled back past its position, however much was written since", async () => {
+  test("a reader is reset if the disk was rolled back past its position, even after many new writes", async () => {
     await createEntries(node, 3);
     const early = open().position;
     const photograph = await photographDisk(node);
@@ -246,7 +246,7 @@ describe("a refresh", () => {
 });
 
 describe("the end of a change feed", () => {
-  test("the feed ends when its signal aborts, whether it is waiting or has not started", async () => {
+  test("aborting the signal ends the change feed, both before it starts and while it is waiting", async () => {
     const waiting = follow().next();
     stop.abort();
     expect(await waiting).toEqual({ done: true, value: undefined });

@@ -84,7 +84,7 @@ it("entryRowReader reports one entry for a UUID that several nodes created", asy
   await right.close();
 });
 
-it("entryRowReader decodes the same entries as the replica returns, whichever server wrote them", async () => {
+it("entryRowReader returns the same entries as the replica, regardless of which server wrote them", async () => {
   const storage = memoryStorage();
   const attributes = { tags: { merge: "set" }, hits: { merge: "counter" } } as const;
   const [left, right] = [

@@ -54,7 +54,7 @@ const createMany = async (count: number, name: string): Promise<readonly Uuid[]>
 };
 
 describe("find", () => {
-  test("find returns the complete entries that have a value", async () => {
+  test("find returns the complete entries that match a value", async () => {
     const uuid = await node.replica.create({ name: "x", tags: ["a", "b"], other: 1 });
     await node.replica.create({ name: "y" });
     const page = await node.replica.find({ attribute: "name", value: "x" });
@@ -164,7 +164,7 @@ describe("find", () => {
     await other.replica.close();
   });
 
-  test("find matches entries that a refresh copied", async () => {
+  test("find matches entries that were copied by a refresh", async () => {
     const other = await testNode("b", { attributes });
     const uuid = await node.replica.create({ name: "x" });
     await other.replica.create({ name: "x" });
@@ -186,7 +186,7 @@ describe("find", () => {
   });
 
   test.each([null, undefined, Number.NaN, "\ud800", 2n ** 64n])(
-    "find rejects %s, which no attribute can hold",
+    "find rejects %s, which is not a valid attribute value",
     async (value) => {
       const options = { attribute: "name", value: value as unknown as Value };
       await expect(node.replica.find(options)).rejects.toMatchObject({ code: "invalid_change" });
@@ -229,7 +229,7 @@ describe("a new index", () => {
     },
   );
 
-  test("find fails while the disk is too full to build the index, and works once there is space", async () => {
+  test("find fails if there is not enough disk space to build the index, and succeeds once space is freed", async () => {
     let isFull = false;
     const storage = faultyStorage(memoryStorage(), ({ operation }) =>
       operation === "commit" && isFull ? { kind: "error", code: "store_full" } : undefined,

@@ -85,7 +85,7 @@ const shown = async ({ replica }: TestNode, id = uuid) => {
 };
 
 describe("an attribute of an unknown merge type", () => {
-  test("an attribute of an unknown merge type is returned as unread, and is replicated unchanged", async () => {
+  test("an attribute of an unknown merge type is reported as unreadable, and replicates unchanged", async () => {
     await supply(entryOf({ high: high(apart()), title: { register: version(at(1), "x") } }));
     await pullOnce(far, near);
     const expected = {
@@ -162,7 +162,7 @@ describe("a write to an attribute of an unknown merge type", () => {
     expect(await shown(near)).toEqual({ attributes: { title: "y" }, unread });
   });
 
-  test("put keeps an omitted attribute of an unknown merge type, because the writer could not read it", async () => {
+  test("put preserves an omitted attribute whose merge type is unknown, because the writer could not read it", async () => {
     await near.replica.transact((tx) => tx.put(uuid, { body: "new" }));
     expect(await shown(near)).toEqual({ attributes: { body: "new" }, unread });
   });

@@ -47,7 +47,7 @@ const asReleased = async (storage: Storage): Promise<void> => {
   await storage.close();
 };
 
-test("an upgrade that is interrupted by a power failure at any point still ends with one complete entry per UUID", async () => {
+test("an upgrade produces one complete entry per UUID, even if a power failure interrupts it at any point", async () => {
   const storage = memoryStorage();
   const [left, right] = [await openReplica({ storage }), await openReplica({ storage: memoryStorage() })];
   await left.create({});

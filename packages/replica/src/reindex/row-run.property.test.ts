@@ -37,7 +37,7 @@ const committed = async (values: readonly number[], cuts: ReadonlySet<number>): 
   return rowsOf(store);
 };
 
-test("several runs produce the same index rows as a single run, even for values that many entries share", async () => {
+test("indexing in several batches produces the same rows as a single batch, even for frequently repeated values", async () => {
   // The entries with the first value overflow one index row, whereas the entries with any other value fit.
   const value = fc.nat({ max: 9 }).map((number) => Math.max(0, number - 6));
   await fc.assert(

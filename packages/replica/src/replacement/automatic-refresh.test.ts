@@ -43,7 +43,7 @@ afterEach(async () => {
 const follow = (node: TestNode, other: TestNode, automaticRefresh: boolean, connect = async () => dial(node, other)) =>
   node.replica.setPartners([partner(node, other, { automaticRefresh, connect })]);
 
-test("the secondary copies the primary's data, and both nodes get in sync without operator intervention", async () => {
+test("the secondary copies the primary's data, and the nodes synchronize without operator intervention", async () => {
   const before = primary.replica.serverUuid;
   follow(primary, secondary, false);
   await becomes(primary, secondary, "domain-mismatch");
@@ -72,7 +72,7 @@ test("a node's existing entries are passed to `onDiscard` in full before its fir
   await expectConverged([secondary, primary]);
 });
 
-test("a primary that returns with a different database does not overwrite the secondary", async () => {
+test("a primary that comes back online with a different database does not overwrite the secondary", async () => {
   follow(secondary, primary, true);
   await becomes(secondary, primary, "in-sync");
   const [own] = (await createEntries(secondary, 1, "b's")) as [Uuid];
@@ -113,7 +113,7 @@ test("the primary is not overwritten by a secondary that loses its database befo
   await closeAll([successor, again]);
 });
 
-test("changes that only the secondary has survive both automatic and manual refreshes", async () => {
+test("changes that exist only on the secondary survive both automatic and manual refreshes", async () => {
   follow(secondary, primary, true);
   await becomes(secondary, primary, "in-sync");
   const [own] = (await createEntries(secondary, 1, "only b's")) as [Uuid];

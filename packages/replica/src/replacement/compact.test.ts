@@ -101,7 +101,7 @@ test("writes, deletions and reads continue during compaction, and none is lost",
   await expectConverged([a, b]);
 });
 
-test("reads that started on the old database are retried on the compacted one", async () => {
+test("reads that started before a compaction finished are retried on the compacted database", async () => {
   await createEntries(a, 500);
   const digest = await a.replica.digest();
   const reads: Promise<unknown>[] = [];
@@ -123,7 +123,7 @@ test("a failed compaction changes nothing, and leaves no copy behind", async () 
   expect(await content(a)).toEqual(before);
 });
 
-test("compaction is rejected if the schema changes meanwhile", async () => {
+test("compaction fails if the schema changes while it is running", async () => {
   await createEntries(a, 50);
   let changed: Promise<void> | undefined;
   const outcome = await a.replica.compact({

@@ -213,7 +213,7 @@ describe("cancelling a refresh", () => {
   });
 });
 
-test("resuming a copy that was already complete adds the supplier's later changes to the index", async () => {
+test("resuming a refresh whose copy is already complete indexes the supplier's later changes", async () => {
   const attributes = { title: { index: true } };
   await closeAll([a, b]);
   a = await testNode("a", { attributes });

@@ -30,7 +30,7 @@ afterEach(async () => {
   await closeAll([a, b]);
 });
 
-test("a restore returns to the state of the backup under a new server UUID, and partners supply the later changes", async () => {
+test("a restore recovers the backed-up state under a new server UUID, and later changes are pulled from partners", async () => {
   const [gone] = (await a.replica.list()).entries;
   if (gone) await a.replica.delete(gone.uuid);
   const then = await a.replica.digest();
@@ -49,7 +49,7 @@ test("a restore returns to the state of the backup under a new server UUID, and 
   await expectConverged([a, b]);
 });
 
-test("a database restored from an empty backup records the schema that its indexes are built for", async () => {
+test("restoring an empty backup records the schema for which the indexes were built", async () => {
   const empty = await testNode("empty");
   const backup = await backupOf(empty);
   await empty.replica.setSchema({ name: { index: true } });
@@ -61,7 +61,7 @@ test("a database restored from an empty backup records the schema that its index
   await closeAll([empty]);
 });
 
-test("a restore changes nothing if it would discard changes", async () => {
+test("a restore is aborted if it would discard changes", async () => {
   const backup = await backupOf(a);
   const [late] = await createEntries(a, 1, "late");
   const digest = await a.replica.digest();
@@ -76,7 +76,7 @@ test("a restore changes nothing if it would discard changes", async () => {
   expect(await a.options.storage.names()).toHaveLength(1);
 });
 
-test("a restore detects writes that are made while it runs, and passes discarded ones to onDiscard", async () => {
+test("a restore detects concurrent writes, and passes the discarded writes to onDiscard", async () => {
   const lost: string[] = [];
   await restart(a, {
     onDiscard: async (entries) => {
@@ -100,7 +100,7 @@ test("a restore detects writes that are made while it runs, and passes discarded
   expect(await a.options.storage.names()).toHaveLength(2);
 });
 
-test("a restore needs confirmation to undo deletions purged since the backup, and passes them to onDiscard", async () => {
+test("a restore requires confirmation to undo deletions that were purged after the backup, and calls onDiscard", async () => {
   const lost: { uuid: string; isDeletion: boolean }[] = [];
   await restart(a, {
     onDiscard: async (entries) => {
@@ -120,7 +120,7 @@ test("a restore needs confirmation to undo deletions purged since the backup, an
   expect(lost).toEqual([{ uuid: gone, isDeletion: true }]);
 });
 
-test("restoring a damaged backup changes nothing, wherever the damage is", async () => {
+test("restoring a corrupt backup leaves the database unchanged, regardless of where the corruption is", async () => {
   const backup = await backupOf(a);
   const digest = await a.replica.digest();
   const names = await a.options.storage.names();

@@ -41,7 +41,7 @@ test("a callback runs immediately if the signal has already aborted", () => {
   expect(called).toHaveBeenCalledTimes(1);
 });
 
-test("a scope aborts when any of its sources does, until it is released", () => {
+test("a scope aborts when any of its source signals aborts, unless the scope has been released", () => {
   const other = new AbortController();
   const scope = new AbortScope([undefined, source.signal, other.signal]);
   const released = new AbortScope([source.signal, other.signal]);

@@ -11,7 +11,7 @@ test("the retry delay doubles from the base delay up to the poll interval", () =
   expect(delays).toEqual([250, 500, 1_000, 2_000, 4_000, 8_000, 15_000, 15_000, 15_000]);
 });
 
-test("jitter keeps the retry delay between half of the maximum and the maximum", () => {
+test("jitter varies the retry delay between 50% and 100% of the maximum", () => {
   const fraction = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 10_000 }), fraction, (failures, jitter) => {

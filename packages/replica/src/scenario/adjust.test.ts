@@ -41,7 +41,7 @@ describe("changing settings at run time", () => {
     expect((await b.replica.digest()).sha256).toBe((await a.replica.digest()).sha256);
   });
 
-  test("lowering changelogMaxAgeMs triggers a purge of deletions that are now old enough", async () => {
+  test("lowering changelogMaxAgeMs purges the deletions that are older than the new limit", async () => {
     const [uuid] = await createEntries(a, 1);
     await a.replica.delete(uuid as NonNullable<typeof uuid>);
     a.clock.advance(3_600_000);

@@ -28,7 +28,7 @@ test.each(["2026-02-30", "2026-2-1", "01.02.2026", "2026-02-01T00:00:00.000Z"])(
   },
 );
 
-test("an invalid day written by a node that lacks the format rule is listed as a conflict", async () => {
+test("an invalid calendar day is listed as a conflict if it was written by a node without the format constraint", async () => {
   const db = await open();
   const other = await openReplica({ storage: memoryStorage() });
   onTestFinished(() => other.close());

@@ -66,7 +66,7 @@ const WITHOUT_PURGES = { changelogMaxAgeMs: (10 * YEAR_MICROS) / 1_000 };
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("after temporary clock errors, every write reaches all nodes, counts once, and keeps its causal order", async () => {
+test("after temporary clock errors, every write is applied exactly once on all nodes, in causal order", async () => {
   let waited = 0;
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 40, size: "max" }), async (steps) => {

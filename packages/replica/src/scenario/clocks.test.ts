@@ -49,7 +49,7 @@ const expectRising = (changes: readonly ChangeId[]): void => {
 };
 
 describe("a frozen clock", () => {
-  test("with a frozen clock, each write still gets a later timestamp, and the last one wins on every node", async () => {
+  test("timestamps keep increasing when the clock is frozen, and the last write wins on every node", async () => {
     const changes: ChangeId[] = [];
     for (let round = 0; round < 20; round += 1) changes.push(await write(a, { title: round }));
     expectRising(changes);
@@ -90,7 +90,7 @@ describe("a clock that jumps back by an hour", () => {
     a.clock.micros += HOUR_MICROS;
   });
 
-  test("a node whose clock is behind sends its writes but defers incoming ones, and both nodes report the skew", async () => {
+  test("a node whose clock is behind sends its own writes but defers incoming writes, and both nodes report the skew", async () => {
     await write(b, { note: "of B" });
     a.clock.micros -= HOUR_MICROS;
     const [early, late] = [a.clock.micros, b.clock.micros];
@@ -138,7 +138,7 @@ describe("a clock that jumps ahead by a month and returns", () => {
       expect((await write(node, { note: node.name })).ts).toBeLessThan(a.clock.micros + 1_000);
   });
 
-  test("timestamps from before a clock jump are kept, even if the node no longer has records of those commits", async () => {
+  test("timestamps from before a clock jump are preserved, even if their commit records are no longer available", async () => {
     const earlier = await write(a, { title: "before the jump" });
     await heal([a, b, c]);
     for (const { clock } of [a, b, c]) clock.advance(MONTH_MICROS / 1_000);
@@ -162,7 +162,7 @@ describe("a clock that jumps ahead by a month and returns", () => {
     expect(await title(a)).toBe("of the future");
   });
 
-  test("future timestamps are corrected before a refresh, so that the refresh keeps those writes", async () => {
+  test("future timestamps are corrected before a refresh, so that the affected writes are not discarded", async () => {
     a.clock.micros += MONTH_MICROS;
     await write(a, { title: "of the future" });
     a.clock.micros -= MONTH_MICROS;

@@ -54,7 +54,7 @@ describe("uniqueWith", () => {
     expect(await order.count({ number: 1 })).toBe(3);
   });
 
-  test("a composite key uses defaults, treats missing parts as equal, and ignores entries without its first attribute", async () => {
+  test("a composite key applies defaults, treats missing parts as equal, and is not enforced if its first part is missing", async () => {
     const { order } = at((await cluster())[0]);
     await order.create({ shop: "north", number: 1 });
     await expect(order.create({ shop: "north", year: 2026, number: 1 })).rejects.toMatchObject(VIOLATION);
@@ -63,7 +63,7 @@ describe("uniqueWith", () => {
     for (const _ of [1, 2]) await order.create({ shop: "north" });
   });
 
-  test("rejects a key that differs only in its Unicode form", async () => {
+  test("rejects a duplicate key that differs only in Unicode normalization", async () => {
     const { order } = at((await cluster())[0]);
     await order.create({ shop: "Zürich".normalize("NFC"), number: 1 });
     await expect(order.create({ shop: "Zürich".normalize("NFD"), number: 1 })).rejects.toMatchObject(VIOLATION);
@@ -88,7 +88,7 @@ describe("uniqueWith", () => {
     await eventually(async () => expect((await a.replica.conflicts()).conflicts).toMatchObject([{ kind: "unique" }]));
   });
 
-  test("a daemon enforces a composite key with renamed attributes, which is published under their declared names", async () => {
+  test("a daemon enforces a composite key on renamed attributes, and the shared schema lists their declared names", async () => {
     const renamed = {
       order: { store: { type: "string", stored: "shop" }, number: { type: "integer", uniqueWith: ["store"] } },
     } as const;
@@ -104,7 +104,7 @@ describe("uniqueWith", () => {
     expect(stated?.rules.uniqueWith).toEqual(["store"]);
   });
 
-  test("an operator can declare a composite key whose other attributes have no rules", async () => {
+  test("an operator can declare a composite key that includes attributes with no other constraints", async () => {
     const daemon = await testNode("daemon", { attributes: {}, rules: "domain" });
     nodes = [daemon];
     for (const kind of ["order", undefined]) {
@@ -176,7 +176,7 @@ describe("save", () => {
     expect(await at((await cluster())[0]).user.save({ login: "jsmith" })).toBe("4273de95-a34c-4ef3-bd40-462c2a797482");
   });
 
-  test("creates one entry when two nodes save a key again after its deletion", async () => {
+  test("creates a single entry when two nodes both save a previously deleted key", async () => {
     const [a, b] = await cluster();
     await at(a).user.delete(await at(a).user.save({ login: "jsmith" }));
     await heal(nodes);
@@ -185,7 +185,7 @@ describe("save", () => {
     expect(await at(a).user.count()).toBe(1);
   });
 
-  test("a new entry with the key of a purged entry does not inherit the references to it", async () => {
+  test("references to a purged entry do not resolve to a new entry with the same key", async () => {
     const clock = manualClock();
     const replica = await openReplica({ storage: memoryStorage(), kinds, clock, changelogMaxAgeMs: 1_000 });
     const { group, user } = replica.kinds;

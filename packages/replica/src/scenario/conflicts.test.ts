@@ -86,7 +86,7 @@ describe("a register that two nodes write concurrently", () => {
     expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
   });
 
-  test("a write that has seen both values resolves the conflict", async () => {
+  test("a write that is made after seeing both conflicting values resolves the conflict", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await heal(nodes);
@@ -98,7 +98,7 @@ describe("a register that two nodes write concurrently", () => {
   test.each([
     ["keep-winner", "by b"],
     ["keep-loser", "by a"],
-  ] as const)("resolving with %s gives the value %j on every node", async (action, title) => {
+  ] as const)("resolving a conflict with %s results in the value %j on every node", async (action, title) => {
     const uuid = await shared({ title: "first", note: "kept" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await heal(nodes);
@@ -182,7 +182,7 @@ describe("a register that two nodes write concurrently", () => {
     await a.replica.resolveConflict(id, { action: "keep-winner" });
   });
 
-  test("two different concurrent resolutions cause a new conflict, and lose nothing", async () => {
+  test("resolving a conflict differently on two nodes creates a new conflict, and loses no data", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, titled(uuid, "by a")], [b, titled(uuid, "by b")]);
     await heal(nodes);
@@ -210,7 +210,7 @@ describe("sequential writes do not conflict", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("sequential writes do not conflict when the first arrives in an interrupted pull and again from another node", async () => {
+  test("sequential writes do not conflict if the first write is redelivered by another node after an interrupted pull", async () => {
     const uuid = await shared({ title: "first" });
     await a.replica.modify(uuid, { title: "second" });
     for (let index = 0; index < 6; index += 1) await a.replica.create({ title: `filler ${index}` });
@@ -230,7 +230,7 @@ describe("an entry that one node deletes while another modifies it", () => {
     ["deleted first", true],
     ["changed first", false],
   ])(
-    "a deletion wins over a concurrent update, which every node lists with the entry's last values: %s",
+    "a deletion wins over a concurrent update, and every node lists a conflict with the entry's last values: %s",
     async (_, deletedFirst) => {
       const uuid = await shared({ title: "first", note: "kept" });
       const steps: [TestNode, (node: TestNode) => Promise<unknown>][] = [

@@ -65,7 +65,7 @@ const tagged =
   ({ replica }: TestNode): Promise<void> =>
     replica.modify(uuid, { tags: change });
 
-test("a pulled change is validated against the whole schema, whichever attribute it changes", async () => {
+test("a pulled change is validated against the whole schema, regardless of which attribute it modifies", async () => {
   await begin({
     one: { required: true },
     two: { required: true },
@@ -115,7 +115,7 @@ describe("two valid writes that are invalid together", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("a merged value that fails its validator stays visible, and is listed until a write repairs it", async () => {
+  test("a merged value that fails validation remains visible, and is listed as a conflict until it is corrected", async () => {
     const uuid = await a.replica.create({ tags: ["x"] });
     await heal(nodes);
     await apart([a, tagged(uuid, { add: ["y"] })], [b, tagged(uuid, { add: ["z"] })]);
@@ -128,7 +128,7 @@ describe("two valid writes that are invalid together", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("an invalid entry can be deleted or modified, but cannot gain new violations", async () => {
+  test("an invalid entry can be deleted or modified, but a write cannot introduce new violations", async () => {
     const uuid = await a.replica.create({ tags: ["x"] });
     await heal(nodes);
     await apart([a, tagged(uuid, { add: ["y"] })], [b, tagged(uuid, { add: ["z"] })]);
@@ -140,7 +140,7 @@ describe("two valid writes that are invalid together", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("an invalid entry is still listed after a refresh", async () => {
+  test("an invalid entry is still listed as a conflict after a refresh", async () => {
     const uuid = await a.replica.create({ tags: ["x", "y"] });
     await heal(nodes);
     await apart([a, tagged(uuid, { remove: ["x"] })], [b, tagged(uuid, { remove: ["y"] })]);
@@ -154,7 +154,7 @@ describe("two valid writes that are invalid together", () => {
 });
 
 describe("an entry that violates the schema of the node that pulls it", () => {
-  test("an invalid pulled entry is stored and listed, and replication continues", async () => {
+  test("an invalid entry from a partner is stored and listed as a conflict, and replication continues", async () => {
     await b.replica.setSchema({});
     const bad = await b.replica.create({ email: "nobody" });
     const uuids = await createEntries(b, 6);
@@ -225,7 +225,7 @@ describe.each<readonly [name: string, validate: StandardSchema]>([
 ])("a validator %s", (_, validate) => {
   beforeEach(() => begin({ email: { validate } }));
 
-  test("a validator rejects local writes, and lists invalid values from other nodes", async () => {
+  test("a validator rejects invalid local writes, and invalid remote values are listed as conflicts", async () => {
     const good = await a.replica.create({ email: "some@body.net" });
     for (const email of ["nobody", 7])
       await expect(a.replica.create({ email })).rejects.toMatchObject({ code: "entry_invalid" });
@@ -265,7 +265,7 @@ describe("a validator that returns no result", () => {
 });
 
 describe("nodes whose schemas differ", () => {
-  test("nodes with different merge types converge, and each returns the values that its own merge type supports", async () => {
+  test("nodes that declare different merge types converge, and each reads only the values that its type supports", async () => {
     await a.replica.setSchema({ tags: { merge: "set" } });
     await b.replica.setSchema({});
     await c.replica.setSchema({ tags: { merge: "counter" } });

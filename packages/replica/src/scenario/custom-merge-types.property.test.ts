@@ -78,7 +78,7 @@ const LEARNED_BETWEEN_VERSIONS: Step[] = [
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("all nodes store the same values of a custom merge type, and nodes that know the type merge them on read", async () => {
+test("all nodes store identical values for a custom merge type, and nodes that implement the type merge them on read", async () => {
   let apart = 0;
   let removals = 0;
   await fc.assert(

@@ -14,7 +14,7 @@ const daemon = (name: string, attributes = {}): Promise<TestNode> => testNode(na
 const orderOn = ({ replica }: TestNode, kind: string | undefined, names: string): string =>
   inDeclaredOrder(replica, kind, names.split(" ").sort()).join(" ");
 
-test("a daemon keeps an application's attribute order across upgrades and an operator's schema changes", async () => {
+test("a daemon preserves an application's attribute order across upgrades and manual schema changes", async () => {
   const [shop, node] = [await program("shop", product("sku", "name", "colour")), await daemon("daemon")];
   await refreshFrom(node, shop);
   const expectOrder = async (names: string): Promise<void> => {
@@ -36,7 +36,7 @@ test("a daemon keeps an application's attribute order across upgrades and an ope
   await closeAll([shop, node]);
 });
 
-test("attributes from a configuration file or an operator keep their position when their settings change", async () => {
+test("attributes declared in a configuration file or by an operator keep their position when their settings change", async () => {
   const index = { index: true } as const;
   const [a, b] = [await daemon("a", { zone: index, mail: index, age: index }), await daemon("b")];
   await refreshFrom(b, a);
@@ -61,7 +61,7 @@ const RELEASED: RuleList = {
   "product\0sku": [10, "old", text],
 };
 
-test("the attribute order is added once to a schema from an older version, without changing its rules", () => {
+test("a schema from an older version is upgraded once to include the attribute order, and its rules are unchanged", () => {
   const declare = (list: RuleList, kinds: Kinds) => withOrderOf({ attributes: {}, kinds }, list, list, "new");
   const list = declare(RELEASED, product("sku", "name"));
   expect(decodeValue(RULES.encode(list))).toEqual({

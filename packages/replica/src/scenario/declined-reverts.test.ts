@@ -33,7 +33,7 @@ const pause = (...nodes: TestNode[]): { ts: number } => {
   return { ts: (nodes[0] as TestNode).clock.micros - 500_000 };
 };
 
-describe("a counter that was corrected by hand", () => {
+describe("a counter that was corrected manually", () => {
   it("a revert on a site skips a manually corrected counter if the site has no record of the correction", async () => {
     const { hq, north, sync } = await open();
     const stock = await north.replica.create({ hits: 10 });
@@ -77,7 +77,7 @@ describe("a counter that was corrected by hand", () => {
     },
   );
 
-  it("repeating a revert repairs a counter that was concurrently corrected just before the first revert", async () => {
+  it("rerunning a revert repairs a counter that another node corrected concurrently with the first run", async () => {
     const [a] = await correctTwice("correction", {}, { increment: 100 });
     for (let run = 0; run < 2; run += 1) await a.replica.revert(JOB);
     expect([await shown(a, FIXED), (await a.replica.conflicts()).conflicts]).toEqual([{ hits: 10 }, []]);
@@ -146,7 +146,7 @@ describe("a write that is missing from the history", () => {
 });
 
 describe("an entry that has moved", () => {
-  it("a site's writes can be reverted after the entry changes area, even if it only moved with its parent", async () => {
+  it("a site's writes can be reverted after the entry moves to another area, even if it moved with its parent", async () => {
     const { hq, north, sync } = await open({ attributes: {}, kinds: FAMILY });
     const order = await north.replica.create({ kind: "order", status: "open" });
     const line = await north.replica.create({ kind: "line", order, quantity: 1 });
@@ -180,7 +180,7 @@ describe("an entry that has moved", () => {
   });
 });
 
-describe("a revert that reaches further back than the history", () => {
+describe("a revert that extends beyond the retained history", () => {
   const SMALL: Partial<ReplicaOptions> = { history: { bytesMax: 8_000 } };
 
   /** Writes until the oldest records are trimmed. The last transaction also changes a new entry. */
@@ -218,7 +218,7 @@ describe("a revert that reaches further back than the history", () => {
     expect([later.recordsSince, later.changed, later.skipped]).toEqual([undefined, 2, 0]);
   });
 
-  it("a revert reports trimmed history on a node that was refreshed after the trimming", async () => {
+  it("a revert reports trimmed history even on a node that was refreshed after the history was trimmed", async () => {
     const [a, b] = await historyNodes(2, SMALL);
     const { since, declined } = await runLongJob(a, b);
     await refreshFrom(b, a);
@@ -255,7 +255,7 @@ describe("a revert that reaches further back than the history", () => {
     expect([await recordsSince(whileOn), await recordsSince(pause(a))]).toEqual([expect.anything(), undefined]);
   });
 
-  it("a revert reports no missing history if the cluster has recorded everything, even on a new node", async () => {
+  it("a revert does not report missing history if the cluster's history is complete, even on a new node", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ price: 480, hits: 10 });
     await writeAs(a, "job", (tx) => tx.modify(tea, { price: 0, hits: { increment: 5 } }));
@@ -281,7 +281,7 @@ describe("a parent and its children", () => {
     return { a, order: result[0], line: result[1] };
   };
 
-  it("reverting the creation of a parent and its child keeps both if the parent has been modified since", async () => {
+  it("reverting the creation of a parent and its child deletes neither if the parent was modified later", async () => {
     const { a, order, line } = await openFamily("job");
     await a.replica.modify(order, { status: "paid" });
     const skippedEntries = [{ reason: "changed-since" }, { uuid: line, reason: "family" }];
@@ -296,7 +296,7 @@ describe("a parent and its children", () => {
     expect(await a.replica.revert(JOB)).toMatchObject({ returned: 0, skippedEntries });
   });
 
-  it("a revert restores a parent without a child that would violate a constraint, and reports the child", async () => {
+  it("a revert restores a parent, but skips and reports a child that would violate a constraint", async () => {
     const { a, order, line } = await openFamily("clerk");
     await writeAs(a, "job", (tx) => tx.delete(order));
     await a.replica.create({ kind: "line", order: await a.replica.create({ kind: "order" }), sku: "tea" });
@@ -306,7 +306,7 @@ describe("a parent and its children", () => {
     });
   });
 
-  it("a revert restores a parent without its children if they have no history, and reports the parent", async () => {
+  it("a revert restores only the parent if its children have no history, and reports the parent as unrecorded", async () => {
     const { a, order } = await openFamily("clerk", { excludedKinds: ["line"] });
     const childless = await a.replica.create({ kind: "order" });
     await writeAs(a, "job", (tx) => Promise.all([tx.delete(order), tx.delete(childless)]));

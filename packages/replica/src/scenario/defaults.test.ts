@@ -66,7 +66,7 @@ test("an explicit value is kept when another node writes the defaults later", as
   await everywhere({ ...DEFAULTS, theme: "dark", columns, sizes: { font: 14, margin: 1 }, budget: 95 });
 });
 
-test("a default that was removed does not come back", async () => {
+test("a default value that was removed does not reappear", async () => {
   await start(a);
   await a.replica.modify(SETTINGS, { note: undefined, columns: { remove: ["town"] }, sizes: { remove: ["margin"] } });
   for (const { clock } of nodes) clock.advance(8 * 86_400_000);
@@ -75,7 +75,7 @@ test("a default that was removed does not come back", async () => {
   await everywhere({ theme: "light", columns: ["name"], sizes: { font: 12 }, budget: 100 });
 });
 
-test("values that are created or put without `defaults` count as explicit", async () => {
+test("values written by create or put without the `defaults` option take precedence over defaults", async () => {
   await apart([a, ({ replica }) => replica.create({ theme: "dark", budget: 7 }, { uuid: SETTINGS })], [b, start]);
   await everywhere({ ...DEFAULTS, theme: "dark", budget: 107 });
 });
@@ -91,7 +91,7 @@ test("different defaults from two versions of an application are not a conflict"
   await everywhere({ ...DEFAULTS, theme: "dark", language: "en", score: 4 });
 });
 
-test("a default for a unique attribute is written as an ordinary value, so the earliest entry keeps that value", async () => {
+test("a default for a unique attribute is stored as an ordinary value, so only the earliest entry keeps it", async () => {
   const first = await a.replica.create({ owner: "root" });
   b.clock.advance(1_000);
   await start(b, { owner: "root" });
@@ -100,7 +100,7 @@ test("a default for a unique attribute is written as an ordinary value, so the e
   expect(await shown(c, SETTINGS)).toEqual({});
 });
 
-test("a default's write time is reported as its entry's creation time", async () => {
+test("the write time of a default value is reported as the entry's creation time", async () => {
   await start(a);
   const found = await a.replica.lookup(SETTINGS);
   const { createdAt, written } = found.kind === "live" ? found.entry : {};

@@ -25,7 +25,7 @@ const schemaOf = ({ replica }: TestNode) =>
 const kindOf = ({ replica }: TestNode, kind: string) =>
   (replica as unknown as KindReplica<Kinds>).kinds[kind] as NonNullable<KindReplica<Kinds>["kinds"][string]>;
 
-test("a daemon learns an application's kinds before their entries, and rejects writes that violate them", async () => {
+test("a daemon receives an application's kinds before their entries, and rejects writes that violate the kinds", async () => {
   const [shop, node] = [await program("shop", { product: { price } }), await daemon("daemon")];
   await refreshFrom(node, shop);
   await pullOnce(node, shop);
@@ -35,7 +35,7 @@ test("a daemon learns an application's kinds before their entries, and rejects w
   await closeAll([shop, node]);
 });
 
-test("a daemon that learns kinds while its database is empty passes verification", async () => {
+test("a daemon that receives kinds while its database is empty passes verification", async () => {
   const [shop, node] = [await program("shop", { product: { price } }), await daemon("daemon")];
   await refreshFrom(node, shop);
   await pullOnce(node, shop);
@@ -45,7 +45,7 @@ test("a daemon that learns kinds while its database is empty passes verification
   await closeAll([shop, node]);
 });
 
-test("upgrading an application changes the rules, but restarting the old version does not change them back", async () => {
+test("upgrading an application updates the shared schema, and restarting the old version does not downgrade it", async () => {
   const first = { product: { price, code: { type: "string", unique: true, required: true } } } as const;
   const second = { product: { price: { type: "integer" }, total: { type: "integer" } } } as const;
   const [a, b] = [await program("a", first), await program("b", first)];
@@ -66,7 +66,7 @@ test("upgrading an application changes the rules, but restarting the old version
   await closeAll([a, b, node]);
 });
 
-test("rules in one node's `attributes` hide conflicting values there, but other nodes only reject new violations", async () => {
+test("constraints in `attributes` hide conflicting values only locally, while other nodes reject new violations", async () => {
   const [a, b] = [await daemon("a", { name: { unique: true } }), await daemon("b")];
   await refreshFrom(b, a);
   await b.replica.create({ name: "ann" });
@@ -83,7 +83,7 @@ test("rules in one node's `attributes` hide conflicting values there, but other 
   await closeAll([a, b]);
 });
 
-test("backups include the rules, and a node that joins another domain adopts that domain's rules", async () => {
+test("backups include the shared schema, and a node that joins another domain adopts that domain's schema", async () => {
   const a = await daemon("a", { name: { unique: true } });
   await a.replica.create({ name: "ann" });
   const restored = await daemon("restored");
@@ -173,7 +173,7 @@ test.each([{ unique: true }, { reference: true }])(
   },
 );
 
-test("rejects a rule that would make the rule list too large to replicate", async () => {
+test("rejects a rule that would make the shared schema too large to replicate", async () => {
   const [a, b] = [await daemon("a"), await daemon("b")];
   await refreshFrom(b, a);
   const state = (attribute: string): Promise<void> =>
@@ -190,7 +190,7 @@ test("rejects a rule that would make the rule list too large to replicate", asyn
   await closeAll([a, b]);
 });
 
-test("an application whose kinds are too large to replicate opens with a warning", async () => {
+test("opening a replica logs a warning if its kinds are too large to replicate", async () => {
   const warn = vi.fn();
   const kinds = { page: { text: { default: "x".repeat(1_100_000) } } };
   const replica = await openReplica({ storage: memoryStorage(), kinds, log: { ...SILENT_LOG, warn } });

@@ -89,7 +89,7 @@ describe("kinds of entries", () => {
     expect(rest.entries.map(({ attributes }) => attributes.number)).toEqual(["3", "2"]);
   });
 
-  test("counts and queries on a kind take defaults into account", async () => {
+  test("counts and queries on a kind take default values into account", async () => {
     const first = await placeOrder(1);
     await placeOrder(2);
     const { order, product } = shop.kinds;
@@ -245,7 +245,7 @@ describe("kinds of entries", () => {
     await program.close();
   });
 
-  test("errors use the attribute name that the caller used", async () => {
+  test("errors refer to an attribute by the name that the caller used", async () => {
     const mail = { type: "string", unique: true, required: true, stored: "email" } as const;
     const replica = await openReplica({ storage: memoryStorage(), kinds: defineKinds({ user: { mail } }) });
     const { user } = replica.kinds;
@@ -390,7 +390,7 @@ describe("kinds of entries", () => {
     await typed.close();
   });
 
-  test("the rules of a kind also apply to writes through the replica's own methods", async () => {
+  test("a kind's constraints also apply to writes made through the untyped replica API", async () => {
     const at = { type: "date", stored: "day" } as const;
     const files = defineKinds({
       file: { tags: { merge: "set" }, reads: { merge: "counter" }, at, body: { type: "json" } },
@@ -409,7 +409,7 @@ describe("kinds of entries", () => {
     await replica.close();
   });
 
-  test("a null in a JSON attribute is returned instead of the default", async () => {
+  test("a JSON attribute that is set to null returns null instead of its default", async () => {
     const json = { type: "json", index: true } as const;
     const files = defineKinds({ file: { body: { ...json, required: true }, rights: { ...json, default: "all" } } });
     const replica = await openReplica({ storage: memoryStorage(), kinds: files });

@@ -41,7 +41,7 @@ const expectEqualViews = async (): Promise<void> => {
   for (const other of others) expect(other).toEqual(first);
 };
 
-test("a purge changes nothing that readers see, on any node or on a copy of it", async () => {
+test("a purge has no visible effect on any node, or on a copy of any node", async () => {
   nodes = await topology(["a", "b"]);
   const [a, b] = nodes as [TestNode, TestNode];
   const create = () => a.replica.create({ title: "stays", note: "goes", tags: ["x", "y"], settings: { k: 1, l: 2 } });
@@ -89,7 +89,7 @@ test("a purge changes nothing that readers see, on any node or on a copy of it",
   await expectConverged(nodes);
 });
 
-test("a conflict that the partner had purged reappears on a refreshed node and on nodes refreshed from it", async () => {
+test("a conflict that the supplier had purged reappears after a refresh, and is copied by later refreshes", async () => {
   nodes = await topology(["office", "shop", "store"], { mayDiscard: true });
   const [office, shop, store] = nodes as [TestNode, TestNode, TestNode];
   const customer = await office.replica.create({ name: "Smith" });

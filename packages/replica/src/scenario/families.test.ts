@@ -45,7 +45,7 @@ const openAlone = async (declared: Kinds): Promise<TestNode> => {
 };
 
 describe("a child", () => {
-  test("a child that was written while the clock was ahead still follows its parent's next move", async () => {
+  test("a child that was written while the clock was ahead still moves when its parent moves", async () => {
     const { hq, hq2 } = await openShops({ kinds });
     const aheadMicros = 86_400_000_000;
     const patient = await at(hq2).patient.create({ area: "north" });
@@ -63,7 +63,7 @@ describe("a child", () => {
     for (const node of [hq, hq2]) expect(await areasAt(node, [patient, visit])).toEqual(["south", "south"]);
   });
 
-  test("a child is created in its parent's area, and moves with the parent and its own children in one commit", async () => {
+  test("a child is created in its parent's area, and a parent moves with all its descendants in one commit", async () => {
     const { hq, north, south, sync } = await openShops({ kinds });
     const patient = await at(hq).patient.create({ area: "north" });
     const visit = await at(hq).visit.create({ patient });
@@ -76,7 +76,7 @@ describe("a child", () => {
     expect([await north.replica.count(), await south.replica.count()]).toEqual([0, 3]);
   });
 
-  test("a child that a site wrote offline follows a parent that has moved, even if the site may not move entries", async () => {
+  test("a child that a site wrote offline moves to its parent's new area, even if the site is not allowed to move entries", async () => {
     const { hq, north, south, sync } = await openShops({ kinds, rights: (site) => ({ ...rightsOf(site), gives: [] }) });
     const patient = await at(north).patient.create({});
     await sync();
@@ -104,7 +104,7 @@ describe("a child", () => {
     expect(Buffer.from(await backupOf(north)).includes("only for south")).toBe(false);
   });
 
-  test("a child that two full nodes move concurrently has no conflict", async () => {
+  test("moving a child concurrently on two full nodes causes no conflict", async () => {
     const { hq, hq2, sync } = await openShops({ kinds });
     const patient = await at(hq).patient.create({ area: "north" });
     await sync();
@@ -151,7 +151,7 @@ describe("a child", () => {
     expect(await areasAt(hq, [patient, visit, finding])).toEqual(["south", "south", "south"]);
   });
 
-  test("children stay where they are if concurrent writes create a cycle", async () => {
+  test("children are not moved if concurrent writes create a cycle of parents", async () => {
     const { hq, hq2, sync } = await openShops({ kinds });
     const [one, other] = [await at(hq).folder.create({ area: "north" }), await at(hq).folder.create({ area: "south" })];
     await sync();
@@ -197,7 +197,7 @@ describe("existing children move to their parent", () => {
     await expectTogether(hq, family);
   });
 
-  test("children move to their parent's area after a refresh from a node that left them in other areas", async () => {
+  test("misplaced children are moved to their parent's area after a refresh", async () => {
     const source = await openAlone(kinds);
     const family = await scatter(source);
     const node = await testNode("hq", { attributes: {}, area: "area", ...{ kinds } });
@@ -241,7 +241,7 @@ describe("cascade", () => {
 });
 
 describe("initial", () => {
-  test("an initial value is written into new entries even without sites, and never replaces a given value", async () => {
+  test("an `initial` value is written to new entries even without sites, and never overrides an explicit value", async () => {
     const node = await openAlone(kinds);
     const [plain, own] = [await at(node).drug.create({}), await at(node).drug.create({ area: "north" })];
     await at(node).drug.modify(own, {});

@@ -85,7 +85,7 @@ const step = fc.oneof(
 
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
-test("after any writes, merges, deletions and schema changes, an index finds the same entries as a full scan", async () => {
+test("an index lookup matches a full scan after any sequence of writes, merges, deletions and schema changes", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { minLength: 3, maxLength: 20 }),

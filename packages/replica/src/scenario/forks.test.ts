@@ -80,7 +80,7 @@ const forgetAfter = async (change: () => Promise<unknown>): Promise<void> => {
 };
 
 describe("a disk that was rolled back", () => {
-  test("a rollback is detected at the first pull, and the node takes a new server UUID and recovers everything", async () => {
+  test("a node detects a rollback on its first pull, switches to a new server UUID, and recovers all lost data", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 3, "forgotten");
@@ -119,7 +119,7 @@ describe("a disk that was rolled back", () => {
     }
   });
 
-  test("fork recovery does not move an entry created in the lost history, so that its deletion still replicates", async () => {
+  test("an entry created in the lost history keeps its UUID during fork recovery, so its deletion still replicates", async () => {
     let forgotten!: Uuid;
     await forgetAfter(async () => {
       forgotten = await a.replica.create({ title: "forgotten" });
@@ -140,7 +140,7 @@ describe("a disk that was rolled back", () => {
     await refreshFrom(c, a, { discardLocalChanges: true });
   });
 
-  test("fork recovery changes version vectors as the timeline in docs/internals/data-model.md shows", async () => {
+  test("fork recovery updates version vectors as shown in the timeline in docs/internals/data-model.md", async () => {
     const seen = ({ replica }: TestNode, server: ServerUuid) => replica.status().ruv.get(server)?.seen ?? 0;
     const forkPoint = seen(a, former);
     await forgetAfter(() => a.replica.create({ title: "b" }));
@@ -157,7 +157,7 @@ describe("a disk that was rolled back", () => {
     expect(seen(b, successor)).toBe(seen(a, successor));
   });
 
-  test("an attribute that both histories wrote is listed as a conflict with both values", async () => {
+  test("an attribute that was written in both branches of a fork is listed as a conflict with both values", async () => {
     await forgetAfter(() => a.replica.modify(shared, { title: "forgotten" }));
     await a.replica.modify(shared, { title: "again" });
     await pullOnce(a, b);
@@ -173,7 +173,7 @@ describe("a disk that was rolled back", () => {
     }
   });
 
-  test("increments of a counter in both histories add up", async () => {
+  test("counter increments from both branches of a fork are summed", async () => {
     await forgetAfter(() => a.replica.modify(shared, { hits: { increment: 10 } }));
     await a.replica.modify(shared, { hits: { increment: 100 } });
     await a.replica.modify(shared, { hits: { increment: -1 } });
@@ -226,7 +226,7 @@ describe("a disk that was rolled back", () => {
     expect(await b.replica.getMany(again)).not.toContain(undefined);
   });
 
-  test("a rolled-back node with no new writes still relays other nodes' writes, even if it cannot connect to its consumer", async () => {
+  test("a rolled-back node with no new writes still relays remote writes, even if it cannot connect to its consumer", async () => {
     const server = a.replica.serverUuid;
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await createEntries(c, 1, "of C");
@@ -243,7 +243,7 @@ describe("a disk that was rolled back", () => {
     b.replica.setPartners([]);
   });
 
-  test("if no partner knows the fork point, the healed node's version vector does not cover changes that it lacks", async () => {
+  test("if the fork point is unknown to all partners, the recovered version vector does not cover missing changes", async () => {
     // The order of the old and the new server UUID decides which creation is first, so try several random UUIDs.
     for (let draw = 0; draw < 12; draw += 1) {
       // At the time of the snapshot, the other nodes have acknowledged only the cluster's initial change to D.
@@ -277,7 +277,7 @@ describe("a disk that was rolled back", () => {
     }
   });
 
-  test("a supply-only node keeps reporting its fork until a pull heals it", async () => {
+  test("a supply-only node continues to report a fork until a pull repairs the fork", async () => {
     const d = await testNode("d");
     const before = await photographDisk(d);
     const e = await testNode("e");
@@ -400,7 +400,7 @@ describe("a disk that was rolled back", () => {
     await d.replica.close();
   });
 
-  test("after fork recovery, a node ignores a partner's version vector row for a history that neither node has", async () => {
+  test("after fork recovery, a node ignores a partner's version vector row for a branch that neither node has", async () => {
     let forgotten: Uuid[] = [];
     await forgetAfter(async () => {
       forgotten = await createEntries(a, 2, "forgotten");
@@ -417,7 +417,7 @@ describe("a disk that was rolled back", () => {
     for (const node of [b, c]) await pullOnce(node, a);
   });
 
-  test("withdrawn changes that a partner sends back are relayed, even to a consumer that was in sync", async () => {
+  test("withdrawn changes that are received back from a partner are relayed, even to an up-to-date consumer", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await createEntries(a, 1, "again");
     await pullOnce(c, a);
@@ -430,7 +430,7 @@ describe("a disk that was rolled back", () => {
     await refreshFrom(c, a, { discardLocalChanges: true });
   });
 
-  test("a fork is healed even if the partner has purged beyond the last acknowledgement", async () => {
+  test("fork recovery succeeds even if the partner has purged changes newer than its last acknowledgement", async () => {
     const [d, e, f] = (await topology(["d", "e", "f"])) as [TestNode, TestNode, TestNode];
     const advance = (ms: number): void => {
       for (const { clock } of [d, e, f]) clock.advance(ms);
@@ -457,7 +457,7 @@ describe("a disk that was rolled back", () => {
     await closeAll([d, back, f]);
   });
 
-  test("a change lost in a rollback is recovered completely, even if a partner first sends back only part of it", async () => {
+  test("a change lost in a rollback is fully recovered, even if a partner initially returns only part of it", async () => {
     const ofC = await createEntries(c, 2, "of C");
     await pullOnce(a, c);
     await a.replica.transact(async (transaction) => {
@@ -493,7 +493,7 @@ describe("a disk that was rolled back", () => {
     for (const node of [a, b, c]) expect(await node.replica.getMany([...forgotten, ...again])).not.toContain(undefined);
   });
 
-  test("a withdrawn deletion that a partner sends back is purged together with its republished copy", async () => {
+  test("a withdrawn deletion that is received back from a partner is purged together with its republished copy", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await a.replica.delete(shared);
     await pullOnce(c, a);
@@ -525,7 +525,7 @@ describe("a disk that was rolled back", () => {
     await closeAll([d, back, f, g]);
   });
 
-  test("a fork is healed automatically over the links, and the nodes end up in sync", async () => {
+  test("connected nodes recover from a fork automatically and converge", async () => {
     const forgotten: Uuid[] = [];
     await forgetAfter(async () => forgotten.push(...(await createEntries(a, 3, "forgotten"))));
     await createEntries(a, 2, "again");
@@ -584,7 +584,7 @@ describe("a disk that was rolled back", () => {
     for (const { name, replica } of [a, b, c]) expect((await replica.lookup(shared)).kind, name).toBe("absent");
   });
 
-  test("a rollback does not revive an idle node's last entry after the others have deleted and purged it", async () => {
+  test("a rollback does not resurrect an idle node's last entry after other nodes have deleted and purged it", async () => {
     // As in a snapshot of a running machine, the disk does not have the data that is written when the replica closes.
     let isClosing = false;
     const storage = faultyStorage(a.options.storage, ({ operation }) =>
@@ -645,7 +645,7 @@ describe("a disk that was rolled back", () => {
     for (const node of [a, b, c]) expect(await shown(node, uuid)).toEqual({ title: "of A", hits: 5 });
   });
 
-  test("an entry that a partner deleted stays deleted when fork recovery republishes it without a known fork point", async () => {
+  test("fork recovery without a known fork point does not resurrect an entry that a partner has deleted", async () => {
     const entry = await a.replica.create({ title: "deleted", note: "known" });
     for (const node of [b, c]) await pullOnce(node, a);
     photograph = await photographDisk(a);
@@ -679,7 +679,7 @@ describe("a disk that was rolled back", () => {
       expect(await shown(node, entry), node.name).toEqual({ note: "unknown to C", tags: ["y"], settings: { l: 2 } });
   });
 
-  test("a node accepts a partner's new changes, but ignores its own withdrawn changes when they are sent back", async () => {
+  test("a node accepts a partner's new changes, but ignores its own withdrawn changes if the partner resends them", async () => {
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     const [counted, deleted] = [await a.replica.create({ hits: 3 }), await a.replica.create({ title: "deleted" })];
     await a.replica.modify(shared, { hits: { increment: 10 } });
@@ -696,7 +696,7 @@ describe("a disk that was rolled back", () => {
     }
   });
 
-  test("a refresh is required if the partner has purged beyond the fork point, but local changes are kept", async () => {
+  test("a refresh is required if the partner has purged changes after the fork point, but local changes are preserved", async () => {
     await forgetAfter(() => a.replica.delete(shared));
     await pullOnce(c, b);
     pass(8 * DAY_MS);
@@ -712,7 +712,7 @@ describe("a disk that was rolled back", () => {
 });
 
 describe("a disk that was cloned", () => {
-  test("when two clones replicate with partners, one takes a new server UUID, and nothing is lost", async () => {
+  test("when two clones replicate with partners, one clone switches to a new server UUID, and no data is lost", async () => {
     const twin = await cloneOf(photograph, a, "twin");
     pass(1_000);
     const mine = await createEntries(a, 2, "of the original");
@@ -765,7 +765,7 @@ describe("a disk that was cloned", () => {
     await closeAll([twin]);
   });
 
-  test("when a clone and its original connect, the node that pulls takes a new server UUID", async () => {
+  test("when a clone connects to its original, the pulling node switches to a new server UUID", async () => {
     const twin = await cloneOf(photograph, a, "twin");
     pass(1_000);
     const mine = await createEntries(a, 2, "of the original");
@@ -782,7 +782,7 @@ describe("a disk that was cloned", () => {
     await closeAll([twin]);
   });
 
-  test("a clone does not revive a purged entry, even if the original had no acknowledgement for it", async () => {
+  test("a clone does not resurrect a purged entry, even if no partner had acknowledged the entry to the original node", async () => {
     pass(1_000);
     const [gone] = (await createEntries(a, 1, "gone")) as [Uuid];
     await pullOnce(b, a);
@@ -801,7 +801,7 @@ describe("a disk that was cloned", () => {
     await closeAll([twin]);
   });
 
-  test("a clone does not republish changes shared with its original, even after another server's deletion is purged", async () => {
+  test("a clone does not republish changes made before it was cloned, even after an unrelated deletion is purged", async () => {
     const [gone] = (await createEntries(b, 1, "gone")) as [Uuid];
     pass(1_000);
     await b.replica.delete(gone);
@@ -859,7 +859,7 @@ describe("a disk that was cloned", () => {
 });
 
 describe("renewServerUuid", () => {
-  test("a manually restored node takes a new server UUID, and pulls what its partners still have", async () => {
+  test("a manually restored node switches to a new server UUID, and pulls its lost changes from its partners", async () => {
     pass(1_000);
     const lost = await createEntries(a, 3, "after the backup");
     await pullOnce(b, a);

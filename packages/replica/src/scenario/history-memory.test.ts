@@ -99,7 +99,7 @@ it.each<[string, (version: number) => AnyChanges]>([
   ["many changes", () => ({ hits: { increment: 1 } })],
   ["large set elements", (version) => ({ tags: { add: [`${version}`.padEnd(5_000)] } })],
 ])(
-  "a point-in-time read is rejected if %s exceed its memory limit, but history pages still work",
+  "a point-in-time read is rejected if %s exceed its memory limit, but the history can still be paginated",
   async (_, changeOf) => {
     const [{ replica }] = await historyNodes(1);
     const uuid = await replica.create({ title: "Busy" });

@@ -11,7 +11,7 @@ const BYTES_MAX = 25_000;
 const sizeOf = (page: unknown): number => JSON.stringify(page).length;
 
 describe("bytesMax", () => {
-  it("bytesMax shortens pages of transactions and of deleted entries without skipping any", async () => {
+  it("bytesMax limits the size of pages of transactions and deleted entries without skipping any items", async () => {
     const [a] = await historyNodes(1);
     const uuids = [];
     for (let count = 0; count < 9; count += 1) uuids.push(await a.replica.create({ photo: PHOTO }));
@@ -32,7 +32,7 @@ describe("bytesMax", () => {
     expect([...first.entries, ...rest.entries].map(({ uuid }) => uuid)).toEqual(uuids.toReversed());
   });
 
-  it("a transaction that exceeds bytesMax has its entries split across several pages", async () => {
+  it("the entries of a transaction that exceeds bytesMax are split across several pages", async () => {
     const [a] = await historyNodes(1);
     const id = await writeAs(a, "job", async (tx) => {
       for (let count = 0; count < 8; count += 1) await tx.create({ photo: PHOTO });
@@ -74,7 +74,7 @@ describe("bytesMax", () => {
     expect([entries.length, deleted, await a.replica.count()]).toEqual([3, 8, 0]);
   });
 
-  it("bytesMax shortens a page of conflicts", async () => {
+  it("bytesMax limits the size of a page of conflicts", async () => {
     const [a, b] = await historyNodes(2);
     const uuids = [await a.replica.create({}), await a.replica.create({}), await a.replica.create({})];
     await heal([a, b]);
@@ -99,7 +99,7 @@ describe("a point-in-time read", () => {
     expect(await a.replica.lookup(uuid, { at })).toEqual({ kind: "absent", isComplete: false });
   });
 
-  it("a point-in-time read returns a deleted entry, but not if it was recreated and deleted with history off", async () => {
+  it("a point-in-time read returns a deleted entry, unless it was recreated and deleted while history was disabled", async () => {
     const [a] = await historyNodes(1);
     const uuid = await a.replica.create({ iban: "XX00" });
     const [{ changeId: at }] = (await a.replica.history()).transactions as [RecordedTransaction];
@@ -113,7 +113,7 @@ describe("a point-in-time read", () => {
   });
 });
 
-it("a history page lists only the first 100 transactions that a revert undid, unless it is selected by ID", async () => {
+it("a revert's history record lists at most 100 undone transactions, unless the revert is requested by ID", async () => {
   const [a] = await historyNodes(1);
   await Promise.all(Array.from({ length: 130 }, () => writeAs(a, "job", (tx) => tx.create({}))));
   const id = (await a.replica.revert({ by: "app job" })).revert?.id as string;
@@ -182,7 +182,7 @@ describe("an entry that was deleted and created again many times", () => {
     },
   );
 
-  it("a history page takes the same number of reads, no matter how often the entry was recreated", async () => {
+  it("the number of reads per history page does not depend on how often the entry was recreated", async () => {
     const { rows } = await afterLives(12);
     expect(rows).toBeGreaterThan(0);
     expect((await afterLives(40)).rows).toBe(rows);
@@ -222,7 +222,7 @@ describe("an entry that was restored many times", () => {
   };
 
   it.each([false, true])(
-    "the history of a repeatedly restored entry shows the values that it had at each point (late write: %s)",
+    "the history of a repeatedly restored entry shows its values at each point in time (late write: %s)",
     async (hasLateWrite) => {
       const { replica, uuid, pageOf } = await afterRestores(10, hasLateWrite);
       const { transactions } = await pageOf({ entry: uuid });
@@ -243,7 +243,7 @@ describe("an entry that was restored many times", () => {
     // The late write creates a copy of the entry that has no history record. The page ends before the copies that the
     // write affects.
     ["restores and a late write", true, 2],
-  ])("a history page takes the same number of reads after any number of %s", async (_, hasLateWrite, limit) => {
+  ])("the number of reads per history page does not depend on the number of %s", async (_, hasLateWrite, limit) => {
     const rowsAfter = async (restores: number) => {
       const { uuid, pageOf } = await afterRestores(restores, hasLateWrite);
       return [(await pageOf({ limit })).rows, (await pageOf({ limit, entry: uuid })).rows];

@@ -9,7 +9,7 @@ import { exposedStorage, rawRows } from "../testing/raw-rows.js";
 import { createEntries, heal, refreshFrom, restart, testNode } from "../testing/test-topology.js";
 
 describe("the history setting", () => {
-  it("history is off by default, and writes then store no history records", async () => {
+  it("history is disabled by default, so writes create no history records", async () => {
     const [a] = await historyNodes(1, { history: undefined });
     const committed = await a.replica.transact((tx) => tx.create({ title: "Tea" }), { by: "ann" });
     expect(committed).not.toHaveProperty("transactionId");
@@ -94,7 +94,7 @@ describe("the list of transactions", () => {
     expect((await b.replica.history()).transactions).toEqual(transactions.toReversed());
   });
 
-  it("the history can be filtered by whole words in the actor, by time and by ID, and paged in both directions", async () => {
+  it("the history can be filtered by actor (whole words), time and ID, and paginated in both directions", async () => {
     const [a] = await historyNodes(1);
     const tea = await a.replica.create({ price: 0 });
     const ids: string[] = [];
@@ -158,7 +158,7 @@ describe("the list of transactions", () => {
     await expect(token.transact(() => 0, { by: "ann\nbob" })).rejects.toMatchObject({ code: "invalid_argument" });
   });
 
-  it("the history lists a large transaction once, and finds it by any of its entries", async () => {
+  it("a large transaction appears once in the history, and can be found through any of its entries", async () => {
     const [a] = await historyNodes(1, { limits: { ...DEFAULT_LIMITS, entryBytesMax: 2_048 } });
     const uuids = await createEntries(a, 200);
     const { transactions } = await a.replica.history({ entriesMax: 3 });
@@ -360,7 +360,7 @@ describe("records", () => {
     expect([a.replica.status().history?.records, (await feed.next()).value.kind]).toEqual([0, "put"]);
   });
 
-  it("history records keep none of a deleted person's data once the deletion is purged", async () => {
+  it("history records retain no data about a deleted person once the deletion is purged", async () => {
     const storage = exposedStorage();
     const [a] = await historyNodes(1, { storage });
     const erika = await a.replica.create({ name: "Erika Mustermann", tags: ["Erika's tag"] });
@@ -372,7 +372,7 @@ describe("records", () => {
     expect([rows.e, rows.m.filter(({ key }) => key[1] === "~".charCodeAt(0))]).toEqual([[], []]);
   });
 
-  it("history records expire along with deletions that a partner has purged, even if a refresh undid a deletion", async () => {
+  it("history records expire when a partner purges deletions, even if an earlier refresh undid a deletion", async () => {
     const [a, b] = await historyNodes(2);
     const [erika, other] = (await createEntries(a, 2)) as [Uuid, Uuid];
     await heal([a, b]);
@@ -388,7 +388,7 @@ describe("records", () => {
     expect([await actorsAt(a), await actorsAt(b)]).toEqual([["app later"], ["app later"]]);
   });
 
-  it("history records are trimmed to their size limit, oldest first, without waiting for the purge", async () => {
+  it("the oldest history records are trimmed when the size limit is exceeded, without waiting for a purge", async () => {
     const [a] = await historyNodes(1, { history: { bytesMax: 2_000 } });
     const tea = await a.replica.create({ price: 0 });
     for (let price = 1; price <= 100; price += 1) await a.replica.modify(tea, { price });
@@ -449,7 +449,7 @@ describe("records", () => {
     expect([await rowsRead(reads[0] as never), await rowsRead(reads[1] as never)]).toEqual(amongFew);
   });
 
-  it("the history index is rebuilt after another version writes to the database, and verify finds a missing row", async () => {
+  it("the history index is rebuilt after another version writes to the database, and verify detects a missing row", async () => {
     const storage = exposedStorage();
     const [a] = await historyNodes(1, { storage });
     const tea = await a.replica.create({ price: 480 });

@@ -69,7 +69,7 @@ describe.each([{}, { index: true }, { ordered: true }])("a placeholder for a mis
 });
 
 describe("a value that is written back unchanged", () => {
-  test("an unchanged value does not pass through the schema's transform again", async () => {
+  test("the schema's transform is not applied again to an unchanged value", async () => {
     const cents = z.number().transform((euros) => Math.round(euros * 100));
     const kinds = defineKinds({
       product: {
@@ -93,7 +93,7 @@ describe("a value that is written back unchanged", () => {
   });
 
   test.each([[["office@", "ada@"]], [{ add: ["office@", "ada@"] }]])(
-    "an entry keeps a contested unique value that is written back after the attribute has become a set: %j",
+    "writing back a contested unique value preserves it, even after the attribute has become a set: %j",
     async (mail) => {
       const open = () => track(openReplica({ storage: memoryStorage(), attributes: { mail: { unique: true } } }));
       const [left, right] = [(await open()) as Replica, (await open()) as Replica];
@@ -138,7 +138,7 @@ describe.each(["an existing entry", "an entry that both create"])("setting the c
   const valuesOf = ([conflict]: readonly Conflict[]) =>
     [conflict?.winner, ...(conflict?.losers ?? [])].map((side) => side?.value).sort();
 
-  test("setting a counter on two nodes concurrently is a conflict, which both can resolve concurrently", async () => {
+  test("setting a counter on two nodes concurrently creates a conflict, which both nodes can resolve concurrently", async () => {
     const { a, b, set, merged } = await twoNodes();
     await set(a, 10);
     await set(b, 10);

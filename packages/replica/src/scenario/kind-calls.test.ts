@@ -34,7 +34,7 @@ afterEach(async () => {
   await shop.close();
 });
 
-test("save updates the entry with the same unique value, or creates it", async () => {
+test("save updates the entry that has the same unique value, or creates an entry if there is none", async () => {
   const { product } = shop.kinds;
   const tea = await product.save({ name: "Tea", price: 4, tags: ["hot"] });
   expect(await product.save({ name: "Tea", price: 5 })).toBe(tea);
@@ -66,7 +66,7 @@ test("concurrent saves on two nodes create one entry", async () => {
   await other.close();
 });
 
-test("aggregates equal the results of a plain loop, with and without grouping, and inside a transaction", async () => {
+test("aggregates match manually computed results, with and without grouping, and inside a transaction", async () => {
   const orders = fc.array(
     fc.record(
       {
@@ -156,7 +156,7 @@ test("search matches the visible values, ignoring case and accents", async () =>
   await expect(order.query({ search: 1 })).rejects.toMatchObject({ code: "invalid_argument" });
 });
 
-test("include loads the entries that refer to a result, in live queries too", async () => {
+test("include loads the entries that reference each result, in both regular and live queries", async () => {
   const { order, product } = shop.kinds;
   const [tea, cup] = [await product.create({ name: "Tea" }), await product.create({ name: "Cup" })];
   const first = await order.create({ product: tea, total: 1 });

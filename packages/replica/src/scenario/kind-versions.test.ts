@@ -75,7 +75,7 @@ describe("version 2 of an application alongside version 1", () => {
     });
   });
 
-  test("version 2 requires an attribute with a default, which it returns for entries from version 1", async () => {
+  test("version 2 adds a required attribute with a default, and returns the default for entries written by version 1", async () => {
     const coffee = await old.kinds.product.create({ sku: "C1", title: "Coffee", price: 900 });
     await meet();
     await young.kinds.product.modify(tea, { vat: 0.07 });
@@ -105,7 +105,7 @@ describe("version 2 of an application alongside version 1", () => {
     expect((await old.kinds.product.first({ where: { title: { startsWith: "G" } } }))?.uuid).toBe(tea);
   });
 
-  test("version 2 stores a changed type under a new name, while version 1 keeps the old one", async () => {
+  test("version 2 stores an attribute with a changed type under a new name, while version 1 keeps using the old name", async () => {
     await young.kinds.product.modify(tea, { cents: 48_000 });
     await old.kinds.product.modify(tea, { price: 490 });
     await meet();
@@ -123,7 +123,7 @@ describe("version 2 of an application alongside version 1", () => {
     expect((await old.kinds.product.get(tea))?.attributes.stock).toBe(9);
   });
 
-  test("version 2 makes an attribute unique, which keeps existing duplicates and rejects new ones", async () => {
+  test("version 2 makes an attribute unique, which preserves existing duplicates but rejects new duplicates", async () => {
     await old.kinds.product.create({ sku: "A", title: "Oats", price: 1, maker: "Ann" });
     await meet();
     const makers = (await young.kinds.product.query()).entries.map(({ attributes }) => attributes.maker);
@@ -138,7 +138,7 @@ describe("a database that is opened by another version of the application", () =
   const reopened = async <const K extends Kinds>(storage: ReturnType<typeof exposedStorage>, kinds: K) =>
     openReplica({ storage, kinds });
 
-  test("only the indexes whose rules changed are rebuilt, and writes continue meanwhile", async () => {
+  test("only the indexes whose definitions changed are rebuilt, and writes continue during the rebuild", async () => {
     const storage = exposedStorage();
     const before = await reopened(storage, first);
     const uuids = await fill(before, 1_000);
@@ -184,7 +184,7 @@ describe("a database that is opened by another version of the application", () =
     }
   });
 
-  test("a database opens whatever its entries contain, and returns empty values for unreadable ones", async () => {
+  test("a database opens regardless of its contents, and unreadable values are returned as empty", async () => {
     const storage = exposedStorage();
     const before = await reopened(storage, first);
     await fill(before, 3);
@@ -207,7 +207,7 @@ describe("a database that is opened by another version of the application", () =
     await after.close();
   });
 
-  test("opening a database logs the dropped attributes that earlier application versions still require", async () => {
+  test("opening a database logs a warning if the schema drops attributes that earlier application versions require", async () => {
     const storage = exposedStorage();
     await (await reopened(storage, first)).close();
     const warned: unknown[] = [];
@@ -219,7 +219,7 @@ describe("a database that is opened by another version of the application", () =
     await after.close();
   });
 
-  test("a database reopens after a refresh has brought values that this version cannot read", async () => {
+  test("a database can be reopened after a refresh has copied values that this version cannot read", async () => {
     const tools = await testNode("tools");
     await tools.replica.create({ kind: "product", sku: "half" });
     const till = await testNode("till", { storage: exposedStorage(), ...{ kinds: second } });

@@ -101,7 +101,7 @@ describe("a purge", () => {
     expect(kindOf(await pullOnce(b, a))).toBe("up-to-date");
   });
 
-  test("a second purge finds nothing, even after a restart", async () => {
+  test("a second purge has nothing to remove, even after a restart", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await a.replica.delete(uuid);
     await both(a, b);
@@ -113,7 +113,7 @@ describe("a purge", () => {
     expect(purgedRow(a, a)).toBeGreaterThan(0);
   });
 
-  test("a large purge takes several commits, and lets other writes run between them", async () => {
+  test("a large purge is split into several commits, and lets other writes run between them", async () => {
     const uuids = await createEntries(a, 600);
     await a.replica.transact(async (transaction) => {
       for (const uuid of uuids) await transaction.delete(uuid);
@@ -142,7 +142,7 @@ describe("a purge", () => {
     expect(c.replica.status().totals.tombstones).toBe(0);
   });
 
-  test("a purge keeps the tombstone of an entry that the version vector does not cover, so it cannot reappear", async () => {
+  test("a purge keeps the tombstone of an entry that the version vector does not cover, so the entry cannot reappear", async () => {
     const uuids = await createEntries(a, 5);
     expect(await pullOnce(c, a, { afterFrames: 5 })).toBe("cut");
     const [early] = (await c.replica.list()).entries;
@@ -238,7 +238,7 @@ describe("a purge when clocks differ", () => {
     expect(await purged(a)).toBe(0);
   });
 
-  test("nothing is purged until a partner has answered after startup", async () => {
+  test("nothing is purged after startup until a partner has responded", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await a.replica.delete(uuid);
     await both(a, b);
@@ -271,7 +271,7 @@ describe("a node that was offline for longer than the retention period", () => {
     for (const node of [a, b]) await purged(node);
   };
 
-  test("a node that was offline too long catches up by pulling, and no deleted data comes back", async () => {
+  test("a node that was offline past the retention period catches up by pulling, and resurrects no deleted data", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     const other = await a.replica.create({ title: "one", note: "two" });
     await heal([a, b, c]);
@@ -292,7 +292,7 @@ describe("a node that was offline for longer than the retention period", () => {
     await expectConverged([a, b, c]);
   });
 
-  test("a node that was offline too long sends changes only after it has caught up, and its partner waits", async () => {
+  test("a partner waits for a node that was offline past the retention period to catch up before pulling from it", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await without(() => a.replica.delete(uuid));
@@ -320,7 +320,7 @@ describe("a node that was offline for longer than the retention period", () => {
     expect(statusOf(a).remedy).toContain("refresh repl://c from this node");
   });
 
-  test("a node that missed purged deletions still supplies a partner that it never pulls from", async () => {
+  test("a node that missed purged deletions still sends changes to a partner that it never pulls from", async () => {
     const [gone, changed, updated] = (await createEntries(c, 3)) as [Uuid, Uuid, Uuid];
     await c.replica.modify(changed, { tags: ["x", "y"] });
     await heal([a, b, c]);
@@ -362,7 +362,7 @@ describe("a node that was offline for longer than the retention period", () => {
 });
 
 describe("a node that was offline for less than the retention period", () => {
-  test("a node that has seen exactly the purged changes needs no full copy", async () => {
+  test("a node that has seen changes exactly up to the purge point does not need a full copy", async () => {
     const uuids = await createEntries(a, 3);
     await heal([a, b, c]);
     await a.replica.delete(uuids[0] as Uuid);
@@ -374,7 +374,7 @@ describe("a node that was offline for less than the retention period", () => {
     expect(await pullOnce(a, b)).toEqual({ kind: "up-to-date" });
   });
 
-  test("a node purges the tombstones that its supplier has purged before it applies the supplier's changes", async () => {
+  test("a node purges the same tombstones as its supplier before applying the supplier's changes", async () => {
     const [uuid] = (await createEntries(a, 1)) as [Uuid];
     await heal([a, b, c]);
     await a.replica.delete(uuid);
@@ -462,7 +462,7 @@ describe("a node that was offline for less than the retention period", () => {
 });
 
 describe("an interrupted refresh", () => {
-  test("an interrupted refresh starts over if the supplier has purged since, so that the copy keeps no purged data", async () => {
+  test("an interrupted refresh restarts if the supplier has run a purge, so that the copy contains no purged data", async () => {
     const d = await testNode("d");
     const uuids = await createEntries(a, 6);
     await both(a, b);

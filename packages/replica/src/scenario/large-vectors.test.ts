@@ -106,7 +106,7 @@ describe("a version vector that needs several messages", () => {
     },
   );
 
-  test("a reconnection sends only new version vector rows, and a long stream sends only the servers that it uses", async () => {
+  test("a reconnection sends only new version vector rows, and a long stream lists only the servers that it references", async () => {
     const a = await oldNode();
     const b = await copyOf(a, "b");
     await addGoneServers(a, 100);
@@ -155,7 +155,7 @@ describe("a version vector that needs several messages", () => {
     await expectConverged([a, b]);
   });
 
-  test("a backup header only summarizes a large version vector, but a restore still detects changes it would lose", async () => {
+  test("a restore detects the changes that it would lose, even if the backup header only summarizes the version vector", async () => {
     const a = await oldNode();
     const before = a.replica.ruv();
     const pieces: Uint8Array[] = [];
@@ -216,7 +216,7 @@ describe("the server limit", () => {
     await a.replica.raiseServerLimit();
   });
 
-  test("the server limit cannot be raised until an older node that is only indirectly connected is upgraded", async () => {
+  test("the server limit cannot be raised until all older nodes are upgraded, including indirectly connected nodes", async () => {
     const a = await open("a");
     await addGoneServers(a, 300);
     const [b, c, old] = [await copyOf(a, "b"), await copyOf(a, "c"), await copyOf(a, "old")];

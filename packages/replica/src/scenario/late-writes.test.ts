@@ -47,7 +47,7 @@ test("repeating a late write changes nothing", async () => {
   expect((await replica.get(uuid))?.version).toBe(version);
 });
 
-test("a late write is rejected entirely if another writer has changed the same value", async () => {
+test("a late write is rejected as a whole if another writer has changed the same value", async () => {
   await replica.modify(uuid, { title: "plan A" });
   for (const title of ["plan B", undefined])
     await expect(replica.modify(uuid, { tags: ["x"], title }, { seen: SEEN })).rejects.toMatchObject({
@@ -57,7 +57,7 @@ test("a late write is rejected entirely if another writer has changed the same v
   expect(await shown()).toEqual({ ...SEEN, title: "plan A" });
 });
 
-test("a kind accepts `seen` values under its declared attribute names", async () => {
+test("a kind accepts `seen` values that are keyed by its declared attribute names", async () => {
   const kinds = defineKinds({
     task: { name: { type: "string", required: true, stored: "title" }, due: { type: "date" } },
   });

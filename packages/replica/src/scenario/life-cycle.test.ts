@@ -39,7 +39,7 @@ const expectDeleted = async (uuid: Uuid): Promise<void> => {
 };
 
 describe("replication in one direction", () => {
-  test("an entry that replicates to B is identical byte for byte", async () => {
+  test("a replicated entry is byte-for-byte identical to the original", async () => {
     const uuid = await a.replica.create({ title: "one", tags: ["x", "y"], settings: { colour: "red" }, hits: 3 });
     await pullOnce(b, a);
     await expectShown(uuid, { title: "one", tags: ["x", "y"], settings: { colour: "red" }, hits: 3 });
@@ -151,7 +151,7 @@ describe("a removed attribute", () => {
     await expectShown(uuid, { title: "kept", note: "back" });
   });
 
-  test("the later of a concurrent removal and write wins", async () => {
+  test("when a removal and a write are concurrent, the later operation wins", async () => {
     const uuid = await a.replica.create({ note: "first" });
     await pullOnce(b, a);
     await b.replica.modify(uuid, { note: "second" });
@@ -194,7 +194,7 @@ describe("a set of login sessions", () => {
     await expectShown(uuid, { tags: ["s1"] });
   });
 
-  test("a counter adds up the increments of all nodes", async () => {
+  test("a counter sums the increments from all nodes", async () => {
     const uuid = await a.replica.create({ hits: 10 });
     await pullOnce(b, a);
     await a.replica.modify(uuid, { hits: { increment: 5 } });
@@ -205,7 +205,7 @@ describe("a set of login sessions", () => {
 });
 
 describe("a new node", () => {
-  test("a new node joins by a refresh, receives everything, and supplies its own writes", async () => {
+  test("a new node receives all data in its initial refresh, and then replicates its own writes", async () => {
     const uuid = await a.replica.create({ title: "before" });
     const gone = await a.replica.create({ title: "gone before" });
     await a.replica.delete(gone);
@@ -221,7 +221,7 @@ describe("a new node", () => {
     await closeAll([c]);
   });
 
-  test("a new node with its own data gets a domain mismatch until it is refreshed", async () => {
+  test("a new node with existing data reports a domain mismatch until it is refreshed", async () => {
     await a.replica.create({ title: "one" });
     const c = await testNode("c");
     await c.replica.create({ title: "another database" });
@@ -234,7 +234,7 @@ describe("a new node", () => {
     await closeAll([c]);
   });
 
-  test("a second refresh gives a new server UUID, and keeps local writes unless they are discarded", async () => {
+  test("a second refresh assigns a new server UUID, and preserves local writes unless they are explicitly discarded", async () => {
     await a.replica.create({ title: "one" });
     const own = await b.replica.create({ title: "only here" });
     const before = b.replica.serverUuid;

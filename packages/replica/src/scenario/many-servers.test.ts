@@ -58,7 +58,7 @@ describe("a domain that has had thousands of servers", () => {
     expect(channel.traffic.bytesSent).toBeLessThan(3_000);
   });
 
-  test("a consumer that lacks more version vector rows than fit into one request is still supplied", async () => {
+  test("a consumer can pull even if it is missing more version vector rows than fit into one request", async () => {
     await refreshFrom(b, a);
     await addGoneServers(b, 2 * GONE);
     await createEntries(b, 1);
@@ -68,7 +68,7 @@ describe("a domain that has had thousands of servers", () => {
     await expectConverged([a, b]);
   });
 
-  test("an older node that cannot handle so many servers is rejected with a remedy", async () => {
+  test("an older node is rejected with a suggested remedy if the domain has more servers than it supports", async () => {
     const [near, far] = channelPair({ partners: ["repl://a", "repl://old"] });
     void a.replica.accept(far);
     const conversation = openConversation(near, { role: "consumer", limits: DEFAULT_LIMITS });

@@ -88,7 +88,7 @@ describe("a stream of many chunks", () => {
     await expectConverged([a, b]);
   });
 
-  test("a consumer applies chunks before it reads further ones", async () => {
+  test("a consumer applies the chunks that it has received before reading more", async () => {
     await createEntries(a, 40);
     await refreshFrom(b, a);
     await createEntries(a, 40, "new");
@@ -107,7 +107,7 @@ describe("a stream of many chunks", () => {
     await expectConverged([a, b]);
   });
 
-  test("a small change to a large entry counts toward the chunk size limit with the entry's full size", async () => {
+  test("the full size of a large entry counts toward the chunk size limit, even if the change is small", async () => {
     const large = await testNode("large", { chunk: { entriesMax: 2_000, bytesMax: 1 << 20 } });
     const text = "x".repeat(200_000);
     const uuids = await Promise.all(Array.from({ length: 12 }, () => large.replica.create({ text })));
@@ -145,7 +145,7 @@ describe("a supplier that reads its feed", () => {
     return sizes;
   };
 
-  test("a supplier reads many small entries at a time, but few large ones", async () => {
+  test("a supplier reads small entries in large batches, and large entries in small batches", async () => {
     await createEntries(node, 300);
     expect(await readSizes()).toEqual([16, 128, 112, 44]);
     const text = "x".repeat(1 << 16);
@@ -153,7 +153,7 @@ describe("a supplier that reads its feed", () => {
     for (const size of (await readSizes()).slice(5)) expect(size).toBeLessThanOrEqual(16);
   });
 
-  test("a supplier reports its position when it has nothing to send for a while", async () => {
+  test("a supplier reports its position if it has had nothing to send for some time", async () => {
     await createEntries(node, 100);
     const limits = storedEntryLimits();
     const database = await Database.open("", storage.store, limits);
@@ -173,7 +173,7 @@ describe("a supplier that reads its feed", () => {
   });
 });
 
-test("a pull without changes writes nothing", async () => {
+test("a pull that receives no changes does not write to disk", async () => {
   await createEntries(a, 3);
   await refreshFrom(b, a);
   const before = b.replica.status();

@@ -104,7 +104,7 @@ const write = async (node: TestNode, uuid: Uuid, step: Step, expected: Expected)
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("an attribute with a new merge type includes its previous value exactly once, whichever node writes first", async () => {
+test("after a merge type change, the previous value is included exactly once, regardless of which node writes first", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 30, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], { attributes: BEFORE });

@@ -365,7 +365,7 @@ test("converting a long array to a set does not store it twice", async () => {
   expect(a.replica.status().totals.recordBytes).toBeLessThan(bytes + 1_000);
 });
 
-test("a value that the merge type cannot hold is a conflict until it is overwritten or resolved", async () => {
+test("a value that is incompatible with the merge type is listed as a conflict until it is overwritten or resolved", async () => {
   const uuid = await before("title", "text");
   const written = { hits: "many", settings: [1] };
   await old.replica.modify(uuid, written);

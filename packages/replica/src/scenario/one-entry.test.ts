@@ -89,7 +89,7 @@ test("references can be queried and paginated without a separate index", async (
   expect(await a.replica.count({ parent: "no uuid" })).toBe(0);
 });
 
-test("tools see kinds by their stored names, and can reopen the database without rebuilding indexes", async () => {
+test("tools can inspect kinds by their stored names, and reopen the database without rebuilding indexes", async () => {
   const storage = memoryStorage();
   const kinds = defineKinds({
     product: {

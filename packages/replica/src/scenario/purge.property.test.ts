@@ -186,7 +186,7 @@ test("a purge revives no deleted entry and loses no write, and lagging nodes con
   await holdsWhateverIsPurged(CHANGES, 40);
 });
 
-test("a purge revives no value of a custom merge type that only some nodes know", async () => {
+test("a purge does not resurrect values of a custom merge type that only some nodes implement", async () => {
   await holdsWhateverIsPurged(USERS_CHANGES, 20);
 });
 

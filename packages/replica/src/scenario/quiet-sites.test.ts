@@ -59,7 +59,7 @@ const linkedShops = async (wrap = (channel: Channel): Channel => channel) => {
 const arrives = (uuid: Uuid, at: TestNode): Promise<void> =>
   eventually(async () => expect(await at.replica.get(uuid)).toBeDefined());
 
-test("writes in other areas cause no messages to a site, and the site is not reported as lagging", async () => {
+test("writes in other areas send no messages to a site, and the site is not reported as lagging", async () => {
   const { hq, north, south, messages, pass, streams } = await linkedShops();
   for (let count = 0; count < 10; count += 1) {
     await hq.replica.create({ area: "south" });
@@ -138,7 +138,7 @@ test("pullNow brings an idle site's version vector up to date", async () => {
   await eventually(() => expect(north.replica.ruv().get(server)?.seen).toBe(ts));
 });
 
-test("a site without the quiet feature is notified of changes in other areas once a second", async () => {
+test("a site that does not support the 'quiet' feature is notified of changes in other areas once per second", async () => {
   const { hq, north, pass, streams } = await linkedShops((channel) => withoutFeatures(channel, "quiet"));
   for (let second = 0; second < 3; second += 1) {
     for (let count = 0; count < 5; count += 1) await hq.replica.create({ area: "south" });
@@ -148,7 +148,7 @@ test("a site without the quiet feature is notified of changes in other areas onc
   expect(streams()).toBeLessThanOrEqual(4);
 });
 
-test("an idle site is told that its full node has received its change, even if the change affects no area", async () => {
+test("an idle site receives an acknowledgement from its full node, even for a change that affects no area", async () => {
   const { hq, north, pass, streams } = await linkedShops();
   await north.replica.announce();
   await pass(REPLICA_LIMITS.siteQuietMs);
@@ -174,7 +174,7 @@ test("an idle site's version vector is updated long before it would fall behind 
   expect(north.replica.ruv()).toEqual(hq.replica.ruv());
 });
 
-test("an idle site needs no new copy when a delayed deletion in another area is purged immediately", async () => {
+test("an idle site does not need a full resync when a delayed deletion in another area is purged immediately", async () => {
   const { hq, north, south, pass } = await linkedShops();
   const cancelled = await south.replica.create({});
   await give(south, hq);
@@ -221,7 +221,7 @@ const busyShops = async () => {
   return { ...shops, rowsSent, sell };
 };
 
-test("changes to shared entries and a site's own writes carry no version vector rows for other areas' writers", async () => {
+test("replicating shared entries and a site's own writes sends no version vector rows for writers in other areas", async () => {
   const { hq, north, messages, pass, rowsSent, sell } = await busyShops();
   await arrives(await hq.replica.create({ area: "all" }), north);
   await pass(REPLICA_LIMITS.subscribeHeartbeatMs);
@@ -253,7 +253,7 @@ test("a site that receives changes continuously still gets the complete version 
   expect(hasRowOfSouth.at(-1)).toBe(true);
 });
 
-test("an idle site that misses a purged deletion in its own areas fetches a new copy", async () => {
+test("an idle site performs a full resync if it misses a purged deletion in its own areas", async () => {
   const gate = new Gate();
   let isStalled = false;
   const { hq, north, pass } = await linkedShops((channel) =>
@@ -286,7 +286,7 @@ test("a site receives the membership digest once per connection, and again whene
   await eventually(() => expect(heard).toEqual([1, 2, undefined, 2]));
 });
 
-test("a full node sends a limited number of copies at once, and tells a site that waits too long to retry", async () => {
+test("a full node limits the number of concurrent site copies, and tells a site to retry if it waits too long", async () => {
   const { hq, north, south } = await openShops();
   await hq.replica.transact(async (transaction) => {
     for (let count = 0; count < 40; count += 1) await transaction.create({ area: "all" });

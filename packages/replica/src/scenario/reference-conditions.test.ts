@@ -41,7 +41,7 @@ test("a condition on referenced entries uses indexes on both the referring and t
   });
 });
 
-test("sorted pages filtered by a referenced entry are complete, even if many matches tie or lack a value", async () => {
+test("sorted pages that are filtered by a referenced entry are complete, even with many tied or missing sort values", async () => {
   const { db, ann, bob, order } = await open();
   await db.transact(async (tx) => {
     for (let at = 0; at < 600; at += 1)

@@ -66,7 +66,7 @@ describe("a reference to an entry that another node deletes concurrently", () =>
   };
 
   test.each(orders)(
-    "a reference to a concurrently deleted entry is hidden and listed, but not removed: %s",
+    "a reference to a concurrently deleted entry is hidden and listed as a conflict, but not removed: %s",
     async (_, referenceFirst) => {
       const [target, referrer] = await collide();
       for (const supplier of referenceFirst ? [b, a] : [a, b]) await pullOnce(c, supplier);
@@ -86,7 +86,7 @@ describe("a reference to an entry that another node deletes concurrently", () =>
     },
   );
 
-  test("changing a dangling reference to another entry resolves the conflict", async () => {
+  test("pointing a dangling reference at another entry resolves the conflict", async () => {
     const [, referrer] = await collide();
     await heal(nodes);
     const other = await shared("other");
@@ -106,7 +106,7 @@ describe("a reference to an entry that another node deletes concurrently", () =>
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("a dangling reference offers a single resolution, which removes the reference on every node", async () => {
+  test("the only resolution for a dangling reference removes the reference on every node", async () => {
     const [target, referrer] = await collide();
     await heal(nodes);
     const id = `reference.${target}.${referrer}.parent`;
@@ -178,7 +178,7 @@ describe("a reference to a missing entry", () => {
     await expect(a.replica.create({ members: ["nonsense"] })).rejects.toMatchObject({ code: "entry_invalid" });
   });
 
-  test("a non-UUID reference from a node without the schema is hidden and listed", async () => {
+  test("a non-UUID reference from a node without the schema is hidden and listed as a conflict", async () => {
     await b.replica.setSchema({});
     const referrer = await b.replica.create({ parent: "nonsense", title: "referrer" });
     await pullOnce(a, b);
@@ -190,7 +190,7 @@ describe("a reference to a missing entry", () => {
     await b.replica.setSchema(attributes);
   });
 
-  test("resolving a conflict does not remove a reference whose target arrives at the same moment", async () => {
+  test("resolving a conflict does not remove a reference whose target arrives concurrently", async () => {
     const referrer = await a.replica.create({ parent: target });
     const { id } = only(await conflictsOf(a));
     const [, resolving] = await Promise.allSettled([

@@ -68,7 +68,7 @@ describe("a condition", () => {
     await expect(shop.transact((tx) => tx.kinds.order.first({ where: given }))).rejects.toMatchObject(refusal);
   });
 
-  test("a condition of the wrong type matches values from an older schema, and is rejected if there are none", async () => {
+  test("a condition of the wrong type is rejected unless it matches values that were stored under an older schema", async () => {
     const replica: Replica = await openReplica({ storage: memoryStorage(), attributes: { number: { index: true } } });
     const uuid = await replica.create({ number: "7" });
     await replica.setSchema({ number: { type: "integer", index: true } });
@@ -100,7 +100,7 @@ test.each([
   if (!("include" in options)) await expect(shop.query(given)).rejects.toMatchObject(invalid(message));
 });
 
-test("queries find both the output of a schema's transform and values that were stored before it", async () => {
+test("queries match both transformed values and values that were stored before the transform was added", async () => {
   const storage = memoryStorage();
   const address = z.object({ town: z.string().trim(), land: z.string().default("AT") });
   const email = z.string().trim().toLowerCase();

@@ -106,7 +106,7 @@ describe.each([
   });
 });
 
-test("a rejoin does not start over if an outdated partner delivers only new writes and data that still exists", async () => {
+test("a rejoin does not restart if an outdated partner sends only new writes and undeleted data", async () => {
   await missRemoval(async () => {
     const uuid = await supplier.replica.create({ title: "never replicated" });
     await supplier.replica.delete(uuid);

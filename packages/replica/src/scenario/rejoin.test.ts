@@ -54,7 +54,7 @@ const expectEqual = async (): Promise<void> => {
   await expectConverged(nodes);
 };
 
-test("a node that was offline too long rejoins by pulling, loses nothing, and revives no deleted data", async () => {
+test("a node that was offline past the retention period rejoins without losing writes or resurrecting deleted data", async () => {
   const [a, b, c] = await begin();
   const uuids = await createEntries(a, 40);
   const [gone, updated, changed, removed] = uuids as [Uuid, Uuid, Uuid, Uuid];
@@ -83,7 +83,7 @@ test("a node that was offline too long rejoins by pulling, loses nothing, and re
   await expectEqual();
 });
 
-test("after a rejoin, an offline write is visible on all nodes, even if one has not yet purged a later removal", async () => {
+test("after a rejoin, an offline write is visible on all nodes, even if one node has not yet purged a later removal", async () => {
   const [a, b, c] = await begin();
   const uuid = await a.replica.create({ title: "old", tags: ["x"], settings: { k: 1 } });
   await heal(nodes);
@@ -105,7 +105,7 @@ test("after a rejoin, an offline write is visible on all nodes, even if one has 
   await expectEqual();
 });
 
-test("two nodes that have each missed the other's purged deletions rejoin each other", async () => {
+test("two nodes can rejoin when each has missed deletions that the other has purged", async () => {
   const [a, b, c] = await begin();
   const [one, two, three] = (await createEntries(a, 12)) as [Uuid, Uuid, Uuid];
   await heal(nodes);
@@ -171,7 +171,7 @@ test.each([
   { steps: ["plain", "remove", "delete"], tags: ["kept"] },
   { steps: ["plain", "delete", "remove"], tags: ["kept"] },
 ] as const)(
-  "a rejoin revives no element of an attribute that changed its merge type: $steps",
+  "a rejoin does not resurrect elements of an attribute whose merge type has changed: $steps",
   async ({ steps, tags }) => {
     const [a, b, c] = await begin();
     const [uuid, gone] = (await createEntries(a, 2)) as [Uuid, Uuid];
@@ -247,7 +247,7 @@ test("a deletion still applies to an entry that an interrupted rejoin has moved 
   await expectEqual();
 });
 
-test("a rejoin keeps an entry that displaces a later entry with the same UUID while the copy is in progress", async () => {
+test("a rejoin preserves an entry that displaces a newer entry with the same UUID during the copy", async () => {
   const [p, q, n] = await begin();
   const uuid = "ffffffff-0000-4000-8000-000000000000" as Uuid;
   const [deleted] = (await createEntries(p, 60)) as [Uuid];
@@ -264,7 +264,7 @@ test("a rejoin keeps an entry that displaces a later entry with the same UUID wh
   expect((await n.replica.get(uuid))?.attributes).toEqual({ by0: true, by1: true, by2: true });
 });
 
-test("a deleted entry stays deleted even if another pull moves it to a UUID that the interrupted copy has passed", async () => {
+test("a deleted entry stays deleted even if another pull moves it to a UUID that an interrupted copy already scanned", async () => {
   const [p, q, n] = await begin();
   // The derived UUIDs are random, so most of them sort before these.
   const uuids = Array.from({ length: 10 }, (_, index) => `ffffffff-0000-4000-8000-00000000000${index}` as Uuid);

@@ -128,7 +128,7 @@ const chain = async (order: typeof ORDER | typeof COMPOUND, storage?: Storage) =
 const NEWEST = { where: { shop: "s1" }, orderBy: "at", reverse: true, limit: 20 } as const;
 
 describe("an aggregate", () => {
-  test("an aggregate reads each match of its most selective condition once, or no entries if an index suffices", async () => {
+  test("an aggregate scans the matches of its most selective condition once, and reads no entries if an index covers it", async () => {
     const { order } = (await chain(ORDER)).kinds;
     const sum = (from: number) => () => order.sum("cents", { where: { shop: "s1", at: { gte: hour(from) } } });
     expect(await readsOf(sum(0))).toMatchObject({ entries: 600 });
@@ -136,7 +136,7 @@ describe("an aggregate", () => {
     expect(await readsOf(() => order.countBy("shop"))).toEqual({ entries: 0, others: 5 });
   });
 
-  test("an aggregate can be grouped by several attributes and by local days", async () => {
+  test("an aggregate can be grouped by several attributes and by local calendar day", async () => {
     const { order } = (await chain(ORDER)).kinds;
     const by = ["shop", { attribute: "at", per: "day", timeZone: "Asia/Tokyo" }] as const;
     const rows = await order.totals({ of: "cents", by, where: { shop: "s1", at: { lt: hour(24) } } });
@@ -148,7 +148,7 @@ describe("an aggregate", () => {
     expectTypeOf<(typeof rows)[number]["group"]["at"]>().toEqualTypeOf<string | undefined>();
   });
 
-  test("an aggregate rejects options that it would otherwise ignore", async () => {
+  test("an aggregate rejects unsupported options instead of ignoring them", async () => {
     const { order } = (await open({ order: ORDER })).kinds;
     // @ts-expect-error sum groups by one attribute
     await expect(order.sum("cents", { by: ["shop", "at"] })).rejects.toThrow("call totals()");
@@ -159,7 +159,7 @@ describe("an aggregate", () => {
     await expect(order.totals({ by: { attribute: "at", per: "day", timeZone: "Mars" } })).rejects.toThrow("time zone");
   });
 
-  test("aggregating a large set grouped by that same set takes linear time, but grouping by two large sets is rejected", async () => {
+  test("aggregating and grouping by the same large set takes linear time, but grouping by two large sets is rejected", async () => {
     const { team } = (await open({ team: { members: { merge: "set" }, guests: { merge: "set" } } })).kinds;
     const members = Array.from({ length: 5_000 }, (_, at) => at);
     await team.create({ members, guests: members });
@@ -184,7 +184,7 @@ describe("an aggregate", () => {
 });
 
 describe("a compound index", () => {
-  test("explain suggests a compound index, which then serves sorted pages and aggregates", async () => {
+  test("explain suggests a compound index, which is then used for sorted pages and aggregates", async () => {
     const { order: plain } = (await chain(ORDER)).kinds;
     expect((await plain.explain(NEWEST)).suggestedIndex).toEqual({ shop: { indexWith: ["at"] } });
     expect((await plain.explain({ orderBy: "cents" })).suggestedIndex).toEqual({ cents: { ordered: true } });
@@ -231,14 +231,14 @@ describe("a compound index", () => {
   });
 });
 
-test("a write rejects an option that does not exist", async () => {
+test("a write rejects an unknown option", async () => {
   const { customer } = (await open({ customer: {} })).kinds;
   // @ts-expect-error the option is called uuid
   await expect(customer.create({}, { id: crypto.randomUUID() })).rejects.toThrow(/"id".*uuid/);
   expect(await customer.count()).toBe(0);
 });
 
-test("a schema error names the path of the value", async () => {
+test("a schema error includes the path of the invalid value", async () => {
   const address = z.object({ lines: z.array(z.object({ postcode: z.string() })) });
   const { customer } = (await open({ customer: { address: { type: address } } })).kinds;
   const wrong = { lines: [{ postcode: 8_000 as unknown as string }] };

@@ -48,7 +48,7 @@ const changesSince = async ({ replica }: TestNode, { position }: ChangeFeed): Pr
 const shownBy = (changes: readonly Change[]): unknown[] =>
   changes.map((change) => [change.uuid, change.kind === "put" ? change.attributes : change.kind]);
 
-test("the change feed repeats an entry when the target of its reference is deleted or arrives", async () => {
+test("the change feed re-emits an entry when the target of its reference is deleted or arrives", async () => {
   const [a, b] = (await start(["a", "b"])) as [TestNode, TestNode];
   const owner = await a.replica.create({ name: "owner" });
   const uuid = await a.replica.create({ title: "report", owner });
@@ -72,7 +72,7 @@ test("the change feed repeats an entry when the target of its reference is delet
   ]);
 });
 
-test("the change feed repeats an entry when it loses or regains a unique value", async () => {
+test("the change feed re-emits an entry when it loses or regains a unique value", async () => {
   const [a, b] = (await start(["a", "b"])) as [TestNode, TestNode];
   const [early, late] = (await apart([b, created({ email: "x" })], [a, created({ email: "x" })])) as [Uuid, Uuid];
   let feed = a.replica.changes();
@@ -100,7 +100,7 @@ const latest = defineMergeKind<number>({
   decode: Number,
 });
 
-test("the change feed repeats entries whose attributes get new rules, at run time or at startup", async () => {
+test("the change feed re-emits entries when the rules for their attributes change, at run time or at startup", async () => {
   const [node] = (await start(["a"], {})) as [TestNode];
   const { replica } = node;
   const [first, second] = [await replica.create({ email: "x" }), await replica.create({ email: "x", owner: "nobody" })];
@@ -133,7 +133,7 @@ test("the change feed repeats entries whose attributes get new rules, at run tim
   expect(shownBy(await changesSince(node, feed))).toEqual([[high, {}]]);
 });
 
-test("the change feed repeats affected entries after an interrupted schema change", async () => {
+test("the change feed re-emits affected entries after an interrupted schema change", async () => {
   const [node] = (await start(["a"], { email: { unique: true } })) as [TestNode];
   const uuid = await node.replica.create({ email: "x" });
   const feed = node.replica.changes();

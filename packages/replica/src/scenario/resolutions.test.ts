@@ -90,7 +90,7 @@ describe("an entry that several nodes have created", () => {
     expect(await shown(b, ONE)).toEqual({ name: "ann" });
   });
 
-  test("when a resolution removes an entry's winning value, the values from its other creations are kept", async () => {
+  test("a resolution that removes the winning value preserves the values written by the entry's other creators", async () => {
     await begin({ attributes: { name: { unique: true } } });
     await apart(
       [a, ({ replica }) => replica.create({ name: "printer" })],
@@ -108,7 +108,7 @@ describe("an entry that several nodes have created", () => {
 
 describe("a value that a resolution removes", () => {
   test.each(["a", "b", "c"])(
-    "a resolution on node %s that removes a value keeps the values that had lost to it",
+    "a resolution on node %s that removes the winning value preserves the losing values",
     async (name) => {
       await begin({ attributes: { name: { unique: true } } });
       const [device, other] = (await shared({ name: "device 1" }, { name: "device 2" })) as [Uuid, Uuid];
@@ -128,7 +128,7 @@ describe("a value that a resolution removes", () => {
     },
   );
 
-  test("choosing a losing value that another entry has since claimed creates a unique conflict", async () => {
+  test("resolving in favor of a losing value creates a unique conflict if another entry has since claimed that value", async () => {
     await begin({ attributes: { name: { unique: true } } });
     const [device, other] = (await shared({}, { name: "printer" })) as [Uuid, Uuid];
     await apart([a, modified(device, { name: "scanner" })], [b, modified(device, { name: "copier" })]);
@@ -176,7 +176,7 @@ describe("an entry that was deleted while another node modified it", () => {
     );
   });
 
-  test("a restored entry drops a unique name that was taken since, unless the name is required", async () => {
+  test("restoring an entry omits a unique name that is now used by another entry, unless the name is required", async () => {
     await begin({ attributes: { name: { unique: true }, code: { unique: true, required: true } } });
     const [printer] = (await shared({ name: "printer", code: "1" })) as [Uuid];
     await a.replica.delete(printer);
@@ -213,8 +213,8 @@ describe("an entry that was deleted while another node modified it", () => {
   });
 });
 
-describe("opposite decisions", () => {
-  test("the later of two opposite conflict resolutions for a set element wins", async () => {
+describe("contradictory resolutions", () => {
+  test("the later of two contradictory resolutions for a set element wins", async () => {
     await begin({ attributes: { aliases: { merge: "set", unique: true } } });
     const uuids = (await apart([a, created({ aliases: ["x"] })], [b, created({ aliases: ["x"] })])) as Uuid[];
     await heal(nodes);
@@ -254,7 +254,7 @@ describe("conflicts with the same cause", () => {
     expect((await a.replica.list()).entries.map(({ attributes }) => attributes)).toEqual(before);
   });
 
-  test("conflicts over values that one transaction overwrote are reported with the same cause", async () => {
+  test("conflicts caused by the same transaction are reported with the same cause", async () => {
     await begin({});
     const uuids = await shared({ price: "1" }, { price: "1" }, { price: "1" });
     const priced = (price: string) => (node: TestNode) =>

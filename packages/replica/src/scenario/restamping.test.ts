@@ -106,7 +106,7 @@ describe("writes from a clock that was a year ahead", () => {
     for (const node of [a, b]) expect(await shown(node, uuid)).toEqual({ hits: 15 });
   });
 
-  test("restamping preserves changed merge types, and references to a UUID that was created twice", async () => {
+  test("restamping preserves merge type changes, and references to an entry that was created twice", async () => {
     const schema = { ...a.replica.schema, owner: { reference: true } };
     for (const { replica } of [a, b, c]) await replica.setSchema(schema);
     const target = "0b1c2d3e-0000-4000-8000-00000000000a" as Uuid;
@@ -174,7 +174,7 @@ describe("writes from a clock that was a year ahead", () => {
     }
   });
 
-  test("a restamped entry merges with another node's earlier entry with the same UUID identically on every node", async () => {
+  test("all nodes agree on the result of merging a restamped entry with an earlier entry that has the same UUID", async () => {
     const uuid = "77777777-7777-4777-8777-777777777777" as Uuid;
     await b.replica.create({ title: "earlier" }, { uuid });
     a.clock.advance(1_000);
@@ -189,7 +189,7 @@ describe("writes from a clock that was a year ahead", () => {
     }
   });
 
-  test("restamped writes keep their order, however often the clock jumped", async () => {
+  test("restamped writes keep their order, even after several clock jumps", async () => {
     const uuid = await a.replica.create({ tags: ["x"] });
     await heal([a, b, c]);
     for (const [round, years] of [1, 20, 3, 0, 50].entries())
@@ -239,7 +239,7 @@ test.each(["the copy", "the original"])(
   },
 );
 
-test("a single node that created its domain while its clock was ahead accepts its first partner immediately", async () => {
+test("a node that created its domain while its clock was ahead accepts its first partner immediately", async () => {
   const clock = manualClock(1_700_000_000_000_000 + YEAR_MICROS);
   const alone = { ...(await testNode("alone", { clock })), clock };
   const uuid = await alone.replica.create({ hits: 1 });
@@ -272,7 +272,7 @@ describe("two nodes whose clocks were both ahead", () => {
     for (const { clock } of [a, b, c]) clock.advance(YEAR_MS + 1_000);
   };
 
-  test("nodes that share future timestamps keep them, stay in sync, and report how long others will reject them", async () => {
+  test("nodes that share future timestamps keep them, stay in sync, and report how long other nodes will reject them", async () => {
     const uuid = await together();
     const servers = [a, b].map(({ replica }) => replica.serverUuid);
     const untilMicros = Math.max(...[...a.replica.ruv().values()].map(({ seen }) => seen));
@@ -330,7 +330,7 @@ test("a clock reset to 2020 by a dead battery causes no restamping, and the node
 });
 
 describe("a partner that only pulls", () => {
-  test("a read-only partner is not trusted to confirm the clock if there are other partners, as the status explains", async () => {
+  test("a read-only partner cannot confirm the clock if other partners exist, and the status explains the delay", async () => {
     const server = a.replica.serverUuid;
     const uuid = await whileAhead(a, () => a.replica.create({ title: "of next year" }));
     const away = partner(a, c, { connect: refused });
@@ -374,7 +374,7 @@ describe("a partner that only pulls", () => {
   });
 });
 
-test("restoring a backup with future timestamps that were since corrected duplicates nothing, but requires a refresh", async () => {
+test("restoring a backup whose future timestamps were later corrected requires a refresh, but creates no duplicates", async () => {
   const uuid = await a.replica.create({ hits: 1 });
   await heal([a, b, c]);
   await whileAhead(a, () => a.replica.modify(uuid, { hits: { increment: 1 } }));
@@ -404,7 +404,7 @@ test("a restored backup's future timestamps are corrected, and later writes reac
   await expectConverged([a, b]);
 });
 
-test("a detected fork is healed before timestamps are corrected, so that the node still receives the other history", async () => {
+test("fork recovery runs before timestamps are corrected, so that the node still receives the other branch", async () => {
   await heal([a, b, c]);
   const photograph = await photographDisk(a);
   for (const { clock } of [a, b, c]) clock.advance(1_000);

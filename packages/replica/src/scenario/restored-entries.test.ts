@@ -58,7 +58,7 @@ describe("an entry that two nodes restore", () => {
     ["a third node", 2, 1],
     ["nobody", undefined, 0],
   ])(
-    "an entry restored on two nodes can be deleted again, and any concurrent write is a conflict (writer: %s)",
+    "an entry restored on two nodes can be deleted again, and a concurrent write causes a conflict (writer: %s)",
     async (_, writer, conflicts) => {
       const nodes = await historyNodes(3);
       const [a, b] = nodes;
@@ -103,7 +103,7 @@ describe("an entry that two nodes restore", () => {
 });
 
 describe("a late write to a restored entry", () => {
-  it("a late write to a restored entry is applied without a second revert, and undoes no later edit", async () => {
+  it("a late write to a restored entry is applied without a second revert, and does not overwrite later edits", async () => {
     const [a, b] = await historyNodes(2);
     const user = await a.replica.create({ status: "open", tags: ["admin", "staff"], hits: 10 });
     await heal([a, b]);
@@ -149,7 +149,7 @@ describe("a late write to a restored entry", () => {
     expect([(await shown(north, stock))?.hits, await conflictsAt(hq), creations.size]).toEqual([90, [], 1]);
   });
 
-  it("a late write from a restored entry's former area waits for approval, and keep-loser applies only that write", async () => {
+  it("a late write from a restored entry's previous area requires approval, and keep-loser applies only that write", async () => {
     const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
     const order = await north.replica.create({ hits: 10, tags: ["urgent"] });
     await sync();
@@ -218,7 +218,7 @@ describe("a restore", () => {
     expect(await a.replica.revert(JOB)).toMatchObject({ returned: 1, skipped: 0 });
   });
 
-  it("a site can delete and restore an entry again without having the history record of an earlier restore", async () => {
+  it("a site can delete and restore an entry a second time without the history record of the first restore", async () => {
     const { hq, north, sync } = await openShops({ attributes: SCHEMA, history: true });
     const order = await north.replica.create({ hits: 10 });
     await writeAs(north, "first", (tx) => tx.delete(order));

@@ -40,7 +40,7 @@ const step = fc.oneof(
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 60);
 
-test("a deleted entry that several nodes bring back exists once under its UUID, and references to it are valid", async () => {
+test("a deleted entry that is restored on several nodes exists once under its UUID, and references to it stay valid", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 6, maxLength: 30, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], { attributes: schema });

@@ -24,7 +24,7 @@ afterEach(async () => {
   await closeAll([a, b]);
 });
 
-test("rejects a write to a deleted UUID, and the error says how to bring the entry back", async () => {
+test("rejects a write to a deleted UUID with an error that explains how to recreate the entry", async () => {
   const refused = a.replica.create({ name: "Anna" }, { uuid: ONE });
   await expect(refused).rejects.toMatchObject({ code: "entry_deleted", message: expect.stringMatching(/again: true/) });
   await a.replica.create({ name: "Anna" }, { uuid: ONE, again: true });
@@ -34,7 +34,7 @@ test("rejects a write to a deleted UUID, and the error says how to bring the ent
   expect(await shown(a, ONE)).toEqual({ name: "Anna" });
 });
 
-test("an entry that is brought back must satisfy the schema", async () => {
+test("a recreated entry must satisfy the schema", async () => {
   await a.replica.create({ name: "Bob" });
   const back = (attributes: object) => a.replica.create({ ...attributes }, { uuid: ONE, again: true });
   await expect(back({ sales: 1 })).rejects.toMatchObject({ code: "entry_invalid" });
@@ -51,7 +51,7 @@ test("an entry that was deleted several times reports the latest deletion", asyn
     expect(await replica.lookup(ONE)).toEqual({ kind: "tombstone", deletedAt: changeId });
 });
 
-test("one transaction can delete and recreate an entry without its old values", async () => {
+test("deleting and recreating an entry in one transaction discards its old values", async () => {
   await a.replica.create({ name: "Anna", town: "Lund", sales: 2 }, { uuid: ONE, again: true });
   await heal([a, b]);
   await b.replica.transact(async (transaction) => {
@@ -64,7 +64,7 @@ test("one transaction can delete and recreate an entry without its old values", 
   expect(await shown(a, ONE)).toEqual({ name: "Anna", sales: 1 });
 });
 
-test("if two nodes recreate a counter with different values, the newer one wins and a conflict is listed", async () => {
+test("if two nodes recreate a counter with different values, the newer value wins and a conflict is listed", async () => {
   await heal([a, b]);
   await a.replica.create({ name: "Anna", sales: 3 }, { uuid: ONE, again: true });
   b.clock.advance(1);

@@ -26,7 +26,7 @@ const undo = (node: TestNode, { revert }: RevertOutcome): Promise<RevertOutcome>
   node.replica.revert({ transactions: [revert?.id ?? ""] });
 
 describe("a revert", () => {
-  it("a revert run on two nodes at once undoes deletions and updates, keeps later writes, and can be reverted", async () => {
+  it("a revert that runs on two nodes at once undoes deletions and updates, preserves later writes, and is reversible", async () => {
     const [a, b] = await historyNodes(2);
     const { result: uuids } = await a.replica.transact((tx) =>
       Promise.all(Array.from({ length: 600 }, (_, price) => tx.create({ price: price + 1, hits: 50, tags: ["t"] }))),
@@ -105,7 +105,7 @@ describe("a revert", () => {
     expect(await shown(a, tea)).toEqual({ price: 480 });
   });
 
-  it("repeating a revert restores an offline node's write that the first run had overridden", async () => {
+  it("rerunning a revert restores an offline node's write that the first run had overwritten", async () => {
     const [a, b] = await historyNodes(2);
     const tea = await a.replica.create({ price: 480 });
     await writeAs(a, "job", (tx) => tx.modify(tea, { price: 0 }));
@@ -174,7 +174,7 @@ describe("a revert", () => {
 });
 
 describe("an entry that was created more than once", () => {
-  it("a revert on a recreated entry does not restore a write that lost to the entry's earlier deletion", async () => {
+  it("reverting a recreated entry does not restore a write that was lost to the entry's earlier deletion", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "first", hits: 1 });
     await heal([a, b]);
@@ -250,7 +250,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "first", hits: 1 });
   });
 
-  it("a point-in-time read finds an entry that was created twice if only one creation had been deleted by then", async () => {
+  it("a point-in-time read finds an entry that was created twice if only one of its instances had been deleted by then", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });
     b.clock.advance(1);
@@ -267,7 +267,7 @@ describe("an entry that was created more than once", () => {
     expect((await a.replica.get(page, { at }))?.attributes).toEqual({ title: "of b" });
   });
 
-  it("a point-in-time read is incomplete if a write went to a creation that another node had deleted", async () => {
+  it("a point-in-time read is incomplete if a write was applied to an instance of the entry that another node had deleted", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });
     b.clock.advance(5);
@@ -285,7 +285,7 @@ describe("an entry that was created more than once", () => {
     expect((await b.replica.get(page, { at }))?.isComplete).toBe(false);
   });
 
-  it("a revert restores a value in an entry created twice, even if the other creation's attribute was removed", async () => {
+  it("a revert restores a value in an entry that was created twice, even if the other instance's attribute was removed", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ title: "of a" });
     b.clock.advance(1);
@@ -301,7 +301,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "of a" });
   });
 
-  it("reverting a deletion restores the last visible values, even if one creation had been deleted earlier", async () => {
+  it("reverting a deletion restores the last visible values, even if one instance of the entry had been deleted earlier", async () => {
     const [a, b, c] = await historyNodes(3);
     const page = await a.replica.create({ title: "of a" });
     for (const node of [b, c]) {
@@ -327,7 +327,7 @@ describe("an entry that was created more than once", () => {
     return { a, b, page };
   };
 
-  it("a revert on an entry created twice does not restore values from the creation that was deleted separately", async () => {
+  it("reverting an entry that was created twice does not restore values from the instance that was deleted separately", async () => {
     const { a, b, page } = await createdTwice({ title: "of a" }, { title: "of b" });
     await b.replica.modify(page, { title: "deleted", tags: { add: ["deleted"] } });
     await b.replica.delete(page);
@@ -338,7 +338,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "of a" });
   });
 
-  it("a revert on an entry created twice does not subtract an increment stored in a creation deleted since", async () => {
+  it("reverting an entry that was created twice does not subtract an increment that was deleted with one of the instances", async () => {
     const { a, b, page } = await createdTwice({ hits: 10 }, { hits: 1 });
     await writeAs(b, "job", (tx) => tx.modify(page, { hits: { increment: 5 } }));
     await b.replica.delete(page);
@@ -347,7 +347,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ hits: 10 });
   });
 
-  it("a revert restores a live creation's values even if another node deleted and recreated the same UUID", async () => {
+  it("a revert restores the values of an entry's live instance, even if another node deleted and recreated the same UUID", async () => {
     const { a, b, page } = await createdTwice({ title: "of a", tags: ["a"] }, {});
     await b.replica.delete(page);
     await b.replica.create({ tags: ["b"] }, { uuid: page, again: true });
@@ -357,7 +357,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "of a", tags: ["a", "b"] });
   });
 
-  it("a revert restores a value that had lost to a reverted write in another creation of the entry", async () => {
+  it("a revert restores a value that was overridden by a reverted write to another instance of the entry", async () => {
     const { a, b, page } = await createdTwice({ title: "of a" }, { title: "of b" });
     await writeAs(a, "job", (tx) => tx.modify(page, { title: "wrong" }));
     await heal([a, b]);
@@ -368,7 +368,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "worse" });
   });
 
-  it("a revert skips an entry as ambiguous if the deletion removed only one of its creations", async () => {
+  it("a revert skips an entry as ambiguous if it was created more than once and only one instance was deleted", async () => {
     const { a, b, page } = await createdTwice({ title: "of a" }, { tags: ["b"] });
     await writeAs(b, "job", (tx) => tx.delete(page));
     await heal([a, b]);
@@ -376,7 +376,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "of a" });
   });
 
-  it("a revert skips an entry that two nodes recreated concurrently if it selects only one of those creations", async () => {
+  it("a revert skips an entry that two nodes recreated concurrently if only one of the two transactions is selected", async () => {
     const [a, b] = await historyNodes(2);
     const page = await a.replica.create({ hits: 1 });
     await a.replica.delete(page);
@@ -408,7 +408,7 @@ describe("a revert of counter increments", () => {
     expect(await shown(a, tea)).toEqual({ hits: 100 });
   });
 
-  it("a revert skips an increment if the counter has been set since, until that assignment is reverted too", async () => {
+  it("a revert skips an increment if the counter was set later, unless that assignment has also been reverted", async () => {
     const [a] = await historyNodes(1);
     const tea = await a.replica.create({ hits: 100 });
     await writeAs(a, "job", (tx) => tx.modify(tea, { hits: { increment: -30 } }));
@@ -443,7 +443,7 @@ describe("a revert under constraints", () => {
   });
   const open = () => historyNodes(1, { attributes: {}, kinds });
 
-  it("a revert skips and reports an entry whose unique value is taken, and reverts the other entries", async () => {
+  it("a revert skips and reports an entry whose unique value is already in use, and reverts the other entries", async () => {
     const [a] = await open();
     const product = (name: string) => a.replica.create({ kind: "product", name });
     const [tea, coffee, milk] = [await product("Tea"), await product("Coffee"), await product("Milk")];
@@ -478,7 +478,7 @@ describe("a revert under constraints", () => {
     });
   });
 
-  it("a revert retries entries that were blocked until a later step, even in a dry run", async () => {
+  it("a revert retries blocked entries after a later step unblocks them, even in a dry run", async () => {
     const [a] = await open();
     const tea = await a.replica.create({ kind: "product", name: "Tea" });
     await writeAs(a, "job", async (tx) => {
@@ -503,7 +503,7 @@ describe("a revert after a failure or recovery", () => {
   it.each([
     ["a rolled-back disk", photographDiskAlone],
     ["a fork", photographDisk],
-  ])("a revert works after %s, using the records from both histories", async (_, photograph) => {
+  ])("a revert works after %s, using the history records from both branches", async (_, photograph) => {
     const nodes = await historyNodes(2);
     const [first, b] = nodes;
     const tea = await first.replica.create({ price: 480, hits: 10 });

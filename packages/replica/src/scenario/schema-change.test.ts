@@ -114,7 +114,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     ["reference", unique, reference],
     ["invalid", unique, required],
   ] as const)(
-    "adding %s attributes to a schema finds their conflicts in existing entries",
+    "adding %s attributes to a schema detects conflicts in existing entries",
     async (kind, before, more) => {
       await mixture();
       await change(a, before);
@@ -125,7 +125,7 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     },
   );
 
-  test("changing only a validator validates the existing entries again", async () => {
+  test("existing entries are revalidated even if only a validator changes", async () => {
     const holds = (accepts: boolean): Schema => ({
       title: {
         validate: {

@@ -50,7 +50,7 @@ interface Event {
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 60);
 
-test("writes by several nodes to one UUID form one entry in which nothing is duplicated, lost or revived", async () => {
+test("writes to one UUID from several nodes merge into one entry with no duplicated, lost or resurrected values", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 30, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"], { attributes: schema });

@@ -67,7 +67,7 @@ const everywhere = async (uuid: Uuid, expected: unknown): Promise<void> => {
 };
 
 describe("a UUID that two nodes create", () => {
-  test("creating the same UUID with identical values on two nodes gives one entry and no conflict", async () => {
+  test("creating the same UUID with identical values on two nodes results in one entry and no conflict", async () => {
     await collide({ kind: "setting", tags: ["x"] }, { kind: "setting", tags: ["x"] });
     for (const node of nodes) {
       expect(await viewsOf(node)).toHaveLength(1);
@@ -88,7 +88,7 @@ describe("a UUID that two nodes create", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("if two nodes create the same UUID, their sets and maps are merged, and their counters add up", async () => {
+  test("if two nodes create the same UUID, their sets and maps are merged, and their counters are summed", async () => {
     await collide({ sales: 1, tags: ["x"], options: { size: "s" } }, { sales: 2, tags: ["y"], options: { font: "f" } });
     for (const { replica } of nodes) await replica.modify(ONE, { sales: { increment: 1 } });
     await everywhere(ONE, { sales: 6, tags: ["x", "y"], options: { size: "s", font: "f" } });
@@ -103,7 +103,7 @@ describe("a UUID that two nodes create", () => {
     await everywhere(ONE, { tags: ["y"], sales: 2 });
   });
 
-  test("the version of a combined entry changes exactly when its visible state does", async () => {
+  test("the version of a combined entry changes if and only if its visible state changes", async () => {
     await collide({ title: "a" }, { title: "b" });
     const { version } = (await c.replica.get(ONE)) ?? {};
     await c.replica.modify(ONE, { title: "c" }, { ifVersion: version });
@@ -128,7 +128,7 @@ describe("a UUID that two nodes create", () => {
     await everywhere(ONE, { title: "again" });
   });
 
-  test("deleting the earlier of two entries with one UUID keeps the writes of a node that had only the later entry", async () => {
+  test("deleting the older of two entries with the same UUID preserves writes by a node that had only the newer entry", async () => {
     await apart([a, created({ title: "a" }, ONE)], [b, created({ title: "b", sales: 3 }, ONE)]);
     await a.replica.delete(ONE);
     await everywhere(ONE, { title: "b", sales: 3 });
@@ -139,7 +139,7 @@ describe("a UUID that two nodes create", () => {
     expect((await c.replica.list()).entries.map(({ uuid }) => uuid)).toEqual([ONE]);
   });
 
-  test("the later of two entries with one UUID is stored the same whether the earlier was purged or never arrived", async () => {
+  test("two nodes store an entry identically if one purged an older entry with the same UUID and the other never had it", async () => {
     await apart([a, created({ title: "a" }, ONE)], [b, created({ title: "b" }, ONE)]);
     await a.replica.delete(ONE);
     await pullOnce(a, b);
@@ -172,7 +172,7 @@ describe("a UUID that two nodes create", () => {
 });
 
 describe("reading an entry that was created twice", () => {
-  test("an entry that was created twice appears once in queries by every index, in sorted pages and in counts", async () => {
+  test("an entry that was created twice appears only once in index lookups, sorted pages and counts", async () => {
     await collide({ kind: "product", name: "tea", price: 4 }, { kind: "product", name: "tea", price: 5 });
     await a.replica.create({ kind: "product", name: "mug", price: 9 });
     await heal(nodes);
@@ -280,7 +280,7 @@ test("a write to an entry that was created twice arrives atomically in the first
   expect([...titles]).toEqual(["dark", "new"]);
 });
 
-test("a write to an entry that was created twice resolves a conflict in either creation", async () => {
+test("a write to an entry that was created twice resolves a conflict in either instance", async () => {
   await apart([a, created({ note: "of a" }, ONE)], [b, created({ title: "first" }, ONE)]);
   await pullOnce(c, b);
   const writes = (title: string | undefined) => (node: TestNode) => node.replica.modify(ONE, { title });
@@ -293,7 +293,7 @@ test("a write to an entry that was created twice resolves a conflict in either c
   for (const node of nodes) expect(await conflictsOf(node), node.name).toEqual([]);
 });
 
-test("a removal from an entry that was created twice also applies if one creation stores a plain value", async () => {
+test("a removal from an entry that was created twice takes effect even if one instance stores a plain value", async () => {
   await collide({ options: { size: "s" }, tags: ["x"] }, { note: "of b" });
   const older = await testNode("older", { attributes: {} });
   await refreshFrom(older, a);

@@ -96,7 +96,7 @@ const openCluster = async () => {
 const MORE_AREAS = { reads: ["all", "north", "offers"], writes: ["north"] };
 
 describe("a site whose clock was ahead", () => {
-  test("a site corrects its future timestamps after several new copies and a restart", async () => {
+  test("a site corrects its future timestamps after several full resyncs and a restart", async () => {
     const { a, arrives, copies, grant, sell, site, until } = await openCluster();
     const counter = await site.replica.create({ hits: 1 });
     await arrives(counter, a);
@@ -196,7 +196,7 @@ describe("staying with a hub", () => {
     expect(copies).toEqual([]);
   });
 
-  test("a site stays with a hub whose disk is full until the alternative hub can store changes", async () => {
+  test("a site does not switch away from a hub with a full disk until the alternative hub can store changes", async () => {
     const { a, arrives, b, copies, full, sell, wait } = await openCluster();
     full.add("b");
     await a.replica.create({ area: "all" });
@@ -234,7 +234,7 @@ describe("staying with a hub", () => {
 });
 
 describe("a site whose disk is full", () => {
-  test("a site with a full disk sends its writes even though a copy of its new areas does not fit", async () => {
+  test("a site with a full disk still sends its writes when there is no space to copy its new areas", async () => {
     const { a, arrives, full, grant, sell, site } = await openCluster();
     a.replica.setPartners([]);
     const sale = await sell();
@@ -276,7 +276,7 @@ describe("the schema of a site", () => {
   const UNIQUE = { attribute: "number", rules: { unique: true } };
   const rulesAt = ({ replica }: TestNode): string[] => domainRules(replica).stated.map(({ attribute }) => attribute);
 
-  test("a site drops the schema rules that its hub has lost in a restore", async () => {
+  test("a site drops the schema rules that its hub lost when it was restored from a backup", async () => {
     const { a, b, disconnect, site, until } = await openCluster();
     disconnect(b);
     const backup = await backupOf(a);
@@ -307,7 +307,7 @@ describe("the schema of a site", () => {
   });
 });
 
-test("a retired site sends back the changes that a rebuilt full node has lost, and then erases them", async () => {
+test("a retired site returns the changes that a rebuilt full node has lost, and then erases its local copy", async () => {
   const { a, arrives, b, disconnect, grant, sell, site, until } = await openCluster();
   disconnect(b);
   const backup = await backupOf(a);

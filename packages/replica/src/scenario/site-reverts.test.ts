@@ -25,7 +25,7 @@ const open = (options = {}) => openShops({ attributes: SCHEMA, history: true, ..
 const shown = async ({ replica }: TestNode, uuid: Uuid) => (await replica.get(uuid))?.attributes;
 
 describe("a site", () => {
-  it("a site has only the history records that sites wrote in its areas, and cannot change history settings", async () => {
+  it("a site stores only the history records written by sites in its areas, and cannot change history settings", async () => {
     const { hq, north, south, sync } = await open();
     await writeAs(hq, "hq", (tx) => tx.create({ area: "all" }));
     for (const site of [north, south]) await writeAs(site, site.name, (tx) => tx.create({}));
@@ -181,7 +181,7 @@ describe("a history record that a compromised site has forged", () => {
   });
 });
 
-describe("a waiting write", () => {
+describe("a waiting write (a site's write that is held for approval)", () => {
   /** Moves an entry to `north`, changes it there, and then restores `hq` from a backup that predates the move. */
   const afterLostMove = async () => {
     const shops = await open();
@@ -219,7 +219,7 @@ describe("a waiting write", () => {
   });
 });
 
-describe("creations of one UUID in two areas", () => {
+describe("entries created with the same UUID in two areas", () => {
   const createTwice = async () => {
     const shops = await open();
     for (const site of [shops.north, shops.south]) {
@@ -231,7 +231,7 @@ describe("creations of one UUID in two areas", () => {
     return { ...shops, owners };
   };
 
-  it("entries with the same UUID in two areas stay separate when a site reverts its create and undoes the revert", async () => {
+  it("entries with the same UUID in two areas stay separate when a site reverts a creation and then undoes the revert", async () => {
     const { north, sync, owners } = await createTwice();
     const { revert } = await north.replica.revert({ by: "app" });
     await sync();

@@ -46,7 +46,7 @@ describe("new entries at a site", () => {
   });
 });
 
-describe("a waiting write", () => {
+describe("a waiting write (a site's write that is held for approval)", () => {
   /**
    * Moves an entry to `south`, changes it there with `write`, and then restores `hq` to a state that predates the move.
    */
@@ -71,7 +71,7 @@ describe("a waiting write", () => {
   const earnPoints = ({ replica }: TestNode, uuid: Uuid) =>
     replica.modify(uuid, { hits: { increment: 10 }, tags: { add: ["new"] }, note: "paid" });
 
-  test("a waiting write survives a restart, is counted in the status, and is applied once when it is accepted", async () => {
+  test("a waiting write survives a restart, is counted in the status, and is applied exactly once when accepted", async () => {
     const { hq, south, uuid, id } = await afterLostMove(earnPoints);
     const waitingWrites = { entries: 1, sites: ["repl://south"] };
     await eventually(() => expect(hq.replica.status().waitingWrites).toEqual(waitingWrites));
@@ -104,7 +104,7 @@ describe("a waiting write", () => {
     });
   });
 
-  test("a waiting write is applied as soon as the entry's move arrives from another full node", async () => {
+  test("a waiting write is applied as soon as another full node replicates the entry's move", async () => {
     const { hq, hq2, south, sync } = await openShops({ attributes: SCHEMA });
     const uuid = await hq.replica.create({ area: "north" });
     await sync();
@@ -134,7 +134,7 @@ describe("a waiting write", () => {
   test.each([
     ["a change", earnPoints],
     ["a deletion", ({ replica }: TestNode, uuid: Uuid) => replica.delete(uuid)],
-  ])("a waiting write that is %s is undone everywhere when it is rejected", async (_, write) => {
+  ])("rejecting a waiting write that is %s undoes the write on every node", async (_, write) => {
     const { hq, hq2, north, south, uuid, id, sync } = await afterLostMove(write);
     await hq.replica.resolveConflict(id, { action: "keep-winner" });
     for (const _ of [1, 2]) {
@@ -175,7 +175,7 @@ describe("a waiting write", () => {
     expect((await attributesAt(hq, uuid))?.record).toBe(3);
   });
 
-  test("accepting a waiting write brings back a lost entry that only a site with read-only access still has", async () => {
+  test("accepting a waiting write recovers a lost entry that survives only on a site with read-only access", async () => {
     const { hq, north } = await openShops();
     const backup = await backupOf(hq);
     const product = await hq.replica.create({ area: "all", price: 3 });
@@ -189,8 +189,8 @@ describe("a waiting write", () => {
   });
 });
 
-describe("changed rights", () => {
-  test("a site can still deliver its earlier writes to an area that it may no longer write", async () => {
+describe("changed access rights", () => {
+  test("a site can still deliver its earlier writes after losing write access to the area", async () => {
     const { hq, north } = await openShops();
     const order = await north.replica.create({ note: "for Ingrid" });
     admit(hq, [north], () => ({ reads: ["east"], writes: ["east"], was: ["north"] }));
@@ -202,7 +202,7 @@ describe("changed rights", () => {
   });
 });
 
-describe("gives", () => {
+describe("the `gives` option", () => {
   const rights = (site: TestNode): SiteOptions => ({ ...rightsOf(site), gives: ["so*"] });
 
   test("`gives` lets a site move entries only to the listed areas", async () => {
@@ -215,7 +215,7 @@ describe("gives", () => {
     expect(await attributesAt(south, order)).toEqual({ area: "south" });
   });
 
-  test("a move that a site made before it knew of the `gives` limit becomes a waiting write", async () => {
+  test("a move that a site made before receiving the `gives` restriction is held for approval", async () => {
     const { hq, north, south, sync } = await openShops();
     await north.replica.modify(await north.replica.create({}), { area: "all" });
     admit(hq, [north, south], rights);
@@ -225,7 +225,7 @@ describe("gives", () => {
     expect(await waitingAt(hq)).toHaveLength(1);
   });
 
-  test("setting a parent that would move a child to an area outside `gives` becomes a waiting write", async () => {
+  test("a change of parent is held for approval if it would move the child to an area outside `gives`", async () => {
     const { hq, north, sync } = await openShops({ kinds, rights });
     const child = await at(north).folder.create({ parent: await at(hq).folder.create({ area: "salaries" }) });
     await sync();
@@ -246,7 +246,7 @@ describe("a site cannot move entries from other areas into its own", () => {
     expect(Buffer.from(await backupOf(north)).includes("for south")).toBe(false);
   });
 
-  test("a site cannot gain entries from other areas by creating their missing parent", async () => {
+  test("a site cannot take over entries from other areas by creating their missing parent", async () => {
     const { hq, north, sync } = await openShops({ kinds });
     const parent = "00000000-0000-4000-8000-000000000001" as Uuid;
     const orphan = await at(hq).folder.create({ area: "south", parent });

@@ -160,7 +160,7 @@ const DELETED_WHEN_TOO_LARGE: Step[] = [
 
 const ROUNDS = Number(process.env.CONCORDAT_PROPERTY_RUNS ?? 20);
 
-test("entries that merging has made too large can be modified, deleted, pulled and copied, even by older nodes", async () => {
+test("entries that become oversized through merging can be modified, deleted, pulled and copied, even by older nodes", async () => {
   let largest = 0;
   await fc.assert(
     fc.asyncProperty(

@@ -177,7 +177,7 @@ describe("the tombstones of removed values", () => {
     await expectConverged([a, b]);
   });
 
-  test("writes to an entry that is full of removed values are rejected with an explanation until the next purge", async () => {
+  test("writes to an entry that is filled with tombstones are rejected with an explanation until the next purge", async () => {
     const write = async (): Promise<void> => {
       for (let number = 0; number < 200; number += 1) {
         await a.replica.modify(entry, { tags: { add: [text(`${number}`)] } });
@@ -194,7 +194,7 @@ describe("the tombstones of removed values", () => {
   });
 });
 
-test("a value that is too large for an older node delays no other entry, and arrives once it is smaller", async () => {
+test("a value that is too large for an older node does not block other entries, and replicates once it shrinks", async () => {
   const c = await testNode("c", { limits: { ...DEFAULT_LIMITS, entryBytesMax: 1_000 } });
   await refreshFrom(c, a, { over: withoutFeatures(dial(c, a)) });
   await a.replica.modify(entry, { text: text("large", 1_500) });
@@ -215,7 +215,7 @@ test("a value that is too large for an older node delays no other entry, and arr
   await closeAll([c]);
 });
 
-test("an entry above a node's size limit delays no other entry, and a refresh eventually resolves it", async () => {
+test("an entry that exceeds a node's size limit does not block other entries, and a refresh eventually fixes it", async () => {
   const c = await testNode("c", OPTIONS);
   await refreshFrom(c, a);
   const nodes = [a, b, c];

@@ -22,7 +22,7 @@ const open = async () => {
 
 const INVALID = { code: "invalid_argument" };
 
-test("a page sorted by two attributes reads only the entries on that page, even if many tie on the first", async () => {
+test("sorting by two attributes reads only the entries on the page, even if many tie on the first attribute", async () => {
   const db = await open();
   await db.transact(async (tx) => {
     for (let at = 0; at < 1_200; at += 1) await tx.kinds.order.create({ shop: `shop ${at % 2}`, cents: at });
@@ -69,7 +69,7 @@ test("an entry that lacks a required value comes last in both directions, instea
   expect(await order.max("cents")).toBe(5);
 });
 
-test("a transaction sorts and counts its own writes too", async () => {
+test("sorted queries and counts inside a transaction include the transaction's own writes", async () => {
   const db = await open();
   await db.kinds.order.create({ shop: "a", cents: 1 });
   await db.transact(async ({ kinds: { order } }) => {
@@ -93,7 +93,7 @@ test("getMany and a condition on the UUID return only entries of the kind", asyn
   expect(await order.count({ $meta: { createdAt: { gte: new Date(0) }, uuid: { ne: one } } })).toBe(1);
 });
 
-test("an integer sum throws if it cannot be exact, but the minimum and maximum are still available", async () => {
+test("an integer sum throws if it would lose precision, but the minimum and maximum are still available", async () => {
   const { order } = (await open()).kinds;
   for (const cents of [Number.MAX_SAFE_INTEGER, 2]) await order.create({ shop: "a", cents });
   await expect(order.sum("cents")).rejects.toMatchObject(INVALID);

@@ -64,7 +64,7 @@ afterEach(async () => {
 });
 
 describe("a schema with types", () => {
-  test("a typed schema gives typed entries in every read", async () => {
+  test("every read method returns typed entries when the schema is typed", async () => {
     const { position } = replica.changes();
     const more = { state: "open", shelf: "a", size: 3, edition: 2, price: 1.5, lent: true } as const;
     const whole = { ...more, cover: Uint8Array.of(1), extra: { at: [due] }, days: { first: due } };
@@ -276,7 +276,7 @@ describe("a JSON document", () => {
     await typed.close();
   });
 
-  test("a JSON value may look like a change to a set or a counter", async () => {
+  test("a JSON attribute accepts a value that looks like a set or counter operation", async () => {
     const patch = z.object({ add: z.array(z.string()) });
     const typed = await openReplica({ storage: memoryStorage(), attributes: { ...documents, patch: { type: patch } } });
     const id = await typed.create({});
@@ -319,7 +319,7 @@ test("values from another JavaScript realm, such as a test runner's sandbox, are
   await replica.setSchema(attributes);
 });
 
-test("the output of a converting validator is stored", async () => {
+test("stores the transformed value when a validator transforms its input", async () => {
   const form = {
     price: { type: z.coerce.number().min(1), index: true },
     when: { type: z.union([z.string(), z.date()]) },

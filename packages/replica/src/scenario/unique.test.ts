@@ -70,7 +70,7 @@ describe("a unique value that two entries claim", () => {
   test.each([
     ["the earlier arrives first", true],
     ["the later arrives first", false],
-  ])("a duplicate unique value is visible only in the earlier entry, and is listed: %s", async (_, earlierFirst) => {
+  ])("a duplicate unique value is visible only in the earlier entry, and is listed as a conflict: %s", async (_, earlierFirst) => {
     const [first, second] = await collide();
     for (const supplier of earlierFirst ? [a, b] : [b, a]) await pullOnce(c, supplier);
     expect(await shown(c, first)).toEqual({ title: "first", email: "x@y.z" });
@@ -90,7 +90,7 @@ describe("a unique value that two entries claim", () => {
     expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
   });
 
-  test("every way of reading hides the same duplicate value", async () => {
+  test("all read methods hide the same duplicate value", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     const { replica } = c;
@@ -123,7 +123,7 @@ describe("a unique value that two entries claim", () => {
     ]);
   });
 
-  test("a unique value passes to the next claimant when its holder takes another value", async () => {
+  test("a unique value passes to the next claimant when its holder changes to another value", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     await c.replica.modify(first, { email: "other" });
@@ -158,7 +158,7 @@ describe("a unique value that two entries claim", () => {
     ]);
   });
 
-  test("a losing unique value cannot be restored as a new entry, which would be a third claim", async () => {
+  test("a losing unique value cannot be restored as a new entry, because that would create another duplicate", async () => {
     await collide();
     await heal(nodes);
     const id = await conflictId(a);
@@ -197,7 +197,7 @@ describe("a unique value that two entries claim", () => {
     expect(await shown(c, first as Uuid)).toEqual({ title: "new", email: "x" });
   });
 
-  test("two different concurrent resolutions of a unique value cause a new conflict", async () => {
+  test("resolving a unique conflict differently on two nodes creates a new conflict", async () => {
     const [first, second] = await collide();
     await heal(nodes);
     const id = await conflictId(a);
@@ -247,7 +247,7 @@ describe("a unique value that two entries claim", () => {
 });
 
 describe("a set of unique values", () => {
-  test("a set of unique values hides only the element that another entry has", async () => {
+  test("a set of unique values hides only the element that another entry already holds", async () => {
     const [first, second] = (await apart(
       [a, created({ aliases: ["x", "y"] })],
       [b, created({ aliases: ["y", "z"] })],
@@ -322,7 +322,7 @@ describe('with uniqueConflict: "all"', () => {
   });
 });
 
-describe("writing a value that another entry has", () => {
+describe("writing a value that another entry already holds", () => {
   const violation = { code: "unique_violation" };
 
   test("the error for a duplicate unique value names both entries", async () => {
@@ -335,7 +335,7 @@ describe("writing a value that another entry has", () => {
     expect(await shown(a, second)).toEqual({ email: "y" });
   });
 
-  test("rejects a duplicate that differs only in its Unicode form", async () => {
+  test("rejects a duplicate that differs only in Unicode normalization", async () => {
     const [composed, decomposed] = (["NFC", "NFD"] as const).map((form) => "Amélie".normalize(form)) as [
       string,
       string,
@@ -370,7 +370,7 @@ describe("writing a value that another entry has", () => {
     await expect(writing).rejects.toMatchObject(violation);
   });
 
-  test("rejects a duplicate from a later transaction in the same commit, unless the first one failed", async () => {
+  test("rejects a duplicate from a later transaction in the same commit, unless the earlier transaction failed", async () => {
     await begin({ limits: { ...DEFAULT_LIMITS, entryBytesMax: 1_000 } });
     const huge = "x".repeat(1_000);
     const [refused, first, second, third] = await Promise.allSettled([
@@ -396,7 +396,7 @@ describe("writing a value that another entry has", () => {
     ]);
   });
 
-  test("a unique value becomes free when it is removed or its entry is deleted", async () => {
+  test("a unique value becomes available again when it is removed or its entry is deleted", async () => {
     const [first, second] = [await a.replica.create({ email: "x" }), await a.replica.create({ email: "y" })];
     await a.replica.modify(first, { email: undefined });
     await a.replica.delete(second);

@@ -61,7 +61,7 @@ describe("unsent writes", () => {
     await closeAll([office, laptop]);
   });
 
-  it("the status reports how far a partner is behind after a restart, before that partner has connected", async () => {
+  it("after a restart, the status reports how far behind a partner is, even before the partner connects", async () => {
     const [office, laptop] = await pair();
     const unreachable = { connect: () => new Promise<never>(() => undefined), type: "allow-pull" } as const;
     const behind = () => laptop.replica.status().partners[0]?.behindBy;
@@ -92,7 +92,7 @@ describe("unsent writes", () => {
     await closeAll([hub, shop]);
   });
 
-  it("a site's writes still count as unsent after the site has taken a new copy", async () => {
+  it("a site's writes still count as unsent after a full resync of the site", async () => {
     const [hub, shop] = [await testNode("hub"), await testNode("shop")];
     await hub.replica.create({ area: "all" });
     admit(hub, [shop]);
@@ -110,7 +110,7 @@ describe("unsent writes", () => {
 });
 
 describe("waitUntilSent", () => {
-  it("waitUntilSent resolves when a partner has the write that the token identifies, even if later writes are unsent", async () => {
+  it("waitUntilSent resolves once a partner has received the token's write, even if later writes are still unsent", async () => {
     const [office, laptop] = await pair();
     await laptop.replica.create({ visit: 1 });
     const token = laptop.replica.token();

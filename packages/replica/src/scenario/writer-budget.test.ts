@@ -49,7 +49,7 @@ const overBudget = async () => {
   return { ...cluster, kept: writerOf(cluster.job) };
 };
 
-test("a restart loop adds only 200 version vector rows, loses no writes, and leaves other nodes protected", async () => {
+test("a restart loop adds at most 200 version vector rows, loses no writes, and does not use other nodes' budgets", async () => {
   const { job, hub, uuid } = await jobAndHub({});
   await runJob(job, uuid, 230);
   await pullOnce(hub, job);

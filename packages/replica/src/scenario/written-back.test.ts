@@ -53,7 +53,7 @@ describe.each(ways)("an entry that is written back %s", (_, writeBack) => {
     expect((await read(a, group)).attributes.members).toContain(late);
   });
 
-  test("writing an entry back keeps hidden unique values that another entry has", async () => {
+  test("writing an entry back preserves hidden unique values that another entry holds", async () => {
     const [first, second] = await apart(
       [a, created({ email: "x", aliases: ["y", "z"] })],
       [b, created({ email: "x", aliases: ["y", "own"], title: "old" })],
@@ -89,7 +89,7 @@ describe("a hidden value", () => {
     expect(await shown(a, group)).toEqual({ owner: other });
   });
 
-  test("hiddenValues copies hidden values to another node, no matter which entry owns those unique values there", async () => {
+  test("hiddenValues copies hidden values to another node, even if a different entry holds those unique values there", async () => {
     const other = await b.replica.create({ email: "x" });
     await put(b, late, { title: "copy", aliases: ["own"] }, { email: "x", aliases: ["y"], owner: other });
     expect(await shown(b, late)).toEqual({ title: "copy", aliases: ["y", "own"], owner: other });

@@ -34,7 +34,7 @@ test("change IDs use the wall clock's time as long as that clock advances", asyn
   expect((await write(node)).ts).toBe(node.clock.micros);
 });
 
-test("no change ID is issued twice, whatever the wall clock does, even across restarts", async () => {
+test("change IDs are never reused, regardless of wall clock changes and restarts", async () => {
   type Step = { readonly jump: number; readonly restart: boolean; readonly writes: number };
   const step: fc.Arbitrary<Step> = fc.record({
     jump: fc.oneof(fc.constant(0), fc.integer({ min: -10_000_000, max: 10_000_000 })),
@@ -61,7 +61,7 @@ test("no change ID is issued twice, whatever the wall clock does, even across re
   );
 });
 
-test("a new change ID is later than all pulled changes, so a node with a slow clock can overwrite what it has read", async () => {
+test("a new change ID is later than all pulled changes, so a node with a slow clock can overwrite values it has read", async () => {
   const slow = await testNode("slow");
   await refreshFrom(slow, node);
   node.clock.micros += 60_000_000;

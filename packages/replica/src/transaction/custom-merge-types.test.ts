@@ -65,7 +65,7 @@ describe("an attribute with a custom merge type", () => {
     expect((await unknowing.replica.get(uuid))?.unread.text?.versions).toEqual([["a", "b", "c"]]);
   });
 
-  test("a write that adds nothing to a custom merge type does not consume a change ID", async () => {
+  test("a write that leaves a custom merge type's value unchanged does not consume a change ID", async () => {
     const uuid = await near.replica.create({ high: 9, text: "a" });
     expect((await write(near, uuid, { high: 3, text: "a" })).changeId).toBeUndefined();
     expect((await write(near, uuid, { high: 10 })).changeId).toBeDefined();
@@ -95,7 +95,7 @@ describe("an attribute with a custom merge type", () => {
     expect(await shown(near, uuid)).toEqual({ text: "a b" });
   });
 
-  test("create and put write a custom merge type like modify, and writing back its value changes nothing", async () => {
+  test("create and put handle a custom merge type as modify does, and writing back the same value is a no-op", async () => {
     const uuid = await near.replica.create({ high: 5, text: "a" });
     await write(near, uuid, { text: "b" });
     const put = (attributes: Record<string, Value>) => near.replica.transact((tx) => tx.put(uuid, attributes));
@@ -106,7 +106,7 @@ describe("an attribute with a custom merge type", () => {
     expect(await shown(near, uuid)).toEqual({ high: 5 });
   });
 
-  test("rejects a value that the custom merge type rejects", async () => {
+  test("rejects a value that is invalid for the custom merge type", async () => {
     const uuid = await near.replica.create({ title: "x" });
     await expect(near.replica.modify(uuid, { high: "tall" })).rejects.toMatchObject({
       code: "invalid_change",
@@ -114,7 +114,7 @@ describe("an attribute with a custom merge type", () => {
     });
   });
 
-  test("an attribute is returned as unread if the schema declares its merge type only for another attribute", async () => {
+  test("an attribute is reported as unreadable if its merge type is declared only for a different attribute", async () => {
     await unknowing.replica.setSchema({ other: { merge: max } });
     const uuid = await near.replica.create({ high: 5 });
     await pullOnce(unknowing, near);
@@ -166,7 +166,7 @@ describe("a value that its merge type cannot decode", () => {
     },
   });
 
-  test("an undecodable value is returned as unread with the reason, and other attributes are unaffected", async () => {
+  test("an undecodable value is reported as unreadable with a reason, and other attributes are unaffected", async () => {
     const uuid = await near.replica.create({ high: 5, title: "x" });
     await pullOnce(far, near);
     await far.replica.setSchema({ high: { merge: broken } });
@@ -225,7 +225,7 @@ describe("a schema with a custom merge type", () => {
 });
 
 describe("a conflict in an entry with a custom merge type", () => {
-  test("a conflict resolution keeps all versions, even on a node that does not know the merge type", async () => {
+  test("resolving a conflict preserves all versions, even on a node that does not implement the merge type", async () => {
     const uuid = await near.replica.create({ text: "a" });
     await heal([near, far, unknowing]);
     await unknowing.replica.delete(uuid);

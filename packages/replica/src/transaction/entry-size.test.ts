@@ -25,7 +25,7 @@ describe.each(["register", shortest] as const)("many small attributes of the mer
 
   afterEach(() => node.replica.close());
 
-  test("an entry is rejected for its number of attributes only if its record really is too large", async () => {
+  test("an entry with many attributes is rejected only if its encoded record exceeds the size limit", async () => {
     const { replica } = node;
     const isRefused = (written: Promise<unknown>): Promise<boolean> =>
       written.then(

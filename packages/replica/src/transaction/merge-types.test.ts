@@ -46,7 +46,7 @@ test("a register accepts any value, and can be removed", async () => {
   ]);
 });
 
-test("a set accepts single elements or a whole array, and keeps an element that one change both removes and adds", async () => {
+test("a set accepts single elements or a whole array, and keeps an element that is removed and added in one change", async () => {
   const changes: AttributeChange[] = [
     ["b", "a", "b"],
     { add: ["c"] },
@@ -232,7 +232,7 @@ describe("an attribute whose merge type changes", () => {
     [set, ["a"], counter],
     [counter, 3, map],
   ])(
-    "a value that the new merge type cannot hold is a conflict until it is overwritten: %j, %j, %j",
+    "a value that is incompatible with the new merge type is a conflict until it is overwritten: %j, %j, %j",
     async (from, value, to) => {
       await node.replica.setSchema(from);
       const uuid = await node.replica.create({ x: value });

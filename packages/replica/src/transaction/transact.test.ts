@@ -77,7 +77,7 @@ describe("a transaction", () => {
     expect(node.replica.status().totals.liveEntries).toBe(0);
   });
 
-  test("a transaction reads its own writes, which others see only once they are durable", async () => {
+  test("a transaction reads its own writes, which become visible to other readers only once they are durable", async () => {
     const uuid = await node.replica.create({ title: "before" });
     await node.replica.transact(async (transaction) => {
       await transaction.modify(uuid, { title: "after" });
@@ -228,7 +228,7 @@ describe("a rejected transaction", () => {
 });
 
 describe("a write that changes nothing", () => {
-  test("a write that changes nothing uses no change ID and commits nothing", async () => {
+  test("a no-op write does not consume a change ID or create a commit", async () => {
     const uuid = await node.replica.create({ title: "as it is", tags: ["a"], settings: { k: 1 }, hits: 2 });
     const before = { digest: await node.replica.digest(), ruv: node.replica.ruv() };
     commits = 0;
@@ -251,7 +251,7 @@ describe("a write that changes nothing", () => {
 });
 
 describe("queued transactions", () => {
-  test("queued transactions share commits, and get their own change IDs in call order", async () => {
+  test("queued transactions share commits, but each receives its own change ID in call order", async () => {
     const all = await Promise.all(
       Array.from({ length: 600 }, (_, index) => node.replica.transact((transaction) => transaction.create({ index }))),
     );

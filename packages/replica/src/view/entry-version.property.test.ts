@@ -21,7 +21,7 @@ const change: fc.Arbitrary<AttributeChanges> = fc.oneof(
 
 const step = fc.record({ at: fc.nat(2), from: fc.nat(2), pulls: fc.boolean(), change });
 
-test("equal states have equal versions, and equal versions imply equal views, on any node and at any time", async () => {
+test("on every node, equal states have equal versions, and equal versions imply equal visible values", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 25, size: "max" }), async (steps) => {
       const nodes = await topology(["a", "b", "c"]);

@@ -57,7 +57,7 @@ test("a removal or a deletion counts as exported if the entry was exported", () 
   expect(isExported(change, { kind: "delete", creation }, [])).toBe(false);
 });
 
-test("an increment is not lost while its server's total includes it", () => {
+test("an increment does not count as lost if its server's total includes it", () => {
   const adding: RecordedChange = { ...change, node: 0, operations: [], status: "acknowledged", mayBeMissing: false };
   const of: CreationHistory = { creation, creates: [], deletes: [], attributes: new Map() };
   const countedAt = (ts: number): EntryState => {

@@ -12,7 +12,7 @@ const claimed = { isCertain, isPurged: () => false };
 const title = (value: string | undefined): Effect => ({ kind: "register", value });
 
 describe("a register", () => {
-  test("a register must have the value of the newest write, not of an older write", () => {
+  test("a register must contain the value of the newest write", () => {
     const writes = [at(1, title("a")), at(2, title("b"))];
     expect(whyNotShown("b", writes, claimed)).toBeUndefined();
     expect(whyNotShown("a", writes, claimed)).toContain("the newest write was");
@@ -69,7 +69,7 @@ test("a counter must equal the sum of all guaranteed increments plus any subset 
   expect(whyNotShown(5, writes, claimed)).toContain("add up to 3");
 });
 
-test("an attribute with two merge types may have any value, but an unwritten attribute must be absent", () => {
+test("an attribute with two merge types may have any value, but an attribute that was never written must be absent", () => {
   expect(whyNotShown("a", [at(1, title("b")), at(2, { kind: "counter", amount: 1 })], claimed)).toBeUndefined();
   expect(whyNotShown("a", [], claimed)).toContain("nobody wrote");
 });

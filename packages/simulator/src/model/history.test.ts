@@ -21,7 +21,7 @@ test("a disk that was rolled back may lose only the changes made after the image
   expect(history.changes.map(({ mayBeMissing }) => mayBeMissing)).toEqual([false, false, true]);
 });
 
-test("a disk that was rolled back has a single history until the next write", () => {
+test("a rolled-back disk does not fork the history until the next write", () => {
   const history = historyOf(10, 20);
   history.fork(server, 20);
   expect(history.hasTwoHistories).toBe(false);
@@ -29,7 +29,7 @@ test("a disk that was rolled back has a single history until the next write", ()
   expect(history.hasTwoHistories).toBe(true);
 });
 
-test("two histories count as interleaved once the newer history reuses timestamps of the older one", () => {
+test("two histories count as interleaved once the newer history reuses timestamps from the older history", () => {
   const history = historyOf(10, 20, 30);
   history.fork(server, 10);
   write(history, 31);

@@ -11,7 +11,7 @@ const isCertain = ({ mayBeMissing }: RecordedChange): boolean => !mayBeMissing;
 const title = (value: string): Effect => ({ kind: "register", value });
 const tags = (present: readonly string[], absent: readonly string[] = []): Effect => ({ kind: "set", present, absent });
 
-test("a register write is overwritten only by a later write that is guaranteed and has the same merge type", () => {
+test("a register write counts as overwritten only by a later, guaranteed write of the same merge type", () => {
   const first = at(1, title("a"));
   expect(isOvertaken(first, [first, at(2, title("b"))], isCertain)).toBe(true);
   expect(isOvertaken(first, [first, at(2, title("b"), true)], isCertain)).toBe(false);

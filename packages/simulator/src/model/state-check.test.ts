@@ -63,7 +63,7 @@ const stored = (...versions: readonly (readonly [ts: number, server: ServerUuid,
 const problemsOf = (history: History, ...states: readonly EntryState[]): string =>
   stateProblems({ states, ruv: everything }, history).join("; ");
 
-test("allows for an interrupted pull that delivered a change to only one of its two entries", () => {
+test("tolerates an interrupted pull that applied a change to only one of the two affected entries", () => {
   const change = { ts: 5, server: right };
   const elsewhere = { ...creation, uuid: "00000000-0000-4000-8000-0000000000ff" as Uuid };
   const knowing = (where: Creation): History =>
@@ -80,7 +80,7 @@ test("allows for an interrupted pull that delivered a change to only one of its 
   expect(problemsOf(knowing(creation), stored([6, left, "b"], [5, right, "a"]))).toContain("replaced");
 });
 
-test("requires both of two concurrent writes to be stored", () => {
+test("requires both concurrent writes to be stored", () => {
   const history = historyOf({ ts: 5, server: left, effect: title("a") }, { ts: 6, server: right, effect: title("b") });
   expect(problemsOf(history, stored([6, right, "b"], [5, left, "a"]))).toBe("");
   expect(problemsOf(history, stored([6, right, "b"]))).toContain("no later write had seen and replaced it");
@@ -102,12 +102,12 @@ test("reports stored values and entries that were never written", () => {
   expect(problemsOf(new History(), stored())).toContain("nobody created it");
 });
 
-test("accepts the absence of a change that the version vector does not cover", () => {
+test("allows a change to be missing if the version vector does not cover it", () => {
   const history = historyOf({ ts: 500, server: right, effect: title("b") });
   expect(problemsOf(history, stored())).toBe("");
 });
 
-test("accepts a removal that a recovery wrote again, even under another merge type", () => {
+test("accepts a removal that was rewritten by a recovery, even under a different merge type", () => {
   const array: Effect = { kind: "register", value: ["m"] };
   const emptied: Effect = { kind: "set", present: [], absent: ["m"] };
   const history = historyOf({ ts: 5, server: left, effect: array }, { ts: 6, server: right, effect: emptied });

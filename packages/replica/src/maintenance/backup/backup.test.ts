@@ -14,7 +14,7 @@ beforeEach(async () => {
 
 afterEach(() => closeAll([a]));
 
-test("checkBackup returns the same summary however the stream is chunked", async () => {
+test("checkBackup returns the same summary regardless of how the stream is chunked", async () => {
   const [gone] = await createEntries(a, 5);
   await a.replica.delete(gone as NonNullable<typeof gone>);
   const { status } = { status: a.replica.status() };
@@ -31,7 +31,7 @@ test("checkBackup returns the same summary however the stream is chunked", async
   });
 });
 
-test("the header names the node that made the backup, and can be read on its own", async () => {
+test("the backup header identifies the source node, and can be read without the rest of the backup", async () => {
   await createEntries(a, 600);
   const origin = "repl://a.example:8444";
   const pieces: Uint8Array[] = [];

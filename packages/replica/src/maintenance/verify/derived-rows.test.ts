@@ -303,7 +303,7 @@ test("the test database has rows in every key space that these tests damage", as
   expect((await conflictsOf(node)).map(({ kind }) => kind)).toEqual(["overwrite", "unique", "invalid"]);
 });
 
-test("an unreadable entry is reported once, without further reports about its rows", async () => {
+test("an unreadable entry is reported once, with no follow-on errors for its derived rows", async () => {
   const { b } = await rawRows(storage.store);
   await inflict(({ e }) =>
     e.filter(({ key }) => sameTail(key, pick(b).key)).map((row) => changed(row, (value) => value.fill(0xff, 8))),
@@ -313,7 +313,7 @@ test("an unreadable entry is reported once, without further reports about its ro
   expect(problems[0]).toMatch(/cannot be decoded/);
 });
 
-test("missing and surplus rows are repaired by opening the replica with another schema and then the original one", async () => {
+test("switching to another schema and back repairs missing and extra index rows", async () => {
   await inflict(({ i, j, u, v }) => [...[...i, ...j, ...u, ...v].map(removed), added(invalidKey(ABSENT))]);
   expect((await node.replica.verify()).problems).not.toEqual([]);
   await restart(node, { attributes: {} });

@@ -125,7 +125,7 @@ test("a comparison counts the same entries on both sides, regardless of unpurged
   expect(await compared(b.node, a.node)).toMatchObject({ entriesHere: 9, entriesThere: 9, differences: [] });
 });
 
-test("a comparison works with an empty node, and with one that has far fewer entries", async () => {
+test("a comparison succeeds when one node is empty or has far fewer entries than the other", async () => {
   const [a, b, uuids] = await pair(200);
   const all = (await compared(a.node, b.node)) as { entriesHere: number };
   expect(all.entriesHere).toBe(200);
@@ -140,7 +140,7 @@ test("a comparison works with an empty node, and with one that has far fewer ent
   expect(await compared(b.node, a.node)).toMatchObject({ differences: { length: 200 } });
 });
 
-test("a comparison explains differences that are due to changes not yet pulled", async () => {
+test("a comparison identifies differences that are caused by changes that have not been pulled yet", async () => {
   const [a, b, uuids] = await pair(100);
   const [changedHere, deletedThere] = uuids as [Uuid, Uuid];
   await a.node.replica.modify(changedHere, { title: "changed on a" });

@@ -12,7 +12,7 @@ usePairOfCopies((pair) => {
 describe("a node whose clock is a month ahead", () => {
   const MONTH_MS = 30 * 86_400_000;
 
-  test("a node reports a partner whose clock is a month ahead, and adopts neither its changes nor its time", async () => {
+  test("a node reports a partner whose clock is a month ahead, rejects its changes, and does not advance its own clock", async () => {
     a.clock.advance(MONTH_MS);
     await createEntries(a, 2, "from the future");
     const before = { digest: await b.replica.digest(), ruv: b.replica.ruv() };
@@ -24,7 +24,7 @@ describe("a node whose clock is a month ahead", () => {
     expect(changeId?.ts).toBeLessThan(b.clock.micros + 1_000);
   });
 
-  test("writes from a node whose clock was ahead are applied once the clocks agree", async () => {
+  test("writes from a node whose clock was ahead are applied once the clocks are synchronized", async () => {
     a.clock.advance(MONTH_MS);
     await createEntries(a, 2, "from the future");
     b.replica.setPartners([partner(b, a)]);

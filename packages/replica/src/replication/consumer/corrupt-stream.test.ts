@@ -239,7 +239,7 @@ describe("an invalid stream with a valid digest", () => {
     await expectConverged([a, b]);
   });
 
-  test("a refresh stores an entry once if it is sent twice, in one chunk or in two", async () => {
+  test("a refresh deduplicates an entry that is sent twice, whether in the same chunk or in different chunks", async () => {
     await createEntries(a, 5);
     for (const [change, entries] of [
       [twiceInAChunk, 5],
@@ -253,7 +253,7 @@ describe("an invalid stream with a valid digest", () => {
     }
   });
 
-  test("a refresh keeps the database if the stream omits an entry that this node has", async () => {
+  test("a refresh does not replace the database if the stream omits an entry that exists locally", async () => {
     await createEntries(a, 5);
     await refreshFrom(b, a);
     // The repeated chunk replaces the last one, which has the fifth entry.

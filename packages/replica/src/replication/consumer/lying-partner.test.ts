@@ -198,7 +198,7 @@ describe("a pull from a lying partner", () => {
     });
   }
 
-  test("a pull applies nothing if the partner answers with the wrong type of stream", async () => {
+  test("a pull applies no changes if the partner responds with the wrong stream type", async () => {
     const lie: Lie = { begin: { kind: "refresh" } };
     await expect(victim.replica.pullFrom(dialLiar(victim, lie))).rejects.toMatchObject({ code: "false_claim" });
   });
@@ -289,7 +289,7 @@ describe("forged changes that name this node as their author", () => {
     expect(uuids.size).toBe(REPLICA_LIMITS.forksHealedPerPartnerMax + 1);
   });
 
-  test("an endless comparison of histories does not block writes", async () => {
+  test("a history comparison that never finishes does not block writes", async () => {
     const endless = dialScript(victim, undefined, async (_request, conversation) => {
       await conversation.send({ ...honestBegin(victim), head: Number.MAX_SAFE_INTEGER });
       for (let sequence = 1; ; sequence += 1) {
@@ -334,7 +334,7 @@ describe("a partner's false claims about other servers", () => {
     expect((await victim.replica.digest()).sha256).toEqual(before.sha256);
   });
 
-  test("excessive size estimates are displayed, but allocate no memory", async () => {
+  test("excessive size estimates from a partner are displayed, but cause no memory allocation", async () => {
     const estimate = { entries: Number.MAX_SAFE_INTEGER, bytes: Number.MAX_SAFE_INTEGER };
     const outcome = await victim.replica.pullFrom(dialLiar(victim, { begin: { estimate } }));
     expect(outcome).toEqual({ kind: "applied", entries: 1 });
@@ -375,7 +375,7 @@ describe("a partner that never stops sending", () => {
     expect(sent - after).toBeLessThan(8);
   });
 
-  test("a partner that announces changes without having any is polled less and less often", async () => {
+  test("polling backs off if a partner keeps announcing changes that it does not have", async () => {
     let pulls = 0;
     const lie = (): Lie => {
       pulls += 1;
@@ -433,7 +433,7 @@ test("two different values under one change ID are reported with their server, a
   victim.replica.setPartners([]);
 });
 
-test("an entry that arrives in several parts is stored with all of them", async () => {
+test("an entry that arrives in several parts is stored in full", async () => {
   const [created, first, second] = [lyingChange(victim, -3_000), lyingChange(victim, -2_000), lyingChange(victim)];
   const part = (change: ChangeId, ...names: string[]): EntryState => {
     const register = writtenRegister(undefined, change, encodeValue(change.ts - created.ts));

@@ -44,7 +44,7 @@ const transferred = async (): Promise<number> => {
 };
 
 describe("a pull", () => {
-  test("a pull stops without moving the cursor back if another pull has overtaken it", async () => {
+  test("a pull stops without rewinding the cursor if a concurrent pull has already advanced it", async () => {
     await createEntries(a, 6, "pulled twice");
     const gate = new Gate();
     const slow = held(dial(b, a), ({ type }) => (type === "chunk" ? gate.pass() : undefined));
@@ -113,7 +113,7 @@ describe("a supplier", () => {
     await expectConverged([a, b]);
   });
 
-  test("a supplier declines to supply if it has missed deletions that the consumer has purged", async () => {
+  test("a supplier declines a pull if it has missed deletions that the consumer has purged", async () => {
     await createEntries(a, 2, "purged here");
     const c = await testNode("c");
     await refreshFrom(c, a);

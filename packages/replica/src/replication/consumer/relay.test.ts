@@ -43,7 +43,7 @@ const settle = async (): Promise<void> => {
 
 const shown = async ({ replica }: TestNode, uuid: Uuid): Promise<unknown> => (await replica.get(uuid))?.attributes;
 
-test("changes from A reach C through B, and C's updates to them reach A", async () => {
+test("changes from A are relayed to C through B, and C's updates are relayed back to A", async () => {
   const uuid = await a.replica.create({ title: "from a" });
   await eastward();
   expect(await shown(c, uuid)).toEqual({ title: "from a" });
@@ -81,7 +81,7 @@ test("an element that A removes and C adds again is visible on all nodes", async
   await expectConverged(nodes);
 });
 
-test("concurrent increments at both ends of a relay chain add up", async () => {
+test("concurrent increments at both ends of a relay chain are summed", async () => {
   const uuid = await a.replica.create({ hits: 0 });
   await settle();
   await a.replica.modify(uuid, { hits: { increment: 3 } });

@@ -16,7 +16,7 @@ describe("a backlog", () => {
     expect(oldestOf(NO_BACKLOG)).toBeUndefined();
   });
 
-  test("the backlog keeps the time of the first missing change when later changes are offered", () => {
+  test("the backlog retains the time of the first missing change when newer changes are announced", () => {
     const first = nextBacklog(NO_BACKLOG, ruv({ a: 5 }), ruv({ a: 9 }));
     const second = nextBacklog(first, ruv({ a: 5 }), ruv({ a: 50, b: 40 }));
     expect([...second]).toEqual([

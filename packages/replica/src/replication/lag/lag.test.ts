@@ -81,7 +81,7 @@ describe("the lag of a link", () => {
     expect(statusOf(b).lag).toEqual(NOTHING);
   });
 
-  test("the lag behind an unreachable partner is at most the time since the last contact", async () => {
+  test("the reported lag for an unreachable partner never exceeds the time since the last contact", async () => {
     const { options, cut } = cuttable();
     b.replica.setPartners([options(b, a)]);
     await eventually(() => expect(statusOf(b).lag).toEqual(NOTHING));
@@ -118,7 +118,7 @@ describe("the lag of a link", () => {
     await expectConverged([a, b]);
   });
 
-  test("the lag behind an offline partner survives a restart and a change of its options", async () => {
+  test("the reported lag for an offline partner persists across a restart and a change to the partner's options", async () => {
     const { options, cut } = cuttable();
     b.replica.setPartners([options(b, a)]);
     await eventually(() => expect(statusOf(b).lag).toEqual(NOTHING));

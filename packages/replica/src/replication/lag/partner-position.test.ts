@@ -26,7 +26,7 @@ const state = (seen: Readonly<Record<string, number>>, sequence: number): Databa
   purgedSequence: 0,
 });
 
-test("a partner is not considered to lack its own changes, even if its last request predates them", () => {
+test("a partner's own changes are never counted as missing on that partner, even if its last request predates them", () => {
   const position = new PartnerPosition();
   position.acknowledged({ server: THEM, ruv: ruv({ [US]: 5 }), sequence: 3 }, state({ [US]: 5 }, 3));
   position.shown(THEM, ruv({ [US]: 5, [THEM]: 7 }), state({ [US]: 5 }, 3));
@@ -48,7 +48,7 @@ test("receiving a partner's own changes does not imply that the partner has any 
   expect(position.behindBy(after, 1_400_000)).toEqual({ seconds: 1, changes: 2 });
 });
 
-test("a partner's own changes are not announced back to it while connected, and do not count as missing later", () => {
+test("a connected partner is not notified of its own changes, and they are not counted as missing later", () => {
   const position = new PartnerPosition();
   const after = state({ [THEM]: 7 }, 1);
   position.acknowledged({ server: THEM, ruv: ruv({}), sequence: 0 }, state({}, 0));

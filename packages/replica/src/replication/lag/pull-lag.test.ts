@@ -14,11 +14,11 @@ const knowing = (known: Partial<PullKnowledge>) =>
     ...known,
   });
 
-test("the lag is undefined until something is known about the partner", () => {
+test("the lag is undefined until there is information about the partner", () => {
   expect(knowing({ isListening: true, entriesLeft: 3 })).toBeUndefined();
 });
 
-test("a node that was in sync a while ago has an upper bound for its lag, but no known lag", () => {
+test("only an upper bound for the lag is known if the node was last in sync some time ago", () => {
   expect(knowing({ wholeAtMicros: secondsAgo(40) })).toEqual({ seconds: 0, secondsMax: 40, changes: undefined });
 });
 

@@ -33,7 +33,7 @@ const callHub = (calls: Calls, signal: AbortSignal): (() => void) => {
   };
 };
 
-test("a hub pulls from an outbound-only node over connections that the node opens, even several at a time", async () => {
+test("a hub can run several concurrent pulls from an outbound-only node over connections that the node opens", async () => {
   const calls = new Calls();
   const stop = new AbortController();
   hub.replica.setPartners([
@@ -61,7 +61,7 @@ test("a hub pulls from an outbound-only node over connections that the node open
   });
 });
 
-test("an outbound-only node that disconnects just as a pull starts is reported as offline, not as a failure", async () => {
+test("an outbound-only node that disconnects as a pull starts is reported as offline instead of failed", async () => {
   const connect = vi.fn(async () => {
     const [near, far] = channelPair({ partners: [originOf(hub), originOf(laptop)] });
     await near.close();

@@ -43,7 +43,7 @@ test("each node receives its peer's announced certificates, and the certificate 
   ]);
 });
 
-test("a node with no certificates to announce sends and receives none", async () => {
+test("no certificates are exchanged if a node has none to announce", async () => {
   const received = await exchanging(a, () => undefined);
   await pullOnce(b, a);
   expect(received).toMatchObject([{ certificates: undefined }]);
@@ -52,7 +52,7 @@ test("a node with no certificates to announce sends and receives none", async ()
   expect(again).toHaveLength(1);
 });
 
-test("a connection is discarded if the node's hello message changes while it is being opened", async () => {
+test("a connection is discarded if the node's Hello message changes while the connection is being opened", async () => {
   const dialled: { readonly channel: Channel; isClosed: boolean }[] = [];
   const gate = new Gate();
   const connect = async (): Promise<Channel> => {
@@ -76,7 +76,7 @@ test("a connection is discarded if the node's hello message changes while it is 
   expect(dialled.map(({ isClosed }) => isClosed)).toEqual([true, false]);
 });
 
-test("reconnectPartner sends a new hello over either node's connection, without reporting a failure", async () => {
+test("reconnectPartner sends a new Hello without reporting a failure, regardless of which node opened the connection", async () => {
   let count = 0;
   const received = await exchanging(b, () => {
     count += 1;

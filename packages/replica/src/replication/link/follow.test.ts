@@ -141,7 +141,7 @@ test("a change whose commit fails is neither sent nor readable", async () => {
   await writer.replica.close();
 });
 
-test("a partner that repeatedly replies without changes is polled less and less often", async () => {
+test("polling backs off if a partner repeatedly replies with no changes", async () => {
   let answers = 0;
   const restless = (channel: Channel): Channel =>
     tampered(channel, (message) => {

@@ -127,7 +127,7 @@ const cases = Object.entries(TROUBLES).flatMap(([state, plants]) =>
   plants.map((plant, index) => [`${state}, ${index + 1}`, state as LinkState, plant] as const),
 );
 
-test.each(cases)("a link keeps reporting a problem during retries, until it is fixed: %s", async (_, state, plant) => {
+test.each(cases)("a link continues to report a problem during retries until the problem is fixed: %s", async (_, state, plant) => {
   const { node, other, options, spoil = (channel) => channel, cure, sentence } = await plant();
   const [seen, says] = [new Set<string>(), new Set<string>()];
   let tries = 0;

@@ -104,7 +104,7 @@ describe("an unreachable partner", () => {
     await c.replica.close();
   });
 
-  test("two nodes that both need operator intervention do not trigger each other's retries in a loop", async () => {
+  test("two nodes that both need operator intervention do not cause each other to retry endlessly", async () => {
     const stranger = await testNode("stranger");
     await createEntries(stranger, 1);
     let connections = 0;
@@ -127,7 +127,7 @@ describe("an unreachable partner", () => {
     await closeAll([stranger]);
   });
 
-  test("a node loses none of the writes that it makes while offline", async () => {
+  test("writes that are made while a node is offline are not lost", async () => {
     await link(a, b);
     b.replica.setPartners([]);
     await createEntries(a, 5, "away");
@@ -166,7 +166,7 @@ describe("a partner in another domain", () => {
   });
 });
 
-test("a link whose pull was overtaken by another pull continues immediately", async () => {
+test("a link continues immediately if its pull was superseded by a concurrent pull", async () => {
   await createEntries(a, 5, "pulled twice");
   const gate = new Gate();
   const channels = [held(dial(b, a), ({ type }) => (type === "end" ? gate.pass() : undefined))];

@@ -24,7 +24,7 @@ const differ = async (): Promise<void> => {
 };
 
 describe("a paused partner", () => {
-  test("pausing stops replication in both directions until it is resumed, and both nodes report the pause", async () => {
+  test("pausing a partner suspends replication in both directions, and both nodes report the pause", async () => {
     await link(a, b);
     const before = statusOf(a);
     await a.replica.pausePartner("repl://b");
@@ -88,7 +88,7 @@ describe("a paused partner", () => {
     await expect(a.replica.refresh({ from: "repl://b" })).rejects.toMatchObject({ code: "partner_paused" });
   });
 
-  test("pausing one partner does not affect others, and also works for a partner that only pulls", async () => {
+  test("pausing a partner does not affect other partners, and also works for a pull-only partner", async () => {
     const c = await testNode("c");
     await refreshFrom(c, a);
     a.replica.setPartners([partner(a, b, { type: "allow-pull" }), partner(a, c)]);

@@ -77,7 +77,7 @@ test("a change is not announced to the node that supplied it", async () => {
   await expectConverged([a, b]);
 });
 
-test("a busy writer receives other nodes' writes promptly, even while its own writes are announced back to it", async () => {
+test("a busy node receives remote writes promptly, even while notifications of its own writes are echoed back", async () => {
   const c = await testNode("c");
   await refreshFrom(c, a);
   // The nodes form a ring, so that the writer's changes come back through another node.
@@ -208,7 +208,7 @@ test("an idle link receives heartbeats, and stays open", async () => {
   expect(statusOf(a).lastSuppliedAtMicros).toBe(a.clock.micros);
 });
 
-test("the next heartbeat reveals that a partner's clock was corrected", async () => {
+test("a correction of a partner's clock is detected at the next heartbeat", async () => {
   const secondsAhead = () => Math.round((statusOf(a).peer?.clockAheadNowMicros ?? 0) / 1e6);
   b.clock.micros += 60_000_000;
   await link(a, b);

@@ -3,7 +3,7 @@ import { DEFAULT_CHUNK, streamLimitsFor } from "./chunk-limits.js";
 
 const MIB = 1024 * 1024;
 
-test("the chunk size limit is lowered to leave space for one more entry within the consumer's frame limit", () => {
+test("the chunk size limit is reduced so that one additional entry still fits within the consumer's frame limit", () => {
   const within = (replyFrameBytesMax: number, entryBytesMax: number): number =>
     streamLimitsFor(DEFAULT_CHUNK, {
       limits: { requestFrameBytesMax: 1, replyFrameBytesMax, entryBytesMax },
