@@ -100,6 +100,35 @@ it.each([
 it("a day attribute accepts timestamps from an SQL export, but does not guess the day/month order", async () => {
   const { replica, importing } = await openImporter({}, { order: { name: {}, on: { type: "string", format: "day" } } });
   await importing("orders.csv", "name,on\nfirst,1996-07-04 00:00:00.000\n", { kind: "order" });
-  await expect(importing("more.csv", "name,on\nnext,03/04/2026\n", { kind: "order" })).rejects.toThrow("must be a day");
+  await expect(importing("more.csv", "name,on\nnext,03/04/2026\n", { kind: "order" })).rejects.toMatchObject({
+    remedy: expect.stringContaining("--date"),
+  });
   expect((await replica.list()).entries.map(({ attributes }) => attributes.on)).toEqual(["1996-07-04"]);
+});
+
+it.each([
+  ["due", "DD/MM/YYYY", "05/04/2026"],
+  ["due", "DD.MM.YYYY", "5.4.2026 09:30"],
+  ["due", "YYYY/MM/DD", "2026/04/05"],
+  ["due", "YYYYMMDD", "20260405"],
+  ["terms.due", "MM-DD-YYYY", "04-05-2026"],
+])("a repeated import without --date does not overwrite the days in %s with %s", async (column, pattern, cell) => {
+  const { replica, importing } = await openImporter();
+  const text = `ref,${column}\nB1,${cell}\n`;
+  await importing("bills.csv", text, { kind: "bill", key: "ref", date: [`${column}=${pattern}`] });
+  const converted = (await replica.list()).entries;
+  await expect(importing("bills.csv", text, { kind: "bill" })).rejects.toMatchObject({
+    remedy: expect.stringContaining(`--date ${column}=PATTERN`),
+  });
+  expect((await replica.list()).entries).toEqual(converted);
+  expect(await importing("bills.csv", text, { kind: "bill", text: [column] })).toMatchObject({ updated: 1 });
+});
+
+it("an import without --date does not add dates in another format to an attribute that holds days", async () => {
+  const { replica, importing } = await openImporter();
+  await replica.create({ ref: "B1", due: "2026-04-05" });
+  await expect(importing("bills.csv", "ref,due\nB2,06/04/2026\n", { key: "ref" })).rejects.toThrow("holds dates");
+  expect(await importing("bills.csv", "ref,due\nB2,2026-04-06\nB3,soon\n", { key: "ref" })).toMatchObject({
+    created: 2,
+  });
 });

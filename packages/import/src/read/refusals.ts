@@ -67,7 +67,10 @@ const expectFittingColumns = (
     return misfit && "spelling" in misfit ? name.replace(attribute, () => misfit.spelling) : name;
   });
   const retyped = misfits.filter((one) => "type" in one).map(({ column }) => option("--text", column));
+  const dated = misfits.filter((one) => "type" in one && one.type === "date");
   const remedies = [
+    dated.length > 0 &&
+      `To convert the dates, give their pattern, such as DD/MM/YYYY:  ${dated.map(({ column }) => option("--date", `${column}=PATTERN`)).join(" ")}`,
     retyped.length < misfits.length && `To write to the existing attributes:  ${option("--columns", respelled.join())}`,
     retyped.length < misfits.length && `To keep the names in the file:  ${option("--columns", names.join())}`,
     retyped.length > 0 && `To keep the types, correct the file. To store strings instead:  ${retyped.join(" ")}`,
@@ -80,7 +83,13 @@ const misfitWords = (misfit: ColumnMisfit): string => {
   const column = `column ${quoted(misfit.column)}`;
   if ("spelling" in misfit) return `${column} differs only in case from the attribute ${quoted(misfit.spelling)}`;
   const value = typeof misfit.value === "string" ? quoted(misfit.value) : String(misfit.value);
-  return `${column} has ${value}, but the attribute holds ${misfit.type === "number" ? "numbers" : "true or false"}`;
+  return `${column} has ${value}, but the attribute holds ${TYPE_WORDS[misfit.type] ?? misfit.type}`;
+};
+
+const TYPE_WORDS: Readonly<Record<string, string>> = {
+  number: "numbers",
+  boolean: "true or false",
+  date: "dates of the form YYYY-MM-DD",
 };
 
 /** Throws if new entries would lack the kind or the area that all matched entries have. */
@@ -154,7 +163,7 @@ export const doubtRefusal = (file: string, doubt: Doubt): CommandError => {
 };
 
 const option = (flag: string, value: string): string =>
-  `${flag} ${/^[\w,.-]+$/.test(value) ? value : JSON.stringify(value)}`;
+  `${flag} ${/^[\w,.=-]+$/.test(value) ? value : JSON.stringify(value)}`;
 
 const keyOption = (key: string): string => option("--key", key);
 

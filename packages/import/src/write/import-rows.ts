@@ -17,7 +17,7 @@ import { EntryRules } from "./entry-rules.js";
 import { importActor } from "./import-actor.js";
 import { type ImportNotes, withNotes } from "./import-notes.js";
 import type { DifferentValue, ImportedRows, ImportRequest, ImportRow, RowOutcome } from "./import-request.js";
-import { changesType } from "./known-columns.js";
+import { changesType, typeOfValue } from "./known-columns.js";
 import { changesOf, isCounter, placesOf, WITHIN } from "./places.js";
 import { hashOf, shortHashOf, textOf } from "./print.js";
 import type { RowKey } from "./row-key.js";
@@ -329,9 +329,10 @@ class ImportStep {
     const { misfits } = this.answer;
     for (const cell of cells) {
       const { name, here, file = null } = cell;
-      if (!changesType(typeof here, file) || this.request.texts?.includes(name)) continue;
+      const type = typeOfValue(here);
+      if (!changesType(type, file) || this.request.texts?.includes(name)) continue;
       const column = nameOfCell(cell).replaceAll(WITHIN, ".");
-      if (!misfits.some((one) => one.column === column)) misfits.push({ column, type: typeof here, value: file });
+      if (!misfits.some((one) => one.column === column)) misfits.push({ column, type, value: file });
     }
   }
 

@@ -6,7 +6,7 @@ import type { ColumnMisfit, ImportRow } from "./import-request.js";
 /** The number of entries that are read to learn which attributes exist. It bounds the cost in a large database. */
 const ENTRIES_MAX = 10_000;
 
-/** The types of the values that each attribute has, as `typeof` names them. */
+/** The types of the values that each attribute has, as `typeOfValue` names them. */
 type AttributeTypes = Map<string, Set<string>>;
 
 /** Compares the names in a file with the attributes that the schema declares and that existing entries have. */
@@ -50,19 +50,32 @@ export class KnownColumns {
   async #attributesOf(kind: string | undefined): Promise<AttributeTypes> {
     this.#sampled ??= sample(this.replica);
     const known = new Map((await this.#sampled).get(kind));
-    for (const [name, { type }] of Object.entries(new EntryRules(this.replica).of({ kind: kind ?? null })))
-      if (typeof type === "string") known.set(name, new Set([type === "integer" ? "number" : type]));
+    for (const [name, { type, format }] of Object.entries(new EntryRules(this.replica).of({ kind: kind ?? null })))
+      if (format === "day") known.set(name, new Set(["date"]));
+      else if (typeof type === "string") known.set(name, new Set([type === "integer" ? "number" : type]));
       else if (!known.has(name)) known.set(name, new Set());
     return known;
   }
 }
 
-/** Returns whether a cell would replace a number or a boolean with a plain value of another type. */
-export const changesType = (type: string, value: Json | undefined): boolean =>
-  (type === "number" || type === "boolean") &&
-  value !== undefined &&
-  typeof value !== "object" &&
-  typeof value !== type;
+const ISO_DATE = /^\d{4}-\d\d-\d\d(?:[ T]\d|$)/;
+
+/** Matches the dates that `--date` can convert, such as 03/04/2026, 2026.04.03 and 20260403. */
+const OTHER_DATE = /^(?:\d\d?[-./]\d\d?[-./]\d{4}|\d{4}[./]\d\d?[./]\d\d?|\d{8})(?:[ T]\d|$)/;
+
+/** Returns the type of a stored value as `typeof` names it, or `date` for a string that starts with an ISO date. */
+export const typeOfValue = (value: Json | undefined): string =>
+  typeof value === "string" && ISO_DATE.test(value) ? "date" : typeof value;
+
+/**
+ * Returns whether a cell would replace a number or a boolean with a plain value of another type, or an ISO date with a
+ * date in another format.
+ */
+export const changesType = (type: string, value: Json | undefined): boolean => {
+  if (value === undefined || typeof value === "object") return false;
+  if (type === "date") return OTHER_DATE.test(String(value));
+  return (type === "number" || type === "boolean") && typeof value !== type;
+};
 
 const otherSpelling = (column: string, known: AttributeTypes): string | undefined => {
   const lower = column.toLowerCase();
@@ -79,7 +92,7 @@ const sample = async (replica: Replica): Promise<ReadonlyMap<Json | undefined, A
       const known: AttributeTypes = byKind.get(kind) ?? new Map();
       byKind.set(kind, known);
       for (const [name, value] of Object.entries(attributes))
-        known.set(name, (known.get(name) ?? new Set<string>()).add(typeof value));
+        known.set(name, (known.get(name) ?? new Set<string>()).add(typeOfValue(value)));
     }
     if (++count === ENTRIES_MAX) break;
   }
