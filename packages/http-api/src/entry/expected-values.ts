@@ -10,17 +10,33 @@ export type ExpectedValues = Readonly<Record<string, Value | undefined>>;
  * Checks an operation's `ifValues` precondition. A missing entry passes, because the operation reports that itself.
  *
  * @throws Problem `precondition_failed`, with the first attribute that has a different value
+ * @throws Problem `invalid_body`, if a name is a path into one of the entry's attributes
  */
 export const expectValues = async (transaction: Transaction, uuid: Uuid, expected: ExpectedValues): Promise<void> => {
   const attributes = (await transaction.get(uuid))?.attributes;
   if (attributes === undefined) return;
   for (const [attribute, value] of Object.entries(expected)) {
+    expectNoPath(attributes, attribute);
     if (isSame(Object.hasOwn(attributes, attribute) ? attributes[attribute] : undefined, value)) continue;
     throw new Problem(
       "precondition_failed",
       `Attribute ${JSON.stringify(attribute)} of entry ${uuid} does not have the value in ifValues. Read the entry again before you retry.`,
     );
   }
+};
+
+/**
+ * A filter reads `address.town` as a key of `address`. In `ifValues`, that name would mean an absent attribute, so a
+ * guard such as `{ "address.town": null }` would always pass.
+ */
+const expectNoPath = (attributes: Readonly<Record<string, Value>>, name: string): void => {
+  if (Object.hasOwn(attributes, name)) return;
+  const parent = Object.keys(attributes).find((attribute) => name.startsWith(`${attribute}.`));
+  if (parent === undefined) return;
+  throw new Problem(
+    "invalid_body",
+    `ifValues compares whole attributes, but ${JSON.stringify(name)} is a path into ${JSON.stringify(parent)}. Give the whole value of ${JSON.stringify(parent)} instead.`,
+  );
 };
 
 /**

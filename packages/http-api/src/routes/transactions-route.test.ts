@@ -71,6 +71,17 @@ describe("a transaction over HTTP", () => {
     expect(await statusOf({ op: "delete" }, shown)).toBe(410);
   });
 
+  it("ifValues rejects a path into an object, instead of treating the path as an absent attribute", async () => {
+    const { send, create } = await openApi();
+    const { uuid } = await create({ address: { town: "Bern" }, "size.eu": 42 });
+    const statusOf = async (ifValues: object) =>
+      (await send("POST", "/v1/transactions", { operations: [{ op: "patch", uuid, attributes: {}, ifValues }] }))
+        .status;
+    expect(await statusOf({ "address.town": null })).toBe(422);
+    expect(await statusOf({ "address.town": "Bern" })).toBe(422);
+    expect(await statusOf({ address: { town: "Bern" }, "size.eu": 42, "size.uk": null })).toBe(200);
+  });
+
   it("an operation with `seen` writes only the client's own changes, even if the request is late or repeated", async () => {
     const { send, create } = await openApi({ attributes: { tags: { merge: "set" }, stock: { merge: "counter" } } });
     const { uuid } = await create({ title: "a", owner: "Ann", tags: ["x"], stock: 3 });
