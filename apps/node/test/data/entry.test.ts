@@ -87,6 +87,10 @@ describe("concordat entry", () => {
       "north,2026-02,1,300,300,300",
       "",
     ]);
+    expect(totals.stderr).toBe("");
+    const misspelt = await orders("totals", "--of", "cent", "--by", "shop,issued");
+    expect(misspelt.stderr).toContain('No matching entry has a value for "cent".');
+    expect(misspelt.stderr).toContain('No matching entry has a value for "shop,issued".');
   });
 
   it("sorts entries by an ordered attribute", async () => {

@@ -49,7 +49,9 @@ export const addList = (entry: Command): void => {
     const sorted = sort?.replace(/^-/, "") ?? (orderBy && firstAttribute(orderBy));
     const omitted = kind === undefined ? "are omitted" : "are omitted, unless the attribute is required";
     const notes = [
-      ...(sorted === undefined || missing !== undefined ? [] : [`Entries without ${sorted} ${omitted}.`]),
+      ...(sorted === undefined || missing !== undefined
+        ? []
+        : [`Entries without ${sorted} ${omitted}. To list them too, add --missing last.`]),
       ...(total === undefined ? [] : [`Total: ${total}`]),
       ...(next === undefined ? [] : [`There are more entries. For the next page, add --cursor ${next}`]),
     ];

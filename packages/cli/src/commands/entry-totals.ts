@@ -20,7 +20,7 @@ export const addTotals = (entry: Command): void => {
     .option("--kind <kind>", "Include only the entries of this kind, and use its indexes.")
     .option("--filter <filter>", "Include only matching entries. The syntax is the same as for `concordat entry list`.")
     .option("--of <attribute>", "Print the sum, minimum and maximum of this attribute.")
-    .option("--by <attribute...>", "The attributes to group by.")
+    .option("--by <attribute...>", "The attributes to group by, separated by spaces.")
     .option("--per <period>", "Group the last --by attribute by hour, day, week, month, quarter or year.")
     .option("--time-zone <zone>", "The IANA time zone of the periods, such as Europe/Zurich. The default is UTC.");
   const example = "concordat entry totals --kind order --of cents --by shop placedAt --per month";
@@ -36,7 +36,21 @@ export const addTotals = (entry: Command): void => {
       ...figures.map((figure) => cellOf(total[figure])),
     ]);
     const header = [...by.map(printable), ...figures.map((figure) => figure.toUpperCase())];
-    return { json: totals, lines: formatTable([header, ...rows], terminal.style.width) };
+    return {
+      json: totals,
+      lines: formatTable([header, ...rows], terminal.style.width),
+      says: missingAttributeLines(totals, by, of),
+    };
+  });
+};
+
+/** Warns about each attribute that has no value in any group, because its name is probably misspelt. */
+const missingAttributeLines = (totals: readonly TotalJson[], by: readonly string[], of?: string): string[] => {
+  const missing = by.filter((name) => totals.every(({ group = {} }) => !Object.hasOwn(group, name)));
+  if (of !== undefined && totals.every(({ min }) => min === undefined)) missing.push(of);
+  return missing.map((name) => {
+    const remedy = name.includes(",") ? "Separate the attributes of --by with spaces." : "Check the attribute's name.";
+    return `No matching entry has a value for ${printable(JSON.stringify(name))}. ${remedy}`;
   });
 };
 

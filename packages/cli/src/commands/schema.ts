@@ -44,7 +44,7 @@ const addSet = (rules: Command): void => {
   const command = rules
     .command("set")
     .description(
-      "Add settings to an attribute: type=number, format=day, merge=set, default=…, unique, reference, index, ordered, required or history=false.",
+      "Add settings to an attribute: type=number, format=day, merge=set, default=…, unique, reference=KIND, index, indexWith=a,b, ordered, required or history=false.",
     )
     .argument(
       "<attribute>",
