@@ -69,40 +69,47 @@ const cases = Object.entries(SITE_SITUATIONS)
   .flatMap(([code, plant]) => (typeof plant === "string" ? [] : [[code, plant] as const]))
   .filter(([code]) => process.env.CONCORDAT_SITE_CONDITIONS === "all" || SAMPLE.includes(code));
 
-it.for(cases)("headquarters reports a problem at a site, and the suggested remedy fixes it: %s", async ([code, plant], { skip }) => {
-  const situation = await plant();
-  if (situation === undefined) return skip("This problem cannot be set up on this machine.");
-  const { headquarters, hub, isFoundAtHeadquarters, others = [], shop, way = 0 } = situation;
-  const { remedies = [], severity } = await appearsAtHeadquarters(situation, code);
-  if (!isFoundAtHeadquarters) {
-    expect((await headquarters.run("members", "show", shop.origin)).stdout).toContain(`\n  ${code}\n`);
-    expect(severity !== "note", "whether it needs attention").toBe(isAlarming(code));
-    if (severity !== "note") await expectAlarm(situation);
-  }
+it.for(cases)(
+  "headquarters reports a problem at a site, and the suggested remedy fixes it: %s",
+  async ([code, plant], { skip }) => {
+    const situation = await plant();
+    if (situation === undefined) return skip("This problem cannot be set up on this machine.");
+    const { headquarters, hub, isFoundAtHeadquarters, others = [], shop, way = 0 } = situation;
+    const { remedies = [], severity } = await appearsAtHeadquarters(situation, code);
+    if (!isFoundAtHeadquarters) {
+      expect((await headquarters.run("members", "show", shop.origin)).stdout).toContain(`\n  ${code}\n`);
+      expect(severity !== "note", "whether it needs attention").toBe(isAlarming(code));
+      if (severity !== "note") await expectAlarm(situation);
+    }
 
-  expect(remedies[way]?.steps.length).toBeGreaterThan(0);
-  await situation.beforeRemedy?.();
-  await followRemedy(remedies, way, { ...situation, node: headquarters, others: [shop, hub, headquarters, ...others] });
-  await situation.afterRemedy?.();
-  await eventually(
-    () => conditionAt(shop, code),
-    (condition) => condition === undefined,
-  );
-  await eventually(
-    () => shownAtHeadquarters(situation, code),
-    (shown) => shown === undefined,
-  );
-  if (!isFoundAtHeadquarters) {
+    expect(remedies[way]?.steps.length).toBeGreaterThan(0);
+    await situation.beforeRemedy?.();
+    await followRemedy(remedies, way, {
+      ...situation,
+      node: headquarters,
+      others: [shop, hub, headquarters, ...others],
+    });
+    await situation.afterRemedy?.();
     await eventually(
-      () => shop.status(),
-      ({ partners }) => partners.some(({ state }) => state === "in-sync"),
+      () => conditionAt(shop, code),
+      (condition) => condition === undefined,
     );
-    const sale = await shop.put({ title: "afterwards" });
-    await eventually(() => hub.has(sale), Boolean);
-    await holdsItsPart(shop, hub);
-  }
-  await situation.release?.();
-});
+    await eventually(
+      () => shownAtHeadquarters(situation, code),
+      (shown) => shown === undefined,
+    );
+    if (!isFoundAtHeadquarters) {
+      await eventually(
+        () => shop.status(),
+        ({ partners }) => partners.some(({ state }) => state === "in-sync"),
+      );
+      const sale = await shop.put({ title: "afterwards" });
+      await eventually(() => hub.has(sale), Boolean);
+      await holdsItsPart(shop, hub);
+    }
+    await situation.release?.();
+  },
+);
 
 it.each(["remove", "retire"])(
   "after `members %s`, following the printed remedy lets the shop rejoin and write again",

@@ -113,17 +113,14 @@ describe.each(ways)("a schema that is changed %s", (_, change) => {
     ["unique", reference, unique],
     ["reference", unique, reference],
     ["invalid", unique, required],
-  ] as const)(
-    "adding %s attributes to a schema detects conflicts in existing entries",
-    async (kind, before, more) => {
-      await mixture();
-      await change(a, before);
-      await change(a, { ...before, ...more });
-      expect((await conflictsOf(a)).map((conflict) => conflict.kind)).toContain(kind);
-      expect(await conflictsOf(a)).toHaveLength(2);
-      expect((await a.replica.verify()).problems).toEqual([]);
-    },
-  );
+  ] as const)("adding %s attributes to a schema detects conflicts in existing entries", async (kind, before, more) => {
+    await mixture();
+    await change(a, before);
+    await change(a, { ...before, ...more });
+    expect((await conflictsOf(a)).map((conflict) => conflict.kind)).toContain(kind);
+    expect(await conflictsOf(a)).toHaveLength(2);
+    expect((await a.replica.verify()).problems).toEqual([]);
+  });
 
   test("existing entries are revalidated even if only a validator changes", async () => {
     const holds = (accepts: boolean): Schema => ({

@@ -70,25 +70,28 @@ describe("a unique value that two entries claim", () => {
   test.each([
     ["the earlier arrives first", true],
     ["the later arrives first", false],
-  ])("a duplicate unique value is visible only in the earlier entry, and is listed as a conflict: %s", async (_, earlierFirst) => {
-    const [first, second] = await collide();
-    for (const supplier of earlierFirst ? [a, b] : [b, a]) await pullOnce(c, supplier);
-    expect(await shown(c, first)).toEqual({ title: "first", email: "x@y.z" });
-    expect(await shown(c, second)).toEqual({ title: "second" });
-    expect([await hidden(c, first), await hidden(c, second)]).toEqual([[], ["email"]]);
-    const conflict = only(await conflictsOf(c));
-    expect(conflict).toMatchObject({
-      id: expect.stringMatching(/^unique\.[0-9a-f]{40}$/),
-      kind: "unique",
-      uuid: second,
-      attribute: "email",
-      message: expect.stringContaining(first),
-      winner: { uuid: first, value: "x@y.z", changeId: { server: a.replica.serverUuid } },
-      losers: [{ uuid: second, value: "x@y.z", changeId: { server: b.replica.serverUuid } }],
-      resolutions: ["keep-winner", "keep-loser"],
-    });
-    expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
-  });
+  ])(
+    "a duplicate unique value is visible only in the earlier entry, and is listed as a conflict: %s",
+    async (_, earlierFirst) => {
+      const [first, second] = await collide();
+      for (const supplier of earlierFirst ? [a, b] : [b, a]) await pullOnce(c, supplier);
+      expect(await shown(c, first)).toEqual({ title: "first", email: "x@y.z" });
+      expect(await shown(c, second)).toEqual({ title: "second" });
+      expect([await hidden(c, first), await hidden(c, second)]).toEqual([[], ["email"]]);
+      const conflict = only(await conflictsOf(c));
+      expect(conflict).toMatchObject({
+        id: expect.stringMatching(/^unique\.[0-9a-f]{40}$/),
+        kind: "unique",
+        uuid: second,
+        attribute: "email",
+        message: expect.stringContaining(first),
+        winner: { uuid: first, value: "x@y.z", changeId: { server: a.replica.serverUuid } },
+        losers: [{ uuid: second, value: "x@y.z", changeId: { server: b.replica.serverUuid } }],
+        resolutions: ["keep-winner", "keep-loser"],
+      });
+      expect(await c.replica.conflict(conflict.id)).toEqual(conflict);
+    },
+  );
 
   test("all read methods hide the same duplicate value", async () => {
     const [first, second] = await collide();

@@ -11,10 +11,13 @@ it.each([
   ["time", "eq", " 2026-12-24", '"net price" eq "2026-12-24"'],
   ["reference", "co", "Ann", '"net price" co "Ann"'],
   ["number", "missing", "not a number", '"net price" eq null'],
-] as const)("builds a condition for a %s column from the operator %s and the value %s", (type, operator, text, condition) => {
-  expect(columnCondition({ name: "net price", type, text }, operator)).toEqual({ value: condition });
-  expect(mistakeIn(condition)).toBeUndefined();
-});
+] as const)(
+  "builds a condition for a %s column from the operator %s and the value %s",
+  (type, operator, text, condition) => {
+    expect(columnCondition({ name: "net price", type, text }, operator)).toEqual({ value: condition });
+    expect(mistakeIn(condition)).toBeUndefined();
+  },
+);
 
 it("rejects a value that is invalid for the column's type", () => {
   expect(columnCondition({ name: "price", type: "number", text: "cheap" }, "lt")).toHaveProperty("problem");

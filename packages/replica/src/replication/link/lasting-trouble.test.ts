@@ -127,49 +127,52 @@ const cases = Object.entries(TROUBLES).flatMap(([state, plants]) =>
   plants.map((plant, index) => [`${state}, ${index + 1}`, state as LinkState, plant] as const),
 );
 
-test.each(cases)("a link continues to report a problem during retries until the problem is fixed: %s", async (_, state, plant) => {
-  const { node, other, options, spoil = (channel) => channel, cure, sentence } = await plant();
-  const [seen, says] = [new Set<string>(), new Set<string>()];
-  let tries = 0;
-  const see = async (): Promise<void> => {
-    await setImmediate();
-    seen.add(statusOf(node).state);
-    says.add(statusOf(node).message);
-  };
-  const watched = (channel: Channel): Channel => held(spoil(channel), see);
-  const connect = async (signal: AbortSignal): Promise<Channel> => {
-    tries += 1;
-    await see();
-    return watched(await (options?.connect?.(signal) ?? dial(node, other)));
-  };
-  const tryAgain = async (): Promise<void> => {
-    const before = tries;
+test.each(cases)(
+  "a link continues to report a problem during retries until the problem is fixed: %s",
+  async (_, state, plant) => {
+    const { node, other, options, spoil = (channel) => channel, cure, sentence } = await plant();
+    const [seen, says] = [new Set<string>(), new Set<string>()];
+    let tries = 0;
+    const see = async (): Promise<void> => {
+      await setImmediate();
+      seen.add(statusOf(node).state);
+      says.add(statusOf(node).message);
+    };
+    const watched = (channel: Channel): Channel => held(spoil(channel), see);
+    const connect = async (signal: AbortSignal): Promise<Channel> => {
+      tries += 1;
+      await see();
+      return watched(await (options?.connect?.(signal) ?? dial(node, other)));
+    };
+    const tryAgain = async (): Promise<void> => {
+      const before = tries;
+      await eventually(() => {
+        node.replica.pullNow();
+        expect(tries).toBeGreaterThan(before);
+      });
+    };
+    const isSettled = () => expect(statusOf(node).connected).toBe(false);
+    await createEntries(other, 7, "first");
+    node.replica.setPartners([partner(node, other, { ...options, connect })]);
+    await becomes(node, other, state);
+    await eventually(isSettled);
+    for (let round = 1; round <= 4; round += 1) {
+      if (round === 2) for (const one of [seen, says]) one.clear();
+      await createEntries(other, 7, `of round ${round}`);
+      await tryAgain();
+      await eventually(isSettled);
+      await see();
+    }
+    expect([...seen]).toEqual([state]);
+    if (sentence) expect([...says]).toEqual([sentence]);
+
+    // Fix the problem during an attempt, to check that the link still recovers.
+    await tryAgain();
+    const cured = await cure();
+    if (cured) expect(cured).toMatchObject({ kind: "refreshed" });
     await eventually(() => {
       node.replica.pullNow();
-      expect(tries).toBeGreaterThan(before);
+      expect(statusOf(node).state).toBe("in-sync");
     });
-  };
-  const isSettled = () => expect(statusOf(node).connected).toBe(false);
-  await createEntries(other, 7, "first");
-  node.replica.setPartners([partner(node, other, { ...options, connect })]);
-  await becomes(node, other, state);
-  await eventually(isSettled);
-  for (let round = 1; round <= 4; round += 1) {
-    if (round === 2) for (const one of [seen, says]) one.clear();
-    await createEntries(other, 7, `of round ${round}`);
-    await tryAgain();
-    await eventually(isSettled);
-    await see();
-  }
-  expect([...seen]).toEqual([state]);
-  if (sentence) expect([...says]).toEqual([sentence]);
-
-  // Fix the problem during an attempt, to check that the link still recovers.
-  await tryAgain();
-  const cured = await cure();
-  if (cured) expect(cured).toMatchObject({ kind: "refreshed" });
-  await eventually(() => {
-    node.replica.pullNow();
-    expect(statusOf(node).state).toBe("in-sync");
-  });
-});
+  },
+);
