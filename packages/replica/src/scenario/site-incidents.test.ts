@@ -74,7 +74,8 @@ const openCluster = async () => {
   grant();
   site.replica.setPartners([to(site, a)]);
   await until(() => expect([follows(), linkState(site, a)]).toEqual([originOf(a), "in-sync"]));
-  site.replica.setPartners([to(site, a), to(site, b)]);
+  const hubLink = to(site, a);
+  site.replica.setPartners([hubLink, to(site, b)]);
   await until(() => expect(linkState(site, a)).toBe("in-sync"));
   copies.length = 0;
   return {
@@ -84,6 +85,10 @@ const openCluster = async () => {
     /** Advances the clocks long enough for a site to switch hubs several times. */
     wait: async (): Promise<void> => {
       for (let ms = 0; ms < 5 * SWITCH_AFTER_MS; ms += STEP_MS) await step();
+    },
+    redialStandby: (): void => {
+      site.replica.setPartners([hubLink]);
+      site.replica.setPartners([hubLink, to(site, b)]);
     },
     disconnect: (node: TestNode): void => {
       offline.add(node);
@@ -229,6 +234,25 @@ describe("staying with a hub", () => {
       await wait();
       expect([linkState(site, a), linkState(site, b)]).toEqual(["clock-skew", "away"]);
       expect(copies).toEqual([]);
+    },
+  );
+
+  test.each([MONTH_MICROS, -MONTH_MICROS])(
+    "a site stays with its hub after correcting an error of %d microseconds in its own clock",
+    async (micros) => {
+      const { a, arrives, b, copies, follows, redialStandby, sell, site, until, wait } = await openCluster();
+      site.clock.micros += micros;
+      const sale = await sell();
+      await a.replica.create({ area: "all" });
+      await wait();
+      site.clock.micros -= micros;
+      // The other full node is the first to be contacted after the correction.
+      redialStandby();
+      for (let turn = 0; turn < 100; turn += 1) await new Promise(setImmediate);
+      await until(() => expect(linkState(site, a)).toBe("in-sync"));
+      await arrives(sale, a);
+      expect(follows()).toBe(originOf(a));
+      expect(copies.join()).not.toContain(originOf(b));
     },
   );
 });

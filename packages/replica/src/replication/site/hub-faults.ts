@@ -33,8 +33,11 @@ const FAILING: ReadonlySet<LinkState> = new Set(["clock-skew", "protocol-error"]
 export class HubFaults {
   /** The full nodes whose last hello said that they cannot store changes. */
   readonly #cannotStore = new Set<string>();
-  /** The full nodes whose clock differed too much from this site's at their last hello. */
-  readonly #skewed = new Set<string>();
+  /**
+   * The full nodes whose clock differed too much from this site's at their last hello. Each value is that node's clock
+   * minus this site's monotonic clock, in microseconds.
+   */
+  readonly #skewed = new Map<string, number>();
   /** The current fault, and the monotonic time at which it was first observed. */
   #observed: { readonly name: string; readonly sinceMs: number } | undefined;
 
@@ -45,15 +48,16 @@ export class HubFaults {
    * counts, because the full node closes that connection when it can store changes again.
    */
   observeHello(origin: string, { clockMicros, features }: Hello, isPulling: boolean): void {
-    const { clock, live, reconnect } = this.context;
+    const { clock, reconnect } = this.context;
     const cannotStore = features.includes(CANNOT_STORE_FEATURE);
     if (!isPulling) {
       if (cannotStore !== this.#cannotStore.has(origin)) reconnect(origin);
       return;
     }
-    const isSkewed = Math.abs(clockMicros - clock.wallMicros()) > live().clockSkewMaxMs * 1_000;
+    if (this.#isSkewCorrected(origin) && origin === this.context.database().site?.follows) this.#observed = undefined;
     this.#cannotStore[cannotStore ? "add" : "delete"](origin);
-    this.#skewed[isSkewed ? "add" : "delete"](origin);
+    if (this.#isSkewed(clockMicros)) this.#skewed.set(origin, clockMicros - clock.monotonicMs() * 1_000);
+    else this.#skewed.delete(origin);
     this.#lastingFault();
   }
 
@@ -86,6 +90,17 @@ export class HubFaults {
     return this.#cannotStore.has(origin) || this.#skewed.has(origin);
   }
 
+  #isSkewed(clockMicros: number): boolean {
+    const { clock, live } = this.context;
+    return Math.abs(clockMicros - clock.wallMicros()) > live().clockSkewMaxMs * 1_000;
+  }
+
+  /** Returns whether a change to this site's own clock has removed the skew that the last hello from `origin` showed. */
+  #isSkewCorrected(origin: string): boolean {
+    const offsetMicros = this.#skewed.get(origin);
+    return offsetMicros !== undefined && !this.#isSkewed(offsetMicros + this.context.clock.monotonicMs() * 1_000);
+  }
+
   /** Returns whether this site follows a partner other than `origin`. */
   #isAlternative(origin: string): boolean {
     const { database, linkTo } = this.context;
@@ -116,7 +131,9 @@ export class HubFaults {
   #faultOf(hub: string): HubFault | undefined {
     const link = this.context.linkTo(hub);
     if (link === undefined) return undefined;
-    if (link.isOwnFailure || WORKING.has(link.state)) return this.#cannotStore.has(hub) ? "failing" : undefined;
+    // The link reports the skew until its next attempt, even if the site's clock has been corrected in the meantime.
+    const isOwnFault = link.isOwnFailure || (link.state === "clock-skew" && this.#isSkewCorrected(hub));
+    if (isOwnFault || WORKING.has(link.state)) return this.#cannotStore.has(hub) ? "failing" : undefined;
     return FAILING.has(link.state) ? "failing" : "silent";
   }
 }
