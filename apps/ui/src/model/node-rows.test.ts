@@ -61,6 +61,11 @@ describe("nodeRows", () => {
     expect(rowOf(member, partner)).toMatchObject({ state, tone });
   });
 
+  it("shows a full node as online if its only problem is that a site has a problem", () => {
+    const row = rowOf(memberAnswer(B, { answers: true, ...report(EARLIER, { worst: "site-trouble" }) }));
+    expect(row).toMatchObject({ state: "Online", tone: "well" });
+  });
+
   it("shows the larger of the incoming and outgoing lag, and the version of a partner that is not a member", () => {
     const lags = { lag: { seconds: 2 }, behindBy: { seconds: 5, changes: 1 } };
     const row = rowOf(undefined, partnerAnswer(B, { ...lags, peer: peerAnswer("x") }));

@@ -74,6 +74,13 @@ export const labelOf = (name: string): string => name.replace(/^repl:\/\//, "");
 
 export const needsAttention = ({ tone }: NodeState): boolean => tone === "trouble" || tone === "warning";
 
+/**
+ * Returns the code of the worst problem that a member reports about itself. `site-trouble` does not count, because
+ * every full node reports it for a fault at a site. It ranks below a node's other problems, so it never hides one.
+ */
+export const ownProblemOf = (member: MemberJson | undefined): string | undefined =>
+  member?.report?.worst === "site-trouble" ? undefined : member?.report?.worst;
+
 const ownRow = (status: NodeStatus, member: MemberJson | undefined): NodeRow => {
   const name = status.origin ?? "Standalone node";
   const role = status.site ? "site" : member ? roleOf(member) : status.readOnly ? "reader" : "full";
@@ -145,17 +152,18 @@ const stateOf = (
   partner: NodePartnerJson | undefined,
   isOnline: boolean | undefined,
 ): Omit<NodeState, "isOnline"> => {
-  const { contact, report, isRetiring, answers } = member ?? {};
+  const { contact, isRetiring, answers } = member ?? {};
+  const hasProblem = ownProblemOf(member) !== undefined;
   const link = partner && { state: headingOf(partner.state), tone: toneOfState(partner.state) };
   if (link?.tone === "trouble") return link;
   if (contact?.isOverdue) return { state: "Overdue", tone: "trouble" };
   if (answers === false && !isOnline) return { state: "Not responding", tone: "trouble" };
   if (contact?.writesWaitingAt.length) return { state: "Writes waiting", tone: "warning" };
-  if (contact && report?.worst !== undefined) return { state: "Reports a problem", tone: "warning" };
+  if (contact && hasProblem) return { state: "Reports a problem", tone: "warning" };
   if (isRetiring) return { state: "Retiring", tone: "under-way" };
   if (isOnline === false) return { state: "Offline", tone: "neutral" };
   if (link?.tone === "under-way") return link;
-  if (isOnline) return report?.worst === undefined ? ONLINE : { state: "Reports a problem", tone: "warning" };
+  if (isOnline) return hasProblem ? { state: "Reports a problem", tone: "warning" } : ONLINE;
   return partner?.state === "supply-only" && link ? link : { state: "Not connected", tone: "neutral" };
 };
 

@@ -1,5 +1,5 @@
 import { hrefOf } from "../../model/app-route.js";
-import { isOutboundOnly, labelOf, type NodeRow } from "../../model/node-rows.js";
+import { isOutboundOnly, labelOf, type NodeRow, ownProblemOf } from "../../model/node-rows.js";
 import { formatBytes, formatCount } from "../../model/quantity.js";
 import { headingOf } from "../../model/sentence.js";
 import { Age } from "../age.js";
@@ -11,7 +11,8 @@ import { ToneText } from "../tone-mark.js";
 export const NodeFacts = ({ row }: { readonly row: NodeRow }) => {
   const { status } = useShell().overview;
   const { name, isSelf, state, tone, isOnline, lastSeenAt, version, member, partner } = row;
-  const { contact, report, joinedAt } = member ?? {};
+  const { contact, joinedAt } = member ?? {};
+  const problem = isSelf ? undefined : ownProblemOf(member);
   const follows = isSelf ? status.site?.follows : contact?.follows;
   const serverUuid = isSelf ? status.serverUuid : partner?.peer?.serverUuid;
   return (
@@ -20,7 +21,7 @@ export const NodeFacts = ({ row }: { readonly row: NodeRow }) => {
         <ToneText tone={tone}>{state}</ToneText>
       </Fact>
       <Fact name="Last seen">{!isOnline && (lastSeenAt === undefined ? "Unknown" : <Age at={lastSeenAt} />)}</Fact>
-      <Fact name="Reported problem">{!isSelf && report?.worst !== undefined && headingOf(report.worst)}</Fact>
+      <Fact name="Reported problem">{problem !== undefined && headingOf(problem)}</Fact>
       <Fact name="Version">{version}</Fact>
       <Fact name="Address">
         {(!isSelf || status.origin !== undefined) && (isOutboundOnly(row) ? "None (outbound-only)" : name)}
