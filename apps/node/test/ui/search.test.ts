@@ -100,6 +100,15 @@ describe.runIf(hasChromium)("search in the web UI", () => {
     await expect.poll(() => page.getByRole("row").count()).toBe(51);
   });
 
+  it("filters by the day on which entries were created, and explains a day that does not exist", async () => {
+    const page = await open("?kind=order");
+    await find(page, '@createdAt gt "2020-01-01" and number eq 10207');
+    await isAlone(page, "10207");
+    await page.getByRole("button", { name: "Clear" }).click();
+    await find(page, '@modifiedAt eq "2026-13-45"');
+    await page.getByRole("alert").getByText("2026-13-45").waitFor();
+  });
+
   it("jumps to any entry with Ctrl+K", async () => {
     const page = await open("?kind=thing");
     await page.keyboard.press("Control+K");

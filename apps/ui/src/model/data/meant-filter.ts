@@ -44,13 +44,16 @@ const translated = (filter: Filter, displayOf: DisplayOf): Filter => {
   if (filter.kind === "and" || filter.kind === "or")
     return { ...filter, filters: filter.filters.map((one) => translated(one, displayOf)) };
   if (filter.kind === "not") return { ...filter, filter: translated(filter.filter, displayOf) };
+  if (filter.kind === "meta") return filter.field === "uuid" ? filter : overPeriod(filter);
+  // `displayOf` does not describe the attributes of a referenced entry, so only its metadata is translated.
+  if (filter.kind === "reference") return { ...filter, filter: translated(filter.filter, () => undefined) };
   if (filter.kind !== "compare") return filter;
   const display = displayOf(filter.path);
   if (display === undefined) return filter;
   return display.as === "time" ? overPeriod(filter) : byName(filter, display);
 };
 
-const overPeriod = (filter: Comparing): Filter => {
+const overPeriod = (filter: Extract<Filter, { readonly kind: "compare" | "meta" }>): Filter => {
   const period = typeof filter.operand === "string" ? periodOf(filter.operand) : undefined;
   if (period === undefined) return filter;
   const from = (operand: string): Filter => ({ ...filter, operator: "ge", operand });
