@@ -1,9 +1,10 @@
 import type { AttributeRulesJson, EntryJson } from "@concordat/http-api/json";
 import { useRef, useState } from "preact/hooks";
-import { exampleIn, shortened } from "../model/data/columns.js";
+import { exampleIn } from "../model/data/columns.js";
 import { withValue } from "../model/data/entry-change.js";
 import { type Field, fieldOf, readForm, rebasedField } from "../model/data/field.js";
-import { isEqual, ownValue, shownValue } from "../model/data/value.js";
+import { theirChangeText, theirMapChangeText } from "../model/data/their-change.js";
+import { isEqual, ownValue } from "../model/data/value.js";
 import { DaemonProblem } from "./daemon-problem.js";
 import type { DataApi } from "./data-api.js";
 import type { Acts } from "./use-acts.js";
@@ -104,7 +105,9 @@ export const useCells = (
       const latest = isWritten ? await api.entry(base.uuid).catch(() => undefined) : undefined;
       const theirs = latest && ownValue(latest.entry.attributes, name);
       const shown =
-        theirs === undefined ? "removed this value" : `changed this value to ${shortened(shownValue(theirs).text, 80)}`;
+        field.type === "map"
+          ? theirMapChangeText(ownValue(base.attributes, name), ownValue(attributes, name), theirs)
+          : theirChangeText(theirs);
       const problem = latest
         ? `Someone else has just ${shown}. Press Enter to overwrite their change, or Escape to keep it.`
         : `Not saved: ${error instanceof Error ? error.message : String(error)}`;

@@ -10,6 +10,7 @@ import { Button } from "../button.js";
 import { AreaReach } from "./area-control.js";
 import { lockOf, useData } from "./data-context.js";
 import { FieldControl } from "./field-control.js";
+import { useEditorInView } from "./use-editor-in-view.js";
 
 export interface CellEditorProps {
   readonly entry: EntryJson;
@@ -35,10 +36,8 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
   const locked = useRef<HTMLDivElement>(null);
   useEffect(() => locked.current?.focus(), []);
   const editor = useRef<HTMLDivElement>(null);
-  // Scroll the whole map editor into view. The browser would only scroll to the focused input.
-  useEffect(() => {
-    editor.current?.querySelector(".of-map")?.scrollIntoView({ block: "nearest", inline: "nearest" });
-  }, []);
+  const isOpen = cells.open === keyOf(entry, name);
+  useEditorInView(editor, draft.problem, isOpen ? "this" : cells.open === undefined ? "none" : "another");
   return (
     <div
       ref={editor}
@@ -58,7 +57,7 @@ export const CellEditor = ({ entry, column: { name, rules }, draft, cells, onOnl
             field={draft.field}
             rules={rules}
             problem={draft.problem}
-            focus={cells.open !== keyOf(entry, name) ? undefined : draft.isTyped ? "end" : "all"}
+            focus={!isOpen ? undefined : draft.isTyped ? "end" : "all"}
             onText={(text) => cells.type(entry, name, text)}
           />
         </>
