@@ -49,7 +49,7 @@ export const mutants = [
     promise: "no write is lost",
     name: "a node keeps its writer after a rollback",
     suite: `${SCENARIO}/rollback.test.ts`,
-    test: "both histories of a rolled-back node count once, even if a relay reaches the only witness first",
+    test: "increments from before and after a rollback count once, even if another node relays them",
     file: `${REPLICA}/lineage/choose-writer.ts`,
     find: "newWriterUuid(database.random, database.serverUuid);",
     replace: "formerWriter;",

@@ -65,7 +65,7 @@ describe("reloading the configuration", () => {
     expect(node.daemon.log().filter(({ event }) => event === "config_reloaded")).toHaveLength(0);
   });
 
-  it("a reload toggles read-only mode, in which writes exit with 4 while reads and replication continue", async () => {
+  it("a reload turns read-only mode on and off, and only write commands fail in that mode", async () => {
     const [a, b] = await createPair();
     await a.addPartner(b);
     await b.addPartner(a, { automaticRefresh: true });

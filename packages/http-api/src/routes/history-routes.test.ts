@@ -66,7 +66,7 @@ describe("actors", () => {
     expect(await replica.count()).toBe(0);
   });
 
-  it("records a late deletion and a conflict resolution under the actor that requested each", async () => {
+  it("records the actor of a deletion with ?late=true, and of a conflict resolution", async () => {
     const [a, b] = [await openWithHistory(), await openWithHistory()];
     const shared = await a.create({ price: 1 });
     const connection = connect(a.replica, b.replica);

@@ -51,7 +51,7 @@ describe("bytesMax", () => {
     expect(lists.flat()).toEqual((await a.replica.history({ transactions: [id] })).transactions[0]?.entries);
   });
 
-  it("followHistory applies bytesMax to each transaction, and still yields every past and new transaction", async () => {
+  it("followHistory truncates large transactions to bytesMax, but does not skip any", async () => {
     const [a] = await historyNodes(1);
     const write = () =>
       writeAs(a, "job", async (tx) => {
