@@ -17,7 +17,7 @@ import type { DiscardedEntry } from "./replacement/lost-changes.js";
 import { type ChunkLimits, DEFAULT_CHUNK } from "./replication/session/chunk-limits.js";
 import { systemClock, systemHash, systemRandom } from "./runtime/system-ports.js";
 
-/** The options of `openReplica`. */
+/** Options for `openReplica`. */
 export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | undefined = Kinds | undefined>
   extends LiveChanges {
   /**
@@ -36,22 +36,23 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
    */
   readonly rules?: "own" | "domain" | undefined;
   /**
-   * The kind of the entries that have no `kind` attribute, such as those that were written before kinds were declared.
+   * The kind to assume for entries without a `kind` attribute, such as entries written before kinds were declared.
    */
   readonly unnamed?: string | undefined;
   /**
-   * Which entry keeps a unique value that several entries have after a merge. With `earliest` (the default), the entry
-   * that had it first keeps it. With `all`, the value is hidden in all of them. The option must be the same on every
-   * node.
+   * How to handle a merge that leaves several entries with the same unique value. With `earliest` (the default), the
+   * entry that claimed the value first keeps it. With `all`, the value is hidden in all of those entries. The option
+   * must be the same on every node.
    */
   readonly uniqueConflict?: UniquePolicy | undefined;
   /**
-   * Turns the history on or off for the whole cluster. An object turns it on with those settings. The option takes
-   * effect only if it has changed since the last startup, so it does not undo a later `setHistory`. If the option is
-   * omitted, or if the replica is a site, the cluster's setting applies. History is off until some node turns it on.
+   * Turns the history on or off for the whole cluster. Pass an object to enable history with specific settings. The
+   * option takes effect only if it has changed since the last startup, so it does not undo a later `setHistory`. If the
+   * option is omitted, or if the replica is a site, the cluster's setting applies. History is disabled until a node
+   * enables it.
    */
   readonly history?: boolean | HistorySettingsChange | undefined;
-  /** The nodes to replicate with. `Replica.setPartners` changes them later. */
+  /** The nodes to replicate with. Use `Replica.setPartners` to change them later. */
   readonly partners?: readonly PartnerOptions[] | undefined;
   /** Exchanges certificates with partners. */
   readonly certificates?: CertificateExchange | undefined;
@@ -67,7 +68,7 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly chunk?: ChunkLimits | undefined;
   /**
    * Whether a replaced database is kept until the next refresh, restore or compaction succeeds (the default). If false,
-   * it is deleted the next time that the replica is opened.
+   * the replaced database is deleted the next time the replica is opened.
    */
   readonly keepReplacedDatabase?: boolean | undefined;
   /**
@@ -94,7 +95,10 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   readonly createHash?: CreateHash | undefined;
 }
 
-/** The default of every option. It also serves as the list of known options, so that misspelled ones are rejected. */
+/**
+ * The default value of every option. This object also serves as the list of known options, which is used to reject
+ * misspellings.
+ */
 export const DEFAULTS = {
   storage: undefined,
   attributes: {},
@@ -128,7 +132,7 @@ export type ReplicaSettings = {
 };
 
 /**
- * Fills in the defaults of omitted options.
+ * Applies default values for omitted options.
  *
  * @throws ReplicaError `invalid_argument` for a misspelled option or an invalid value.
  */
@@ -141,8 +145,8 @@ export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
 };
 
 /**
- * Logs the options that `openReplica` does not know. Unknown options are accepted, because applications may pass their
- * whole configuration object.
+ * Logs any options that `openReplica` does not recognize. Unknown options are accepted, because applications may pass
+ * their whole configuration object.
  */
 export const warnOfUnknownOptions = (options: ReplicaOptions, log: Log): void => {
   for (const option of unknownOptions(options, DEFAULTS))

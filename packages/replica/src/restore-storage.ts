@@ -22,9 +22,9 @@ export interface RestoreStorageOptions
     > {}
 
 /**
- * Restores a backup into a storage that is not open, and closes the storage afterwards. The storage may be empty, or
- * have an unreadable database. If the storage already holds a replica's database, that database is kept until the next
- * refresh, restore or compaction. If the restore fails, nothing is changed.
+ * Restores a backup into a storage that is not open, and closes the storage afterwards. The storage may be empty or
+ * contain an unreadable database. If the storage already holds a replica's database, that database is kept until the
+ * next refresh, restore or compaction. If the restore fails, nothing is changed.
  *
  * @throws ReplicaError `backup_damaged` or `backup_unsupported`, or a StorageError such as `storage_locked`.
  *

@@ -12,8 +12,8 @@ export const refusedByPartner = (origin: string, reason: string): RefusedRefresh
 });
 
 /**
- * Returns the rejection outcome for a partner that has lost its database, or has an unrelated one. A site holds only a
- * part of the data, so its partner cannot be refreshed from it.
+ * Returns the rejection outcome for a partner that has lost its database, or now holds an unrelated database. A site
+ * holds only part of the data, so the partner cannot be refreshed from a site.
  */
 export const otherDatabase = (origin: string, remedies: Remedies, isSite = false): RefusedRefresh => ({
   kind: "refused",

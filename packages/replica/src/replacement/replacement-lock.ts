@@ -29,7 +29,7 @@ export class ReplacementLock {
     return this.#running !== undefined;
   }
 
-  /** Resolves when the running replacement has ended. It never rejects. */
+  /** Resolves when the running refresh, restore or compaction has finished. It never rejects. */
   async settled(): Promise<void> {
     await this.#running?.catch(() => undefined);
   }

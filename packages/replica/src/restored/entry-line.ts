@@ -16,9 +16,9 @@ import { type CreationKey, creationKeyOf } from "../database/creation-key.js";
 import { isCopy, lineNoteOf, type MemberName } from "./line-note.js";
 
 /**
- * A line of successive creations of one UUID: the original entry, and each copy that was made to restore it after a
- * deletion. The original and its copies are called the line's members. An entry that has never been restored has a line
- * with only one member, the original.
+ * A line of successive creations of one UUID: the original entry, and each copy that was made to restore the entry
+ * after a deletion. The original and its copies are called the line's members. An entry that has never been restored
+ * has a line with only one member, the original.
  */
 export interface Line {
   /** The original and the restored copies that this node still stores, earliest first. */

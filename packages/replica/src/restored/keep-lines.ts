@@ -28,8 +28,8 @@ import { isOutdated, valuesOf } from "./outdated-line.js";
 
 export interface LineScope {
   /**
-   * The area attribute, if the cluster has sites. If an entry's copies are in different areas, an operator has to
-   * resolve that.
+   * The area attribute, if the cluster has sites. If an entry's copies are in different areas, an operator must resolve
+   * the conflict.
    */
   readonly attribute: string | undefined;
   /** Returns the latest timestamp that is not in the future, in microseconds. */

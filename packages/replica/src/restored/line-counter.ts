@@ -22,7 +22,7 @@ import { visibleValue } from "../merge-type/visible-value.js";
 import { isCopy } from "./line-note.js";
 import { mergedVersions } from "./merged-members.js";
 
-/** The state of an attribute in a restored entry's original or in one of its copies. */
+/** An attribute's state in one instance of a restored entry (the original or a copy). */
 export interface MemberState {
   readonly member: EntryState;
   readonly state: AttributeState;

@@ -30,7 +30,7 @@ export const isOutdated = (line: Line, merges: DeclaredMerges): boolean => {
     return values.size === wanted.size && [...values].every((value) => wanted.has(value));
   };
   if (isCurrent(visibleEntry(live, merges) as EntryState)) return false;
-  // Two nodes that copy an entry concurrently make identical copies, so copying it again would not help.
+  // Two nodes that copy an entry concurrently produce identical copies, so another copy would not help.
   return !live.every((member) => isFreshCopy(member) && isCurrent(member));
 };
 

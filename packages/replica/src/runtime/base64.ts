@@ -8,7 +8,7 @@ export const base64Of = (bytes: Uint8Array, form: "base64" | "base64url" = "base
   return form === "base64" ? text : text.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 };
 
-/** Decodes either form of base64. Malformed input gives arbitrary bytes, and does not throw. */
+/** Decodes either form of base64. Malformed input produces arbitrary bytes instead of throwing an error. */
 export const bytesOfBase64 = (text: string): Uint8Array => {
   if (NodeBuffer) return new Uint8Array(NodeBuffer.from(text, "base64"));
   const digits = text

@@ -6,8 +6,8 @@ const UNITS = [
 ] as const;
 
 /**
- * Formats a duration as a rounded number, such as `90 minutes` or `30 days`. It uses the largest unit that gives a
- * value of at least two.
+ * Formats a duration as a rounded number, such as `90 minutes` or `30 days`. It uses the largest unit for which the
+ * value is at least two.
  */
 export const durationText = (micros: number): string => {
   const seconds = Math.round(Math.abs(micros) / 1_000_000);

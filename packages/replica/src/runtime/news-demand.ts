@@ -5,7 +5,7 @@ import { CommitSignal } from "./commit-signal.js";
  * vector, which matters while a caller is waiting for a consistency token.
  */
 export class NewsDemand {
-  /** Fires when the site starts to need notifications for all changes. */
+  /** Fires when notifications for all changes are first requested. */
   readonly raised = new CommitSignal();
   #waiters = 0;
   #isAskedOnce = false;

@@ -7,7 +7,8 @@ const followers = new WeakMap<AbortSignal, { readonly callbacks: Set<() => void>
 /**
  * Calls `callback` when `signal` aborts, or immediately if it already has.
  *
- * @returns a function that removes the callback. Callers must use it, because a signal may live as long as the replica.
+ * @returns a function that removes the callback. Callers must call this function to avoid a leak, because a signal may
+ * live as long as the replica.
  */
 export const onAbort = (signal: AbortSignal, callback: () => void): (() => void) => {
   if (signal.aborted) {

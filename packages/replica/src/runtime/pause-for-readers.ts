@@ -6,7 +6,7 @@ export interface Readers {
   reads: number;
 }
 
-/** Lets a long task pause between its steps while there are readers. */
+/** Pauses a long-running task between steps while readers are active. */
 export class PauseForReaders {
   /** Whether there were recent reads at the last pause. */
   isRead = false;

@@ -1,6 +1,9 @@
 const NAMES_MAX = 1_000;
 
-/** Memoizes the encoding of names. Every index row contains an attribute name, and a schema has only a few. */
+/**
+ * Memoizes the encoding of names. Every index row contains an attribute name, and a schema has only a few distinct
+ * names.
+ */
 export const remembered = (make: (name: string) => Uint8Array): ((name: string) => Uint8Array) => {
   const known = new Map<string, Uint8Array>();
   return (name) => {

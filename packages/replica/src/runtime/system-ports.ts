@@ -30,7 +30,7 @@ const POOL_BYTES = 4_096;
 const pool = new Uint8Array(POOL_BYTES);
 let unused = 0;
 
-/** Takes bytes from the pool. No byte is handed out twice. */
+/** Takes bytes from the pool. Bytes are never reused. */
 const fromPool = (length: number): Uint8Array => {
   if (unused < length) {
     getRandomValues(pool);

@@ -19,7 +19,7 @@ import { digestEntryOf, entryDigest, truncatedDigest } from "./entry-digest.js";
 
 interface DigestAnswer {
   readonly answer: Omit<Digests, "rows">;
-  /** The version vector at the time when the entries were read. It is absent if the answer has ranges. */
+  /** The version vector at the time the entries were read. It is omitted if the reply contains ranges. */
   readonly ruv?: PartedRuv;
 }
 
@@ -101,7 +101,7 @@ export interface UuidRange {
 }
 
 /**
- * Yields the entries in a range, sorted by UUID. It reads small pages, because callers hash each entry.
+ * Yields the entries in a range, sorted by UUID. Entries are read in small pages, because callers hash each entry.
  *
  * @param isLasting whether to omit the data that a purge would remove.
  */

@@ -8,7 +8,7 @@ import { sha256Of } from "../../runtime/sha256-of.js";
 const DIGEST_BYTES = 16;
 const ATTRIBUTE_DIGEST_BYTES = 8;
 
-/** Returns a 32-byte hash of an entry, which is the same on every replica that has the same state. */
+/** Returns a 32-byte hash of an entry, which is identical on all replicas that store the same state for the entry. */
 export const entryDigest = (state: EntryState, createHash: CreateHash): Uint8Array =>
   sha256Of(createHash, neutralRecord(state));
 

@@ -39,7 +39,7 @@ const explanationOf = (here: EntryHere, there: SeenEntry): Explanation | undefin
   return isPurged(here, there) ? "purged" : undefined;
 };
 
-/** Whether the entry has a change that `ruv` does not cover. */
+/** Whether the entry contains a change that `ruv` does not cover. */
 const isBeyond = (entry: DigestEntry | undefined, ruv: Ruv): boolean => {
   const seen = seenIn(ruv);
   return entry?.newest.some(({ server, ts }) => ts > seen(server)) ?? false;

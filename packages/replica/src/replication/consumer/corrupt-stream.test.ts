@@ -89,7 +89,7 @@ const faults: readonly Fault[] = [
   },
 ];
 
-/** Five entries make three chunks of at most two entries, so the last chunk has only the fifth entry. */
+/** Five entries are sent in three chunks of at most two entries, so the last chunk contains only the fifth entry. */
 function isLast(message: Extract<Message, { type: "chunk" }>): boolean {
   return message.records.length === 1;
 }
@@ -256,7 +256,7 @@ describe("an invalid stream with a valid digest", () => {
   test("a refresh does not replace the database if the stream omits an entry that exists locally", async () => {
     await createEntries(a, 5);
     await refreshFrom(b, a);
-    // The repeated chunk replaces the last one, which has the fifth entry.
+    // The repeated chunk replaces the last chunk, which contains the fifth entry.
     const over = tampered(dial(b, a), signed(twiceInTheStream()));
     expect(await refreshFrom(b, a, { over })).toMatchObject({ kind: "would-discard", entries: 1 });
     await expectConverged([a, b]);

@@ -228,8 +228,8 @@ const laterThanFirst = (dial: () => ReturnType<typeof dialLiar>): PartnerOptions
 };
 
 describe("forged changes that name this node as their author", () => {
-  // Once the victim has taken a new server UUID, nodes that have changes from its old UUID must be refreshed. They may
-  // lack the changes that the liar claims to have.
+  // Once the victim has switched to a new server UUID, nodes that have changes from its old UUID must be refreshed.
+  // They may lack the changes that the liar claims to have.
   afterEach(async () => {
     if (victim.replica.serverUuid === uuidBefore) return;
     expect(await pullOnce(honest, victim)).toMatchObject({ kind: "refresh-required" });
@@ -365,7 +365,7 @@ describe("a partner that never stops sending", () => {
     const liarStatus = victim.replica.status().partners.find(({ origin }) => origin === LIAR_ORIGIN);
     expect(liarStatus).toMatchObject({ state: "catching-up" });
     expect(seenOf(LIAR)).toBe(0);
-    // Only a few received chunks wait to be applied, however many were sent.
+    // Only a few received chunks are buffered, regardless of how many were sent.
     const stored = victim.replica.status().totals.liveEntries;
     expect(sent - stored).toBeLessThan(4 * REPLICA_LIMITS.chunksAppliedMax);
     victim.replica.setPartners([]);

@@ -5,7 +5,7 @@ import type { CommitBuilder } from "../../database/commit-builder.js";
 import type { AppliedGroup } from "./step-group.js";
 
 /**
- * The policy by which a stream is applied. `pull.ts` chooses one of the modes in `pull-modes.ts` for each stream, and
+ * The strategy for applying a stream. `pull.ts` chooses one of the modes in `pull-modes.ts` for each stream, and
  * `AppliedStream` implements the logic that all modes share.
  */
 export interface PullMode {
@@ -19,7 +19,9 @@ export interface PullMode {
    * advances.
    */
   shortfall?(): Error | undefined;
-  /** Returns whether a local purge since the request has made the stream unsafe to apply. */
+  /**
+   * Returns whether the stream is unsafe to apply because this node has purged tombstones since sending the request.
+   */
   isOutdated(): boolean;
 
   /** Returns whether the next commit may advance the stored cursor. `isEnd` is true for the last commit. */
@@ -30,12 +32,12 @@ export interface PullMode {
    */
   continues?(): boolean;
 
-  /** What the last commit records in addition to advancing this node's version vector to the supplier's. */
+  /** Additional work for the final commit, which advances this node's version vector to match the supplier's. */
   readonly claim: StreamClaim;
 
   /** Called after each durable commit, unless changes have been skipped. */
   onCommitted?(cursor: Cursor | undefined, isEnd: boolean): void;
-  /** Called once the whole stream has been applied, without the write lock. */
+  /** Called after the whole stream has been applied. The write lock is not held. */
   finish?(): Promise<void>;
 }
 

@@ -13,7 +13,7 @@ import type { BegunStream } from "./pull-request.js";
 import type { Rejoin } from "./rejoin.js";
 import type { ReceivedEntry } from "./step-group.js";
 
-/** A stream that has begun, with the database that it is applied to. */
+/** An open stream and its target database. */
 export interface PulledStream {
   readonly context: ApplyingContext;
   readonly database: Database;
@@ -36,8 +36,8 @@ export const incrementalMode = (stream: PulledStream): PullMode => ({
 
 /**
  * The mode for pulling from a one-way supplier (a full node that never pulls from this node) that has missed deletions
- * which this node has already purged. Data that this node has seen but no longer stores is treated as deleted, and is
- * not restored.
+ * which this node has already purged. If this node has seen some data but no longer stores it, the data is treated as
+ * deleted and is not restored.
  */
 export const laggingSourceMode = (stream: PulledStream): PullMode => ({
   isTrusted: true,
@@ -113,8 +113,8 @@ export const fromSiteMode = (stream: PulledStream, site: FromSite): PullMode => 
 });
 
 /**
- * Applies received entries without the changes that this node has withdrawn. This node already has those changes under
- * a new server UUID, so applying them again would count them twice. See section 6 of the data model.
+ * Applies received entries, excluding any changes that this node has withdrawn. This node already has those changes
+ * under a new server UUID, so applying them again would count them twice. See section 6 of the data model.
  */
 const applyUnlessWithdrawn = async (
   batch: WriteBatch,

@@ -24,13 +24,13 @@ import type { Session } from "../session/session.js";
  */
 export interface BegunStream extends Omit<Begin, "servers" | "rows"> {
   readonly ruv: PartedRuv;
-  /** The table that the records refer to. It grows during the stream if it is the session's `named` table. */
+  /** The server table that the records refer to. If this is the session's `named` table, it grows during the stream. */
   readonly servers: StreamServers;
   /** The servers and the version vector rows that still have to be validated. */
   readonly unchecked: Pick<Begin, "servers" | "rows">;
 }
 
-/** Describes a request to which the supplier replies only once it has changes. */
+/** Options for a long-poll request, which the supplier answers only when it has changes. */
 export interface Wait {
   /** Called when the supplier replies. */
   readonly onReply: () => void;
@@ -96,8 +96,8 @@ const askToFollow = async (
 };
 
 /**
- * Waits for the reply to a quiet `Follow`, and sends `Wake` if the site starts to need all change notifications in the
- * meantime.
+ * Waits for the reply to a quiet `Follow`, and sends `Wake` if, while waiting, the site needs to be notified of all
+ * changes.
  */
 const receiveQuietly = async (
   conversation: Session["conversation"],
@@ -122,7 +122,7 @@ const receiveQuietly = async (
 /**
  * Requests a full copy, or the rest of one after `cursor`, and returns the start of the reply.
  *
- * The copy has the supplier's whole server table, unless a version vector has been exchanged on this connection.
+ * The copy includes the supplier's entire server table, unless a version vector has been exchanged on this connection.
  *
  * @param ours this node's version vector, if the copy is merged into the current database.
  * @throws ProtocolError
@@ -140,7 +140,7 @@ export const askCopy = async (
   throw unexpectedReply(reply?.type, "a refresh");
 };
 
-/** Starts a stream whose `Begin` has the supplier's complete version vector. */
+/** Starts a stream whose `Begin` message contains the supplier's complete version vector. */
 const streamWithRows = (session: Session, begin: Begin, ours: PartedRuv): BegunStream =>
   begunStream(session, begin, alignedRuv(ruvOfRows(begin.rows), ours));
 

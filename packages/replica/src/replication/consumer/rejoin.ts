@@ -55,7 +55,7 @@ export class Rejoin {
   /** The local entries up to this UUID have been compared with the stream. */
   #scanned: Uuid | undefined = NOTHING_SCANNED;
   /**
-   * The local entries that the supplier has seen but that were missing from the stream so far. Each creation of a UUID
+   * The local entries that the supplier has seen but has not sent so far. Each creation of a UUID
    * is tracked separately.
    */
   readonly #absent = new Map<string, Creation>();
@@ -222,7 +222,7 @@ export class Rejoin {
  */
 const sameEntries = (batch: WriteBatch, entries: readonly ReceivedEntry[], servers: ServerList): ReadonlySet<Uuid> => {
   const { limits, table } = batch.database;
-  // Equal bytes mean equal entries only if both tables agree on the servers that the record names.
+  // Identical bytes imply identical entries only if both server tables agree on the servers that the record references.
   const hasSameServers = ({ record }: ReceivedEntry): boolean =>
     [...serverIndexesIn(PackedRecords.of([record]), servers, limits)].every(
       (index) => table.at(index) === servers.at(index),
@@ -238,7 +238,9 @@ const sameEntries = (batch: WriteBatch, entries: readonly ReceivedEntry[], serve
   );
 };
 
-/** Returns whether `after` has a creation, a value or a deletion that `before` lacks, and that `seen` covers. */
+/**
+ * Returns whether `after` contains a creation, value or deletion that is covered by `seen` but missing from `before`.
+ */
 const addsSeenData = (before: EntryState | undefined, after: EntryState, seen: Seen): boolean => {
   if (before === undefined) return !isUnseen(after.createdAt, seen);
   const isKnown = (deletion: ChangeId): boolean =>

@@ -35,7 +35,7 @@ export interface AppliedGroup {
   /** The position in the supplier's feed after these entries. It is `undefined` if the group has no complete chunk. */
   readonly cursor: Cursor | undefined;
   readonly isEnd: boolean;
-  /** The time of the newest change in these entries that names this node as its author, or 0 if there is none. */
+  /** The timestamp of the newest change in these entries that is attributed to this node, or 0 if there is none. */
   readonly newestOwnMicros: number;
   /**
    * The changes that are newer than the stream's final version vector, as the newest time for each server in
@@ -73,7 +73,7 @@ export class StepGroup {
   ) {}
 
   /**
-   * Validates one step of the stream, and adds it to the group. Nothing is added if it is invalid.
+   * Validates one step of the stream, and adds it to the group. An invalid step is not added.
    *
    * @throws ProtocolError `false_claim`, or any error of `validateEntry`.
    */

@@ -50,8 +50,8 @@ const cuttable = () => {
 };
 
 /**
- * Returns the time of this node's latest own change. `acknowledgedOf` returns the time up to which its partner has
- * acknowledged this node's changes.
+ * Returns the time of the latest change that this node made. `acknowledgedOf` returns the time up to which its partner
+ * has acknowledged this node's changes.
  */
 const seenOf = ({ replica }: TestNode): number => {
   const { ruv, serverUuid } = replica.status();

@@ -96,7 +96,8 @@ export class PartnerPosition {
     this.#acknowledged = { ...confirmed, sequence };
     this.#learn(ruv);
     this.#received(confirmed.ruv, ruv);
-    // The partner has everything up to the head of the feed, even if it got some of it from other nodes.
+    // The partner has everything up to the head of the feed, even if it received some of those changes from other
+    // nodes.
     if (this.#missingThere.size === 0) this.#acknowledged = { ...confirmed, sequence: head.sequence };
   }
 
@@ -121,7 +122,7 @@ export class PartnerPosition {
   }
 
   /**
-   * Returns how far the partner has acknowledged this node's feed, or `undefined` if it never has.
+   * Returns the position in this node's feed that the partner has acknowledged, or `undefined` if there is none.
    *
    * @param stored the progress that was saved before this link started, which is used until the partner's first
    * request.

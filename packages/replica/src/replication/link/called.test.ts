@@ -48,7 +48,7 @@ test("a hub can run several concurrent pulls from an outbound-only node over con
       hub.clock.advance(1_000);
       expect(await hub.replica.get(id)).toBeDefined();
     });
-    // This uses a second connection, in addition to the one that waits for changes.
+    // This uses a second connection, in addition to the connection that waits for changes.
     expect(await hub.replica.compareWith(originOf(laptop))).toMatchObject({ differences: [] });
     cut();
   }

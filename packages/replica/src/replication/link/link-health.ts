@@ -18,8 +18,8 @@ export class LinkHealth {
   taken = 0;
   #explained: LinkReport | undefined;
   /**
-   * The states that were logged since the last recovery. Messages cannot be compared, because they contain changing
-   * times.
+   * The states that have been logged since the last recovery. Messages cannot be used for deduplication, because they
+   * contain timestamps.
    */
   readonly #logged = new Set<LinkState>();
   #takenByLast = 0;

@@ -22,7 +22,7 @@ export interface LinkReport {
 /** Creates the report for a state that needs no action. */
 export const wellReport = (state: LinkState, message: string): LinkReport => ({ state, message, remedy: undefined });
 
-/** Creates the report for a link that is paused until it is resumed. */
+/** Creates the status report for a paused link. */
 export const pausedReport = (origin: string, pausedSinceMicros: number) => ({
   state: "paused" as const,
   message: `Paused since ${localTimeText(pausedSinceMicros)}. No changes are exchanged with ${origin}.`,
@@ -31,8 +31,8 @@ export const pausedReport = (origin: string, pausedSinceMicros: number) => ({
 });
 
 /**
- * Creates the report for clocks that differ too much. Changes still replicate unless they are too far ahead. See
- * section 1 of the data model.
+ * Creates the report for excessive clock skew. Changes still replicate unless their timestamps are too far in the
+ * future. See section 1 of the data model.
  */
 export const reportOfSkew = ({ oursMicros, theirsMicros }: MetClocks, origin: string): LinkReport => {
   const aheadMicros = oursMicros - theirsMicros;

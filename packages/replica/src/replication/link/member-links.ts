@@ -6,8 +6,8 @@ import { SiteNews } from "../site/site-news.js";
 import type { PartnerLinks } from "./partner-links.js";
 
 /**
- * Carries a digest of the membership from a full node to its sites, so that a site has to ask for the members only when
- * they have changed. Neither function may throw.
+ * Passes a membership digest from a full node to its sites, so that a site requests the member list only when the list
+ * has changed. Neither function may throw.
  *
  * @internal
  */
@@ -32,7 +32,7 @@ export interface MemberLink {
   readonly isSite: boolean;
   /**
    * Whether the partner opens another connection while this node pulls from it. Sites that run this version do not open
-   * one.
+   * a spare connection.
    */
   readonly keepsSpare: boolean;
   readonly isConnected: boolean;

@@ -12,7 +12,7 @@ import type { KnownSite } from "../site/site-rights.js";
 import { pausedReport } from "./link-state.js";
 import { type LinkContext, PartnerLink } from "./partner-link.js";
 
-/** The context of the services that both use the links and are called by them, such as refresh and fork recovery. */
+/** The context for services that have a circular dependency on the links, such as refresh and fork recovery. */
 export interface LinkedContext extends PullingContext, Pick<LinkContext, "heal" | "restamp"> {
   readonly links: PartnerLinks;
 }
@@ -24,8 +24,8 @@ export class PartnerLinks {
   area: string | undefined;
   #links = new Map<string, PartnerLink>();
   /**
-   * When each paused partner was paused, by origin, in microseconds since the Unix epoch. The map is stored in the
-   * database and survives a refresh. It also includes paused partners that are not currently configured.
+   * Maps the origin of each paused partner to the time it was paused, in microseconds since the Unix epoch. The map is
+   * stored in the database and survives a refresh. It also includes paused partners that are not currently configured.
    */
   #paused: ReadonlyMap<string, number> = new Map();
   /**
@@ -73,7 +73,10 @@ export class PartnerLinks {
     this.#paused = new Map(await PAUSED.read(this.context.database().store));
   }
 
-  /** Returns the operations that store the paused partners. A new database needs them before it becomes current. */
+  /**
+   * Returns the operations that store the paused partners. These operations must be applied to a new database before it
+   * becomes current.
+   */
   pausedRows(paused = this.#paused): Operation[] {
     return [PAUSED.write([...paused])];
   }
@@ -223,7 +226,7 @@ export class PartnerLinks {
 
   /**
    * Returns the status of every link. `refreshingFrom` is the partner that this node is being refreshed from, if any,
-   * and `pulling` has the partners that are pulling from this node.
+   * and `pulling` lists the partners that are pulling from this node.
    */
   status(refreshingFrom: string | undefined, pulling: ReadonlySet<string>): PartnerStatus[] {
     const ahead = this.context.stampsAhead();

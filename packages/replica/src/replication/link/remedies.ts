@@ -6,7 +6,7 @@ export interface Remedies {
   /** Returns the advice for a partner whose database has been replaced by an unrelated one. */
   readonly replaceLost: (origin: string) => string;
   readonly resume: (origin: string) => string;
-  /** A clause that says how to make a read-only node accept writes. */
+  /** A clause that explains how to make a read-only node accept writes. */
   readonly takeWrites: string;
 }
 

@@ -68,7 +68,10 @@ const covers = (has: Ruv, ruv: Ruv): boolean => {
   return true;
 };
 
-/** Estimates the time of the oldest change that `has` lacks. A version vector has only each server's newest time. */
+/**
+ * Estimates the time of the oldest change that `has` lacks. A version vector stores only the newest timestamp for each
+ * server.
+ */
 const oldestMissingMicros = (has: Ruv, ruv: Ruv): number => {
   const seen = seenIn(has);
   let micros = Number.POSITIVE_INFINITY;

@@ -38,7 +38,10 @@ export class Supplying {
   readonly #ended = new Set<Promise<void>>();
   readonly #digestLock = new Mutex();
   readonly #siteCopies = new Turns(REPLICA_LIMITS.siteCopiesMax);
-  /** The monotonic time of the last warning about each partner. It keeps repeated connections from flooding the log. */
+  /**
+   * The monotonic time of the last warning about each partner. This prevents repeated connections from flooding the
+   * log.
+   */
   readonly #complainedAtMs = new Map<string, number>();
 
   constructor(private readonly context: SupplyingContext) {}
@@ -119,7 +122,7 @@ export class Supplying {
       if (restamping.awaitsClock) await this.#receiveClock(channel, receiving, stop.signal);
       const database = this.context.database();
       const { rules } = database;
-      // A paused partner still gets a hello, which carries renewed certificates, but it must not get the schema.
+      // A paused partner still receives a hello, which carries renewed certificates, but must not receive the schema.
       const wasPaused = links.isPaused(partner);
       const domainRules = wasPaused ? undefined : rulesToSend(rules, site !== undefined);
       const hello = { ...this.context.hello(partner), domainRules };

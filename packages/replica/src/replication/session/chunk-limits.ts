@@ -4,8 +4,8 @@ import { type Hello, hasFeature, mergedEntryBytesMax, type ProtocolLimits, recor
 export interface ChunkLimits {
   readonly entriesMax: number;
   /**
-   * A chunk ends with the entry that reaches this size. The full stored size of each entry counts, because the consumer
-   * must read the whole entry to merge even a small change.
+   * A chunk is closed as soon as its entries reach this total size. The full stored size of each entry counts, because
+   * the consumer must read the whole entry to merge even a small change.
    */
   readonly bytesMax: number;
 }

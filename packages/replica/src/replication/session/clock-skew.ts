@@ -8,8 +8,8 @@ export interface MetClocks {
 }
 
 /**
- * Rejects a stream whose version vector is too far in the future. If this node adopted that vector, its own partners
- * would reject it. See section 1 of the data model.
+ * Rejects a stream whose version vector is too far in the future. If this node adopted that vector, this node's
+ * partners would reject the vector in turn. See section 1 of the data model.
  *
  * @param partnerMicros the partner's clock, for the error message.
  * @throws ProtocolError `clock_skew`.

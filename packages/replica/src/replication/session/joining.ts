@@ -65,7 +65,8 @@ export class Joining {
   }
 
   /**
-   * Rewrites deletions on which the two nodes would otherwise not converge. Call it after `sent` has been merged.
+   * Rewrites deletions that would otherwise prevent the two nodes from converging. Call it after `sent` has been
+   * merged.
    *
    * There are two cases. The supplier's tombstone and this node's tombstone may record different deletions or lost
    * updates. Or the supplier may have deleted data in an entry that this node has since republished after a fork.

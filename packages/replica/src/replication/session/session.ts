@@ -18,7 +18,7 @@ import { sha256Of } from "../../runtime/sha256-of.js";
 import { receivingLimits } from "./chunk-limits.js";
 import type { MetClocks } from "./clock-skew.js";
 
-/** What both ends of a replication connection need from their replica. */
+/** The replica services that both ends of a replication connection depend on. */
 export interface SessionContext extends ClocksContext {
   readonly hello: (origin: string) => Hello;
   /** Handles the partner's hello. It throws ProtocolError `version` if the partner lacks a required feature. */
@@ -41,7 +41,8 @@ export interface Session {
 type Connecting = Pick<PartnerOptions, "connect" | "origin">;
 
 /**
- * Connects to a partner. If `signal` aborts, it stops waiting, and closes the connection if it opens later.
+ * Connects to a partner. If `signal` aborts, the function stops waiting, and any connection that opens afterwards is
+ * closed.
  *
  * @throws ProtocolError `closed`, or the error from `connect`.
  */

@@ -23,15 +23,15 @@ interface Listed {
   /** The UUIDs as packed bytes. The buffer has spare capacity beyond `length`. */
   uuids: Uint8Array;
   length: number;
-  /** The number of these entries that readers see. */
+  /** The number of entries in the area that are visible to readers. */
   visible: number;
   /** The total size of these entries' records, in bytes. */
   recordBytes: number;
 }
 
 /**
- * The cached directory of each database. It takes 16 bytes per entry, and lets the node build copies for many sites
- * from a single scan.
+ * The cached directory of each database. A directory uses 16 bytes per entry, and lets the node build copies for many
+ * sites from a single scan.
  */
 const DIRECTORIES = new WeakMap<Database, AreaDirectory>();
 
@@ -39,8 +39,8 @@ const DIRECTORIES = new WeakMap<Database, AreaDirectory>();
 const CHANGED_SHARE_MAX = 0.1;
 
 /**
- * Counts the entries in each area, with `undefined` for entries that have none. It reads all entries, and caches the
- * result for later copies.
+ * Counts the entries in each area. Entries without an area are counted under `undefined`. It reads all entries, and
+ * caches the result for later copies.
  */
 export const scanAreas = (database: Database, attribute: string): Promise<Map<string | undefined, number>> =>
   withStatedSnapshot(database, async (stated) => {

@@ -5,7 +5,7 @@ import { isSameRights } from "../../database/site-state.js";
 
 /**
  * Returns why a site needs a new copy from the full node at `origin`, as a clause for the log. Returns `undefined` if
- * this node is not a site, or if the pull that ended with `outcome` does not call for a copy.
+ * this node is not a site, or if the pull that ended with `outcome` does not require a copy.
  */
 export const copyReason = (
   { site }: Database,

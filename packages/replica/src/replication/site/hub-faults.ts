@@ -17,8 +17,9 @@ export interface HubLink {
 }
 
 /**
- * Why a site makes no progress with its hub. A `silent` hub does not answer or declines to supply. A `failing` hub
- * answers, but cannot store changes, ends pulls with an error, or has a clock that disagrees with the site's.
+ * The reason that replication between a site and its hub has stalled. A `silent` hub does not respond, or declines to
+ * send changes. A `failing` hub answers, but cannot store changes, ends pulls with an error, or has a clock that
+ * disagrees with the site's.
  */
 type HubFault = "silent" | "failing";
 
@@ -31,7 +32,7 @@ const FAILING: ReadonlySet<LinkState> = new Set(["clock-skew", "protocol-error"]
  * section 10 of the data model.
  */
 export class HubFaults {
-  /** The full nodes whose last hello said that they cannot store changes. */
+  /** The full nodes whose last hello reported that they cannot store changes. */
   readonly #cannotStore = new Set<string>();
   /**
    * The full nodes whose clock differed too much from this site's at their last hello. Each value is that node's clock

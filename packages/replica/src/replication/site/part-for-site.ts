@@ -22,9 +22,9 @@ export type Selection = (record: Uint8Array) => Uint8Array | "as usual" | undefi
 /**
  * Selects what a full node sends to a site. See section 10 of the data model.
  *
- * When an entry has moved, a site that reads the new area gets the whole entry. Every other site gets a stub with only
- * the area attribute, so that it can hide the entry. A record contains the area attribute only if it is a whole entry
- * or such a stub.
+ * When an entry has moved, a site that reads the new area receives the whole entry. Every other site receives a stub
+ * with only the area attribute, so that it can hide the entry. A record contains the area attribute only if it is a
+ * whole entry or such a stub.
  *
  * @param seen the site's version vector, or `undefined` for a full copy.
  */

@@ -98,7 +98,7 @@ export class SitePermissions {
     const { batch, site } = this;
     const [before, now] = [held, after].map((entry) => parentOf(batch.database, entry)?.uuid);
     if (now === before || after.kind !== "live") return true;
-    // The entry has left the site's areas, and the site could get it back by assigning a new parent.
+    // The entry has left the site's areas, and the site could regain access to it by assigning a new parent.
     if (held && !isIn(site.was, this.#placementOf(held))) return false;
     if (now === undefined || site.gives === undefined) return true;
     await batch.load([now]);

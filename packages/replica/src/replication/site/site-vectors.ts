@@ -6,8 +6,8 @@ import type { Database } from "../../database/database.js";
  * A connection carries only the version vector rows that have changed. Between a full node and a site, those would be
  * the rows of all other sites that have written, so the traffic for one shared change would be quadratic in the number
  * of sites. The full node therefore advances only the rows that concern the site, and keeps the earlier values in all
- * other rows. That is safe, because an earlier row only understates what the full node has. See section 13.9 of the
- * protocol.
+ * other rows. This is safe, because an outdated row can only understate which changes the full node has. See section
+ * 13.9 of the protocol.
  */
 
 /**
@@ -29,7 +29,7 @@ export const raisedForSite = (
 
 /** A connection on which a full node supplies a site. */
 export interface SiteSupply {
-  /** The version vector that the site has once it has applied the last stream. */
+  /** The site's version vector after it has applied the last stream. */
   readonly sentRuv: Ruv;
 }
 

@@ -36,7 +36,9 @@ export interface FeedPart {
   /** The stream starts after this position, and ends at the sequence number `head`. */
   readonly after: FeedPlace;
   readonly head: number;
-  /** What the consumer has seen. If it is `undefined`, all entries are sent without being decoded. */
+  /**
+   * The changes that the consumer has already seen. If this is `undefined`, all entries are sent without being decoded.
+   */
   readonly seen?: Seen | undefined;
   /** The consumer's version vector, as an alternative to `seen`. */
   readonly ruv?: PartedRuv | undefined;
@@ -54,8 +56,8 @@ export interface FeedChunk extends NamedPlace {
  * Yields the data that a consumer lacks. It first yields the changes after the position, in feed order, and then the
  * entries that have not been scanned yet, by UUID. See section 5 of the data model.
  *
- * @param rowsSilentMax the number of skipped rows after which an empty chunk is sent. It keeps the consumer from timing
- * out, and gives it a position to resume from.
+ * @param rowsSilentMax the number of skipped rows after which an empty chunk is sent. The empty chunk prevents the
+ * consumer from timing out, and provides a position to resume from.
  */
 export async function* feedChunks(
   database: Database,

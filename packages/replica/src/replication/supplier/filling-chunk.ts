@@ -1,7 +1,7 @@
 import { PackedRecords } from "@concordat/protocol";
 import type { ChunkLimits } from "../session/chunk-limits.js";
 
-/** Collects the records of a chunk. */
+/** Accumulates the records for one chunk. */
 export class FillingChunk {
   #records: Uint8Array[] = [];
   #bytes = 0;

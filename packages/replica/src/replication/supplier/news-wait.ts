@@ -47,7 +47,7 @@ export class NewsWait {
     pace?.observeWait(isQuiet, () => this.#hasNews());
     const waiting = new AbortScope([signal]);
     const endWait = (): void => waiting.abort();
-    // This timer need not keep the process alive, because the connection does.
+    // This timer does not need to keep the process alive, because the open connection already does so.
     void clock.sleep(REPLICA_LIMITS.subscribeHeartbeatMs, waiting.signal, true).then(endWait);
     // A site may send `Wake`. If this node is the site, it keeps no spare connection for sending its changes, so it
     // must notice when this connection closes.

@@ -2,7 +2,7 @@ import type { Conversation, Request, Wake } from "@concordat/protocol";
 
 type AnsweredRequest = Exclude<Request, Wake>;
 
-/** Receives a consumer's requests. It can also listen while a request is unanswered. */
+/** Receives a consumer's requests. Messages can also be received while a request is still pending. */
 export class Requests {
   #ahead: Promise<AnsweredRequest | undefined> | undefined;
 

@@ -13,7 +13,7 @@ import type { FeedChunk } from "./feed-stream.js";
 /** A stream's chunks, together with the server table information that the consumer needs to decode their records. */
 export interface TabledChunks {
   readonly chunks: AsyncIterable<FeedChunk> | readonly FeedChunk[];
-  /** The table for `Begin`. */
+  /** The server table to send in the `Begin` message. */
   readonly servers: readonly ServerUuid[];
   /** All servers that the records refer to, if the stream is short enough to know them in advance. */
   readonly named?: readonly ServerUuid[];
@@ -27,9 +27,9 @@ const SERVERS_PER_RECORD = 16;
 /**
  * Chooses the server table of an incremental stream, or of a copy that follows an exchange of version vectors.
  *
- * In an old domain, most servers no longer write. If `sent` is given, the stream's table therefore lists only the
- * servers that its records refer to. Without `sent`, the table can be reduced only if the stream is a single short
- * chunk, which is then re-encoded.
+ * In a long-lived cluster, most server UUIDs are no longer in use. If `sent` is given, the stream's table therefore
+ * lists only the servers that its records refer to. Without `sent`, the table can be reduced only if the stream is a
+ * single short chunk, which is then re-encoded.
  *
  * @param tableLength the number of servers in the stream's snapshot.
  */

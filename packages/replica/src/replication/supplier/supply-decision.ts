@@ -12,8 +12,8 @@ import type { DomainMismatch, Incremental, NoChanges, RefreshRequired, Unwilling
 import type { Database } from "../../database/database.js";
 
 /**
- * The maximum number of lagging servers that one reply lists. Truncating the list is safe, because one is enough to
- * decline the request.
+ * The maximum number of lagging servers that one reply lists. Truncating the list is safe, because a single lagging
+ * server is enough to decline the request.
  */
 const LAGS_MAX = 100_000;
 
