@@ -4,7 +4,7 @@
  */
 const LATE_COMPILATION = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
 
-/** Timeouts only detect a test that hangs. A busy machine can take ten times as long as an idle one. */
+/** Timeouts exist only to detect hung tests. A busy machine can take ten times as long as an idle one. */
 export const HANG_TIMEOUT_MS = 900_000;
 
 /** The test settings that all packages share. Paths are relative to the package's folder. */

@@ -26,7 +26,10 @@ const reachableFrom = (arrows, name) => {
   return reached;
 };
 
-/** Returns the packages that the published sources import. Type imports count, because declarations contain them. */
+/**
+ * Returns the packages that the published sources import. Type imports are included, because they appear in
+ * declarations.
+ */
 const importsOf = (folder) => {
   const directory = join(root, folder, "src");
   const sources = readdirSync(directory, { recursive: true }).filter(

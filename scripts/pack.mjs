@@ -16,7 +16,7 @@ const directory = resolve(positionals.find((word) => !word.startsWith("@")) ?? "
 const packages = new Map([...workspacePackages("packages", "apps")].filter(([, { manifest }]) => !manifest.private));
 
 for (const name of requested.filter((one) => !packages.has(one))) {
-  process.stderr.write(`There is no package ${name}. Choose from: ${[...packages.keys()].join(", ")}\n`);
+  process.stderr.write(`Unknown package "${name}". Choose from: ${[...packages.keys()].join(", ")}\n`);
   process.exit(2);
 }
 

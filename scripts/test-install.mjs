@@ -197,7 +197,7 @@ const WAYS = {
     await tryOut(program);
   },
   "the tarball, with the newest pnpm": async (program) => {
-    // Use the options that the library guide gives.
+    // Use the options from the library guide.
     const [, options = ""] =
       /`pnpm add ((?:--\S+ )*)/.exec(readFileSync(join(root, "docs/guides/installation.md"), "utf8")) ?? [];
     const command = join(newest, "node_modules/.bin/pnpm");

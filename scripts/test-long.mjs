@@ -16,7 +16,7 @@ const PARTS = {
   long: { run: () => pnpm("--filter", "./examples/*", "run", "--if-present", "test:long") },
   seeds: {
     times: 5_000,
-    // A fault class counts as tested if it is triggered in at least one eighth of the seeds.
+    // A fault class is considered tested if it is triggered in at least one eighth of the seeds.
     run: (seeds) => simulate("--seeds", String(seeds), "--each-fault", String(Math.floor(seeds / 8))),
   },
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },

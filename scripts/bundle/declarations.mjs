@@ -12,7 +12,7 @@ const NPM_IMPORT = /^(?:import|export) .* from "(?!\.|node:)/gm;
 /** Matches an import from a workspace package in a doc comment's example. */
 const EXAMPLE_IMPORT = /^(\s*\* import .* from )"@concordat\/([\w-]+)([^"]*)"/gm;
 
-/** The entry point of the bundle that exports each workspace package, if it is not the main one. */
+/** Maps each workspace package to the bundle entry point that exports it, unless that is the main entry point. */
 const ENTRY_POINTS = {
   client: "concordat/client",
   "client/conformance": "concordat/client/conformance",

@@ -25,7 +25,7 @@ export const summaryOf = (reports) => {
   const isRefused = repeated.length > SECOND_ATTEMPTS_MAX;
   const totals = [
     `${total("numPassedTests")} passed`,
-    ...(repeated.length > 0 ? [`${repeated.length} of them only at the second attempt`] : []),
+    ...(repeated.length > 0 ? [`${repeated.length} of them only on the second attempt`] : []),
     `${total("numFailedTests")} failed`,
     ...(total("numPendingTests") > 0 ? [`${total("numPendingTests")} skipped`] : []),
   ].join(", ");
@@ -49,7 +49,7 @@ const repeatedOf = ({ name, assertionResults }) =>
     .filter(({ status, failureMessages }) => status === "passed" && failureMessages.length > 0)
     .map(
       ({ fullName, failureMessages: [first] }) =>
-        `PASSED ONLY AT THE SECOND ATTEMPT ${relative(root, name)}: ${fullName}\n${ownLines(first)}`,
+        `PASSED ONLY ON THE SECOND ATTEMPT ${relative(root, name)}: ${fullName}\n${ownLines(first)}`,
     );
 
 /** Lists the skipped tests of a file, with one line for each top-level suite or test. */

@@ -33,10 +33,10 @@ export const newPackages = () => {
 export const planTrust = (names) => writePending([...new Set([...readPending(), ...names])]);
 
 /**
- * Allows the workflow of a GitHub repository to publish the packages that `planTrust` recorded. npm asks for a second
- * factor.
+ * Allows the workflow of a GitHub repository to publish the packages that `planTrust` recorded. npm prompts for
+ * two-factor authentication.
  *
- * @returns the name of the package for which that failed, if any.
+ * @returns the name of the package for which granting access failed, if any.
  */
 export const trustWorkflow = async (repository) => {
   for (const name of readPending()) {

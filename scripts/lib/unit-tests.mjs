@@ -5,7 +5,7 @@ export const EXCLUDED_PACKAGES = ["concordat", "conformance", "simulator", "stor
 
 const EXCLUDED_FILES = ["**/*.property.test.ts", "src/scenario/**"];
 
-/** The options for Vitest in each package. */
+/** The Vitest options used in each package. */
 export const VITEST_OPTIONS = [
   "--reporter=dot",
   "--maxWorkers=1",

@@ -43,13 +43,13 @@ export class Runtime {
       printed: async (pattern) => {
         await wait(() => status !== undefined || pattern.test(stdout()));
         const match = pattern.exec(stdout());
-        if (match === null) throw failure(`ended with ${status} before it printed ${pattern}`);
+        if (match === null) throw failure(`exited with ${status} before it printed ${pattern}`);
         return match;
       },
       /** Waits until the program exits with `expected`, and returns its stdout. */
       ended: async (expected = 0) => {
         await wait(() => status !== undefined);
-        if (status !== expected) throw failure(`ended with ${status} instead of ${expected}`);
+        if (status !== expected) throw failure(`exited with ${status} instead of ${expected}`);
         return stdout();
       },
       kill: async () => {

@@ -1,6 +1,7 @@
 import { vi } from "vitest";
 
-// By default `vi.waitFor` gives up after one second, which a busy machine exceeds. Vitest has no option to change that.
+// By default, `vi.waitFor` times out after one second, which is too short on a busy machine. Vitest has no global
+// option to change that.
 const TIMEOUT_MS = 100_000;
 
 const { waitFor } = vi;

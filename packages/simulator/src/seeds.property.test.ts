@@ -121,7 +121,8 @@ test("a site receives a write made by its clone, even if the stream starts partw
   expect(await simulate({ seed: 68, sites: true, history: true, actions })).toMatchObject({ kind: "converged" });
 });
 
-// The shortest failing schedule of this seed. The restore gives the node a new server UUID while its clock is ahead.
+// This is the shortest failing schedule for this seed. The restore gives the node a new server UUID while its clock is
+// ahead.
 test("a node corrects its timestamps even if it changed its server UUID while its clock was ahead", async () => {
   const actions: Action[] = [
     { atMs: 22_260.44, kind: "clock-jump", node: 0, ms: 2_764_800_000 },

@@ -17,7 +17,8 @@ test("shrinks a failing schedule to a short one that still fails when it is repl
   if (outcome.kind !== "violation") throw new Error("nothing was broken");
   const shortest = await shrinkSchedule(INTOLERANT, outcome);
   expect(shortest).toMatchObject({ checker: "check", message: "no title" });
-  // One action creates the entry and one removes its title. Any other actions keep the random draws the same.
+  // One action creates the entry and another removes its title. Any other actions remain only to preserve the sequence
+  // of random numbers.
   expect(shortest.actions.length).toBeLessThanOrEqual(5);
   expect(outcome.actions.length).toBeGreaterThan(10);
   const replayed = await simulate({ ...INTOLERANT, actions: shortest.actions });

@@ -46,7 +46,8 @@ export const shrinkSchedule = async (
     let isShorter = false;
     for (let start = 0; start < best.actions.length && runs < runsMax; ) {
       const rest = best.actions.toSpliced(start, size);
-      // If the shorter schedule fails, `start` stays the same, because the next part has moved to this index.
+      // If the shorter schedule fails, `start` stays the same, because the next group of actions has moved to this
+      // index.
       if (await fails(rest)) isShorter = true;
       else start += size;
     }

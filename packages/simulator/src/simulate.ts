@@ -21,7 +21,7 @@ import { DEFAULT_SCHEMA, defaultWorkload, type Workload } from "./workload.js";
 export interface SimulationOptions {
   /** The seed, which determines the nodes, the faults and their timing. */
   readonly seed: number;
-  /** The number of nodes. By default, it is drawn from the seed: between 2 and 50, and usually small. */
+  /** The number of nodes. By default, it is derived from the seed: between 2 and 50, and usually small. */
   readonly nodes?: number;
   /**
    * The number of events before all faults end. Events are actions, received frames, synced commits and timers. The
@@ -38,11 +38,11 @@ export interface SimulationOptions {
   /** A function that makes one write on one node. The simulator calls it repeatedly. */
   readonly workload?: Workload;
   /**
-   * The probability of each fault class, to use instead of drawing them from the seed. Classes that are left out do not
-   * occur.
+   * The probability of each fault class. This overrides the probabilities derived from the seed. Classes that are
+   * omitted do not occur.
    */
   readonly faults?: Partial<FaultProbabilities> | "none";
-  /** Fault classes that occur in addition to the classes drawn from the seed. */
+  /** Fault classes that occur in addition to the classes selected by the seed. */
   readonly alsoFaults?: readonly FaultKind[];
   /**
    * Whether some nodes are sites (partial replicas). Such a run uses its own schema and workload. By default, every
@@ -61,7 +61,7 @@ export interface SimulationOptions {
   readonly history?: boolean | undefined;
   /** A check that is called at the end, when all replicas have converged. If it throws, the outcome is a violation. */
   readonly check?: (replicas: readonly Replica[]) => void | Promise<void>;
-  /** The exact actions to perform, instead of drawing them from the seed. */
+  /** The exact actions to perform, instead of generating them from the seed. */
   readonly actions?: readonly Action[];
 }
 
@@ -90,7 +90,7 @@ export type SimulationOutcome = SimulationReport &
         readonly rounds: number;
         /**
          * The simulated time from the start of the first round until all replicas had converged. The rounds start once
-         * all faults have ended, the nodes have restarted, and the time has caught up with any future timestamps.
+         * all faults have ended, the nodes have restarted, and simulated time has caught up with any future timestamps.
          */
         readonly equalAfterMs: number;
       }
@@ -98,7 +98,7 @@ export type SimulationOutcome = SimulationReport &
         readonly kind: "violation";
         readonly checker: Checker;
         readonly message: string;
-        /** The last events, newest last. */
+        /** The most recent events, in chronological order. */
         readonly trace: readonly string[];
       }
   );

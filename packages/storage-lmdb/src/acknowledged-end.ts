@@ -13,9 +13,9 @@ export interface AcknowledgedEnd {
 }
 
 /**
- * The file is written after this long without a commit. Writing the file costs as much as writing a small record. The
- * file adds little during a burst of commits, because recovery detects a corrupt record by finding a valid record after
- * it.
+ * The file is written once no commit has occurred for this long. Writing the file costs as much as writing a small
+ * record. The file is of little use during a burst of commits, because recovery can already detect a corrupt record by
+ * finding a valid record after it.
  */
 const DELAY_MS = 10;
 
@@ -53,7 +53,7 @@ export class AcknowledgedEndFile {
   readonly #timer = new IdleTimer(DELAY_MS, () => void this.#flush());
   #writing: Promise<void> | undefined;
   /**
-   * Whether the delay has ended since the last write began. Without this flag, each commit would cause another write.
+   * Whether the delay has elapsed since the last write began. Without this flag, each commit would cause another write.
    */
   #isDue = false;
 

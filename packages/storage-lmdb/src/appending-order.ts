@@ -96,7 +96,7 @@ const isFullerWith = (later: readonly Row[], rowBytes: number, pageBytes: number
   return rowsPerPage <= later.length + 1 && laterBytes < rowBytes;
 };
 
-/** Returns the first stored rows whose keys begin with a greater byte than `firstByte`. */
+/** Returns the first stored rows whose keys begin with a byte greater than `firstByte`. */
 const rowsAfter = (environment: Environment, firstByte: number): Row[] => {
   const rows: Row[] = [];
   if (firstByte === 0xff) return rows;

@@ -34,11 +34,12 @@ const DUE_BYTES = 128 << 10;
 const SMALL_WAITING_BYTES_MAX = 1 << 20;
 
 /**
- * A checkpoint always starts at this log size. If the log grows by this much again during the checkpoint, commits wait.
+ * A checkpoint always starts when the log reaches this size. If the log grows by this much again during the checkpoint,
+ * commits are blocked.
  */
 const WAITING_BYTES_MAX = 4 << 20;
 
-/** Once a checkpoint is due, it starts after this long without a commit. */
+/** Once a checkpoint is due, it starts when no commit has occurred for this long. */
 const IDLE_MS = 100;
 
 /**
@@ -81,7 +82,7 @@ export class CommitQueue {
     this.#memtable = memtable;
   }
 
-  /** The commits that the LMDB file may lack. Overlaying them on the file gives the latest committed state. */
+  /** The commits that may not be in the LMDB file yet. Overlaying them on the file gives the latest committed state. */
   get memtable(): Memtable {
     return this.#memtable;
   }

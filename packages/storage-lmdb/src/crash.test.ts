@@ -21,8 +21,8 @@ afterAll(() => rm(directory, { recursive: true }));
 /** Specifies when to kill the writer: `afterMs` after it has acknowledged `acknowledgements` commits. */
 interface Moment {
   /**
-   * The current database writes much more to its log than a database that is being filled, so checkpoints run during
-   * the test.
+   * The current database writes much more to its log than a database that is still being populated, so checkpoints run
+   * during the test.
    */
   readonly use: "filled" | "current";
   readonly acknowledgements: number;

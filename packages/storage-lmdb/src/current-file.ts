@@ -2,8 +2,8 @@ import { isDatabaseName } from "@concordat/storage";
 
 /**
  * The directory formats, oldest first, as they appear after the database name in CURRENT. Each Concordat version
- * rejects a directory whose format it does not know. Add a format for every change to the log or the files that older
- * versions would misread.
+ * rejects a directory whose format it does not recognize. Add a format for every change to the log or the files that
+ * older versions would misread.
  */
 const FORMATS = [
   "",

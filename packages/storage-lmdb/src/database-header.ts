@@ -16,7 +16,7 @@ interface Layout {
   /** The offset of the magic number, which is followed by the version. */
   readonly magicAt: number;
   readonly pageBytesAt: number;
-  /** The offsets of the three page counts of the free list, and of the three page counts of the main tree. */
+  /** The offsets of the page counts: three for the free list, and three for the main tree. */
   readonly pageCountsAt: readonly number[];
 }
 

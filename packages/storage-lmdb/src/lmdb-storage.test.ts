@@ -223,7 +223,7 @@ describe("unusable storage", () => {
     await storage.close();
   });
 
-  // Without sparse files, most of the file may be unused space, which can be cut off without harm.
+  // Without sparse files, most of the file may be unused space, which can be truncated without losing data.
   it.runIf(systemAbilities().hasSparseFiles)(
     "reports store_corrupt with the remaining size if a database is truncated",
     async () => {

@@ -20,7 +20,7 @@ import { WriteAheadLog } from "./write-ahead-log.js";
 export interface LmdbStoreOptions {
   /** The path of the LMDB file, which is created if it is missing. */
   readonly file: string;
-  /** The path prefix of the log files, which may hold commits that the LMDB file lacks. */
+  /** The path prefix of the log files, which may contain commits that are not in the LMDB file yet. */
   readonly log: string;
   /** The limit on the database's live pages. See `Capacity`. */
   readonly bytesMax: number;

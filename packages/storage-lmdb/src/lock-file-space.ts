@@ -30,7 +30,7 @@ export const allocateLockFile = async (file: string, readersMax: number): Promis
   const path = `${file}-lock`;
   const wantedBytes = HEADER_BYTES + readersMax * READER_BYTES;
   const { size, blocks } = await stat(path).catch(() => ({ size: 0, blocks: 0 }));
-  // A file that is in use must not even be opened, because closing it would release this process's locks on it.
+  // Do not even open a lock file that is in use, because closing it would release this process's locks on the file.
   const isAllocated = wantedBytes <= LOCK_BYTES_MIN ? blocks > 0 : blocks * BLOCK_BYTES >= wantedBytes;
   if (isAllocated && size >= wantedBytes) return readersMax;
   // Use append mode to avoid overwriting the reader table if another process has created the file in the meantime.

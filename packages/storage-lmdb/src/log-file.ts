@@ -4,7 +4,7 @@ import { platform } from "node:os";
 import { dirname } from "node:path";
 import { syncDirectory, syncFile } from "@concordat/storage/durable-files";
 
-/** The log grows in steps of this size, which holds about 500 small commits. */
+/** The log grows in increments of this size. Each increment holds about 500 small commits. */
 const ALLOCATION_BYTES = 512 << 10;
 
 /** O_DSYNC is used only on Linux, because on other systems such a write may stay in the disk's cache. */
@@ -97,7 +97,7 @@ const isWritten = async (handle: FileHandle, record: Uint8Array, at: number): Pr
   }
 };
 
-/** Writes like `handle.write`, but with less overhead on the main thread. */
+/** Equivalent to `handle.write`, but with less overhead on the main thread. */
 const written = ({ fd }: FileHandle, record: Uint8Array, at: number): Promise<number> =>
   new Promise((resolve, reject) => {
     write(fd, record, 0, record.length, at, (error, bytes) => (error ? reject(error) : resolve(bytes)));

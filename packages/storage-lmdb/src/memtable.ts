@@ -27,7 +27,7 @@ export class Memtable {
 
   private constructor(
     private readonly tree: OrderedTree,
-    /** The older layer, which the current or next checkpoint writes to the file. */
+    /** The older layer, which the current or next checkpoint writes to the LMDB file. */
     readonly older: Memtable | undefined,
     /** The worst-case number of bytes by which these rows can grow the file. */
     readonly growthBytesMax: number,
@@ -57,7 +57,7 @@ export class Memtable {
     return new Memtable(this.tree, undefined, this.growthBytesMax - (this.older?.growthBytesMax ?? 0));
   }
 
-  /** Returns a copy of the value of `key`. Falls back to `stored` if the memtable has no row for the key. */
+  /** Returns a copy of the value for `key`. Falls back to `stored` if the memtable has no row for the key. */
   read(key: Uint8Array, stored: (key: Uint8Array) => Uint8Array | undefined): Uint8Array | undefined {
     const value = this.find(key);
     if (value === undefined) return stored(key);
@@ -103,7 +103,8 @@ export class Memtable {
         return false;
       }
       rows += 1;
-      // Start with a put, because deletions alone might change nothing, and LMDB assigns no ID to such a transaction.
+      // Start with a put. A transaction with only deletions might change nothing, and LMDB assigns no ID to a
+      // transaction that changes nothing.
       if (batch.isEmpty) batch.put(key, DELETED);
       if (value === DELETED) batch.delete(key);
       else batch.put(key, value);

@@ -2,8 +2,8 @@ import { assertKeyLength, type Batch, BatchBuffer, BOUNDS_PER_OPERATION, DELETIO
 import { KEY_BYTES_MAX } from "./environment.js";
 
 /**
- * Puts and deletions in a single buffer, with the layout of `BatchBuffer`. LMDB then has to resolve only one memory
- * address, and no operation needs its own object.
+ * Puts and deletions packed into a single buffer, using the `BatchBuffer` layout. LMDB then has to resolve only one
+ * memory address, and no object is allocated per operation.
  */
 export interface PackedBatch extends Pick<BatchBuffer, "bytes" | "bounds"> {
   /** The worst-case number of bytes by which this batch can grow the database. */

@@ -17,8 +17,8 @@ type ReadBuffer = Uint8Array & { readonly isGlobal?: boolean };
 const arena = new ByteArena();
 
 /**
- * Passes bytes to and from lmdb-js unchanged. Values are copied into an arena when read. The default of one `Buffer`
- * per value costs three times as much, and `Buffer.slice` does not copy.
+ * Passes bytes to and from lmdb-js unchanged. Values are copied into an arena when read. The default, one `Buffer` per
+ * value, is three times as expensive, and would also give callers a `slice` method that does not copy.
  */
 export const ROW_VALUES = {
   encode: (span: ByteSpan): ByteSpan => span,
@@ -99,7 +99,7 @@ const copyOf = (source: Uint8Array, start: number, end: number): Uint8Array => {
   return target;
 };
 
-/** The value of most index rows. */
+/** An empty value, which most index rows have. */
 export const EMPTY = new Uint8Array(0);
 
 /** Up to this length, a loop is faster than creating the view that `set` needs. */

@@ -25,9 +25,9 @@ export class TransactionWriter {
    * Writes all `batches` in one transaction, which is durable once the promise resolves. On failure, nothing is
    * written, except that the outcome is unknown if the final meta page could not be written or synced.
    *
-   * After a partial write, the disk counts as full if it still has no space. Otherwise the transaction is retried once,
-   * because space may have been freed meanwhile. A second partial write counts as a device failure. MDB_BAD_TXN is also
-   * retried once.
+   * After a partial write, the disk is reported as full if it still has no space. Otherwise the transaction is retried
+   * once, because space may have been freed in the meantime. A second partial write is treated as a device failure.
+   * MDB_BAD_TXN is also retried once.
    */
   async write(batches: readonly PackedBatch[]): Promise<void> {
     const bytes = batches.reduce((sum, { growthBytesMax }) => sum + growthBytesMax, GROWTH_BYTES_MIN);

@@ -8,14 +8,17 @@ import { lmdbStorage } from "./lmdb-storage.js";
 const keyOf = (at: number): Uint8Array => new Uint8Array(1 + (at % 3)).fill(at);
 const put = (at: number, bytes: number): Operation => ({ key: keyOf(at), value: new Uint8Array(bytes).fill(at) });
 
-/** Returns a snapshot with the even keys from 2 to 40 in the file. The commit of `recent` is only in the memtable. */
+/**
+ * Returns a snapshot whose LMDB file contains the even keys from 2 to 40. The `recent` operations are committed only to
+ * the memtable.
+ */
 const snapshotWith = async (recent: readonly Operation[]): Promise<Snapshot> => {
   const folder = await mkdtemp(join(tmpdir(), "visit-"));
   const storage = lmdbStorage(folder);
   onTestFinished(() => storage.close().then(() => rm(folder, { recursive: true })));
   await storage.open();
   const first = await storage.openStore("main");
-  // The values include empty ones, and one that is larger than the read buffer of lmdb-js.
+  // Some values are empty, and one is larger than the lmdb-js read buffer.
   const operations = Array.from({ length: 20 }, (_, at) => put(2 * at + 2, at === 9 ? 200_000 : at % 4));
   await first.commit({ operations });
   await first.close();

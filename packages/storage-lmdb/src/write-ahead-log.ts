@@ -6,7 +6,7 @@ import { batchOf, decodeRecords, encodeRecord, type LogContent, nextSequence, tr
 import { Memtable } from "./memtable.js";
 import type { PackedBatch } from "./packed-batch.js";
 
-/** An opened log, and the commits that the LMDB file lacks. */
+/** An opened log, and the commits that are not in the LMDB file yet. */
 export interface OpenedLog {
   readonly log: WriteAheadLog;
   readonly memtable: Memtable;
@@ -17,9 +17,9 @@ export interface OpenedLog {
  * whereas an LMDB transaction waits twice and writes several pages per row. New commits go to the active file while a
  * checkpoint moves the rotated file's commits into LMDB.
  *
- * Each record names the LMDB transaction that it follows. The next transaction contains all of those records, and its
- * new ID invalidates them atomically. Nothing has to be cleared, and nothing is applied twice. Records that arrive
- * during a checkpoint already name the checkpoint's transaction.
+ * Each record stores the ID of the LMDB transaction that precedes it. The next transaction contains all of those
+ * records, and its new ID invalidates them atomically. Nothing has to be cleared, and nothing is applied twice. Records
+ * that arrive during a checkpoint already store the ID of the checkpoint's transaction.
  */
 export class WriteAheadLog {
   private constructor(
@@ -52,8 +52,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * Whether a failed append may have reached the disk. The next transaction invalidates such a record, or the next
-   * record overwrites it.
+   * Whether a failed append may have reached the disk. Such a record is either invalidated by the next transaction or
+   * overwritten by the next record.
    */
   get isInDoubt(): boolean {
     return this.active.isInDoubt || this.rotated.isInDoubt;
@@ -90,8 +90,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * Discards the rotated file's records once LMDB has them. Throws `store_io` if the checkpoint got an unexpected
-   * transaction ID.
+   * Discards the rotated file's records once they are in LMDB. Throws `store_io` if the checkpoint was assigned an
+   * unexpected transaction ID.
    */
   endCheckpoint(transaction: number): void {
     if (transaction !== this.after)
@@ -103,8 +103,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * Makes later records follow LMDB transaction `after`, which was written directly while the log was empty. A
-   * transaction without changes gets no new ID, and has no effect here.
+   * Sets `after` as the LMDB transaction that precedes later records. That transaction was written directly to LMDB
+   * while the log was empty. A transaction without changes is not assigned a new ID, and has no effect here.
    */
   follow(after: number): void {
     if (after === this.after) return;
@@ -112,7 +112,7 @@ export class WriteAheadLog {
     this.active.restart();
   }
 
-  /** Closes the log. Set `isVoid` to also remove its files, if LMDB contains all commits. */
+  /** Closes the log. If LMDB contains all commits, set `isVoid` to remove the log files as well. */
   async close(isVoid: boolean): Promise<void> {
     await this.acknowledged.close();
     // Remove this file before the record files. If a crash left only this file, recovery could report that acknowledged
@@ -136,7 +136,9 @@ interface FoundFile {
   readonly file: string;
   /** The log records that were written after LMDB's last transaction. */
   readonly earlier: LogContent;
-  /** The log records that were written during an interrupted checkpoint, and that name the checkpoint's transaction. */
+  /**
+   * The log records that were written during an interrupted checkpoint, and that refer to the checkpoint's transaction.
+   */
   readonly later: LogContent;
 }
 

@@ -38,7 +38,7 @@ for (const pages of [0, 1, 64, 65, 66, 67]) {
 const leavesFiles = readdirSync(data).join() !== files;
 await storage.close();
 
-// Earlier versions allocated only the pages of a lock file that they had used.
+// Earlier versions allocated only the lock file pages that they had actually used.
 const lockFile = join(data, "main.mdb-lock");
 truncateSync(lockFile, 4_096);
 truncateSync(lockFile, 262_272);

@@ -8,7 +8,7 @@ export interface WatchedSession {
   cut(): void;
 }
 
-/** A final grace period for a response that the server sent just before it reported being idle. */
+/** A final grace period, in case the server sent its response just before it reported being idle. */
 const FINAL_WAIT_MS = 1_000;
 
 /**

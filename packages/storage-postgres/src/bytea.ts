@@ -1,4 +1,7 @@
-/** Parses the `\x…` form of `bytea` into a plain `Uint8Array`, whose `slice` copies. */
+/**
+ * Parses the `\x…` form of `bytea`. The result is a plain `Uint8Array` rather than a `Buffer`, so that `slice` returns
+ * a copy.
+ */
 export const parseBytea = (text: string): Uint8Array => {
   const { buffer, byteOffset, length } = Buffer.from(text.slice(2), "hex");
   return new Uint8Array(buffer, byteOffset, length);

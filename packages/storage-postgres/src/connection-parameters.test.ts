@@ -32,7 +32,7 @@ it.each([
   ["require_auth=scram", "require_auth=scram is not valid"],
   ["require_auth=md5,!password", "either allowed methods"],
   ["connect_timeout=2s", "whole number of seconds"],
-  ["hostaddr=127.0.0.1,127.0.0.2", "one address for each host"],
+  ["hostaddr=127.0.0.1,127.0.0.2", "one address per host"],
 ])("rejects %s instead of ignoring it", (query, advice) => {
   expect(() => warningsOf(query)).toThrow(advice);
   expect(() => warningsOf(query)).not.toThrow("hunter2");

@@ -59,7 +59,8 @@ export class ConnectionPool {
     try {
       for (let idle = this.#idle.pop(); idle !== undefined; idle = this.#idle.pop()) {
         if (!idle.isLost && this.#epochs.get(idle) === this.guard.epoch) return idle;
-        // A former primary that is still running would answer without the writer's later commits.
+        // The session may be connected to a former primary that is still running, which would not have the writer's
+        // later commits.
         void idle.close();
       }
       return await this.#open();

@@ -28,7 +28,8 @@ export interface Statement {
 }
 
 /**
- * Disables the idle and transaction timeouts where they exist, because idle sessions must keep their lock and snapshot.
+ * Disables the idle and transaction timeouts if the server supports them, because idle sessions must keep their lock
+ * and snapshot.
  */
 const NO_IDLE_LIMIT =
   "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')";
@@ -141,9 +142,9 @@ export class Connection {
   }
 
   /**
-   * Returns whether the server is still working, which means that it is not waiting for this client. This uses
+   * Returns whether the server is still working on the query, as opposed to waiting for this client. The check uses
    * `wait_event`, because `state` is unavailable with `track_activities = off`. If the server refuses the extra
-   * connection, it is assumed to be still working.
+   * connection, the server is assumed to be busy.
    */
   async #isBusy(): Promise<boolean> {
     const working = `SELECT 1 FROM pg_stat_activity WHERE ${SESSION_ID} = $1 AND wait_event IS DISTINCT FROM 'ClientRead'`;
@@ -158,7 +159,7 @@ export class Connection {
       client = await this.options.connector.connectTo(this.#host, "watch");
       return await this.options.connector.ask(client, text, [this.#id ?? null]);
     } catch (error) {
-      // A pooler without a free session accepts the connection, and then lets the query wait.
+      // A pooler with no free session accepts the connection but queues the query, which is treated as a refusal.
       return client === undefined && sqlState(error) === undefined ? [] : "refused";
     } finally {
       await client?.end().catch(() => undefined);

@@ -16,7 +16,7 @@ const BYTEA = 17;
 /** Type parsers that return `bytea` as bytes and everything else as strings. */
 const TYPES = { getTypeParser: (oid: number) => (oid === BYTEA ? parseBytea : (text: string) => text) };
 
-/** One of the servers that a connection string names. */
+/** One of the servers listed in a connection string. */
 export interface Host {
   readonly host: string;
   readonly port: number;
@@ -67,7 +67,7 @@ export class Connector {
     throw mostInformative(failures);
   }
 
-  /** Connects to one host, whatever its role, with TLS as `sslmode` specifies. */
+  /** Connects to one host, whether it is a primary or a standby, using TLS as specified by `sslmode`. */
   async connectTo(host: Host, purpose: string): Promise<pg.Client> {
     const failures: unknown[] = [];
     for (const ssl of this.#encryptionsFor(host)) {

@@ -21,8 +21,8 @@ export interface LiveProjectedEntry {
 }
 
 /**
- * Converts the store's rows to entries, because the store does not know their format. It is called once for each opened
- * database, and the returned function is called with the operations of each commit, in order.
+ * Converts the store's rows to entries, because the store treats rows as opaque bytes. The projection is called once
+ * for each opened database, and the returned function is called with the operations of each commit, in order.
  */
 export type EntryProjection = (store: Pick<Store, "snapshot">) => Promise<ProjectEntries>;
 /** Returns the entry rows to write or delete for the operations of one commit. */

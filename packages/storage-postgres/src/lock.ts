@@ -22,7 +22,9 @@ export const lockPlace = async (connection: Connection, schema: string, waitMs: 
   }
 };
 
-/** The advisory lock key for a schema. Advisory locks are scoped to one database, so its name is not needed. */
+/**
+ * The advisory lock key for a schema. Advisory locks are scoped to one database, so the key omits the database name.
+ */
 const LOCK_KEY = "hashtextextended('concordat/' || $1, 0)";
 
 const holderOf = async (connection: Connection, schema: string): Promise<string> => {

@@ -14,14 +14,14 @@ import { SnapshotSessions } from "./snapshot-sessions.js";
 import { warn } from "./this-machine.js";
 import { Writer } from "./writer.js";
 
-/** The options of `postgresStorage`. */
+/** Options for `postgresStorage`. */
 export interface PostgresStorageOptions {
   /**
-   * The maximum number of sessions for snapshots of different states. Defaults to 16. Up to 4 more sessions are used
-   * for reads, and one for writes.
+   * The maximum number of sessions used for snapshots. Snapshots of the same state share a session. Defaults to 16. Up
+   * to 4 more sessions are used for reads, and one for writes.
    *
-   * When all are in use, `snapshot` waits until a snapshot is closed or has not been read for a second. Such an idle
-   * snapshot is ended, and fails when it is read again.
+   * When all snapshot sessions are in use, `snapshot` waits until another snapshot is closed or has been idle for a
+   * second. The idle snapshot is then terminated, and any later read from it fails.
    */
   readonly snapshotsMax?: number;
   /** How long `open` waits for the server to release the lock of a killed process. Defaults to 5,000 ms. */

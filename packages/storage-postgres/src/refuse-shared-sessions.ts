@@ -4,8 +4,8 @@ import type { Connected, Connector } from "./connector.js";
 import { sqlState } from "./medium-error.js";
 
 /**
- * A busy pool in transaction mode can go undetected in one round of the check, if a third client borrows the session at
- * just that moment. That happens in about one round in three, so the chance that such a pool passes all rounds is less
+ * A single round of the check can miss a busy transaction-mode pooler, if a third client borrows the session at just
+ * that moment. That happens in about one round in three, so the chance that such a pooler passes all rounds is less
  * than one in a billion.
  */
 const ROUNDS_BEHIND_POOLER = 24;

@@ -63,16 +63,16 @@ export class RowReader {
         rowsLeft -= 1;
       }
       const last = rows.at(-1)?.[0];
-      // The server ends a chunk with the row that exceeds `bytesLeft`, so a short chunk here means the end of the
-      // range.
+      // The server stops a chunk only after the row that exceeds `bytesLeft`, so a short chunk here means that the
+      // range is exhausted.
       if (last === undefined || rows.length < rowsMax) return page.page();
       rest = range.reverse ? { ...rest, to: last } : { ...rest, from: keySuccessor(last) };
     }
   }
 
   /**
-   * Reads the rows in a range, up to and including the row that takes the total past `bytesMax`. It reads at least two
-   * rows, because a page always accepts its first row.
+   * Reads the rows in a range, up to and including the row that makes the total exceed `bytesMax`. It reads at least
+   * two rows, because a page always accepts its first row.
    */
   #chunk(
     connection: Connection,

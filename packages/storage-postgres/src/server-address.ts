@@ -33,7 +33,7 @@ const hostsIn = (parameters: ReadonlyMap<string, string>): ServerAddress["hosts"
   const listOf = (name: string): readonly string[] => (parameters.get(name) || undefined)?.split(",") ?? [];
   const [names, addresses, ports] = [listOf("host"), listOf("hostaddr"), listOf("port")];
   if (names.length > 0 && addresses.length > 0 && names.length !== addresses.length)
-    throw unusableAddress("host and hostaddr have different lengths. Give one address for each host");
+    throw unusableAddress("host and hostaddr list different numbers of values. Specify one address per host");
   return (names.length > 0 ? names : addresses).map((host, index) => {
     const port = portOf(ports[index] ?? ports[0]);
     const hostaddr = addresses[index];

@@ -5,7 +5,7 @@ import { later } from "./system-time.js";
 
 /** How often to look for a stalled reader while another reader is waiting for a session. */
 const LOOK_EVERY_MS = 250;
-/** A reader counts as stalled if it has not requested a page for this long. */
+/** A reader is considered stalled if it has not requested a page for this long. */
 const STILL_MS = 1_000;
 
 /**
@@ -19,8 +19,8 @@ export class SnapshotSessions {
   constructor(private readonly pool: ConnectionPool) {}
 
   /**
-   * Opens a read transaction. `settledNow` returns the store's commit count, which later shows whether the view is
-   * stale.
+   * Opens a read transaction. `settledNow` returns the store's commit count, which is used later to check whether the
+   * view is stale.
    */
   async open(settledNow: () => number): Promise<SharedView> {
     let settled = 0;

@@ -20,7 +20,7 @@ interface Session {
   commits: number;
 }
 
-/** Limits the retries, because if the session ends on every attempt, the change itself is probably the cause. */
+/** Limits the number of retries. If the session is lost on every attempt, the change itself is probably the cause. */
 const TRIES_MAX = 3;
 
 /**
@@ -117,7 +117,7 @@ export class Writer {
     if (Number(found?.epoch) > Number(this.#session?.epoch)) throw this.#broken ?? this.#fenced();
   }
 
-  /** Waits for the running change, then releases the lock. */
+  /** Waits for the change in progress to finish, then releases the lock. */
   async close(): Promise<void> {
     await this.#last;
     this.#broken ??= new StorageError("store_closed", "The storage is closed.");
@@ -165,7 +165,7 @@ export class Writer {
 
   /**
    * Returns the current session, or reconnects if it was lost. Throws without changing anything if reconnecting times
-   * out, or fails with an error that `isHopeless` accepts.
+   * out, or if it fails with an error for which `isHopeless` returns true.
    */
   async #liveSession(isHopeless: (error: unknown) => boolean = () => false): Promise<Session> {
     const session = this.#session;

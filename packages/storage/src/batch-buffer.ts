@@ -2,13 +2,13 @@ import type { Batch, Operation } from "./store.js";
 
 /** The number of offsets that `BatchBuffer.bounds` holds for each operation. */
 export const BOUNDS_PER_OPERATION = 3;
-/** Replaces the end offset of a value to indicate that the key is deleted. */
+/** A sentinel that is stored in place of a value's end offset to indicate that the key is deleted. */
 export const DELETION = -1;
 
 const BYTES_MIN = 1024;
 const OPERATIONS_MIN = 16;
 
-/** Larger buffers are released instead of reused, because most commits need less. */
+/** Larger buffers are released instead of reused, because most commits are smaller than this. */
 const BYTES_KEPT_MAX = 4 << 20;
 
 /**
@@ -114,7 +114,10 @@ const grown = <T extends Uint8Array | Float64Array>(full: T, larger: T): T => {
   return larger;
 };
 
-/** Returns the operations as views of `bytes`. Deletions get the value `deleted`, which defaults to `undefined`. */
+/**
+ * Returns the operations as views of `bytes`. The value of each deletion is set to `deleted`, which defaults to
+ * `undefined`.
+ */
 export const operationsOf = (
   { bytes, bounds }: Pick<BatchBuffer, "bytes" | "bounds">,
   deleted?: Uint8Array,

@@ -6,7 +6,9 @@ export interface StorageCall {
   readonly index: number;
 }
 
-/** The operations that a fault plan can fail. `get_many` covers reads from both stores and snapshots. */
+/**
+ * The operations into which a fault plan can inject failures. `get_many` covers reads from both stores and snapshots.
+ */
 export type StorageOperation = "open_store" | "make_current" | "drop" | "get_many" | "snapshot" | "scan" | "commit";
 
 /** A failure to inject into a storage call. */

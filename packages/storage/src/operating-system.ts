@@ -158,7 +158,7 @@ export const isDiskFull = (error: unknown): boolean => {
  * @internal
  */
 export interface MarkerPlace {
-  /** A directory that does not have to exist yet. */
+  /** The directory, which might not exist yet. */
   readonly directory: string;
   /**
    * When the machine booted, in seconds since the Unix epoch. It is 0 if the directory is in memory, because its files

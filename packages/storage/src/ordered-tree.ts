@@ -99,7 +99,7 @@ const holds = (keys: readonly Bytes[], at: number, key: Bytes): boolean => {
 };
 
 const childFor = (branch: Branch, key: Bytes): number => {
-  // Find the last child whose smallest key is at most `key`. The first child also takes all smaller keys.
+  // Find the last child whose smallest key is at most `key`. Keys below every child's range go to the first child.
   let low = 0;
   let high = branch.keys.length - 1;
   while (low < high) {

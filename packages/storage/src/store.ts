@@ -36,7 +36,7 @@ export interface Store {
    */
   commit(batch: Batch): Promise<void>;
 
-  /** Estimates the available space. A store that cannot tell omits this method or returns `undefined`. */
+  /** Estimates the available space. A store that cannot determine it omits this method or returns `undefined`. */
   room?(): Promise<StoreRoom | undefined>;
 
   /** Waits for pending commits and closes all snapshots. Does nothing if the store is already closed. */
@@ -117,7 +117,7 @@ export interface PageLimits {
   readonly bytesMax: number;
 }
 
-/** The options of `Snapshot.visit`. */
+/** Options for `Snapshot.visit`. */
 export interface VisitOptions extends PageLimits {
   /** Tells the store that the caller ignores the values, so that the store may pass empty values. */
   readonly keysOnly?: boolean;

@@ -79,7 +79,7 @@ export const createSync = <All>(
         if (isUnavailable || request.signal.aborted)
           return new SyncProblem("server_busy", "The server is not available. Try again later.").toResponse();
         onError(error);
-        return new SyncProblem("server_error", "The server has failed. Its log has the details.").toResponse();
+        return new SyncProblem("server_error", "Internal server error. See the server log for details.").toResponse();
       });
 };
 

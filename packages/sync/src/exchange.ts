@@ -33,7 +33,7 @@ export const exchange = async (
     const waitMs = isQuiet ? Math.min(request.waitMs, PROTOCOL_LIMITS.waitMsMax) : 0;
     return await respond(context, request, push.rights, outcome, waitMs);
   } catch (error) {
-    // A status below 500 would tell the client that nothing was written.
+    // A status below 500 would signal to the client that nothing was written.
     throw push.hasWritten && error instanceof SyncProblem ? new SyncProblem(error.code, error.message, 503) : error;
   }
 };

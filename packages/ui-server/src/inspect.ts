@@ -4,7 +4,7 @@ import { type ChangeFeed, type Replica, ReplicaError } from "@concordat/replica"
 import { replicaSource } from "./replica-source.js";
 import { serveUi } from "./serve-ui.js";
 
-/** The options for `inspect`. */
+/** Options for `inspect`. */
 export interface InspectOptions {
   /** The port on 127.0.0.1. Defaults to any free port. */
   readonly port?: number | undefined;

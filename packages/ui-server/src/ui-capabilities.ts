@@ -3,7 +3,7 @@ import { systemShell } from "@concordat/storage/operating-system";
 import type { Shell } from "@concordat/storage/shell-quoting";
 
 /**
- * What the web UI may do on a node. The web UI offers no other actions.
+ * The actions that the web UI is allowed to perform on a node. It offers no other actions.
  *
  * @internal
  */
@@ -35,7 +35,7 @@ export interface UiCapabilities {
 }
 
 /**
- * The facts about a daemon that determine its capabilities.
+ * The properties of a daemon that determine its capabilities.
  *
  * @internal
  */
@@ -46,15 +46,15 @@ export interface DaemonFacts {
    */
   readonly role: "administrator" | "writer" | "reader" | "unjoined" | "none";
   readonly isOutboundOnly: boolean;
-  /** The optional parts of the admin API that the daemon has. An older daemon has fewer features. */
+  /** The optional admin API features that the daemon supports. An older daemon supports fewer. */
   readonly features: readonly string[];
 }
 
 /**
- * Returns what the web UI may do on a node.
+ * Returns the actions that the web UI is allowed to perform on a node.
  *
  * @param isReadOnly whether the web UI was opened in read-only mode
- * @param daemon the facts about the daemon, or `undefined` for a replica inside an application
+ * @param daemon the daemon's properties, or `undefined` for a replica inside an application
  */
 export const capabilitiesOf = (
   { readOnly, site }: Pick<StatusJson, "readOnly" | "site">,

@@ -47,11 +47,11 @@ const uploadOptions = (parameters: URLSearchParams): UploadOptions => {
     return parameters.has(`no-${name}`) ? false : get(name);
   };
   const [name, decimal, encoding, separator] = ["name", "decimal", "encoding", "separator"].map(get);
-  if (name === undefined) throw invalid("The name of the file is missing.");
+  if (name === undefined) throw invalid("The file name is missing.");
   if (decimal !== undefined && decimal !== "comma" && decimal !== "point")
     throw invalid(`The decimal separator must be comma or point, but got ${JSON.stringify(decimal)}.`);
   if (separator !== undefined && separator !== "tab" && /[\p{L}\p{N}"\r\n]/u.test(separator))
-    throw invalid(`The column separator must be a sign such as ";" or the word tab, but got "${separator}".`);
+    throw invalid(`The column separator must be a symbol such as ";" or the word "tab", but got "${separator}".`);
   return {
     name,
     dryRun: parameters.has("dry-run"),

@@ -13,10 +13,10 @@ export const TOKEN_AGE_MAX_MS = 10 * 60_000;
  * affected.
  */
 export const SESSION_IDLE_MAX_MS = 15 * 60_000;
-/** The user has to open a new link after this time. */
+/** The maximum lifetime of a session, after which the user has to open a new link. */
 export const SESSION_AGE_MAX_MS = 12 * 3_600_000;
 
-/** Admits one browser. The link's token can be exchanged for a session exactly once. */
+/** A session for a single browser. The link's token can be exchanged for a session exactly once. */
 export class UiSession {
   readonly token: string;
   readonly #secret: string;

@@ -11,7 +11,7 @@ export interface UiOverview {
   /** The current time on the node's machine, in ISO 8601. */
   readonly at: string;
   readonly status: NodeStatusJson;
-  /** What the web UI may do. If it is absent, the web UI offers no changes. */
+  /** The actions that the web UI is allowed to perform. If this is absent, the web UI offers no way to make changes. */
   readonly can?: UiCapabilities;
 }
 

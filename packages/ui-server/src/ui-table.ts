@@ -14,7 +14,8 @@ export const tableResponse = async (source: UiSource, parameters: URLSearchParam
     const { entries } = (await answer.json()) as { readonly entries: readonly unknown[] };
     return new Response(entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
   };
-  // The entries are read twice. An invalid filter is reported from the first response.
+  // Building the table reads the entries twice. Send the first request now, so that an error such as an invalid filter
+  // can be returned.
   const first = await exported();
   if (!first.ok) return first;
   let unread: Response | undefined = first;

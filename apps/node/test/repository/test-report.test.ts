@@ -65,11 +65,11 @@ it("the summary lists each failed test, and each test that passed on retry with 
   const { text } = summaryOf([undefined, report]);
   for (const name of ["a", "b", "c", "d"])
     expect(text).toMatch(
-      new RegExp(`\nPASSED ONLY AT THE SECOND ATTEMPT apps/node/test/\\S+: unlucky ${name}\nError: ${name} was late\n`),
+      new RegExp(`\nPASSED ONLY ON THE SECOND ATTEMPT apps/node/test/\\S+: unlucky ${name}\nError: ${name} was late\n`),
     );
   expect(text).toMatch(/\nFAILED apps\/node\/test\/\S+: broken\nAssertionError: expected 1 to be 2/);
   expect(text).not.toContain("sound");
-  expect(text).toMatch(/\n5 passed, 4 of them only at the second attempt, 1 failed, 1 skipped\n$/);
+  expect(text).toMatch(/\n5 passed, 4 of them only on the second attempt, 1 failed, 1 skipped\n$/);
   expect(text).toMatch(/\nSKIPPED in apps\/node\/test\/\S+: needs a server\n/);
 });
 

@@ -23,7 +23,7 @@ export const isOvertaken = (
 };
 
 /**
- * Returns the set elements (as place names) that an array turns into when the attribute's merge type changes to a set.
+ * Returns the locations of the set elements that an array turns into when the attribute's merge type changes to a set.
  */
 const elementsOf = (effect: Effect): readonly string[] =>
   effect.kind === "register" && Array.isArray(effect.value)
@@ -31,8 +31,8 @@ const elementsOf = (effect: Effect): readonly string[] =>
     : [];
 
 /**
- * Returns the places (the register, set elements or map keys) that `effect` overwrites, or `undefined` for a counter or
- * an unknown effect.
+ * Returns the locations (the register, set elements or map keys) that `effect` overwrites, or `undefined` for a counter
+ * or an unknown effect.
  */
 const placesOf = (effect: Effect): readonly string[] | undefined =>
   effect.kind === "counter" ? undefined : writesOf(effect)?.map(({ place }) => place);

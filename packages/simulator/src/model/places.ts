@@ -2,10 +2,13 @@ import type { Value } from "@concordat/crdt";
 import type { Effect } from "./history.js";
 import { valueName } from "./value-name.js";
 
-/** One write to one place within an attribute. A place is the register value, a set element or a map key. */
+/**
+ * A write to one location (`place`) within an attribute. A location is the register value, a set element or a map key.
+ */
 export interface PlaceWrite {
   /**
-   * The name of the place. Names are unique across merge types, because an attribute can hold values of several types.
+   * The name of the location. Names are unique across merge types, because an attribute can hold values of several
+   * types.
    */
   readonly place: string;
   /** Whether the write stores a value, as opposed to removing one. */
@@ -18,8 +21,8 @@ export const elementPlace = (name: string): string => `element ${name}`;
 export const keyPlace = (key: string): string => `key ${key}`;
 
 /**
- * Returns the places (the register, set elements or map keys) that `effect` writes to, or `undefined` if the effect is
- * unknown.
+ * Returns the locations (the register, set elements or map keys) that `effect` writes to, or `undefined` if the effect
+ * is unknown.
  */
 export const writesOf = (effect: Effect): readonly PlaceWrite[] | undefined => {
   switch (effect.kind) {

@@ -24,8 +24,8 @@ export interface ProductWrite {
 export interface Product {
   readonly uuid: Uuid;
   /**
-   * Whether the faulty job may delete the product. The product may then stay deleted if the history record of the
-   * deletion is gone.
+   * Whether the faulty job may delete the product. If the history record of the deletion is gone, the deletion cannot
+   * be reverted, so the product may stay deleted.
    */
   readonly isDeletable: boolean;
   /** The correct writes. The first one is the creation. */
@@ -43,11 +43,14 @@ const MISTAKES_MAX = 10;
 /** Records the writes to the products, and checks their state after all mistakes have been reverted. */
 export class ProductLedger {
   readonly #products = new Map<string, Product>();
-  /** The number of writes and reverts without a result. After a crash, it never returns to zero. */
+  /**
+   * The number of writes and reverts that have started but not finished. A write interrupted by a crash is counted
+   * forever.
+   */
   #unfinished = 0;
-  /** For each write and revert that has finished, the version vector of its node afterwards. */
+  /** The node's version vector after each finished write or revert. */
   readonly #vectors: Ruv[] = [];
-  /** Whether a lost disk or an operator may have discarded a write, a revert or a part of one. */
+  /** Whether all or part of a write or revert may have been lost with a disk, or discarded by an operator. */
   hasLoss = false;
 
   product(uuid: string): Product | undefined {
@@ -95,7 +98,7 @@ export class ProductLedger {
   }
 
   /**
-   * Describes the first product that is wrong.
+   * Describes the first product whose state is incorrect.
    *
    * @param reverted the IDs of the mistakes that the last revert found.
    * @param mayHaveExpired whether records may have been purged, in which case some mistakes cannot be reverted.

@@ -59,7 +59,7 @@ export const recordingWriter = (
   transact: async (work) => {
     let change: RecordedChange | undefined;
     const note = (status: RecordedChange["status"]): void => {
-      // If the process ended meanwhile, the outcome is already recorded as unknown.
+      // If the process has exited in the meantime, the outcome is already recorded as unknown.
       if (change === undefined || !history.pending.delete(change)) return;
       change.status = status;
       change.mayBeMissing = status !== "acknowledged";
@@ -154,8 +154,8 @@ export class RecordingTransaction implements Transaction {
     const outcome = await this.inner.put(uuid, attributes, options);
     if (before === undefined) this.#noteCreation(uuid, attributes, options?.again);
     else {
-      // A put keeps values that the schema hides. Find them from the entry that the writer read, or else from the
-      // result.
+      // A put preserves values that the schema hides. Find those values in the entry that the writer read, or else in
+      // the result.
       const left = this.read ? {} : ((await this.inner.get(uuid))?.attributes ?? {});
       const gone = Object.keys(this.#readOf(before).attributes).filter((name) => !Object.hasOwn(attributes, name));
       this.#noteChanges(before, { ...attributes, ...left }, true);

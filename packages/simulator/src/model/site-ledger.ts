@@ -17,7 +17,7 @@ export interface Tally {
 export interface WrittenItem {
   readonly deletions: Tally;
   readonly counts: Tally;
-  /** The tags whose write was acknowledged, including the one from the creation. Nobody removes a tag. */
+  /** The tags added by acknowledged writes, including the entry's creation. Tags are never removed. */
   readonly tags: number[];
   /** Every area that a writer has tried to assign to the item. */
   readonly areas: Set<unknown>;
@@ -37,11 +37,11 @@ export class SiteLedger {
   readonly #items = new Map<Uuid, WrittenItem>();
   /** Every tag that a writer has tried to add. */
   readonly #begunTags = new Set<number>();
-  /** The tags that were on no surviving disk after a loss. */
+  /** The tags that no surviving disk contained after a disk was lost. */
   readonly #excusedTags = new Set<number>();
   /** The keys of the stock entries whose write was acknowledged, and that must therefore exist. */
   readonly #stock = new Set<string>();
-  /** Whether stock entries may be gone, after a lost disk, an undone import or a rejected write. */
+  /** Whether stock entries may be missing because a disk was lost, an import was undone or a write was rejected. */
   mayLackStock = false;
 
   constructor(
@@ -108,17 +108,18 @@ export class SiteLedger {
     for (const [uuid, { counts, deletions, isOverruled, mayReturn, tags }] of this.#items) {
       const attributes = shown.get(uuid);
       if (isOverruled || (attributes === undefined && this.mayBeDeleted(uuid))) continue;
-      if (attributes && deletions.acknowledged > 0 && !mayReturn) return `Entry ${uuid} was deleted, and is back.`;
+      if (attributes && deletions.acknowledged > 0 && !mayReturn)
+        return `Entry ${uuid} was deleted, but has reappeared.`;
       const present = (attributes?.tags ?? []) as readonly number[];
       const lost = tags.find((tag) => !present.includes(tag) && !this.#excusedTags.has(tag));
       if (lost !== undefined) return `Entry ${uuid} ${attributes ? "lacks" : "is gone with"} the write ${lost}.`;
       const hits = Number(attributes?.hits ?? 0);
       if (!hasLosses && hits < counts.acknowledged)
-        return `Entry ${uuid} counts ${hits} after ${counts.acknowledged} increments.`;
+        return `The counter in entry ${uuid} is ${hits} after ${counts.acknowledged} increments.`;
     }
     const keys = new Set(entries.map(({ attributes: { area, sku } }) => `${area} ${sku}`));
     const missing = this.mayLackStock ? undefined : [...this.#stock].find((key) => !keys.has(key));
-    return missing && `The stock entry "${missing}" is gone.`;
+    return missing && `The stock entry "${missing}" is missing.`;
   }
 
   /**
@@ -129,12 +130,12 @@ export class SiteLedger {
       const item = this.#items.get(uuid);
       // A restored entry can coexist with its original if the deletion was lost with a disk.
       if (item && !item.isOverruled && Number(attributes.hits ?? 0) > item.counts.begun)
-        return `Entry ${uuid} counts ${attributes.hits} after ${item.counts.begun} increments.`;
+        return `The counter in entry ${uuid} is ${attributes.hits} after ${item.counts.begun} increments.`;
     }
     return undefined;
   }
 
-  /** Whether anybody may have deleted the entry, directly or by a cascade. */
+  /** Whether the entry may have been deleted, either directly or by a cascade. */
   mayBeDeleted(uuid: string): boolean {
     const item = this.item(uuid);
     if (item === undefined) return true;

@@ -10,7 +10,7 @@ export class SiteRights {
   readonly #current = new Map<number, SiteOptions>();
   readonly #everRead = new Map<number, ReadonlySet<unknown>>();
 
-  /** @param limitsMoves whether sites may move entries only to the areas of other sites. */
+  /** @param limitsMoves whether sites are restricted to moving entries into other sites' areas. */
   constructor(
     readonly sites: readonly number[],
     private readonly limitsMoves: boolean,
@@ -46,7 +46,7 @@ export class SiteRights {
     return (this.#everRead.get(site)?.size ?? 0) > this.of(site).reads.length;
   }
 
-  /** Returns whether a site still reads an area that it was allowed to write earlier. */
+  /** Returns whether a site has lost write access to an area but can still read it. */
   hasBecomeReadOnly(site: number, area: unknown): boolean {
     const { reads, writes, was = [] } = this.of(site);
     const isIn = (areas: readonly unknown[]): boolean => areas.includes(area);

@@ -107,7 +107,7 @@ export class SiteWrites {
 }
 
 /**
- * A placeholder that means an item has no area. For a stock entry, this string is an ordinary area name that no site
+ * A placeholder for an item that has no area. For a stock entry, this string is an ordinary area name that no site
  * reads.
  */
 const NO_AREA = "nowhere";

@@ -34,7 +34,7 @@ type IsCertain = (change: RecordedChange) => boolean;
 type IsRenewed = (changeId: ChangeId) => boolean;
 
 /**
- * Checks the merged states against the history alone.
+ * Checks the merged states, using only the recorded history.
  *
  * Every stored value must have been written to that register, set element or map key. A value must be gone if the
  * replica is known to have a later write that had seen and replaced it. Every write that `ruv` covers must be stored,
@@ -80,7 +80,7 @@ interface Told {
 }
 
 /**
- * Returns a problem for each stored value that was never written to its place, or that a later write had seen and
+ * Returns a problem for each stored value that was never written to its location, or that a later write had seen and
  * replaced.
  */
 const unexplained = (state: EntryState, of: CreationHistory, told: Told): string[] => {
@@ -122,10 +122,10 @@ const whyUnexplained = (
   if (isRenewed(changeId) && (isPresent ? isWritten() : isRemoved())) return undefined;
   const own = operations.filter(({ change }) => isOf(change, changeId));
   if (own.length === 0) return "which did not write this attribute";
-  // A register is replicated as a whole, including removals that other nodes have purged and forgotten.
+  // A register is replicated as a whole, so it can include removals that other nodes have already purged.
   if (!isPresent && own.some(({ change }) => isPurged(change))) return undefined;
   if (hasSeveralKinds || own.some(({ effect }) => effect.kind === "untold")) return undefined;
-  if (!own.some(({ effect }) => writesTo(effect, place) !== undefined)) return "which wrote to a different place";
+  if (!own.some(({ effect }) => writesTo(effect, place) !== undefined)) return "which wrote to a different location";
   if (place === COUNTER_PLACE) return undefined;
   // A writer that removes an element and immediately adds it again changes nothing in the other instances of the same
   // UUID.
@@ -164,7 +164,7 @@ const notKept = (state: EntryState | undefined, of: CreationHistory, { isCertain
             mark.place === place &&
             (isOf(change, mark.changeId) || (mark.isPresent && (isElement(place) || isRenewed(mark.changeId)))),
         );
-        // One transaction may write to a place several times.
+        // One transaction may write to the same location several times.
         const isReplaced = operations.some(
           (other, at) =>
             writesTo(other.effect, place) &&
@@ -191,7 +191,7 @@ const isReplacedBy = (place: string, earlier: ChangeId, later: RecordedChange, c
   isElement(place) ? isLater(later, earlier) : isKnownTo(later, earlier, creation);
 
 /**
- * Returns whether the place is a set element. Set elements are special because several writers can add the same
+ * Returns whether the location is a set element. Set elements are special because several writers can add the same
  * element.
  */
 const isElement = (place: string): boolean => place.startsWith("element");

@@ -3,7 +3,7 @@ import { decodeValue } from "@concordat/protocol";
 import { COUNTER_PLACE, elementPlace, keyPlace, REGISTER_PLACE } from "./places.js";
 import { valueName } from "./value-name.js";
 
-/** A change that is stored at one place (such as a register, set element or map key) in a merged state. */
+/** A change that is stored at one location (such as a register, set element or map key) in a merged state. */
 export interface StoredMark {
   readonly attribute: string;
   readonly place: string;

@@ -4,7 +4,7 @@ import { attributesToJson, type Json } from "@concordat/json";
 import { actingAs, type Lookup, type Replica, type Transaction } from "@concordat/replica";
 import type { RecordedWriter, RecordingTransaction } from "./recording-replica.js";
 
-/** Describes how one write changed one place in an entry: a value, a set element or a map key. */
+/** Describes how a write changed one location in an entry: a value, a set element or a map key. */
 export interface ChangedPlace {
   readonly uuid: Uuid;
   readonly name: string;
@@ -18,9 +18,9 @@ export interface ChangedPlace {
 const WRITES: ReadonlySet<unknown> = new Set(["put", "modify", "delete"]);
 
 /**
- * Wraps `replica` for the import code, so that the history records its writes and `onChange` sees each of them. The
- * import code needs the replica's own transaction to store its notes, so only the writes go through the recording
- * transaction.
+ * Wraps `replica` for the import code, so that each write is recorded in the history and passed to `onChange`. The
+ * import code needs the replica's own transaction to store its local metadata (notes), so only entry writes go through
+ * the recording transaction.
  */
 export const watchedReplica = (
   replica: Replica,

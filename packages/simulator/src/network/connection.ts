@@ -30,7 +30,10 @@ export class Connection {
     this.#directions.reply.releaseHeld();
   }
 
-  /** Delivers the bytes that a partition held back. Lost bytes stay lost, so such a connection still times out. */
+  /**
+   * Delivers the bytes that a partition delayed. Lost bytes are not resent, so a connection that lost bytes still times
+   * out.
+   */
   heal(): void {
     this.releaseHeld();
   }

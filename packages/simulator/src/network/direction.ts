@@ -57,7 +57,7 @@ export class Direction {
     for (const parcel of this.#held.splice(0)) this.#deliver(parcel);
   }
 
-  /** Applies the next pending fault to this frame, if there is such a fault. */
+  /** Applies the next pending fault, if any, to this frame. */
   #ambushed(frame: Uint8Array): Uint8Array {
     const [from, to] = this.#way === "request" ? [this.#from, this.#to] : [this.#to, this.#from];
     const ambush = this.#network.takeAmbush(from.index, to.index, this.#way);

@@ -70,7 +70,7 @@ export class SimulatedChannel implements Channel, Receiver {
     return this.#wait("reader", options?.idle ? idleMs : frameMs);
   }
 
-  /** Overwrites the released bytes, so that code that still reads them fails. */
+  /** Overwrites the released bytes, so that any code that reads them after the release fails. */
   release(bytes: Uint8Array): void {
     new Uint8Array(bytes.buffer).fill(0xc1);
   }

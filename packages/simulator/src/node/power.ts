@@ -1,5 +1,6 @@
 /**
- * The power supply of a process. Once the power is off, the process has no further effect on the disk or the network.
+ * The simulated power supply of a process. Once the power is off, the process has no further effect on the disk or the
+ * network.
  */
 export class Power {
   #isOn = true;
@@ -16,8 +17,8 @@ export class Power {
   }
 
   /**
-   * Schedules the end of the process. `effects` counts down with each disk or network operation, or only with commits,
-   * and the process ends during the operation that brings the count to zero.
+   * Schedules a process crash. `effects` is decremented on each disk or network operation (or only on commits), and the
+   * process crashes during the operation that brings the count to zero.
    */
   cutAfter(effects: number, counted: "middle" | "commit", onEnd: () => void): void {
     this.#counted = counted;
@@ -25,7 +26,7 @@ export class Power {
     this.#onEnd = onEnd;
   }
 
-  /** Call this before each visible effect. Returns whether the effect happens. */
+  /** Call this before each externally visible operation. Returns whether the operation may proceed. */
   mayAct(what: "middle" | "commit" = "middle"): boolean {
     if (!this.#isOn) return false;
     if (this.#counted === "commit" && what !== "commit") return true;
@@ -37,5 +38,8 @@ export class Power {
   }
 }
 
-/** Returns a promise that never resolves. Every wait in a process that has ended returns such a promise. */
+/**
+ * Returns a promise that never resolves. Once a process has crashed, all of its asynchronous calls return such a
+ * promise.
+ */
 export const never = <T>(): Promise<T> => new Promise<T>(() => undefined);

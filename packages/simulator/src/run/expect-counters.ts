@@ -3,8 +3,8 @@ import { members } from "./members.js";
 import type { World } from "./world.js";
 
 /**
- * Checks that every member has all increments that survived on some disk. It skips runs in which changes got new IDs,
- * because the ledger knows only the old IDs.
+ * Checks that every member has all increments that survived on some disk. It skips runs in which changes were assigned
+ * new IDs, because the ledger contains only the old IDs.
  *
  * @param mayBeGone whether an entry is allowed to be missing altogether.
  */

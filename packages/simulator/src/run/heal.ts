@@ -14,7 +14,7 @@ import { scrapSiteCopy } from "./site-copies.js";
 import type { World } from "./world.js";
 
 const ROUND_MS = 2 * SETTINGS.pollIntervalMs;
-/** Messages in transit arrive within this time, and may make the nodes differ again. */
+/** Messages in transit arrive within this time, and may cause the nodes to diverge again. */
 const IN_FLIGHT_MS = 1_000;
 /** Stalled connections time out within this time. */
 const DEADLINES_MS = 2 * SETTINGS.deadlines.idleMs;
@@ -24,7 +24,7 @@ export interface Healed {
   readonly rounds: number;
   /**
    * The time from the start of the first round until the nodes converged. The rounds start once all faults have ended,
-   * the nodes have restarted, and the time has caught up with any future timestamps.
+   * the nodes have restarted, and simulated time has caught up with any future timestamps.
    */
   readonly equalAfterMs: number;
   /** The entries that existed on any node when all faults ended. Empty unless a history forked. */
@@ -64,7 +64,7 @@ const isAtRest = ({ process }: SimulatedNode): boolean => process?.writes === 0 
 const endFaults = (world: World): void => {
   world.say("all faults end");
   world.rightSinceMs = world.time.nowMs;
-  // A site does not count as a node that can reveal the fork, because nodes never heal a fork based on a site's report.
+  // Sites are excluded, because a node never heals a fork that only a site has reported.
   world.hasForkWitness = world.nodes.some(
     ({ index, ruv }) =>
       !world.isSite(index) && [...ruv].some(([server, row]) => world.history.isLostHistory(row, server)),
@@ -97,8 +97,7 @@ const startProcesses = async (world: World): Promise<void> => {
 const startAll = async (world: World): Promise<void> => {
   await startProcesses(world);
   for (const node of world.nodes) {
-    // A process ends a moment after its disk has failed, which may happen while this loop is setting another node's
-    // schema.
+    // A process exits shortly after its disk fails, which may happen while this loop is setting another node's schema.
     if (node.replica === undefined) await startProcesses(world);
     const { replica, index } = node;
     if (replica === undefined) throw new Violation("crash-recovery", `node ${index} failed to start`);
@@ -112,7 +111,7 @@ const startAll = async (world: World): Promise<void> => {
 const SKEW_RAISED_MS = 1_000 * 24 * 3_600_000;
 
 /**
- * The run does not wait for timestamps that are further ahead than this, because the node that wrote them corrects
+ * The run does not wait for timestamps further in the future than this, because the node that wrote them will correct
  * them.
  */
 const STAMPED_AHEAD_MS_MAX = 24 * 3_600_000;
@@ -160,13 +159,13 @@ const isSeenEqual = (left: SimulatedNode, right: SimulatedNode): boolean => {
   return right.replica !== undefined && claimsAllOf(left, right) && claimsAllOf(right, left);
 };
 
-/** Returns whether the version vector of `left` covers that of `right`. A missing row counts as zero. */
+/** Returns whether `left`'s version vector covers `right`'s. A missing row is treated as zero. */
 const claimsAllOf = (left: SimulatedNode, right: SimulatedNode): boolean => {
   for (const [server, { seen }] of right.ruv) if ((left.ruv.get(server)?.seen ?? 0) < seen) return false;
   return true;
 };
 
-/** The link states that require a refresh, which only an operator may decide on. */
+/** The link states that require a refresh, which only an operator can authorize. */
 const NEEDS_REFRESH: ReadonlySet<PartnerStatus["state"]> = new Set([
   "refresh-required",
   "domain-mismatch",
@@ -176,7 +175,7 @@ const NEEDS_REFRESH: ReadonlySet<PartnerStatus["state"]> = new Set([
 
 /**
  * Follows the advice in the link statuses as an operator would, one refresh at a time. If a refresh is rejected, tries
- * the next node that asks for one.
+ * the next node that needs a refresh.
  */
 const actAsOperator = async (world: World): Promise<void> => {
   for (const node of world.nodes) {

@@ -35,12 +35,12 @@ const expectAtRest = async (world: World): Promise<void> => {
   await world.pass(2 * SETTINGS.pollIntervalMs);
   const writer = newestChanges().findIndex((micros) => micros > before);
   if (writer >= 0)
-    world.fail("history", `node ${members(world)[writer]?.index} has a new change, although nobody writes`);
+    world.fail("history", `node ${members(world)[writer]?.index} has a new change after all writes stopped`);
 };
 
 type Check = (world: World, replica: Replica) => Promise<string | undefined>;
 
-/** Every acknowledged change has a record, unless the record has expired or belonged to another domain. */
+/** Every acknowledged change has a history record, unless the record has expired or belonged to another domain. */
 const missingRecord: Check = async ({ plan, history, counts }, replica) => {
   if (isPurging(plan) || history.hasForks || counts.has("disk-emptied")) return undefined;
   const recorded = new Set<string>();
@@ -96,7 +96,7 @@ const wrongRoundTrip: Check = async (world, replica) => {
       if (!isNothingToDo(error)) throw error;
     });
   const all = new Set([...before.keys(), ...(await valuesByUuid(replica)).keys()]);
-  // An earlier revert may have won over a write that it had not seen. The next revert makes that write visible.
+  // An earlier revert may have overridden a concurrent write. The next revert makes that write visible.
   const uuids = [...all].filter((uuid) => !world.history.settled.has(uuid));
   for (const uuid of uuids) {
     const past = await replica.get(uuid, { at });
@@ -128,7 +128,10 @@ const withHiddenValues = ({ attributes, hiddenValues = {} }: Entry): Attributes 
   return all;
 };
 
-/** Serializes values. A counter at zero and an empty set or map count as absent, and the order of a set is ignored. */
+/**
+ * Serializes values. A zero counter and an empty set or map are treated as absent, and the order of set elements is
+ * ignored.
+ */
 const valuesText = (attributes: Attributes): string =>
   Object.entries(attributes)
     .map(

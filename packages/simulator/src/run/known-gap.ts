@@ -5,12 +5,12 @@ import type { World } from "./world.js";
  * Returns whether the run may have a fork that cannot be detected. This is a known gap (docs/internals/testing.md): the
  * nodes may then differ, or lack changes that their version vectors cover.
  *
- * A fork stays hidden if no partner can reveal it. Either no other node has changes from the lost history, or the node
- * that had them was refreshed, restored, or offline for longer than `changelog_max_age`.
+ * A fork goes undetected if no partner can reveal it. Either no other node has changes from the lost history, or the
+ * node that had them was refreshed, restored, or offline for longer than `changelog_max_age`.
  *
- * A fork also stays hidden if the forked node was refreshed first, first corrected timestamps from a wrong clock,
- * reused timestamps from the lost history, or accepted writes after reporting the fork (docs/internals/data-model.md,
- * section 6).
+ * A fork also goes undetected if, before it is found, the forked node is refreshed or corrects timestamps from a wrong
+ * clock. The same gap applies if that node reuses timestamps from the lost history, or accepts writes after reporting
+ * the fork (docs/internals/data-model.md, section 6).
  */
 export const isForkHidden = (world: World): boolean => {
   const { nodes, history, counts, forkedAtMs = 0, rightSinceMs, time } = world;

@@ -15,8 +15,8 @@ export const lastingText = ({ disk }: SimulatedNode): string =>
   );
 
 /**
- * Returns the entries in which only some of `nodes` keep a removal that lost a merge. Call it only if `lastingText` is
- * the same for all nodes.
+ * Returns the entries that contain a superseded removal on some, but not all, of `nodes`. Call it only if `lastingText`
+ * is the same for all nodes.
  */
 export const entriesWithRemovalsLeft = (nodes: readonly SimulatedNode[]): ReadonlySet<string> => {
   const live = nodes.flatMap(({ disk }) => storedStates(disk).filter(({ kind }) => kind === "live"));

@@ -2,10 +2,10 @@ import type { Uuid } from "@concordat/crdt";
 import { storedRecords, storedStates } from "../disk/stored-states.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 
-/** An entry or a history record whose stored state is not the same on all nodes. */
+/** An entry or a history record whose stored state differs between nodes. */
 export interface StateDifference {
   readonly uuid: Uuid;
-  /** One line for each node, with the state that the node has. */
+  /** One line of text per node, describing that node's state. */
   readonly lines: readonly string[];
 }
 

@@ -27,7 +27,7 @@ export interface WorldOptions {
   /** The kinds (collections) that each application version declares. */
   readonly kinds: readonly Kinds[];
   readonly workload: Workload;
-  /** Set in a run with sites. */
+  /** Defined only in runs with sites. */
   readonly siteWrites?: SiteWrites | undefined;
 }
 
@@ -71,7 +71,7 @@ export class World {
    * operator.
    */
   isUnattended = false;
-  /** Callbacks for each start of a node's process. */
+  /** Callbacks that run each time a node's process starts. */
   readonly onStarted = new Map<SimulatedNode, () => void>();
   steps = 0;
   bytes = 0;
@@ -108,7 +108,7 @@ export class World {
   get mayLoseWrites(): boolean {
     const { counts, history, plan } = this;
     const hasLosingFaults = LOSING.some((kind) => (plan.faults[kind] ?? 0) > 0);
-    // A timestamp correction counts as a fork, but it must not lose any writes during an incident.
+    // A timestamp correction is treated as a fork, but it must not lose any writes during an incident.
     const hasForks = history.hasForks && plan.incident === undefined;
     return hasForks || hasLosingFaults || counts.has("refreshed-by-operator") || counts.has("rebuild");
   }
@@ -249,8 +249,8 @@ export class World {
   }
 
   /**
-   * Records that changes were given new timestamps. The history knows the changes by their old IDs, so it treats the
-   * new IDs as a fork.
+   * Records that changes were given new timestamps. The history identifies the changes by their old IDs, so it treats
+   * the new IDs as a fork.
    */
   restamped(server: ServerUuid, afterMicros: number): void {
     this.history.fork(server, afterMicros);

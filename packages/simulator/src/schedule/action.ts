@@ -3,8 +3,8 @@ import type { HostileFrame } from "../network/hostile-frame.js";
 import type { Way } from "../network/way.js";
 
 /**
- * One action of a run, with its time in milliseconds since the run began. A run is a list of actions, and any of them
- * may be left out.
+ * One action of a run, with its time in milliseconds since the run began. A run is a list of actions, and remains valid
+ * if any of them are omitted.
  */
 export type Action = { readonly atMs: number } & ActionKind;
 

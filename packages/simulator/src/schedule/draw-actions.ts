@@ -45,8 +45,8 @@ const isAct = (kind: FaultKind | undefined): kind is ActKind => ALL_ACTS.some((a
 
 /**
  * Yields the final actions of a run whose plan includes a restore, or a refresh that discards local changes. First, all
- * nodes converge. Then one node writes, replicates some of the writes, and is restored or refreshed. No later write can
- * then hide a bug. A run with an incident ends with the actions of that incident instead.
+ * nodes converge. Then one node writes, replicates some of the writes, and is restored or refreshed. These actions come
+ * last so that no later write can mask a bug. A run with an incident ends with the actions of that incident instead.
  */
 export function* drawLastActions(plan: Plan, atMs: number, random: SeededRandom): Generator<Action> {
   if (plan.incident) return yield* drawIncidentActions(plan, plan.incident, atMs, random);
@@ -72,7 +72,9 @@ interface TimedAction {
 
 const atOnce = (action: ActionKind): TimedAction => ({ afterMs: 0, action });
 
-/** Draws the delay before the next action. The delays produce bursts, pauses, and occasionally a long silence. */
+/**
+ * Picks a random delay before the next action. The delays produce bursts, pauses, and occasionally a long idle period.
+ */
 const drawGapMs = (random: SeededRandom): number => {
   const draw = random.fraction();
   if (draw < 0.55) return random.fraction() * 40;
@@ -94,8 +96,8 @@ type Loss = Extract<ActionKind, { readonly kind: "refresh" | "restore" }>;
 const isOfLoss = (action: ActionKind): action is Loss => action.kind === "refresh" || action.kind === "restore";
 
 /**
- * Draws a sequence in which a node writes, its partners receive some of the writes before their connections break, and
- * the node then loses its copy.
+ * Generates a sequence in which a node writes, its partners receive some of the writes before their connections break,
+ * and the node then loses its own copy of the writes.
  */
 const drawPartTold = (loss: Loss, { edges, latencyMs }: Plan, random: SeededRandom): readonly TimedAction[] => {
   const { node } = loss;
@@ -251,7 +253,7 @@ const drawFault = (kind: TroubleKind, plan: Plan, random: SeededRandom): ActionK
 const memoryAfter = ({ memorySnapshots }: Plan, downMs: number): "erased" | "kept" | "restored" =>
   memorySnapshots ? "restored" : downMs < 1_000 ? "kept" : "erased";
 
-/** Draws the duration of an outage. If the run purges at all, the outage is longer than `changelog_max_age`. */
+/** Picks a random duration for an outage. In runs that purge, the outage is longer than `changelog_max_age`. */
 const outageMs = (plan: Plan, random: SeededRandom): number => {
   const keptMs = isPurging(plan) ? plan.changelogMaxAgeMs : 60_000;
   return Math.round(keptMs * (1.1 + 4 * random.fraction()));

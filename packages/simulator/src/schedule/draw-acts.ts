@@ -137,7 +137,7 @@ const supplierOf = (node: number, { edges, nodes }: Plan, random: SeededRandom):
 };
 
 /**
- * Draws a sequence in which an application follows the change feed and then pauses, sometimes for longer than
+ * Generates a sequence in which an application follows the change feed and then pauses, sometimes for longer than
  * `changelog_max_age`. An entry is deleted during the pause.
  */
 const drawFollowed = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
@@ -156,7 +156,7 @@ const drawFollowed = (node: number, plan: Plan, random: SeededRandom): readonly 
 };
 
 /**
- * Draws a sequence in which two nodes change an attribute's merge type one after the other. Both nodes add to the
+ * Generates a sequence in which two nodes change an attribute's merge type one after the other. Both nodes add to the
  * attribute before and after the change.
  */
 const drawKindChange = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
@@ -175,7 +175,7 @@ const drawKindChange = (node: number, plan: Plan, random: SeededRandom): readonl
   return [add(0, node), add(1, node), add(2, other), schema(adoptedMs, node), schema(adoptedMs + 1, other), ...later];
 };
 
-/** Draws a sequence in which a node's clock is months ahead during one write, and is then corrected. */
+/** Generates a sequence in which a node's clock is months ahead during one write, and is then corrected. */
 const drawWrongClock = (node: number, random: SeededRandom): readonly LaterAction[] => {
   const ms = random.between(30, 400) * DAY_MS;
   const write = (afterMs: number): LaterAction => ({ afterMs, action: { kind: "write", node, seed: random.word() } });
@@ -188,8 +188,8 @@ const drawWrongClock = (node: number, random: SeededRandom): readonly LaterActio
 };
 
 /**
- * Draws a sequence in which two disconnected nodes together fill an entry beyond its size limit. After they reconnect,
- * one of them shrinks the entry.
+ * Generates a sequence in which two disconnected nodes together grow an entry beyond its size limit. After they
+ * reconnect, one of them shrinks the entry.
  */
 const drawOutgrown = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   const other = (node + 1) % nodes;
@@ -206,8 +206,8 @@ const drawOutgrown = (node: number, { nodes }: Plan, random: SeededRandom): read
 };
 
 /**
- * Draws a sequence in which a node with an empty disk accepts writes while it is disconnected. An operator then joins
- * the node to the cluster and keeps the node's data.
+ * Generates a sequence in which a node with an empty disk accepts writes while it is disconnected. An operator then
+ * joins the node to the cluster and keeps the node's data.
  */
 const drawMerged = (node: number, plan: Plan, random: SeededRandom): readonly LaterAction[] => {
   const downMs = random.between(5, 200);
@@ -224,7 +224,8 @@ const drawMerged = (node: number, plan: Plan, random: SeededRandom): readonly La
 };
 
 /**
- * Draws a sequence in which files are imported and imports are undone, mostly on one node, while other writes continue.
+ * Generates a sequence in which files are imported and imports are undone, mostly on one node, while other writes
+ * continue.
  */
 const drawImports = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   let afterMs = 0;
@@ -243,8 +244,8 @@ const drawImports = (node: number, { nodes }: Plan, random: SeededRandom): reado
 };
 
 /**
- * Draws a sequence in which two users resolve conflicts at the same time. They often pick the same conflict, with the
- * same resolution or different ones.
+ * Generates a sequence in which two users resolve conflicts at the same time. They often pick the same conflict, and
+ * may or may not pick the same resolution.
  */
 const drawSettled = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   const seed = random.word();
@@ -256,10 +257,10 @@ const drawSettled = (node: number, { nodes }: Plan, random: SeededRandom): reado
 };
 
 /**
- * Draws a sequence in which a job makes mistakes while clerks continue to work. The mistakes are then reverted, often
- * on two nodes at once, and sometimes a revert or a transaction of the workload is reverted too. In half of the
- * sequences, one node is disconnected throughout, so that the reverts start from different states and that node's
- * writes arrive late.
+ * Generates a sequence in which a job makes incorrect writes while clerks continue to work. The incorrect writes are
+ * then reverted, often on two nodes at once, and sometimes a revert or a workload transaction is reverted too. In half
+ * of the sequences, one node is disconnected throughout, so that the reverts start from different states and that
+ * node's writes arrive late.
  */
 const drawReverted = (node: number, { nodes }: Plan, random: SeededRandom): readonly LaterAction[] => {
   const actions: LaterAction[] = [];
@@ -287,7 +288,7 @@ const drawReverted = (node: number, { nodes }: Plan, random: SeededRandom): read
   return actions;
 };
 
-/** Draws a sequence in which a node loses its disk, and accepts writes before its operator notices. */
+/** Generates a sequence in which a node loses its disk, and accepts writes before its operator notices. */
 const drawEmptied = (node: number, random: SeededRandom): readonly LaterAction[] => {
   const downMs = random.between(5, 2_000);
   const writes = Array.from({ length: random.between(0, 3) }, (_, index): LaterAction => {

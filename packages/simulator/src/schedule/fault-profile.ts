@@ -1,8 +1,8 @@
 import type { SeededRandom } from "../seeded-random.js";
 
 /**
- * The fault classes for networks, disks and clocks, and for the ways that operators respond. Each row has the name, the
- * fraction of seeds that include the class, and its weight among the classes of such a seed.
+ * The fault classes, covering networks, disks, clocks and operator responses. Each row contains the name, the fraction
+ * of seeds that include the class, and the class's relative weight in those seeds.
  */
 const FAULTS = [
   ["frame-lost", 0.4, 1.2],
@@ -35,8 +35,8 @@ const FAULTS = [
 ] as const;
 
 /**
- * The multi-step procedures (acts) that operators and applications perform. See `draw-acts.ts`. Each row has the name,
- * the fraction of seeds that include the procedure, and its probability in such a seed. Procedures take the place of
+ * The multi-step procedures (acts) that operators and applications perform. See `draw-acts.ts`. Each row contains the
+ * name, the fraction of seeds that include the procedure, and its probability in those seeds. Procedures replace
  * ordinary work, so they do not make other faults rarer.
  */
 const ACTS = [
@@ -99,8 +99,8 @@ export const ALL_KINDS: readonly FaultKind[] = [...FAULT_KINDS, ...ALL_ACTS];
 export type FaultProbabilities = Readonly<Record<TroubleKind, number>> & Readonly<Partial<Record<ActKind, number>>>;
 
 /**
- * Draws the fault classes of a seed. Each class is left out of roughly half or more of the seeds, so it is tested in
- * both small and large combinations of classes.
+ * Randomly selects the fault classes for a seed. Each class is omitted from roughly half of the seeds or more, so it is
+ * tested in both small and large combinations of classes.
  */
 export const drawProbabilities = (random: SeededRandom, ofImports: SeededRandom): FaultProbabilities => {
   const weights = FAULTS.map(([, seeds, weight]) => {

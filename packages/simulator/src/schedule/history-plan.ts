@@ -11,13 +11,13 @@ const REVERT_PROBABILITY = 0.04;
 
 interface HistoryPlanOptions {
   /**
-   * Whether the run records history. By default, history is recorded if reverts were requested, or if the seed selects
-   * history.
+   * Whether the run records history. By default, history is recorded if reverts were requested, or if the seed enables
+   * it.
    */
   readonly history: boolean | undefined;
   /** Whether the seed alone determines the run, because no option specifies what to run. */
   readonly isPlain: boolean;
-  /** The probability that the options request for the `reverted` fault class, or 0. */
+  /** The probability of the `reverted` fault class as specified in the options, or 0. */
   readonly askedProbability: number;
 }
 

@@ -8,7 +8,7 @@ const EVENTS = ["new-areas", "retirement", "hub-switch", "rebuild"] as const;
 const MONTH_MS = 30 * 24 * 3_600_000;
 
 /**
- * Draws the incident (a final fault scenario) that ends a run with sites. An incident in which a site switches hubs
+ * Picks the incident (a final fault scenario) that ends a run with sites. An incident in which a site switches hubs
  * requires a second full node.
  */
 export const drawIncident = (fullNodes: number, random: SeededRandom): SiteIncident => {

@@ -16,7 +16,7 @@ export interface Plan {
    * are partners.
    */
   readonly callers?: readonly number[];
-  /** The outbound-only nodes that are sites, and so hold only a part of the data. */
+  /** The outbound-only nodes that are sites (partial replicas). */
   readonly sites?: readonly number[];
   /** Set together with `sites`. */
   readonly siteFeatures?: SiteFeatures;
@@ -53,7 +53,7 @@ export interface SiteFeatures {
   readonly belongs: "none" | "one-version" | "all-versions";
   /** Whether deleting a parent deletes its children. */
   readonly cascades: boolean;
-  /** Whether sites may move entries only to other sites' areas. */
+  /** Whether sites are restricted to moving entries into other sites' areas. */
   readonly limitsMoves: boolean;
   /** Whether operators change the areas of sites. */
   readonly changesRights: boolean;

@@ -21,7 +21,7 @@ export const LOSING = ["restore", "refresh-discarding", "disk-rolled-back", "dis
 
 /**
  * Returns `plan` with one to three full nodes in a mesh, and two or three sites that each connect to at most two of the
- * full nodes. A run that cannot lose changes ends with an incident (a final fault scenario).
+ * full nodes. If none of the run's faults can lose changes, the run ends with an incident (a final fault scenario).
  */
 export const withSites = (plan: Plan, random: SeededRandom): Plan => {
   const fullNodes = Array.from({ length: random.between(1, 3) }, (_, index) => index);

@@ -16,8 +16,8 @@ export interface Topology {
 type Shape = "mesh" | "ring" | "line" | "star" | "tree";
 
 /**
- * Draws links over which changes travel from every node to every other node, except to a supply-only node and from a
- * pull-only node.
+ * Generates random links that let changes travel from every node to every other node, except to a supply-only node and
+ * from a pull-only node.
  */
 export const drawTopology = (nodes: number, random: SeededRandom): Topology => {
   const shape: Shape = random.pick(
@@ -47,7 +47,9 @@ export const drawTopology = (nodes: number, random: SeededRandom): Topology => {
   return { edges, supplyOnly, pullOnly };
 };
 
-/** Draws the outbound-only nodes, no two of which are partners. At least half of the runs have no such nodes. */
+/**
+ * Randomly selects the outbound-only nodes, no two of which are partners. At least half of the runs have no such nodes.
+ */
 export const drawCallers = (nodes: number, edges: readonly Edge[], random: SeededRandom): readonly number[] => {
   const callers: number[] = [];
   if (random.chance(0.5)) return callers;

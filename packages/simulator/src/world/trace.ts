@@ -38,7 +38,7 @@ export class Trace {
     return hex(this.#high) + hex(this.#low);
   }
 
-  /** The last events, newest last. */
+  /** The most recent events, in chronological order. */
   get lines(): readonly string[] {
     return this.#lines;
   }

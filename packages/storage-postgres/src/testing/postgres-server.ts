@@ -25,7 +25,7 @@ export interface PostgresServer {
 
 const run = promisify(execFile);
 
-/** The options of `startPostgres`. */
+/** Options for `startPostgres`. */
 export interface PostgresServerOptions {
   /**
    * Whether commits wait for the disk. Defaults to `true`. Without fsync, commits still survive if the server is

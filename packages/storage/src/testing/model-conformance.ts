@@ -29,8 +29,8 @@ export const describeModel = (subject: Subject): void => {
 };
 
 /**
- * Keys use few distinct bytes, so that they collide, are prefixes of each other, and have the high bit both set and
- * clear.
+ * Keys are built from only a few distinct bytes, so that they often collide or are prefixes of each other. The bytes
+ * include values with and without the high bit set.
  */
 const key = fc.uint8Array({ minLength: 1, maxLength: 4 }).map((raw) => raw.map((byte) => KEY_BYTES[byte % 5] ?? 0));
 const KEY_BYTES = [0x00, 0x01, 0x7f, 0x80, 0xff];

@@ -5,7 +5,7 @@ export interface StorageFixture {
   readonly storage: Storage;
 
   /**
-   * Returns another unopened `Storage` for the same location, as a second process would create it. It may be the same
+   * Returns another unopened `Storage` for the same location, as a second process would create. It may be the same
    * object. Omit this function if no data survives a close. The tests that need it are then skipped.
    */
   readonly reopen?: () => Promise<Storage>;

@@ -1,7 +1,7 @@
 import type { SyncResponse } from "@concordat/client/protocol";
 import type { EncodedPartChange } from "./part.js";
 
-/** A smaller response is sent in one piece, and is not worth compressing. */
+/** Responses below this size are sent in one piece, and are not worth compressing. */
 const CHUNK_CHARACTERS = 32_768;
 
 export interface EncodedResponse extends Omit<SyncResponse, "parts"> {

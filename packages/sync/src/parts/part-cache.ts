@@ -8,10 +8,15 @@ import { Part } from "./part.js";
 /** A cached part (one kind's entries in one area) is unloaded if no request has used it for this long. */
 const IDLE_MS_MAX = 300_000;
 
-/** A part that did not fit into memory is not loaded again for this long, so that retries are cheap. */
+/**
+ * After a part (one kind's entries in one area) fails to fit in memory, it is not loaded again for this long, so that
+ * retries are cheap.
+ */
 const TOO_LARGE_MS = 10_000;
 
-/** A large part is loaded in pages, so that other requests are answered in between. */
+/**
+ * A large part (one kind's entries in one area) is loaded in pages, so that other requests can be served in between.
+ */
 const PAGE_ENTRIES = 500;
 
 interface Slot {
@@ -25,7 +30,7 @@ interface Slot {
 /** The cached parts (each holds one kind's entries in one area) that a request is using. */
 export interface Lease {
   readonly parts: readonly Part[];
-  /** Returns whether the parts are still being kept up to date. */
+  /** Returns whether the cached parts are still being kept up to date. */
   isValid(): boolean;
   release(): void;
 }
@@ -40,7 +45,10 @@ export interface CacheContext {
 
 type KindQueries = Readonly<Record<string, Pick<Replica, "query">>>;
 
-/** Keeps the parts that clients are using in memory, and updates them all from one change feed. */
+/**
+ * An in-memory cache of the parts (each holds one kind's entries in one area) that clients are using. A single change
+ * feed keeps all of them up to date.
+ */
 export class PartCache {
   /** The cache slots, least recently used first. */
   readonly #slots = new Map<string, Slot>();
@@ -122,7 +130,10 @@ export class PartCache {
     if (this.#has(slot) && this.#slots.delete(slot.key)) this.#slots.set(slot.key, slot);
   }
 
-  /** Reads the entries of a part. Entries that enter the part in the meantime are added from the change feed. */
+  /**
+   * Loads the entries of a cached part. Entries that are added to the part during loading arrive through the change
+   * feed.
+   */
   async #load(slot: Slot, { areaAttribute }: Layout): Promise<void> {
     const { replica } = this.context;
     const { area, kind } = slot.part;

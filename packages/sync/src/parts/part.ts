@@ -4,7 +4,7 @@ import { valueToJson } from "@concordat/json/portable";
 import type { Entry, Uuid } from "@concordat/replica";
 import { acceptedOf, CommitSignal, type EntryKind } from "@concordat/replica/portable";
 
-/** A client that is more than this many changes behind receives the whole part. */
+/** A client that is more than this many changes behind receives all entries in the part instead of just the changes. */
 const LOG_LENGTH_MAX = 1_000;
 
 /** The estimated memory usage of an entry (excluding its JSON), a log item, and an empty part. */

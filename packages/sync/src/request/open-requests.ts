@@ -59,14 +59,14 @@ export class OpenRequests {
 }
 
 async function* chunksOf({ body, bodyUsed }: Request): AsyncGenerator<Uint8Array> {
-  if (bodyUsed) throw new TypeError("The body of the request has already been read. Pass the request on unread.");
+  if (bodyUsed) throw new TypeError("The request body has already been read. Do not read it before the sync handler.");
   try {
     // Cancelling the body would close the connection before the client has received the error response.
     if (body) yield* body.values({ preventCancel: true });
   } catch {
-    throw new SyncProblem("invalid_request", "The body of the request was truncated.");
+    throw new SyncProblem("invalid_request", "The request body was truncated.");
   }
 }
 
 const tooLarge = (): SyncProblem =>
-  new SyncProblem("request_too_large", `A sync request may have at most ${PROTOCOL_LIMITS.requestBytesMax} bytes.`);
+  new SyncProblem("request_too_large", `A sync request must not exceed ${PROTOCOL_LIMITS.requestBytesMax} bytes.`);

@@ -10,7 +10,7 @@ import { SyncProblem } from "./sync-problem.js";
  */
 const DEPTH_MAX = 300;
 
-/** Counter steps are computed from transaction numbers, and must be safe integers. */
+/** Counter sequence numbers (steps) are computed from transaction numbers, and must be safe integers. */
 const NUMBER_MAX = 2 ** 40;
 
 const integerUpTo = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
@@ -74,7 +74,8 @@ export const parseRequest = (body: Uint8Array): SyncRequest => {
   if (json.version !== PROTOCOL_VERSION)
     throw new SyncProblem(
       "unsupported_version",
-      `The client speaks version ${json.version} of the sync protocol, but the server only knows version ${PROTOCOL_VERSION}. Upgrade the server.`,
+      `The client uses version ${json.version} of the sync protocol, ` +
+        `but the server supports only version ${PROTOCOL_VERSION}. Upgrade the server.`,
     );
   if (isTooDeep(json, DEPTH_MAX)) throw invalid("It is nested too deeply.");
   const [issue] = v.safeParse(syncRequest, json, { abortEarly: true }).issues ?? [];
@@ -82,7 +83,7 @@ export const parseRequest = (body: Uint8Array): SyncRequest => {
   const request = json as unknown as SyncRequest;
   if (request.floor > request.last + 1) throw invalid('"floor" must not be greater than "last" plus one.');
   if (request.writes.some(({ number }, at) => number !== request.last + 1 + at))
-    throw invalid('The numbers of the writes must follow "last" without a gap.');
+    throw invalid('The writes must be numbered consecutively, starting at "last" plus one.');
   return request;
 };
 
@@ -90,7 +91,7 @@ const parseJson = (body: Uint8Array): unknown => {
   try {
     return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(body));
   } catch {
-    throw invalid("It must be JSON in UTF-8.");
+    throw invalid("It must be UTF-8 encoded JSON.");
   }
 };
 

@@ -1,6 +1,9 @@
 import type { Clock, Entry, KindAttributes } from "@concordat/replica";
 
-/** What a write does to one entry. `before` is `undefined` for a creation, and `after` for a deletion. */
+/**
+ * The effect of a write on one entry. `before` is `undefined` for a creation, and `after` is `undefined` for a
+ * deletion.
+ */
 export type SyncChange<All> = {
   readonly [K in keyof All]: {
     readonly kind: K;
@@ -9,7 +12,7 @@ export type SyncChange<All> = {
   };
 }[keyof All];
 
-/** What one user may read and write. */
+/** A user's read and write permissions. */
 export interface Rights<All> {
   /**
    * The user's permanent ID. The client must have been opened with the same ID. The history records this ID with each
@@ -57,7 +60,7 @@ export const DEFAULT_LIMITS: SyncLimits = {
   cacheBytesMax: 256 * 2 ** 20,
 };
 
-/** The options of `createSync`. */
+/** Options for `createSync`. */
 export interface SyncOptions<All> {
   /**
    * Authenticates a request, and returns the user's rights, or `undefined` if nobody is signed in. It is called for
@@ -89,5 +92,8 @@ export interface SyncOptions<All> {
   readonly clock?: Clock | undefined;
 }
 
-/** The client abandons a request after two minutes, and a request can wait for replication three times. */
+/**
+ * This limit exists because the client abandons a request after two minutes, and one request can wait for replication
+ * up to three times.
+ */
 export const REPLICATION_TIMEOUT_MS_MAX = 30_000;

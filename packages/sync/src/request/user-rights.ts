@@ -9,7 +9,7 @@ export interface Layout {
   readonly areaAttribute: string;
 }
 
-/** The name of a part: one kind in one area. */
+/** Identifies a part, which is the set of entries of one kind in one area. */
 export type PartName = readonly [area: string, kind: string];
 
 /**

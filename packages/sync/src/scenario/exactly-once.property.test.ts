@@ -53,11 +53,14 @@ interface Member {
   /** The transactions that may have been unsent when the device was replaced by its backup. */
   readonly abandoned: Set<Uuid>;
   backup?: { readonly storage: ClientStorage; readonly unsent: number };
-  /** The documented exception: a restored device can repeat the transactions that were unsent in its backup. */
+  /**
+   * A documented exception to exactly-once delivery: a restored device can repeat the transactions that were unsent in
+   * its backup.
+   */
   repeatable: number;
   /**
-   * The documented exception: a restored device can reuse transaction numbers on a node that lacks the device's later
-   * receipts.
+   * A documented exception to exactly-once delivery: a restored device can reuse transaction numbers on a node that
+   * lacks the device's later receipts.
    */
   mayHaveReusedNumbers: boolean;
 }
@@ -220,7 +223,7 @@ class History {
     const lost = made.filter((marker) => !applied.includes(marker) && !rejected.has(marker) && !abandoned.has(marker));
     expect(lost).toEqual([]);
 
-    // The documented exception: one node rejected a transaction that another node had applied. The user must have been
+    // A documented exception: one node rejected a transaction that another node had applied. The user must have been
     // warned.
     const arrivedAnyway = applied.filter((marker) => rejected.has(marker));
     if (repeatable === 0)

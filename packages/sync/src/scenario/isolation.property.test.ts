@@ -94,8 +94,8 @@ test("a user gets the same responses from two databases that differ only in data
         const request = { last, tags: [...tags.values()], writes: [{ number: last + 1, nonce: 1, ...step }] };
         const answerOf = async ({ node }: (typeof sides)[number]) => {
           const response = await node.post("ann", request);
-          // The documented exception: the token shows when the cluster was last written to, but not what was written or
-          // where.
+          // A documented exception to isolation: the token reveals when the cluster was last written to, but not what
+          // was written or where.
           return { ...((await response.json()) as SyncResponse), token: "", status: response.status };
         };
         const [one, other] = [await answerOf(sides[0]), await answerOf(sides[1])];

@@ -115,7 +115,10 @@ export class SyncWorld {
     await accepted;
   }
 
-  /** Replicates until all nodes have the same data. A pull can itself move children, so it takes two rounds. */
+  /**
+   * Replicates until all nodes have the same data. Two rounds are needed, because a pull can itself move child entries
+   * to another area.
+   */
   async meet(): Promise<void> {
     for (const to of [...this.nodes, ...this.nodes])
       for (const from of this.nodes) if (from !== to) await this.pull(to, from);
@@ -157,7 +160,7 @@ export class TestNode {
     await this.start(kinds);
   }
 
-  /** Sends a handcrafted request, as a tampered client could. */
+  /** Sends a handcrafted request, as a malicious client could. */
   post(user: string, body: Partial<Record<keyof SyncRequest, unknown>>, init: RequestInit = {}): Promise<Response> {
     const whole = { version: 1, user, client: "by hand", last: 0, floor: 1, tags: [], writes: [], waitMs: 0, ...body };
     const headers = { "content-type": "application/json", "x-session": user };

@@ -25,7 +25,7 @@ interface KindWrites {
 export interface WriteContext {
   readonly transaction: Transaction;
   readonly rights: UserRights;
-  /** The name under which counters keep this client's running totals. A client cannot choose it. */
+  /** The client ID under which counters store this client's running totals. A client cannot choose it. */
   readonly by: string;
 }
 

@@ -7,12 +7,12 @@ import { applyOperations } from "./apply-operations.js";
 import { type Finding, Receipts } from "./receipts.js";
 import { rejectionOf, SuspectedFork } from "./rejection.js";
 
-/** How many receipts are read while the write lock is held. */
+/** The maximum number of receipts to read each time the write lock is held. */
 const RECEIPTS_AT_ONCE = 200;
 
 /**
- * The maximum number of transactions that a node searches back through to find the last transaction that it has from a
- * client. If the node finds none, the client resends all of its retained transactions.
+ * How far back, in transactions, a node searches for the last transaction that it received from a client. If the node
+ * finds none, the client resends all of its retained transactions.
  */
 const LOOK_BACK_MAX = 10_000;
 
@@ -57,7 +57,7 @@ export class Push {
         let finding = await this.#apply(write, mayWait);
         if (finding.kind === "arriving" && write.operations) {
           await this.#waitFor(tokenOfChange(finding.changeId));
-          // Waiting any longer for a node that has died would block the client's queue.
+          // Wait only once, because the other node may be down, and further waiting would block the client's queue.
           mayWait = false;
           finding = await this.#apply(write, mayWait);
         }
@@ -115,7 +115,7 @@ export class Push {
   async #waitFor(token: string): Promise<boolean> {
     const { authorize, replicationTimeoutMs, signal } = this.context;
     const isCovered = await this.#covers(token, replicationTimeoutMs);
-    // If the client aborted the wait, that is no evidence that the other node is down.
+    // If the client aborted the wait, that does not mean that the other node is down.
     signal.throwIfAborted();
     this.rights = await authorize();
     return isCovered;

@@ -15,7 +15,7 @@ interface LastWrite extends Receipt {
   readonly number: number;
 }
 
-/** What a node knows about one transaction. */
+/** The status of one transaction on this node. */
 export type Finding =
   | { readonly kind: "applied" | "unknown" | "forked" }
   /** The receipt has arrived from another node, but the rest of the transaction may not have. */
@@ -25,9 +25,9 @@ export type Finding =
  * Records which of a client's transactions have been applied. Each record is committed together with the transaction's
  * writes.
  *
- * Each transaction leaves a receipt, which replicates and lasts until the purge. The node that applies a transaction
- * also stores a local note that marks the transaction as the client's latest. That note does not replicate, and is used
- * if the client returns after the receipts have been purged.
+ * Each transaction creates a receipt, which is replicated and retained until it is purged. The node that applies a
+ * transaction also stores a local record (a note) that marks the transaction as the client's latest. That note is not
+ * replicated, and is used if the client reconnects after the receipts have been purged.
  */
 export class Receipts {
   /**
@@ -68,7 +68,7 @@ export class Receipts {
 
   /**
    * @throws SyncProblem `too_many_clients` if the user writes from too many clients. The limit exists because each
-   * client leaves a permanent row in the counters it changes.
+   * client leaves a permanent row in every counter that it changes.
    */
   async record(transaction: Transaction, { number, nonce }: Write): Promise<void> {
     const { by, clientsMax } = this;

@@ -19,7 +19,7 @@ export const cannotListen = (address: string, key: string, cause: unknown): Comm
 
 const REASONS: Readonly<Record<string, readonly [string, string]>> = {
   EADDRINUSE: ["the address is already in use", "Stop the process that is using it, or choose another address"],
-  EADDRNOTAVAIL: ["this machine does not have that address", "Choose an address of this machine"],
+  EADDRNOTAVAIL: ["this machine does not have that address", "Choose one of this machine's addresses"],
   EACCES: ["permission denied", "Choose a port above 1023"],
-  ENOTFOUND: ["the host name does not resolve", "Choose an address of this machine"],
+  ENOTFOUND: ["the host name does not resolve", "Choose one of this machine's addresses"],
 };

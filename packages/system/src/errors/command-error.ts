@@ -74,7 +74,7 @@ export type CommandErrorCode =
   /** The partner does not support this operation. */
   | "unsupported";
 
-/** The optional parts of a `CommandError`. */
+/** The optional properties of a `CommandError`. */
 export interface CommandErrorOptions extends ErrorOptions {
   readonly exitCode?: ExitCode;
   /** What the user should do next. Each line is printed separately below the message. */

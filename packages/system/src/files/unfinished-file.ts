@@ -4,8 +4,8 @@ import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
 
 /**
- * A temporary file from another machine counts as abandoned after this much idle time, measured by the file system's
- * clock.
+ * A temporary file from another machine is considered abandoned after this much idle time, measured by the file
+ * system's clock.
  */
 const IDLE_MS = 3_600_000;
 
@@ -41,7 +41,7 @@ export const beginUnfinished = (path: string): string => {
 export const endUnfinished = (unfinished: string): void => void begun.delete(unfinished);
 
 /**
- * Lists the temporary files that killed processes have left in `directory`.
+ * Lists the temporary files that killed processes have left behind in `directory`.
  *
  * @param name limits the result to temporary files for this target name
  * @internal
@@ -60,7 +60,7 @@ export const leftoversIn = async (directory: string, name?: string): Promise<str
   return left;
 };
 
-/** Removes the temporary files that killed processes have left for `path`. */
+/** Removes the temporary files for `path` that killed processes have left behind. */
 export const removeLeftoversOf = async (path: string): Promise<void> => {
   for (const left of await leftoversIn(dirname(path), basename(path)))
     await rm(left, { recursive: true, force: true }).catch(() => undefined);

@@ -39,12 +39,12 @@ interface Files {
 
 const filesOf = new WeakMap<World, Files>();
 
-/** The context of an operator who works on one node. */
+/** The context for an operator working on one node. */
 interface Desk {
   readonly files: Files;
   readonly random: SeededRandom;
   readonly replica: Replica;
-  /** Returns a view of the replica on which every write is a violation unless `isAllowed` accepts it. */
+  /** Wraps the replica so that every write is reported as a violation unless `isAllowed` accepts it. */
   allowing(what: string, isAllowed: (change: ChangedPlace) => boolean): Replica;
 }
 

@@ -45,7 +45,7 @@ export const duplicate = (world: World, node: SimulatedNode, { from, to }: Actio
     world.count("connection-duplicated");
     return replica.pullFrom(channel, { connect: partner.connect });
   });
-  world.watch(`a second pull of node ${from} from ${to}`, pulling, mayEndPull);
+  world.watch(`a second pull by node ${from} from ${to}`, pulling, mayEndPull);
   return true;
 };
 

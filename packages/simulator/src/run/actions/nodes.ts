@@ -88,7 +88,8 @@ export const changeSchema = (world: World, node: SimulatedNode, { isNext }: Acti
 export const verify = (world: World, node: SimulatedNode): boolean =>
   watched(world, node, "verify", async ({ replica, process }) => {
     const report = await replica?.verify();
-    // While the disk is full, some rows are missing, and `verify` reports that. The final checks require complete rows.
+    // While the disk is full, some rows are missing, and `verify` reports them as problems. The final checks require
+    // all rows to be present.
     if (report === undefined || process?.isGivenUp || report.problems.some(isForRoom)) return;
     if (report.problems.length > 0) world.violate("verify", `node ${node.index}: ${report.problems[0]}`);
   });

@@ -12,7 +12,7 @@ import type { World } from "../world.js";
 /** The actor name under which the history records the faulty job. */
 export const JOB = "app job";
 
-/** The context of a person or a job that works on one node. */
+/** The context for a person or a job working on one node. */
 interface Desk {
   readonly world: World;
   readonly node: SimulatedNode;
@@ -89,7 +89,8 @@ export const revert = (world: World, node: SimulatedNode, { seed, target }: Acti
   });
 
 /**
- * The models do not know what a revert writes, so for these entries the checks only compare the nodes with each other.
+ * The models cannot predict what a revert writes, so for these entries the checks only compare the nodes with each
+ * other.
  */
 const excuseEntries = ({ history, siteWrites }: World, { entries }: RecordedTransaction): void => {
   for (const { uuid } of entries) {

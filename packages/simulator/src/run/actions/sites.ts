@@ -71,7 +71,7 @@ export const resolveAtSites = (world: World, node: SimulatedNode, { seed }: Acti
     );
     if (open.length === 0) return;
     const { id, kind, losers, resolutions, uuid } = open.find((one) => one.kind === "waiting") ?? random.pick(open);
-    // `restore` would create an entry that the ledger does not know.
+    // `restore` would create an entry that is not recorded in the ledger.
     const action = random.pick(resolutions.filter((one) => one !== "restore"));
     const item = ledger.item(uuid);
     const isOverruling =
