@@ -9,8 +9,8 @@ export type Baseline = Readonly<Record<string, number>>;
 /** The workloads that are checked for regressions: refresh, pull, reads, short commands, import and export. */
 const CHECKED_WORKLOADS = WORKLOADS.filter(({ id }) => ["W1", "W2", "W8", "W11", "W12"].includes(id));
 /**
- * The number of attempts. Other processes can slow the machine temporarily, so a regression must occur in every
- * attempt.
+ * The number of attempts. Other processes can slow the machine temporarily, so a regression is reported only if it
+ * occurs in every attempt.
  */
 const TRIES = 3;
 /** A measurement counts as a regression if it is worse than its baseline by more than this fraction. */

@@ -65,8 +65,8 @@ bench
   .option("--runs <number>", "With --against, the number of runs per version and workload.", Number, 5)
   .action(run);
 
-// These commands load their modules on demand. A larger process takes longer to spawn a child, and that time would be
-// attributed to the commands that the workloads measure.
+// These commands load their modules on demand to keep this process small. A larger process takes longer to spawn a
+// child, which would inflate the measured time of the spawned commands.
 bench
   .command("growth")
   .description("Measure how each command, route and library call scales to ten times as many entries.")

@@ -10,7 +10,8 @@ const INTERNAL_NAMES = readFileSync(join(ROOT, "packages/concordat/exports.txt")
 );
 
 /**
- * A TypeDoc plugin that arranges the bundled declarations for readers, so that the source needs no tags for the site.
+ * A TypeDoc plugin that organises the bundled declarations for the API reference, so that the source code needs no tags
+ * that exist only for the site.
  *
  * @param {import("typedoc").Application} app
  */
@@ -28,7 +29,8 @@ export const load = (app) => {
       groupChildren(module.getChildByName("Replica"), REPLICA_MEMBERS);
     }
   });
-  // TypeDoc creates the groups at the end of its resolve phase, so this handler runs with a lower priority.
+  // TypeDoc creates the groups at the end of its resolve phase, so give this handler a low priority to run it
+  // afterwards.
   app.converter.on(Converter.EVENT_RESOLVE_END, ({ project }) => sortFirstExports(project), -1_000);
 };
 
@@ -39,7 +41,9 @@ const sortFirstExports = (project) => {
   }
 };
 
-/** Turns a constant that holds an arrow function into a function. TypeDoc would list it as a variable. */
+/**
+ * Presents a constant whose value is an arrow function as a function. TypeDoc would otherwise list it as a variable.
+ */
 const showAsFunction = (reflection) => {
   const { signatures, children } = reflection.type?.declaration ?? {};
   if (reflection.kind !== ReflectionKind.Variable || !signatures || children) return;

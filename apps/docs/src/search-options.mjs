@@ -1,6 +1,7 @@
-// The site serializes these functions and runs them in the browser, so they must not refer to anything else.
+// The site serializes these functions and runs them in the browser, so they must not refer to anything outside their
+// own bodies.
 
-/** The options with which MiniSearch builds and loads the index. */
+/** The MiniSearch options for building and loading the index. */
 export const INDEX_OPTIONS = {
   /** Drops stop words and stems the other words, so that a search for "undoing imports" matches. */
   processTerm: (term) => {
@@ -15,7 +16,7 @@ export const SEARCH_OPTIONS = {
   fuzzy: 0.15,
   prefix: true,
   boost: { title: 4, titles: 2, text: 1 },
-  /** Ranks the guides first, because someone who types a task wants instructions. */
+  /** Ranks the guides first, because someone who searches for a task usually wants instructions. */
   boostDocument: (id) => {
     if (/\/(?:guides|getting-started)\//.test(id)) return 3;
     return /\/(?:reference|errors)\//.test(id) ? 1 : 0.5;

@@ -34,7 +34,7 @@ const configureMarkdown = (markdown) => {
     const { info, content } = tokens[index];
     return info.trim() === "mermaid" ? diagramHtml(content) : fence(tokens, index, ...rest);
   };
-  // Vue would evaluate double braces in inline code.
+  // Add `v-pre`, because Vue would otherwise evaluate double braces in inline code.
   markdown.renderer.rules.code_inline = (...args) => inlineCode(...args).replace("<code", "<code v-pre");
 };
 

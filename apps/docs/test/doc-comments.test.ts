@@ -24,7 +24,7 @@ beforeAll(async () => {
   const file = join(folder, "api.json");
   await run(process.execPath, ["node_modules/typedoc/bin/typedoc", "--json", file], { cwd: PACKAGE });
   const project: JSONOutput.ProjectReflection = JSON.parse(await readFile(file, "utf8"));
-  // A TypeDoc reference is a duplicate of an export, under a second entry point or name.
+  // Skip TypeDoc references, which only duplicate an export under a second entry point or name.
   exported = (project.children ?? [])
     .flatMap(({ children = [] }) => children)
     .filter((one) => one.variant !== "reference");

@@ -13,7 +13,7 @@ let files: string[] = [];
 const read = (file: string): string => readFileSync(join(SITE, file), "utf8");
 
 beforeAll(async () => {
-  // Vitest sets NODE_ENV, which would make this a development build.
+  // Override NODE_ENV, because the value that Vitest sets would produce a development build.
   const env = { ...process.env, NODE_ENV: "production" };
   await promisify(execFile)(process.execPath, ["src/build-site.mjs"], { cwd: PACKAGE, env });
   files = readdirSync(SITE, { recursive: true, encoding: "utf8" }).map((file) => file.replaceAll("\\", "/"));

@@ -15,7 +15,9 @@ const [, , word = ""] = process.argv;
 const name = Object.hasOwn(QUICK_COMMANDS, word) ? QUICK_COMMANDS[word] : ALL_COMMANDS;
 const file = join(__dirname, `${name}.cjs`);
 
-/** Reads the V8 code cache from the build. Returns `undefined` if there is no cache for this Node.js version. */
+/**
+ * Reads the V8 code cache that the build produced. Returns `undefined` if there is no cache for this Node.js version.
+ */
 const readCompiled = (): Buffer | undefined => {
   try {
     return readFileSync(`${file}.${process.version}-${process.arch}`);

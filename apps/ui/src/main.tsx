@@ -11,7 +11,7 @@ options.requestAnimationFrame = queueMicrotask;
 /** Signs in with the one-time token in the URL fragment, and removes the token from the address bar and the history. */
 const enter = async (): Promise<void> => {
   const token = location.hash.slice(1);
-  // After a reload, the fragment holds a route instead of a token.
+  // After a reload, the fragment contains a route instead of a token.
   if (token === "" || token.startsWith("/")) return;
   history.replaceState(null, "", location.pathname);
   // A rejected token is harmless if a session already exists. Otherwise, the first request reports the missing session.

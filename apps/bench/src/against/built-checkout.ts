@@ -6,8 +6,8 @@ import { join, resolve } from "node:path";
 const BENCHMARK = join("apps", "bench", "dist", "cli.js");
 
 /**
- * Returns the benchmark program of another version. `version` is a commit, which is built on first use and kept in the
- * user's cache, or the directory of a built checkout.
+ * Returns the benchmark program for another version. `version` is either a commit or the directory of a built checkout.
+ * A commit is built on first use, and the build is cached in the user's cache directory.
  */
 export const benchmarkOf = (version: string): string => {
   // npm runs the benchmark in its own package, but a relative path must be resolved against the user's working

@@ -24,7 +24,7 @@ export interface AgainstOptions {
  */
 const WRITTEN = "bytes written by the whole workload";
 
-/** With fewer runs, the noise cannot be estimated. */
+/** The minimum number of runs needed to estimate the measurement noise. */
 const RUNS_MIN = 3;
 
 /**

@@ -5,14 +5,14 @@ export interface Difference {
   /** The median result for each version. */
   readonly theirs: number;
   readonly ours: number;
-  /** The spread between the best and the worst run, for the noisier version, as a fraction of `theirs`. */
+  /** The spread between the best and the worst run of the noisier version, as a fraction of `theirs`. */
   readonly noise: number;
   readonly verdict: "better" | "worse" | "within noise";
 }
 
 /**
- * Compares the runs of two versions. A difference counts only if every run of one version beats every run of the other,
- * and the gap between the medians exceeds the spread of each version's runs.
+ * Compares the runs of two versions. A difference is significant only if every run of one version beats every run of
+ * the other, and the gap between the medians exceeds the spread of each version's runs.
  */
 export const differenceOf = (
   theirRuns: readonly number[],

@@ -87,7 +87,10 @@ const fill = async (db: Db, size: number): Promise<void> => {
     });
 };
 
-/** A web server for the client and the route. A user's name starts with the area that the user may read. */
+/**
+ * A web server that serves the client bundle and the sync route. Each user name starts with the name of the area that
+ * the user may read.
+ */
 class Site {
   url = "";
   openRequests = 0;
@@ -166,7 +169,7 @@ const measureStarts = async ({ url }: Site, executablePath: string, profile: str
     const [empty = 0, full = 0] = [...times.values()].map((all) => all.sort((a, b) => a - b)[STARTS >> 1]);
     return [
       [
-        "A start with 5,000 cached entries, and with none",
+        "Startup time with 5,000 cached entries, and with an empty cache",
         `${full.toFixed(0)} ms and ${empty.toFixed(0)} ms, a ratio of ${(full / empty).toFixed(2)}`,
       ],
     ];

@@ -1,7 +1,10 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
 
-/** The number of lines per write. A million entries would exceed the maximum string length. */
+/**
+ * The number of lines per write. The file is written in batches, because a million entries would exceed the maximum
+ * string length.
+ */
 const LINES_TOGETHER = 10_000;
 
 /** Writes the sample entries with indexes from `first` to `entries - 1` as NDJSON for `concordat import`. */

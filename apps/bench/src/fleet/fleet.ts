@@ -9,9 +9,7 @@ import type { Subjects } from "../subject/subject-process.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { standingBytes } from "./traffic.js";
 
-/**
- * One process could not complete the handshakes of a thousand sites in time, so the sites are divided among several.
- */
+/** The number of processes that run the sites. A single process could not complete a thousand handshakes in time. */
 const PROCESSES = 4;
 const STARTS_AT_ONCE = 32;
 
@@ -53,8 +51,7 @@ export class Fleet {
   }
 
   /**
-   * Kills the hub and starts it again. Until it is in sync with all sites, the hub is limited to a fraction of one CPU
-   * core, given by `share`.
+   * Kills the hub and restarts it. The hub is limited to `share` of one CPU core until it is in sync with all sites.
    */
   async restart(share: number): Promise<void> {
     await this.#restartHub(async () => undefined);
@@ -64,7 +61,7 @@ export class Fleet {
     await this.hub.limitProcessor(1);
   }
 
-  /** Creates an order in each of the named shops, and resolves when the hub has them all. */
+  /** Creates an order in each of the named shops, and resolves when all the orders have reached the hub. */
   async sell(names: readonly string[]): Promise<void> {
     await Promise.all(this.#processes.map((one) => one.sell(names.filter((name) => this.#processOf(name) === one))));
   }
@@ -75,7 +72,7 @@ export class Fleet {
     await this.calm();
   }
 
-  /** Advances the named shops' version vectors to `token`. An idle site gets such an update every four hours. */
+  /** Advances the named shops' version vectors to `token`. An idle site receives such an update every four hours. */
   async catchUp(names: readonly string[], token: string): Promise<void> {
     await Promise.all(names.map((name) => this.#processOf(name).waitFor(name, token)));
   }

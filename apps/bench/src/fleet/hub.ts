@@ -8,7 +8,7 @@ import { processorMs } from "../subject/processor-time.js";
 import { addFormerWriters } from "./former-writers.js";
 import { type TrafficSample, watchTraffic } from "./traffic.js";
 
-/* The hub of the fleet benchmark: a full node on LMDB, in a process of its own. */
+/* The hub for the fleet benchmark: a full node on LMDB that runs in its own process. */
 
 const PRODUCTS = 100;
 

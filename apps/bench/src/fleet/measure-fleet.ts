@@ -6,7 +6,7 @@ import { standingBytes } from "./traffic.js";
 
 /** The heartbeat interval. All measurement windows of this length contain the same amount of idle traffic. */
 const HEARTBEAT_MS = 30_000;
-/** Each site exchanges membership statements with the hub within this time after the hub restarts. */
+/** After the hub restarts, every site exchanges membership statements with it within this time. */
 const ROUND_MS = 10_000;
 /** Sites acknowledge a change within this time. */
 const SETTLE_MS = 1_500;
@@ -17,11 +17,11 @@ const CATCH_UPS_PER_DAY = 6;
 const WRITERS = 10;
 const JOINS = 5;
 
-/** The options of `measureFleet`. */
+/** Options for `measureFleet`. */
 export interface FleetOptions {
   /** The number of version vector rows for writer UUIDs that are no longer in use. */
   readonly formerWriters: number;
-  /** The fraction of one CPU core that the hub gets while it restarts on a busy machine. */
+  /** The fraction of one CPU core that is available to the hub while it restarts on a busy machine. */
   readonly busyShare: number;
 }
 
@@ -56,11 +56,14 @@ interface Figures {
 }
 
 const ROWS: readonly (readonly [label: string, cell: (figures: Figures, smallest: Figures) => string])[] = [
-  ["A shared change after sales: traffic and the hub's CPU time, per site", (one) => costText(one.sharedChange)],
+  [
+    "A change to a shared entry after sales: traffic and the hub's CPU time, per site",
+    (one) => costText(one.sharedChange),
+  ],
   ["The same in a quiet cluster", (one) => costText(one.quietChange)],
-  ["Time until a shared change has reached every site", ({ sharedChangeMs }) => seconds(sharedChangeMs)],
-  ["A sale at a site after the others have sold: traffic and the hub's CPU time", ({ sale }) => costText(sale)],
-  ["Traffic of a meeting", ({ restart }) => kilobytes(restart.meetingBytes)],
+  ["Time until a change to a shared entry has reached every site", ({ sharedChangeMs }) => seconds(sharedChangeMs)],
+  ["One sale after sales at all other sites: traffic and the hub's CPU time", ({ sale }) => costText(sale)],
+  ["Traffic of one membership exchange", ({ restart }) => kilobytes(restart.meetingBytes)],
   ["The hub restarts: time until all sites are in sync", ({ restart }) => seconds(restart.elapsedMs)],
   ["The hub restarts: its CPU time per site", (one) => `${(one.restart.processorMs / one.sites).toFixed(0)} ms`],
   ["The hub restarts: connections per site", ({ restart, sites }) => connectionsText(restart, sites)],

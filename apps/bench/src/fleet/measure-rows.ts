@@ -23,13 +23,16 @@ const SITES = 1_000;
 const DAY_MICROS = 86_400_000_000;
 const STARTS = 3;
 const ROWS_WRITTEN_TOGETHER = 50_000;
-/** The first byte of each version vector row's key. The other eight bytes are the row's index. */
+/** The first byte of the key of each version vector row. The other eight bytes are the row's index. */
 const ROW_KEY_PREFIX = "r".charCodeAt(0);
 const [HUB, SITE] = ["repl://hub", "repl://site"];
 
 interface RowFigures {
   readonly rows: number;
-  /** Whether a site is still protected against disk rollbacks, which requires a new writer UUID after each reboot. */
+  /**
+   * Whether a site is still protected against disk rollbacks. This protection requires a new writer UUID after each
+   * reboot.
+   */
   readonly isProtected: boolean;
   readonly memoryBytes: number;
   readonly startMs: number;
@@ -43,12 +46,18 @@ const kilobytes = (bytes: number): string => `${(bytes / 1e3).toFixed(0)} KB`;
 const costText = (ms: number, bytes: number): string => `${(ms / 1e3).toFixed(1)} s, ${(bytes / 1e6).toFixed(0)} MB`;
 
 const LINES: readonly (readonly [label: string, cell: (figures: RowFigures) => string])[] = [
-  ["Days until 1,000 sites that boot daily have that many", ({ rows }) => (rows / SITES).toLocaleString("en-US")],
+  [
+    "Days until 1,000 sites that boot daily produce that many rows",
+    ({ rows }) => (rows / SITES).toLocaleString("en-US"),
+  ],
   ["Sites are still protected against rollbacks", ({ isProtected }) => (isProtected ? "yes" : "no")],
-  ["Memory for each row", ({ memoryBytes, rows }) => `${(memoryBytes / rows).toFixed(0)} bytes`],
-  ["CPU time of a start, for each row", ({ rows, startMs }) => `${((1_000 * startMs) / rows).toFixed(2)} µs`],
+  ["Memory per version vector row", ({ memoryBytes, rows }) => `${(memoryBytes / rows).toFixed(0)} bytes`],
+  ["Startup CPU time per row", ({ rows, startMs }) => `${((1_000 * startMs) / rows).toFixed(2)} µs`],
   ["A site pulls after 1,000 boots elsewhere", ({ pullBytes }) => kilobytes(pullBytes)],
-  ["The same, with the hub's pull from the site before it", ({ reconnectionBytes }) => kilobytes(reconnectionBytes)],
+  [
+    "The same, including the hub's preceding pull from the site",
+    ({ reconnectionBytes }) => kilobytes(reconnectionBytes),
+  ],
   [
     "A new site's refresh: CPU time of both nodes, and traffic",
     ({ refresh }) => costText(refresh.processorMs, refresh.bytes),
@@ -149,7 +158,7 @@ const addBoots = async (
     const operations = Array.from({ length }, (_, at): Operation => {
       const key = Buffer.allocUnsafe(9).fill(ROW_KEY_PREFIX);
       key.writeBigUInt64BE(BigInt(first + done + at), 1);
-      // Keep the random bytes for the first half of the writer UUID and for the lineage hash.
+      // Leave the random bytes in place as the first half of the writer UUID and as the lineage hash.
       const value = values.subarray(at * PACKED_ROW_BYTES, (at + 1) * PACKED_ROW_BYTES);
       const seen = BigInt(untilMicros - ((count - done - at) * DAY_MICROS) / SITES);
       nodeKeys[(done + at) % SITES]?.copy(value, 8);

@@ -13,7 +13,7 @@ const PATIENCE = { timeoutMs: 900_000 };
 
 const shops = new Map<string, Replica>();
 
-/** Starts a shop. Without a token, its directory must have been prepared by `enrolSites`. */
+/** Starts a shop. If no token is given, the shop's directory must have been prepared by `enrolSites`. */
 export const startShop = async (name: string, directory: string, token?: string): Promise<void> => {
   const replica = await openReplica({ storage: memoryStorage() });
   shops.set(name, replica);
@@ -22,7 +22,7 @@ export const startShop = async (name: string, directory: string, token?: string)
   await until(replica, `${name} has no copy.`, async () => replica.status().site !== undefined);
 };
 
-/** Creates an order in each of the named shops, and resolves when the hub has them all. */
+/** Creates an order in each of the named shops, and resolves when all the orders have reached the hub. */
 export const sell = async (names: readonly string[]): Promise<void> => {
   await Promise.all(
     names.map(async (name) => {
@@ -39,7 +39,9 @@ export const waitFor = async (name: string, token: string): Promise<void> => {
   if (kind !== "seen") throw new Error(`${name} has not caught up with the hub.`);
 };
 
-/** Resolves when the price is visible in every shop. It polls, because `waitFor` would wake the idle shops. */
+/**
+ * Resolves when the price is visible in every shop. This function polls, because `waitFor` would wake the idle shops.
+ */
 export const showPrice = async (product: Uuid, price: number): Promise<void> => {
   for (const [name, replica] of shops)
     await until(

@@ -10,7 +10,9 @@ export interface DaemonJob {
   run(daemon: Daemon, agent: Agent): Promise<unknown>;
 }
 
-/** Indexes the `kind` attribute, so that listing a kind with few entries should not depend on the database size. */
+/**
+ * Indexes the `kind` attribute. With this index, the time to list a small kind should not depend on the database size.
+ */
 export const KIND_RULES = "[attributes.kind]\nindex = true\nordered = true";
 export const FEW_OF_A_KIND = {
   operations: Array.from({ length: 100 }, (_, at) => ({ op: "create", attributes: { kind: "till", number: at } })),

@@ -40,14 +40,14 @@ export const figuresOf = async (measureOnce: () => Promise<JobFigures>): Promise
 };
 
 export const GROWTH = 10;
-/** The highest acceptable result of `growthOf`. */
+/** The highest acceptable value returned by `growthOf`. */
 const GROWTH_MAX = 1.3;
-/** Shorter times are dominated by noise from the clock and the garbage collector. */
+/** Times below this threshold are dominated by noise from the clock and the garbage collector. */
 const NOISE_MS = 2;
 
 /**
- * Returns the time on the large database divided by the time on the small one. If the job reads all entries, the times
- * are compared per entry. The ideal result is 1.
+ * Returns the ratio of the job's time on the large database to its time on the small database. If the job reads all
+ * entries, the times are compared per entry. The ideal result is 1.
  */
 export const growthOf = ({ readsAll, small, large }: GrowthFigure): number =>
   Math.max(large.ms, NOISE_MS) / Math.max(small.ms, NOISE_MS) / (readsAll ? GROWTH : 1);

@@ -40,7 +40,7 @@ export const measureLookup = async (sizes: readonly number[]): Promise<string> =
   const databases = [];
   for (const size of sizes) databases.push(await openCustomers(size));
   for (const { lookUp } of databases) await msPerCall(lookUp, WARM_UP_MS);
-  // The databases take turns, so that other load on the machine affects them equally.
+  // Alternate between the databases, so that background load affects them equally.
   for (let round = 0; round < ROUNDS; round += 1)
     for (const { lookUp, times } of databases) times.push(await msPerCall(lookUp, ROUND_MS));
   for (const { replica } of databases) await replica.close();

@@ -9,7 +9,10 @@ interface Content {
   readonly entries: Record<string, Record<string, Attribute>>;
 }
 
-/** The number of updates per Automerge change. With one update per change, each would take 13 ms at 10,000 entries. */
+/**
+ * The number of updates per Automerge change. Updates are batched, because a separate change for each update would take
+ * 13 ms at 10,000 entries.
+ */
 const CHANGE_ENTRIES = 100;
 
 /**

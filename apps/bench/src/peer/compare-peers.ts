@@ -7,7 +7,7 @@ import type { PeerName } from "./peer-replica.js";
 
 interface PeerProfile {
   readonly name: PeerName;
-  /** How the library replicates, and which of Concordat's guarantees it lacks. */
+  /** Describes how the library replicates, and which of Concordat's guarantees it lacks. */
   readonly terms: string;
   /**
    * The number of entries in a refresh. The sizes are chosen so that all libraries together take about half a minute.

@@ -3,7 +3,7 @@ import { timeOf } from "../report/measurement.js";
 import type { AttributeChange } from "../subject/node-writes.js";
 import type { Peer } from "./peer.js";
 
-/** The libraries are loaded on demand, so that a process contains only the library being measured. */
+/** The libraries are loaded on demand, so that each process loads only the library being measured. */
 const PEERS = {
   PouchDB: async (): Promise<Peer> => (await import("./pouchdb.js")).openPouchdb(),
   Yjs: async (): Promise<Peer> => new (await import("./yjs.js")).YjsPeer(),
@@ -30,7 +30,9 @@ export const fill = (count: number): void | Promise<void> => opened().fill(count
 export const change = (changes: AttributeChange): void | Promise<void> => opened().change(changes);
 export const seen = (): unknown => opened().seen();
 
-/** Returns the changes that a replica in another process is missing, and the time in milliseconds to compute them. */
+/**
+ * Returns the changes that a replica in another process is missing, and the time taken to compute them in milliseconds.
+ */
 export const offer = async (seen?: unknown): Promise<{ readonly ms: number; readonly offer: unknown }> => {
   let made: unknown;
   const ms = await timeOf(async () => {
@@ -39,7 +41,7 @@ export const offer = async (seen?: unknown): Promise<{ readonly ms: number; read
   return { ms, offer: made };
 };
 
-/** Applies an offer and returns the time in milliseconds. */
+/** Applies the changes returned by `offer`, and returns the elapsed time in milliseconds. */
 export const take = (offer: unknown, isAll = false): Promise<number> => timeOf(async () => opened().take(offer, isAll));
 
 /** Returns a hash of all entries that does not depend on the order of entries or attributes. */

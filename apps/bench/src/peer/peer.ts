@@ -5,7 +5,7 @@ export type PeerEntry = readonly [id: string, attributes: Readonly<Record<string
 /**
  * A replica of another library, with entries modelled as that library's documentation recommends.
  *
- * `Seen` describes the changes that a replica has. `Offer` contains the changes that it is missing.
+ * `Seen` describes the changes that a replica already has. `Offer` contains the changes that the replica is missing.
  */
 export interface Peer<Seen = unknown, Offer = unknown> {
   /** Creates the first `count` sample entries. */

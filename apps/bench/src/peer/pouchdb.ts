@@ -8,8 +8,8 @@ import type { Peer, PeerEntry } from "./peer.js";
 import { servePouchdb } from "./pouchdb-endpoint.js";
 
 /**
- * The number of documents per replication batch. This is twice as fast as the default of 100, and larger batches are no
- * faster.
+ * The number of documents per replication batch. This size is twice as fast as the default of 100, and larger batches
+ * are no faster.
  */
 const BATCH_DOCUMENTS = 1_000;
 

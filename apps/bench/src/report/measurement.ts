@@ -19,7 +19,9 @@ export interface Measurement {
 /** Returns the ratio of a measurement to its reference, or `undefined` if it has no reference. */
 export const ratioOf = ({ value, limit }: Measurement): number | undefined => limit && value / limit.value;
 
-/** Returns whether `ratio` is at least as good as `as` for the given unit. */
+/**
+ * Returns whether `ratio` is at least as good as the ratio `as`. The unit determines whether higher or lower is better.
+ */
 export const isAsGood = ({ unit }: Pick<Measurement, "unit">, ratio: number, as: number): boolean =>
   unit === "/s" ? ratio >= as : ratio <= as;
 

@@ -59,7 +59,7 @@ const statOf = (pid: string): number[] => {
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 
-/** A process or a thread can end between two reads. */
+/** Returns `gone` if the read fails, because a process or a thread can exit between two reads. */
 const unlessGone = <T>(read: () => T, gone: T): T => {
   try {
     return read();

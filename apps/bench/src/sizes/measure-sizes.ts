@@ -11,7 +11,10 @@ type Row = readonly [measurement: string, result: string];
 const ENTRIES = 50_000;
 const SCHEMA: Schema = { name: { index: true } };
 
-/** The first commits also allocate the free pages that LMDB reuses from then on, so these commits are not counted. */
+/**
+ * The number of initial commits that are not measured, because they also allocate the free pages that LMDB reuses
+ * later.
+ */
 const WARM_UP_COMMITS = 1_000;
 const COMMITS = 5_000;
 const COMMITS_PER_WEEK = 10 * 7 * 86_400;
@@ -78,7 +81,8 @@ const measureVersionVector = async (): Promise<readonly Row[]> => {
   await node.addServers(SERVERS);
   const bytes = (await node.diskSpace()).usedBytes - before;
   await endSubjects();
-  // Each startup gets a new process, because a real startup runs code that the JIT compiler has not optimised yet.
+  // Measure each startup in a new process, because a real startup runs code that the JIT compiler has not optimised
+  // yet.
   const startupOf = (directory: string) => (): Promise<number> =>
     startSubject("concordat").startupMs(directory).finally(endSubjects);
   const { fewMs, manyMs } = await mediansOf(STARTUP_ROUNDS, { fewMs: startupOf(few), manyMs: startupOf(many) });
@@ -100,7 +104,7 @@ const measureSlowLink = async (): Promise<readonly Row[]> => {
       transfer(await supplier.trafficBytes(), ms / 1_000),
     ],
     [
-      "The uncompressed records, and their calculated time at that speed",
+      "Size of the uncompressed records, and their calculated transfer time at that speed",
       transfer(recordBytes, recordBytes / bytesPerSecond),
     ],
   ];

@@ -59,8 +59,8 @@ export const compareReports = async (sizes: readonly number[]): Promise<string> 
 };
 
 /**
- * Returns the folder that contains better-sqlite3. It is installed on the first run, so that installing this repository
- * does not have to compile it.
+ * Returns the folder that contains better-sqlite3. The package is installed on the first run, so that installing this
+ * repository's dependencies does not require compiling it.
  */
 const installed = (): string => {
   const folder = fileURLToPath(new URL("../node_modules/.cache/sqlite", import.meta.url));

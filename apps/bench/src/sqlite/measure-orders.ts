@@ -61,7 +61,7 @@ const JOBS: readonly Job[] = [
     calls: 500,
     warmUp: 3_000,
     prepare: (orders) => orders.recordHistory(),
-    // SQLite does not write a row that is unchanged, so the values must differ from those of the previous job.
+    // SQLite skips the write if a row is unchanged, so this job must write different values than the previous job.
     run: one((orders, at) => orders.modifyOne(ENTRIES + at)),
   },
 ];
@@ -72,7 +72,9 @@ export const cpuMs = async (work: () => unknown): Promise<number> => {
   return processorMs() - beforeMs;
 };
 
-/** Measures all jobs. Run this in a fresh process, because code that has already run is already optimised. */
+/**
+ * Measures all jobs. Call this function in a fresh process, because V8 has already optimised any code that ran earlier.
+ */
 export const measureOrders = async (sqliteFolder: string): Promise<readonly OrderFigures[]> => {
   const stores = [await ordersHere(), ordersInSqlite(sqliteFolder)];
   const figures: OrderFigures[] = [];

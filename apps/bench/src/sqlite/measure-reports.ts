@@ -50,7 +50,7 @@ const measure = async ({ what, goal, run }: Report, chains: readonly Chain[], no
   const results = await Promise.all(chains.map((chain) => run(chain, now)));
   if (new Set(results).size > 1) throw new Error(`The results of "${what}" differ: ${results.join(" and ")}.`);
   for (const chain of chains) await msPerCall(() => run(chain, now), WARM_UP_MS);
-  // The databases take turns, so that other load on the machine affects both equally.
+  // Alternate between the databases, so that background load affects both equally.
   const times = chains.map((): number[] => []);
   for (let round = 0; round < ROUNDS; round += 1)
     for (const [at, chain] of chains.entries()) times[at]?.push(await msPerCall(() => run(chain, now), ROUND_MS));

@@ -8,7 +8,7 @@ import { temporaryDirectory } from "../subject/temporary-directory.js";
 export interface Orders {
   create(from: number, to: number): void | Promise<void>;
   modify(from: number, to: number): void | Promise<void>;
-  /** Changes one order in a durable transaction of its own. */
+  /** Changes one order in its own durable transaction. */
   modifyOne(at: number): unknown;
   /** Turns on history for all further writes, if the database supports it. */
   recordHistory(): unknown;

@@ -3,7 +3,7 @@ import { opened } from "./node.js";
 
 export const turnHistoryOn = (): Promise<void> => opened().replica.setHistory({ enabled: true });
 
-/** The arguments of `writeEntries`. */
+/** Arguments for `writeEntries`. */
 export interface EntryWrites {
   readonly action: "create" | "change" | "delete";
   /** The index of the first sample entry. */

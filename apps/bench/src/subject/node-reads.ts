@@ -30,7 +30,7 @@ const kinds = defineKinds({
 });
 
 const TRANSACTION = 1_000;
-/** One entry in this many is an order. */
+/** Every tenth entry is an order. */
 const ORDER_EVERY = 10;
 const ROUNDS = 200;
 

@@ -10,12 +10,16 @@ import { usedPageBytesIn } from "./used-pages.js";
 export interface DiskSpace {
   readonly bytes: number;
   /**
-   * The size of the pages that hold rows. The rest are free pages, whose number depends on the timing of checkpoints.
+   * The total size of the pages that contain rows. The rest of the file consists of free pages, whose number depends on
+   * the timing of checkpoints.
    */
   readonly usedBytes: number;
 }
 
-/** Returns the disk space that the database uses. The node is restarted, so that its write-ahead log does not count. */
+/**
+ * Returns the disk space that the database uses. The node is restarted first, so that its write-ahead log is not
+ * counted.
+ */
 export const diskSpace = async (): Promise<DiskSpace> => {
   const node = opened();
   await node.replica.close();
@@ -41,7 +45,10 @@ export const commitOneByOne = async (count: number): Promise<void> => {
 /** Adds `count` servers to the version vector. */
 export const addServers = (count: number): Promise<void> => addFormerWriters(opened().replica, count);
 
-/** Returns the time in milliseconds to open the database in `directory`. No other process may have it open. */
+/**
+ * Returns the time in milliseconds to open the database in `directory`. The database must not be open in another
+ * process.
+ */
 export const startupMs = async (directory: string): Promise<number> => {
   const startedAtMs = performance.now();
   const replica = await replicaIn(directory);

@@ -84,8 +84,8 @@ const putAll = (database: Database, records: readonly RawRecord[]): Promise<numb
 const made: RawRecord[] = [];
 
 /**
- * Returns the same records that a refresh writes. They are cached, because encoding them takes longer than writing
- * them.
+ * Returns the same records that a refresh writes. The records are cached, because encoding them takes longer than
+ * writing them.
  */
 const sampleRecords = (count: number, from = 0): readonly RawRecord[] => {
   for (let index = made.length; index < from + count; index += 1)

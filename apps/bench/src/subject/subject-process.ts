@@ -11,7 +11,7 @@ export interface Reply {
 }
 
 /**
- * The modules that the parent process can call. They are loaded on demand, so that a process contains only the code
+ * The modules that the parent process can call. They are loaded on demand, so that each process loads only the code
  * being measured.
  */
 const SUBJECTS = {

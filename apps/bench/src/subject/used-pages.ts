@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 type PageCounts = Readonly<Record<"pageSize" | "treeBranchPageCount" | "treeLeafPageCount" | "overflowPages", number>>;
 
-/** Returns the size of the pages that hold rows in the largest LMDB file of a closed storage, in bytes. */
+/** Returns the total size in bytes of the pages that contain rows, in the largest LMDB file of a closed database. */
 export const usedPageBytesIn = async (directory: string): Promise<number> => {
   const paths = readdirSync(directory, { recursive: true }).map((name) => join(directory, String(name)));
   const files = paths.filter((path) => path.endsWith(".mdb"));

@@ -133,7 +133,7 @@ export const importExport = (entries = 20_000): Promise<readonly Measurement[]> 
         limit: { subject: "a tenth of the entries", value: fewMiB },
         goal: 1.5,
       },
-      { what: `import ${what}: mapped file that has become resident`, value: mappedMiB, unit: "MiB" },
+      { what: `import ${what}: resident memory of the mapped file`, value: mappedMiB, unit: "MiB" },
       { what: `export ${what}`, value: perSecond(entries, exportMs), unit: "/s", limit, goal: 1, usage: exportUsage },
     ];
   });

@@ -41,7 +41,7 @@ const FEW_RECORDS = 10_000;
 const READ = { entries: 200, transactions: 5 };
 const OTHER_ENTRIES = 1_000;
 
-/** Measures reading the history of one entry, which should not depend on the number of records. */
+/** Measures the time to read one entry's history, which should not depend on the number of history records. */
 export const entryHistory = async (records = 1_000_000): Promise<readonly Measurement[]> => {
   const [few, many] = [await nodeWithRecords(FEW_RECORDS), await nodeWithRecords(records)];
   const read = (node: Node) => async () => (await node.readHistories(READ.entries, READ.transactions)) / READ.entries;
@@ -59,8 +59,8 @@ export const entryHistory = async (records = 1_000_000): Promise<readonly Measur
 };
 
 /**
- * Starts a node with about `records` history records. The records for the entries that will be read are spread evenly
- * among them.
+ * Starts a node with about `records` history records. The records that the benchmark reads are spread evenly through
+ * the history.
  */
 const nodeWithRecords = async (records: number): Promise<Node> => {
   const node = await startNode();

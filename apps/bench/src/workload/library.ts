@@ -69,7 +69,7 @@ export const reads = async (entries = 10_000): Promise<readonly Measurement[]> =
   return [figure("uuid", "uuidMs"), figure("an indexed attribute", "nameMs")];
 };
 
-/** Measures reading one sorted page of a kind, which should not depend on the size of the database. */
+/** Measures the time to read one sorted page of a kind, which should not depend on the size of the database. */
 export const orderedKind = async (entries = 30_000): Promise<readonly Measurement[]> => {
   const node = startSubject("concordat");
   const few = await node.readFirstOfKind(entries / 10);

@@ -4,7 +4,7 @@ import type { Subjects } from "../subject/subject-process.js";
 
 export type Node = Remote<Subjects["concordat"]>;
 
-/** Starts a listening node with an empty database, by default in a temporary directory of its own. */
+/** Starts a listening node with an empty database, by default in its own temporary directory. */
 export const startNode = async (schema?: Schema, directory?: string): Promise<Node> => {
   const node = startSubject("concordat");
   await node.open(schema, directory);

@@ -41,7 +41,8 @@ export const refresh = async (entries = 20_000): Promise<readonly Measurement[]>
 };
 
 /**
- * The pause before a pull. It lets LMDB finish writing the earlier changes, so that they do not compete for the disk.
+ * The pause before a pull. It lets LMDB finish writing the earlier changes, so that those writes do not compete with
+ * the pull for the disk.
  */
 const OUTAGE_MS = 500;
 
@@ -100,7 +101,7 @@ export const bothWays = async (entries = 10_000): Promise<readonly Measurement[]
 /** The number of writes after which V8 has optimised the code. */
 const WARMING_WRITES = 1_000;
 const WRITES = 60;
-/** The pause between writes, so that the partner is idle again. */
+/** The pause between writes, which gives the partner time to become idle again. */
 const PAUSE_MS = 2;
 
 /**

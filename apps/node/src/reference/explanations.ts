@@ -1,6 +1,8 @@
-/** The Markdown from which `pnpm generate` writes a code's section in `docs/errors/README.md`. */
+/** The Markdown text that `pnpm generate` uses to write an error code's section in `docs/errors/README.md`. */
 export interface Explanation {
-  /** What an error code means. Findings omit this field, and use the description that `doctor` prints. */
+  /**
+   * The meaning of an error code. This field is omitted for findings, which use the description that `doctor` prints.
+   */
   readonly meaning?: string;
   readonly cause: string;
   readonly remedy: string;
@@ -34,22 +36,22 @@ const PARTNERS = {
   },
   unwilling: {
     cause:
-      "The partner is empty, is being refreshed, is healing a fork, or has paused the link. It may also run an " +
-      "older version and have been offline for too long.",
+      "The partner is empty, is being refreshed, is recovering from a fork, or has paused the link. It may also run " +
+      "an older version and have been offline for too long.",
     remedy:
       "Run `concordat status` on the partner. If it is empty or was offline for too long, refresh it. Otherwise " +
       "wait.",
   },
   "node-was-away": {
-    cause: "A node of an older version was offline for longer than deletions are kept.",
+    cause: "A node running an older version was offline for longer than the retention period for deletions.",
     remedy: "Upgrade that node, or run the command that its `status` prints.",
   },
   critical: {
-    cause: "Two nodes of an older version were disconnected for longer than deletions are kept.",
+    cause: "Two nodes running an older version were disconnected for longer than the retention period for deletions.",
     remedy: "Upgrade one of the two nodes.",
   },
   "rules-differ": {
-    cause: "Two nodes of an older version have different `[attributes]` tables.",
+    cause: "Two nodes running an older version have different `[attributes]` tables.",
     remedy: "Upgrade both nodes.",
   },
   "partner-database-replaced": {
@@ -85,7 +87,7 @@ const PARTNERS = {
     remedy:
       "Correct both clocks (see `timedatectl`). The node then corrects the timestamps of its changes, once a " +
       "partner that it pulls from has confirmed its clock. If several clocks were ahead together, the other nodes " +
-      "reject their changes until the time that `status` shows. To end that sooner, raise `max_clock_skew` on the " +
+      "reject their changes until the time shown by `status`. To shorten the wait, raise `max_clock_skew` on the " +
       "other nodes.",
   },
   "stamped-ahead": {
@@ -107,8 +109,8 @@ const PARTNERS = {
   },
   "partner-restarts-often": {
     cause:
-      "The partner has taken at least 200 new writer UUIDs in a week. If the number keeps growing, the partner runs " +
-      "version 0.5, has no budget, has a wrong clock, or starts from the same disk image every time.",
+      "The partner has used at least 200 new writer UUIDs in a week. If the number keeps growing, the partner runs " +
+      "version 0.5, has no writer budget, has a wrong clock, or starts from the same disk image every time.",
     remedy: "Upgrade the partner, give it a persistent volume, and see [writer-budget-near](#writer-budget-near).",
   },
   "clock-drift": {
@@ -132,7 +134,7 @@ const PARTNERS = {
     remedy: "Run `concordat resume repl://…`.",
   },
   "changes-missing": {
-    cause: "The partner has changes that have not arrived for more than four poll intervals.",
+    cause: "This node has been waiting for some of the partner's changes for more than four poll intervals.",
     remedy: "If the link is catching up, wait. Otherwise fix the problem that is reported for the link.",
   },
   "partner-behind": {
@@ -210,7 +212,7 @@ const MEMBERS = {
       "The entries were moved to the site on another full node, this node was restored from a backup, or the site " +
       "has been tampered with.",
     remedy:
-      "If a move has not arrived yet, wait. Otherwise review the writes with `concordat conflicts list`, and " +
+      "If the move has not replicated yet, wait. Otherwise review the writes with `concordat conflicts list`, and " +
       "[accept or reject them](../guides/partial-replication.md#decide-on-waiting-writes). If the site was stolen, " +
       "remove it first.",
   },
@@ -238,7 +240,7 @@ const CERTIFICATES = {
   "certificate-refused": {
     cause:
       "The partner has pinned a different certificate, is not configured to supply this node, or has a clock that " +
-      "is behind. The event `connection_refused` in its log says which.",
+      "is behind. The `connection_refused` event in the partner's log gives the reason.",
     remedy:
       "Pin this node's certificate on the partner. If the partner has left the cluster, remove its table from " +
       "this node's `server.toml`.",
@@ -315,7 +317,7 @@ const CERTIFICATES = {
   },
   "key-file-open": {
     cause:
-      "Other users have access to the identity file. If only its group has access, the daemon removes that " +
+      "Other users have access to the identity file. If only its group has access, the daemon revokes that access " +
       "automatically.",
     remedy:
       "Run `chmod 600` on the file. If someone may have read it, move it away, restart the node, and pin the new " +
@@ -343,13 +345,13 @@ const CONFIGURATION = {
     remedy: "Run `concordat reload`. It names any settings that need a restart.",
   },
   "api-certificate-expired": {
-    cause: "The files that `tls_cert` and `tls_key` name were not renewed.",
+    cause: "The files specified by `tls_cert` and `tls_key` were not renewed.",
     remedy:
       "Renew them, for example with the [certbot hook](../guides/deployment.md#clients-on-other-machines). If you " +
       "use `LoadCredential=`, also restart the node.",
   },
   "api-certificate-not-yet-valid": {
-    cause: "This node's clock is wrong, or the issuer's clock was.",
+    cause: "This node's clock is wrong, or the issuer's clock was wrong when it issued the certificate.",
     remedy: "Correct the clock, or issue a new certificate.",
   },
   "api-certificate-expiring": {
@@ -397,7 +399,7 @@ const CONFIGURATION = {
     remedy: "Use one of this machine's addresses, or `0.0.0.0` for all of them, and a port of 1024 or higher.",
   },
   "bind-loopback": {
-    cause: "The node listens on a loopback address, but its origin names another address.",
+    cause: "The node listens on a loopback address, but its origin specifies a different address.",
     remedy: 'Set `bindaddress = "0.0.0.0:PORT"` in `[replication]`, and restart.',
   },
   "origin-not-resolved": {
@@ -480,7 +482,7 @@ const DATABASE = {
   "disk-low": {
     cause: "The disk that holds `db_path` does not have enough free space for a second copy of the database.",
     remedy:
-      "Free disk space. You can delete the files that the log event `old_database_kept` names, and any " +
+      "Free disk space. You can delete the files listed in the `old_database_kept` log event, and any " +
       "`discarded-*.ndjson` files that you no longer need.",
   },
   "disk-full": {
@@ -491,7 +493,7 @@ const DATABASE = {
   },
   "indexes-missing": {
     cause: "An upgrade or a schema change needs new indexes, and there is not enough disk space for them.",
-    remedy: "Free as much space as the message says. The node then builds the indexes automatically.",
+    remedy: "Free the amount of disk space given in the message. The node then builds the indexes automatically.",
   },
   storage_failed: {
     meaning:
@@ -547,7 +549,7 @@ const BACKUPS = {
   },
   backup_unsupported: {
     meaning: "The backup is complete, but this version cannot read it. The node was not changed.",
-    cause: "The backup was made by another version. `head -c 600 FILE` shows which.",
+    cause: "The backup was made by another version of Concordat. Run `head -c 600 FILE` to see which version.",
     remedy: "Run `concordat restore FILE` with that version, or refresh from a partner.",
   },
   file_exists: {
@@ -566,7 +568,7 @@ const BACKUPS = {
   },
   journal_damaged: {
     meaning: "The record of an interrupted import cannot be read. Only version 0.1.0 reports this error.",
-    cause: "The file `FILE.import` is damaged, or belongs to another program.",
+    cause: "The file `FILE.import` is damaged, or belongs to another application.",
     remedy: "Upgrade, and run `concordat import FILE` again.",
   },
 };

@@ -11,7 +11,7 @@ export const metricsOf = async (): Promise<{ name: string; help: string; kind: s
   );
 };
 
-/** Names and help texts do not depend on the status. */
+/** A placeholder status, which is sufficient because metric names and help texts do not depend on the status. */
 const NO_STATUS = {
   partners: [],
   refusedConnections: [],

@@ -7,7 +7,7 @@ import { createNode } from "../testing/nodes.js";
 
 const PEOPLE = 40;
 
-/** Returns the node's files that contain the given text. */
+/** Returns the node's files that contain the given string. */
 const filesWith = async (node: TestNode, text: string): Promise<string[]> => {
   const data = join(node.directory, "data");
   const found: string[] = [];

@@ -73,8 +73,7 @@ it("three nodes behind NAT join and keep replicating despite reboots, dropped co
     await sleep(random.below(300));
     for (const load of loads) await load.stop();
     const left = end ? all.filter((node) => node !== hub) : all;
-    // While a node is dead, it may hold the only copy of some writes. Those writes are checked after the node has
-    // restarted.
+    // A killed node may have the only copy of some writes, so those writes are checked after the node has restarted.
     if (!end) await everythingIsOn(left).catch((error) => expect.unreachable(`${again}: ${error}`));
     for (const from of left) {
       const uuid = await from.put({ title: again });

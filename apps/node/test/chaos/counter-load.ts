@@ -5,7 +5,7 @@ import type { TestNode } from "../testing/node.js";
 /** A client that increments a counter on one node, and tracks the minimum value that the counter must have. */
 export class CounterLoad {
   acknowledged = 0;
-  /** The number of increments that got no response. The node may have applied them before it stopped. */
+  /** The number of increments that received no response. The node may have applied them before it stopped. */
   unanswered = 0;
   #stopped = false;
   #running: Promise<void> = Promise.resolve();

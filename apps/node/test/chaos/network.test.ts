@@ -141,7 +141,7 @@ describe("replication over a faulty network", () => {
       connections().forEach((count, index) => {
         expect(count - (before[index] ?? 0)).toBeLessThanOrEqual(1);
       });
-      // Unsent changes wait on disk, not in memory.
+      // Unsent changes are kept on disk, so they must not increase memory use.
       setting.pair.forEach((node, index) => {
         expect(residentMiB(node) - (resident[index] ?? 0)).toBeLessThan(120);
       });

@@ -12,8 +12,8 @@ export interface Caller {
 }
 
 /**
- * The faults to inject into a node behind NAT or one of its two partners. Injecting a persistent fault returns a
- * function that clears the fault.
+ * The faults to inject into a node behind NAT or into one of its two partners. For a persistent fault, the function
+ * returns another function that clears the fault.
  */
 export const EVENTS = {
   "a node is dead": async (_: Caller, node: TestNode) => {

@@ -53,7 +53,8 @@ it("three sites behind NAT retain their data and lose no writes despite reboots,
     new WriteLoad(a, 1, { area: "all" }),
     new WriteLoad(b, 1, { area: "shop-1" }),
   ];
-  // Each shop increments the entry's counter while it holds the entry, and the entry keeps moving between areas.
+  // Each shop increments the entry's counter while the entry is in that shop's area, and the entry keeps moving between
+  // areas.
   const parcel = await a.put({ area: "shop-1" });
   const counters = shops.map((shop) => new CounterLoad(shop, parcel));
   running.push(...loads, ...counters);
@@ -86,7 +87,7 @@ it("three sites behind NAT retain their data and lose no writes despite reboots,
       for (const load of running) load.start();
       await other.put({ title: "for whole nodes alone" });
       await sleep(random.below(300));
-      // Move the entry on the node that stays up, so that a dead node never holds the only copy of the move.
+      // Move the entry on the node that stays up, so that the move is never recorded only on a killed node.
       await other.patch(parcel, { area: random.pick(shops).origin });
       await sleep(random.below(300));
       const end = await happen(site, own);

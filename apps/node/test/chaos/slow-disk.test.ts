@@ -11,7 +11,10 @@ import { HeldFile } from "../testing/held-file.js";
 
 const THREADS = Number(process.env.UV_THREADPOOL_SIZE ?? 4);
 const FAST_WRITES = 50;
-/** Each round of reads lets the event loop run, so that the pending write makes as much progress as possible. */
+/**
+ * The number of rounds of reads. Each round yields to the event loop, so that the pending write makes as much progress
+ * as possible.
+ */
 const READ_ROUNDS = 100;
 
 let directory: string;

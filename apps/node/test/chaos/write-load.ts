@@ -9,7 +9,7 @@ const CREATE_EVERY = 6;
 /** A client that writes to one node and expects every acknowledged write to be durable. */
 class Writer {
   readonly uuid = randomUUID();
-  /** The number in the latest acknowledged write. The stored number may be higher, but never lower. */
+  /** The number written by the latest acknowledged write. The stored number may be higher, but never lower. */
   acknowledged = 0;
   readonly created: string[] = [];
   #next = 1;
@@ -68,7 +68,7 @@ export class WriteLoad {
     this.#running.catch(() => undefined);
   }
 
-  /** Stops the clients. Rejects if any write got an unexpected response. */
+  /** Stops the clients. Rejects if any write received an unexpected response. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.#running;

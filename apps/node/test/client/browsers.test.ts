@@ -1,5 +1,5 @@
-// Tests the bundled client in real browsers, with IndexedDB, tabs and HTTP. All scenarios share two pages of one
-// browser. A device is a client with a URL of its own, and therefore with its own database.
+// Tests the bundled client in real browsers, with IndexedDB, tabs and HTTP. All scenarios share two pages in one
+// browser. Each simulated device is a client with its own URL, and therefore its own database.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -101,7 +101,7 @@ describe.for(BROWSERS)("in $name", ({ name, open }) => {
   it("the IndexedDB storage passes the conformance tests", async () => {
     const checking = `Promise.all([import("/index.js"), import("/conformance.js")]).then(
       ([{ indexedDbStorage }, { checkClientStorage }]) => checkClientStorage(indexedDbStorage()))`;
-    expect(await first.evaluate(checking)).toContain("a watcher is told of the writes of others");
+    expect(await first.evaluate(checking)).toContain("a watcher is notified of writes by other clients");
   });
 
   it("two devices merge their changes, even if one device reloads the page while offline", async () => {

@@ -50,7 +50,9 @@ export interface Line {
   readonly open: Set<() => void>;
 }
 
-/** A web server for the bundled client, in front of two nodes that replicate only when a test says so. */
+/**
+ * A web server for the bundled client. It is backed by two nodes that replicate only when a test triggers replication.
+ */
 export class SyncSite {
   url = "";
   a!: SiteNode;
@@ -190,7 +192,7 @@ export class Tab {
     await this.open();
   }
 
-  /** Runs a function in the page. It can use only its arguments, and `given` must be JSON. */
+  /** Runs a function in the page. The function can use only its arguments, and `given` must be JSON-serializable. */
   run<T, const G = undefined>(work: (db: Db, given: G) => T | Promise<T>, given?: G): Promise<T> {
     return this.page.evaluate(
       `(${work})(clients[${JSON.stringify(this.url)}], ${JSON.stringify(given)})`,

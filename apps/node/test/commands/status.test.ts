@@ -89,7 +89,7 @@ describe("concordat status --watch", () => {
     await b.stop();
     await said(new RegExp(`^\\S+Z ${b.origin} in-sync -> unreachable: .*\\(check that.*\\)$`, "m"));
     await said(/^\S+Z node ok -> degraded: Attention: /m);
-    // The two commands poll independently.
+    // The two commands poll independently, so wait for the JSON output separately.
     await eventually(
       () => json.output.stdout,
       (text) => text.includes('"unreachable"'),

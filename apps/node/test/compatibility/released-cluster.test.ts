@@ -29,7 +29,7 @@ describe.each(CLUSTER_RELEASES)("a cluster stored by version %s", (release) => {
   let shop: TestNode;
 
   beforeEach(async () => {
-    // Another test run on this machine may be using the stored port.
+    // Wait for the port in the stored configuration, because another test run on this machine may be using it.
     await eventually(() => isFree(HQ_PORT), Boolean);
     advanceClock(Date.parse(shown.shownAt) - Date.now());
     directory = await unpackReleased(release, "cluster");

@@ -25,9 +25,9 @@ const withOrigin = <T>(shown: T, { origin }: TestNode): T =>
 
 const entriesIn = (ndjson: string): EntryJson[] => parsedLines(ndjson) as EntryJson[];
 /**
- * Converts entries to the form in which they appear on a node that lacks the exporting node's schema. A hidden value
- * becomes visible if there is no other value, and two entries that were created with the same UUID merge into one entry
- * with the newer values.
+ * Converts entries to the form that they have on a node without the exporting node's schema. A hidden value becomes
+ * visible if there is no other value. Two entries that were created with the same UUID merge into one entry with the
+ * newer values.
  */
 const contentOf = (entries: readonly EntryJson[]) =>
   joinedEntries(entries).map(({ uuid, attributes, hiddenValues }) => ({
@@ -105,7 +105,7 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
       expect(entriesIn(await node.export())).toHaveLength(shown.node.entries.length - 5);
       return;
     }
-    // The import stopped at its last line, which is now corrected.
+    // The earlier import failed on the file's last line, so correct that line.
     await writeFile(file, (await readFile(file, "utf8")).replace("not yet", '{"attributes":{"class":"imported"}}'));
     expect(await node.run("import", file)).toMatchObject({ exitCode: 0 });
     expect(entriesIn(await node.export())).toHaveLength(shown.node.entries.length + 1);
@@ -118,8 +118,8 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
       await readFile(new URL(`../released/${release}/commands.json`, import.meta.url), "utf8"),
     );
     const missing = missingIn(await shownCommands((...args) => runCommand(args, { cwd: node.directory })), released);
-    // Two differences are intended. Import now restores a deleted entry that the release rejected, and creating the
-    // same UUID on two nodes no longer produces a conflict.
+    // Two differences are intentional. Import now restores a deleted entry that the older release rejected, and
+    // creating the same UUID on two nodes no longer produces a conflict.
     const explained = ["import --restart export.ndjson", "conflicts show creation.", "conflicts resolve creation."];
     const unexplained = missing.filter((one) => !explained.some((part) => one.includes(part)));
     expect(unexplained, unexplained.join("; ")).toEqual([]);
@@ -140,7 +140,7 @@ describe.each(RELEASES)("data stored by release %s", (release) => {
     await target.stop();
     const [, schema = ""] = (await node.config()).split(/^(?=\[attributes\.tags\]|\[replication\.)/m);
     await target.editConfig((text) => `${text}\n${schema}`);
-    // A purge would remove old tombstones, which the digest includes.
+    // Prevent purging, which would remove old tombstones and thereby change the digest.
     await target.addReplicationLines('changelog_max_age = "3650d"\n');
     const restored = await target.run("restore", join(node.directory, "node.concordat"), "--discard-local-changes");
     expect(restored).toMatchObject({ exitCode: 0 });

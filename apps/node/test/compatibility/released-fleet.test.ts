@@ -38,7 +38,7 @@ describe.each(WITH_MEMBERS)("a full node running release %s", (release) => {
     expect(created.uninformed).toEqual({ unreached: [], outdated: hasTokens ? [] : [released.origin] });
     expect(await atReleased(created.token)).toBe(hasTokens ? 200 : 401);
 
-    // The older node can still admit new members, which get the cluster token from a newer node.
+    // The older node can still admit new members, which receive the cluster token from a newer node.
     const third = await createNode();
     const atThird = await withApiPort(third);
     await third.start();
@@ -83,7 +83,8 @@ describe.each(WITH_MEMBERS)("a full node running release %s", (release) => {
       await eventually(() => hq.has(order), Boolean);
 
       await hq.stop();
-      // This test does not cover whether the release can open this version's database.
+      // Use in-memory storage, because this test does not cover whether the older release can open this version's
+      // database.
       await hq.editConfig((text) => `${text}\n[storage]\ntype = "memory"\n`);
       hq.program = released.program;
       await hq.start();

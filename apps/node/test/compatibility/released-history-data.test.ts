@@ -20,7 +20,7 @@ describe.each(HISTORY_RELEASES)("a node with history stored by version %s", (rel
   let node: TestNode;
 
   beforeEach(async () => {
-    // Another test run on this machine may be using the stored port.
+    // Wait for the port in the stored configuration, because another test run on this machine may be using it.
     await eventually(() => isFree(HISTORY_PORT), Boolean);
     advanceClock(Date.parse(stored.shownAt) - Date.now());
     directory = await unpackReleased(release, "history-node");

@@ -32,7 +32,7 @@ describe.each(RELEASES)("a node running release %s in a cluster that records his
     await converge(a, released);
     await b.start();
     await converge(...nodes);
-    // The oldest releases do not relay the history setting.
+    // The oldest releases do not relay the history setting, so turn history on explicitly on this node too.
     await b.json("history", "on");
 
     await a.json("entry", "patch", tea, '{"price": 0}');

@@ -20,7 +20,7 @@ it("import restores the entries that version 0.2.0 moved to a file during a rejo
   const uuid = await a.put({ name: "Ann" });
   await converge(a, b);
 
-  // B misses a deletion whose tombstone A then purges, so B has to rejoin.
+  // B is offline while A deletes an entry and purges the tombstone, so B has to rejoin.
   await b.stop();
   await a.remove(uuid);
   await eventually(
@@ -39,8 +39,8 @@ it("import restores the entries that version 0.2.0 moved to a file during a rejo
 
   b.program = CLI;
   await b.start();
-  // When import reads the lines from stdin, it cannot see the file name and treats them as discarded changes. Discarded
-  // changes restore a deleted entry only with --replace.
+  // When `import` reads from stdin, it cannot see the file name, so it treats the lines as discarded changes. Importing
+  // discarded changes restores a deleted entry only with --replace.
   expect((await b.runWith(text, "import", "-")).stderr).toContain("Add --replace");
   expect(await b.has(uuid)).toBe(false);
 

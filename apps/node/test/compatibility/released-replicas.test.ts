@@ -57,7 +57,7 @@ const expectEqual = async (...nodes: readonly Node[]): Promise<void> => {
   const released = nodes.find(({ library }) => library !== CURRENT) as Node;
   const content = withOneEntryPerUuid((await shownContent(released.replica)) as ShownReplica);
   expect(content).toMatchObject({ problems: [] });
-  // Ignore `version` and `modifiedAt`, because the older release counts a removal as the entry's last change until the
+  // Ignore `version` and `modifiedAt`, because the older release treats a removal as the entry's last change until the
   // removal is purged.
   const entries = content.entries.map(({ version: _, modifiedAt: __, ...entry }) => entry);
   for (const node of nodes) {

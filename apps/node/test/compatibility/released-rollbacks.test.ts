@@ -35,7 +35,7 @@ afterEach(closeNodes);
 const pull = (consumer: Node, supplier: Node): Promise<replica.PullOutcome> =>
   consumer.replica.pullFrom(dialBetween(consumer, supplier), { connect: async () => dialBetween(consumer, supplier) });
 
-/** Starts a node, and refreshes it from the first one. */
+/** Starts a node, and refreshes it from the first node. */
 const join = async (name: string, library: ReleasedLibrary): Promise<Node> => {
   const disk = library.storage.memoryStorage();
   const node = {
@@ -55,7 +55,7 @@ const join = async (name: string, library: ReleasedLibrary): Promise<Node> => {
   return node;
 };
 
-/** Copies a closed storage without its boot marker, as a disk snapshot would. */
+/** Copies a closed database without its boot marker, as a disk snapshot would. */
 const copyOf = async (source: storage.Storage): Promise<storage.Storage> => {
   const target = storage.memoryStorage();
   const name = (await source.open()) as string;
@@ -70,8 +70,8 @@ const copyOf = async (source: storage.Storage): Promise<storage.Storage> => {
 };
 
 /**
- * Reboots a node, and rolls its disk back to `snapshot` if one is given. Returns the node's disk from before the
- * reboot.
+ * Reboots a node, and rolls its disk back to `snapshot` if given. Returns the contents of the node's disk from before
+ * the reboot.
  */
 const reboot = async (node: Node, snapshot?: storage.Storage): Promise<storage.Storage> => {
   const before = node.disk;
@@ -164,7 +164,7 @@ describe.each(RELEASES)("in a cluster with nodes running release %s", (release) 
     const { current, witness, uuid } = await cluster();
     await pull(witness, current);
     for (let boot = 0; boot < 250; boot += 1) {
-      // One boot an hour stays within the limit on new writer UUIDs.
+      // Advance the clock by an hour per boot, to stay within the limit on new writer UUIDs.
       nowMicros += 3_600_000_000;
       await reboot(current);
       await count(current, uuid, 1);

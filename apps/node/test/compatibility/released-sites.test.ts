@@ -67,7 +67,8 @@ describe.each(EARLY_RELEASES)("a node running release %s in a cluster with sites
       const shop = await startShop(hq, "shop-1");
       await hq.stop();
       const before = await readFile(join(hq.directory, "data/membership.json"), "utf8");
-      // This test does not cover whether the release can open this version's database.
+      // Use in-memory storage, because this test does not cover whether the older release can open this version's
+      // database.
       await hq.editConfig((text) => `${text}\n[storage]\ntype = "memory"\n`);
       hq.program = program;
       await hq.start();

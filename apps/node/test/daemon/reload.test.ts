@@ -116,7 +116,7 @@ describe("reloading the configuration", () => {
     const [a, b, c] = await createLine();
     await b.addPartner(a);
     await b.start();
-    // A is not running. With the old interval, the next attempt would be in about a minute.
+    // A is not running. With the old poll interval, the next connection attempt would be about a minute away.
     await b.linkIs(a, "unreachable");
     const certificateA = await a.certificate();
     const certificateC = await c.certificate();

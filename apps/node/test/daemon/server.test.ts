@@ -228,7 +228,7 @@ describe("concordat server", () => {
 });
 
 describe("graceful shutdown", () => {
-  /** The server responds to this header as soon as it starts handling the request. */
+  /** The server sends `100 Continue` in response to this header as soon as it starts handling the request. */
   const CONTINUE = { expect: "100-continue" };
 
   it("shuts down on `concordat stop`, which returns once the database is closed", async () => {

@@ -25,8 +25,8 @@ const { pid: gone } = spawnSync("true");
 const MARK = `${createHash("sha256").update(hostname()).digest("hex").slice(0, 4)}${gone.toString(16).padStart(6, "0")}00`;
 
 /**
- * One function for each location that can retain old data. Each function causes the person's name to be stored there,
- * and returns the location's path prefix.
+ * One function for each location that can retain old data. Each function stores the person's name in its location, and
+ * returns the location's path prefix.
  */
 const PLANTS: Readonly<
   Record<keyof typeof PLACES_OF_FORMER_CONTENT, (node: TestNode, uuid: string, backup: string) => Promise<string>>

@@ -85,7 +85,7 @@ it("a single revert undoes a script's erroneous writes on three nodes, and prese
   }
   await exchangeAll(nodes);
 
-  // `products` holds the values that the entries would have without the script.
+  // `products` tracks the values that the entries would have if the script had never run.
   type Attributes = (typeof products)[number]["attributes"];
   const work = (node: TestNode, from: number, to: number, changes: object, result: Partial<Attributes>) => {
     const some = products.slice(from, to);

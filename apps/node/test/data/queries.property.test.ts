@@ -132,7 +132,7 @@ const write = async (
   }
 };
 
-/** Reads a live query until it shows `expected`. The test times out if it never does. */
+/** Reads a live query until it yields `expected`. The test times out if that result never arrives. */
 const follow = <T>(results: AsyncIterable<T>, shown: (result: T) => unknown) => {
   const iterator = results[Symbol.asyncIterator]();
   let latest: unknown;

@@ -25,7 +25,7 @@ interface Proxy {
   readonly configure: (directory: string, port: number, nodePort: number) => Promise<readonly string[]>;
 }
 
-/** Returns the code block of the guide that starts with `beginning`, with the node's port substituted. */
+/** Returns the guide's code block that starts with `beginning`, with the node's port substituted. */
 const blockOf = async (beginning: string, nodePort: number): Promise<string> => {
   const page = await readFile(PAGE, "utf8");
   const at = page.indexOf(`\n${beginning}`);

@@ -102,8 +102,8 @@ describe("the systemd unit file", () => {
       if (word.includes("@")) expect(["@system-service", "~@privileged", "@resources"]).toContain(word);
   });
 
-  // Before systemd 252, commands that run before `ExecStart=` get no credentials. `RestartPreventExitStatus=` does not
-  // apply to such commands in any version.
+  // Before systemd 252, commands that run before `ExecStart=` receive no credentials. `RestartPreventExitStatus=` does
+  // not apply to such commands in any version.
   it("the unit runs no other command before the node starts", () => {
     expect(unit).not.toMatch(/^Exec(StartPre|Condition)=/m);
   });

@@ -1,11 +1,11 @@
 import type { Random } from "./random.js";
 
-/** A parser of untrusted input that is to be fuzzed. */
+/** A fuzz target: a parser that handles untrusted input. */
 export interface FuzzTarget {
   readonly name: string;
   /** The target's weight when cases are distributed. The weights add up to about a thousand. */
   readonly share: number;
-  /** Generates an input from a sample, which may be mutated. */
+  /** Generates an input by picking a sample and possibly mutating it. */
   readonly input: (random: Random) => Uint8Array | string;
   /**
    * Parses the input and returns whether it was accepted. Throws the package's own error if the input is invalid, or a
@@ -24,5 +24,5 @@ export class Violation extends Error {
   override readonly name = "Violation";
 }
 
-/** Longer inputs are truncated, because the time and memory limits assume this size. */
+/** Longer inputs are truncated, because the time and memory limits assume inputs of at most this size. */
 export const INPUT_BYTES_MAX = 128 * 1024;

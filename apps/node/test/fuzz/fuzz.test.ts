@@ -45,7 +45,7 @@ it("every parser accepts or rejects any input without crashing, hanging or using
   say(`${"reader".padEnd(34)}     cases  accepted  slowest ms   mean µs\n${table(figures)}`);
   say(`fuzz: done in ${Math.round((performance.now() - startedAtMs) / 1_000)} s, seed ${seed}`);
   if (cases < CASES) return;
-  // Every parser must accept some inputs. Otherwise, its generator is not testing much.
+  // Every parser must accept some inputs. If it rejects them all, its generator exercises very little of the parser.
   for (const { name, accepted, cases: count } of figures) {
     expect(accepted, `${name}: accepted`).toBeGreaterThan(0);
     expect(count - accepted, `${name}: refused`).toBeGreaterThan(0);

@@ -18,8 +18,8 @@ export interface FuzzFigures {
 }
 
 /**
- * The CPU time limit for one case. A case that exceeds it in wall time is measured again, because the machine may have
- * been busy.
+ * The CPU time limit for one case. If a case's elapsed time exceeds the limit, the case is measured again, because the
+ * machine may have been busy.
  */
 const CASE_MS_MAX = 500;
 /** The memory limit of the process while it reads inputs of up to 128 KiB. */

@@ -72,7 +72,7 @@ const damagedOf =
   (random: Random): string =>
     damagedText(random.pick(texts), random, words, texts);
 
-/** Checks that any accepted JSON parses to the same value as with `JSON.parse`. */
+/** Checks that any JSON that the parser accepts yields the same value as `JSON.parse` does. */
 const readJson = (text: string): boolean => {
   const json = parseJson(text);
   if (JSON.stringify(json) !== JSON.stringify(JSON.parse(text)))

@@ -1,6 +1,8 @@
 import type { Random } from "./random.js";
 
-/** A node of a nested format: plain bytes, or a container with a tag, whose length is computed from its parts. */
+/**
+ * A tree node in a nested format: either plain bytes, or a tagged container whose length is computed from its children.
+ */
 export type Tree = { readonly bytes: Uint8Array } | { readonly tag: number; readonly parts: readonly Tree[] };
 
 export interface TreeFormat {
@@ -10,7 +12,7 @@ export interface TreeFormat {
   readonly hostile: readonly Uint8Array[];
 }
 
-/** Removes, repeats, moves or replaces one part of `tree`, keeping the surrounding lengths and counts correct. */
+/** Removes, repeats, moves or replaces one subtree of `tree`, keeping the enclosing lengths and counts correct. */
 export const mutatedTree = (
   tree: Tree,
   random: Random,

@@ -114,8 +114,8 @@ const readMessage = (input: Uint8Array, direction: Direction): boolean => {
 };
 
 /**
- * Feeds frames to the reader in random pieces. The reader must return the same frames or an error, and must never
- * buffer more than it has received.
+ * Feeds frames to the reader in randomly sized chunks. The reader must return the same frames or an error, and must
+ * never buffer more bytes than it has received.
  */
 const readFrames = (input: Uint8Array, random: Random): boolean => {
   const reader = new FrameReader({ frameBytesMax: 4_096 });

@@ -363,7 +363,7 @@ describe("imports on disconnected nodes", () => {
     await shopToken(hq.node, "shop-1");
     for (const area of ["shop-1", "shop-2"]) await hq.import(`number,name,area\n1,tea,${area}\n`, ...BY_NUMBER);
     expect((await hq.content()).map(({ area }) => area).sort()).toEqual(["shop-1", "shop-2"]);
-    // The deletion in one area does not affect the same key in a third area.
+    // Deleting the entry in one area does not prevent importing the same key into a third area.
     await hq.node.remove((await hq.node.export()).match(/"uuid":"([^"]+)"[^\n]*"shop-2"/)?.[1] as string);
     await hq.import("number,name,area\n1,tea,shop-3\n", ...BY_NUMBER);
     expect((await hq.content()).map(({ area }) => area).sort()).toEqual(["shop-1", "shop-3"]);

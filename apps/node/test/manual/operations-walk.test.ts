@@ -67,7 +67,7 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
   const backups = join(a.directory, "backups");
   await mkdir(backups);
   const left = new Set(shown);
-  /** Runs a command from a guide, with the names of the test nodes in place of those in the example. */
+  /** Runs a command from a guide, replacing the example node names with the names of the test nodes. */
   const follow = async (
     line: string,
     exitCodes = [0],

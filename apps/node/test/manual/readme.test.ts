@@ -26,7 +26,7 @@ it("runs the README's first example", async () => {
       continue;
     }
     const script = `concordat() { "${process.execPath}" "${CLI}" "$@"; }; ${line}`;
-    // Rejects for an exit code other than 0.
+    // `run` rejects if the script exits with a nonzero code.
     await run("/bin/sh", ["-c", script], { cwd, env: cleanEnvironment() });
   }
   expect(await daemon?.stop()).toBe(0);

@@ -91,7 +91,8 @@ it("a four-node cluster keeps working when one node is removed, one changes its 
   expect(await Promise.all([a, b, c].map((node) => node.has(secret)))).toEqual([false, false, false]);
   await d.stop();
 
-  // Another node moves to a new port, first in the membership and then in its own configuration.
+  // Another node moves to a new port. The port is changed first in the membership, and then in the node's own
+  // configuration.
   const moved = TestNode.inDirectory(c.directory, await freePort());
   joined.push(moved);
   expect(await b.run("members", "rename", c.origin, moved.origin)).toMatchObject({ exitCode: 0 });
@@ -230,9 +231,7 @@ describe("renaming a member", () => {
     const b = await addNode(a);
     const before = await readFile(b.configFile, "utf8");
     const rename = async (to: string) => (await a.run("members", "rename", b.origin, to)).stderr;
-    expect(await rename(`repl://name.invalid:${b.port}`)).toMatch(
-      /does not lead to .*Open the port|Correct the origin/,
-    );
+    expect(await rename(`repl://name.invalid:${b.port}`)).toMatch(/Cannot reach .*Open the port|Correct the origin/);
     expect(await rename(a.origin)).toMatch(/belongs to another member/);
     expect(await rename("b.example")).toMatch(/not a valid origin/);
     expect(await readFile(b.configFile, "utf8")).toBe(before);
@@ -412,7 +411,7 @@ it("partners configured in server.toml can coexist with cluster members", async 
   const b = await addNode(a);
   await expectReplicating([a, byHand, b]);
   expect((await members(a)).members).toHaveLength(2);
-  // A reload keeps the members.
+  // Reloading the configuration preserves the members.
   await a.reload();
   await expectReplicating([a, byHand, b]);
   const exported = (await b.run("members", "export")).stdout;
@@ -463,7 +462,7 @@ it("after a certificate renewal, the other members keep no copy of the old certi
   await expectReplicating([a, b]);
 });
 
-/** Returns the other nodes' certificates that a node has stored, from all of its files. */
+/** Returns the certificates of other nodes that are stored in any of a node's files. */
 const pinnedIn = async (node: TestNode): Promise<readonly string[]> => {
   const { members: known } = await members(node);
   const learned = await readFile(join(node.directory, "data/learned-partner-certificates.json"), "utf8").catch(

@@ -70,7 +70,8 @@ it("renews certificates without rejecting or losing any writes, and persists the
   await converge(a, b);
   expect([await a.config(), await b.config()]).toEqual(configs);
 
-  // The status names the file with the learned certificates. Deleting that file makes the node forget them.
+  // The status reports the path of the file that contains the learned certificates. Deleting that file makes the node
+  // forget them.
   const { learnedCertificatesFile = "", partners } = await b.status();
   expect(partners[0]?.learnedCertificates).toMatchObject([
     { fingerprintSha256: second, signedBy: first, inUseSince: expect.any(String) },

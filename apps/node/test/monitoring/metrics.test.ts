@@ -37,7 +37,7 @@ describe("GET /metrics", () => {
     await fetchOnce({ socketPath: b.socketPath, path: "/v1/entries/11111111-1111-4111-8111-111111111111" });
     await fetchOnce({ socketPath: b.socketPath, path: "/v1/no/such/place" });
 
-    // Nothing has happened in between, so the metrics and the status must agree.
+    // Wait until no pull happens between the reads, so that the metrics and the status must agree.
     const { metrics, status } = await eventually(
       async () => ({ before: await b.status(), metrics: await metricsOf(b), status: await b.status() }),
       ({ before, status: { partners } }) =>

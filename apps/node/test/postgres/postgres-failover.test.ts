@@ -125,7 +125,7 @@ describe.runIf(HAS_PATRONI)("a node on a Patroni cluster whose primary is killed
     expect(survivors).toContain(deleted);
     const onPartners = [...(await uuidsOn(partner)), ...(await uuidsOn(shop))];
 
-    // In production, a supervisor such as systemd would restart the hub. The clients write again before the hub has
+    // In production, a supervisor such as systemd would restart the hub. The clients resume writing before the hub has
     // caught up.
     await hub.start();
     await countVisit();

@@ -11,7 +11,7 @@ interface ArchivedFile {
   readonly bytes: number;
 }
 
-/** Packs the files under `directory` that `accepts` selects, together with their permissions. */
+/** Packs the files under `directory` that match `accepts`, together with their permissions. */
 export const packFolder = (directory: string, accepts: (path: string) => boolean = () => true): Buffer => {
   const paths = readdirSync(directory, { recursive: true, encoding: "utf8" })
     .filter((path) => statSync(join(directory, path)).isFile() && accepts(path))
@@ -25,7 +25,7 @@ export const packFolder = (directory: string, accepts: (path: string) => boolean
   return brotliCompressSync(whole, { params: { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS } });
 };
 
-/** Extracts an archive from `packFolder` into `directory`. New directories get mode 0700. */
+/** Extracts an archive created by `packFolder` into `directory`. New directories are created with mode 0700. */
 export const unpackFolder = (archive: string | URL, directory: string): void => {
   const whole = brotliDecompressSync(readFileSync(archive));
   const head = whole.indexOf("\n");

@@ -5,9 +5,9 @@ import { concordat, startServer, stopServer, until } from "./make-commands.js";
 import { HQ_PORT, type ShownCluster, shownMember } from "./shown-cluster.js";
 
 /**
- * Creates three nodes under `directory`: a full node (`hq`), an outbound-only node (`laptop`) and a site (`shop`).
- * They share a schema, and `hq` has two imports that can be undone. The laptop and the shop each hold writes that they
- * made while `hq` was offline, and the shop was killed.
+ * Creates three nodes under `directory`: a full node (`hq`), an outbound-only node (`laptop`) and a site (`shop`). They
+ * share a schema, and `hq` has two imports that can be undone. The laptop and the shop each have unsent writes that
+ * they made while `hq` was offline. The shop was killed instead of being shut down.
  */
 export const makeCluster = async (directory: string): Promise<ShownCluster> => {
   const [hq, laptop, shop] = [join(directory, "hq"), join(directory, "laptop"), join(directory, "shop")];

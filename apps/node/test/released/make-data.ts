@@ -77,12 +77,13 @@ for (const directory of [killed, partner]) mkdirSync(directory);
 await makeNodeFiles(killed, partner);
 const made = await runKilled<MadeDatabase>("make-database.mjs", join(killed, "data"));
 const files = readdirSync(join(killed, "data")).join("\n");
-// Expect three databases: the current one, the one that a restore replaced, and the one from an interrupted refresh.
+// Expect three databases: the current database, the database that a restore replaced, and a partial database from an
+// interrupted refresh.
 if (!/\.journal$/m.test(files) || files.match(/\.mdb$/gm)?.length !== 3)
   throw new Error(`Expected a journal and three databases, but found:\n${files}`);
 archive("killed-node");
 
-// From here on, the clock of this process and its commands is set to the time of the last write to the database.
+// From here on, this process and its commands use a clock that is set to the time of the last write to the database.
 process.env.AHEAD_MS = String(Number(process.env.AHEAD_MS) + made.aheadMs);
 const shownAt = new Date().toISOString();
 
@@ -99,7 +100,7 @@ const server = await startServer(scripted);
 write("commands.json", await shownCommands((...args) => runConcordat(scripted, args)));
 await stopServer(server);
 
-// The library can read custom merge types, which the daemon does not know.
+// Use the library, because it can read the custom merge types that the daemon does not support.
 const replica = await openReplica({ storage: lmdbStorage(join(stopped, "data")), attributes: SCHEMA });
 const content = await shownContent(replica);
 await replica.close();

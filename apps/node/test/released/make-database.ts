@@ -203,7 +203,7 @@ const unread = await a.replica.create({ ...note, title: "not read yet" });
 const token = a.replica.token();
 await changes.return?.();
 
-// Interrupt a refresh, which writes to a second database. There are enough entries that some are stored before it
+// Interrupt a refresh, which writes to a second database. Create enough entries that some are stored before the refresh
 // stops.
 await b.replica.transact(async (tx) => {
   for (let index = 0; index < 160; index += 1) await tx.create({ ...note, title: `only at B ${index}` });

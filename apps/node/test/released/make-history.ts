@@ -17,9 +17,9 @@ const KINDS = defineKinds({
 });
 
 /**
- * Creates a node that records history in `directory`. It has a reverted price change, an order and its line that a
- * revert has restored, compound keys, a cluster token and several writers. `identity.concordat` is a backup with the
- * node's identity.
+ * Creates a node in `directory` with history turned on. Its data includes a reverted price change, an order and an
+ * order line that were restored by a revert, compound keys, a cluster token and several writers. `identity.concordat`
+ * is a backup that includes the node's identity.
  */
 export const makeHistory = async (directory: string): Promise<StoredHistory> => {
   const run = (...args: string[]): Promise<string> => concordat(directory, args);

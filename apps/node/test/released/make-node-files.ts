@@ -2,7 +2,7 @@ import { appendFile, readdir, readFile, unlink, writeFile } from "node:fs/promis
 import { join } from "node:path";
 import { concordat, startServer, stopServer, until } from "./make-commands.js";
 
-/** The origins in the stored files. Tests use other ports, so these ports are free. */
+/** The origins recorded in the stored files. Tests use other ports, so these ports are free. */
 const [A, B] = ["repl://localhost:8444", "repl://localhost:8445"];
 
 export const ATTRIBUTES = `

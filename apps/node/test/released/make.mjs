@@ -16,7 +16,7 @@ const HERE = fileURLToPath(new URL(".", import.meta.url));
 const REPOSITORY = join(HERE, "../../../..");
 
 /**
- * The simulated time at which the data is created. Certificates are valid from this time, and tests set their clocks
+ * The simulated time at which the data is created. Certificates become valid at this time, and tests set their clocks
  * relative to it.
  */
 const MADE_AT = "2026-01-01T00:00:00Z";

@@ -1,7 +1,10 @@
-/** The commits that count as releases. Their data is stored in this folder. */
+/** The commits that are treated as releases. Their data is stored in this folder. */
 export const RELEASES = ["06b3216", "8a97856", "bba23fc", "700e82c", "8500a0a"] as const;
 
-/** The releases that have sites, outbound-only nodes and a shared schema. Each of them has a cluster fixture. */
+/**
+ * The releases that support sites, outbound-only nodes and a shared schema. Each of these releases has a cluster
+ * fixture.
+ */
 export const CLUSTER_RELEASES = RELEASES.slice(RELEASES.indexOf("700e82c"));
 
 /** The releases that record history. Each of them has a node fixture that contains reverts. */

@@ -1,10 +1,10 @@
 import type { EntryJson } from "@concordat/http-api/json";
 import { parsedLines } from "./shown-node.js";
 
-/** The port of the full node. Signed membership statements contain it, so tests cannot choose another port. */
+/** The full node's port. It is part of the signed membership statements, so tests cannot choose another port. */
 export const HQ_PORT = 9454;
 
-/** What a released version reported about the stored cluster. */
+/** The output that a released version produced for the stored cluster. */
 export interface ShownCluster {
   /** The time of the last write. Tests set their clock to it. */
   readonly shownAt: string;

@@ -1,7 +1,7 @@
 import type { Replica } from "@concordat/replica";
 import { withoutMessage } from "./shown-node.js";
 
-/** A limit that exceeds the size of the stored data. */
+/** A query limit that is large enough to return all of the stored data. */
 const ALL = 1_000;
 
 /** Returns everything that an application can read from a replica, as JSON that can be compared between versions. */

@@ -4,7 +4,7 @@ import { parsedLines } from "./shown-node.js";
 /** The replication port of the stored node. The node's signed membership statement contains this port. */
 export const HISTORY_PORT = 9455;
 
-/** What a released version reported about the stored node that records history. */
+/** The output that a released version produced for the stored node that records history. */
 export interface StoredHistory {
   /** The time of the last write. Tests set their clock to it. */
   readonly shownAt: string;

@@ -25,8 +25,8 @@ const notYetValid = async (wrong: "clock" | "certificate"): Promise<Situation & 
   const [a, b] = await createPair();
   const madeMs = Date.now() + (wrong === "clock" ? 0 : HOURS_SECONDS * 1_000);
   await saveIdentity(join(a.directory, "data"), identityOf(a.origin, madeMs));
-  // Give this node a certificate that is valid under both the wrong and the correct clock. Otherwise, the node could
-  // detect that its own clock is behind.
+  // Give this node a certificate that is valid according to both the wrong clock and the correct clock. Otherwise, the
+  // node could detect that its own clock is behind.
   await saveIdentity(join(b.directory, "data"), identityOf(b.origin, Date.now() - 2 * HOURS_SECONDS * 1_000));
   for (const node of [a, b]) await node.addReplicationLines(QUICK);
   await a.addPartner(b);

@@ -45,7 +45,7 @@ const stopped = async (
   return { node, precious, ...more };
 };
 
-/** Sets up a node whose configuration has `wrong` in place of `right`. */
+/** Sets up a node whose configuration has the text `right` replaced with `wrong`. */
 const misconfigured = async (right: string | RegExp, wrong: string): Promise<Situation> => {
   const node = await createNode();
   const before = await node.config();
@@ -242,7 +242,7 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
     async () => {
       const situation = await synced();
       const { node } = situation;
-      // A refresh keeps the database that it replaces, so there are now two.
+      // A refresh keeps the database that it replaces, so the node ends up with two databases.
       await node.run("refresh-replication-consumer", "--from", situation.others[0].origin);
       await node.stop();
       const current = join(dataOf(node), "CURRENT");

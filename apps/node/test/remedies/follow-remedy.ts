@@ -31,7 +31,9 @@ export interface Situation {
 
 const CERTIFICATE = /certificate: "([^"]+)"/;
 
-/** Pins the certificate from `printed` in the configuration section for the partner `of`, replacing the old one. */
+/**
+ * Pins the certificate found in `printed` in the configuration section for partner `of`, replacing the old certificate.
+ */
 const pin = async (into: TestNode, of: string, printed: string): Promise<void> => {
   const [, certificate = ""] = CERTIFICATE.exec(printed) ?? [];
   expect(certificate, `a certificate in ${printed}`).not.toBe("");
@@ -51,7 +53,7 @@ export const followRemedy = async (remedy: Remedy, way: number, situation: Situa
       if (step.act === "run") {
         const text = commandText(step, step.on === undefined ? node.configFile : undefined);
         expect(remedyText(remedy, node.configFile)).toContain(text);
-        // If the remedy says to run `doctor` on another node, follow the advice that it gives there.
+        // If the remedy says to run `doctor` on another node, follow the advice that `doctor` prints on that node.
         if (step.argv?.[1] === "doctor" && at) {
           await followFindings(situation, at);
           continue;
@@ -100,7 +102,7 @@ export const followFindings = async (situation: Situation, node: TestNode): Prom
 };
 
 /**
- * Runs a command as it is printed. If the command asks for confirmation, reruns it with the option that it suggests.
+ * Runs a command exactly as it was printed. If the command asks for confirmation, reruns it with the suggested option.
  */
 const typed = async (
   text: string,

@@ -37,7 +37,7 @@ export const synced = async (
   return { node: a, others: [b], precious };
 };
 
-/** Makes `node` pin a different certificate than the one that `partner` presents. */
+/** Makes `node` pin a certificate that differs from the certificate that `partner` presents. */
 const mispin = async (node: TestNode, partner: TestNode): Promise<void> => {
   const other = identityOf(partner.origin).certificate.base64;
   const own = await partner.certificate();
@@ -59,7 +59,7 @@ export const strangers = async (): Promise<Situation & { readonly others: [TestN
   return { node: a, others: [b], precious };
 };
 
-/** Sets up a partner that has lost its database and has accepted writes since. */
+/** Sets up a partner that lost its database and has accepted writes since then. */
 const lostPrimary = async (): Promise<Situation> => {
   const [a, b] = await createSyncedPair(QUICK);
   const precious = [await a.put({ title: "precious" })];
@@ -116,13 +116,13 @@ const skewedBy = async (seconds: number): Promise<Situation> => {
   return { node: a, others: [b], acts: { "set-clock": set } };
 };
 
-/** Sets up a different program that listens on the partner's port. */
+/** Sets up an unrelated server that listens on the partner's port. */
 const impostor = async (kind: "tls" | "plain"): Promise<Situation> => {
   const situation = await synced();
   return { ...situation, acts: { "replace-program": await impersonate(situation.others[0], kind) } };
 };
 
-/** Replaces a node with a different program on its port. Returns a function that brings the node back. */
+/** Replaces a node with an unrelated server on the same port. Returns a function that brings the node back. */
 export const impersonate = async (partner: TestNode, kind: "tls" | "plain"): Promise<() => Promise<void>> => {
   const pem = await readFile(join(partner.directory, "data/identity.pem"), "utf8");
   await partner.stop();

@@ -30,7 +30,7 @@ export const joined = async (
   return { node: a, others: [b], precious };
 };
 
-/** The remaining certificate lifetime, which is long enough for a join on a busy machine. */
+/** The remaining lifetime of the certificate. It is long enough to complete a join on a busy machine. */
 const LASTS_MS = 120_000;
 
 /** Restarts the second node without the given files. */
@@ -83,8 +83,8 @@ export const MEMBER_SITUATIONS: Readonly<Record<MemberCode, Plants>> = {
   "pin-not-yet-valid": [
     async () => {
       const behindSeconds = 3 * 3_600;
-      // This certificate is valid under both the wrong and the correct clock. Otherwise, the node could detect that its
-      // own clock is behind.
+      // This certificate is valid according to both the wrong clock and the correct clock. Otherwise, the node could
+      // detect that its own clock is behind.
       const old = (origin: string) => identityOf(origin, Date.now() - 2_000 * behindSeconds);
       const situation = await joined(([a]) => saveIdentity(join(a.directory, "data"), old(a.origin)));
       const { node } = situation;

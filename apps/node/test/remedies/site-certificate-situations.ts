@@ -38,7 +38,7 @@ export const SITE_CERTIFICATE_SITUATIONS = {
   "own-certificate-not-yet-valid": async () =>
     withClock(await startChain({ beforeHub: agedCertificate(DAY_MS) }), -HOURS_SECONDS),
   "own-certificate-expiring": async () => {
-    // Leave a margin, because joining renews a certificate that expires within 30 days.
+    // Leave a margin, because a node renews its certificate on joining if the certificate expires within 30 days.
     const marginMs = 100_000;
     const chain = await startChain({ beforeJoin: agedCertificate(LIFETIME_MS - 30 * DAY_MS - marginMs) });
     advanceChainClock(marginMs);

@@ -38,7 +38,7 @@ export const SITE_CLUSTER_SITUATIONS = {
     };
     const chain = await startChain({ hasTwoHubs: true, beforeHub });
     const { headquarters, hub, shop } = chain;
-    // The shop would otherwise switch to the newer full node.
+    // Pause this link, because the shop would otherwise switch to the full node that runs the newer version.
     await headquarters.pause(shop);
     await headquarters.json("history", "on");
     const upgrade = (): Promise<void> => {

@@ -35,8 +35,8 @@ const shownAtHeadquarters = async (situation: SiteSituation, code: string): Prom
 };
 
 /**
- * Waits until headquarters shows the condition, and advances the clock meanwhile. A site reports a transient condition
- * only after 15 seconds, and sites count as online for a minute after their hub stops.
+ * Advances the clock until headquarters shows the condition. Time has to pass because a site reports a transient
+ * condition only after 15 seconds, and sites are considered online for a minute after their hub stops.
  */
 const appearsAtHeadquarters = async (situation: SiteSituation, code: string): Promise<Shown> => {
   await eventually(() => conditionAt(situation.shop, code), Boolean);

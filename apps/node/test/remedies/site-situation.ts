@@ -9,8 +9,8 @@ import type { Situation } from "./follow-remedy.js";
 import { QUICK } from "./link-situations.js";
 
 /**
- * A shop, the hub that it follows, and the full node on which the operator runs commands. That full node may be the hub
- * itself.
+ * A shop, the hub that it replicates with, and the full node on which the operator runs commands. That full node may be
+ * the hub itself.
  */
 export interface Chain {
   readonly shop: TestNode;
@@ -20,12 +20,12 @@ export interface Chain {
 
 /** A shop with a problem, together with the manual steps that its remedy may require. */
 export interface SiteSituation extends Chain, Pick<Situation, "acts" | "others" | "release" | "words"> {
-  /** Runs after the test has observed the condition. It removes the fault that has kept the shop from recovering. */
+  /** Runs after the test has observed the condition, and removes the fault that prevented the shop from recovering. */
   readonly beforeRemedy?: () => Promise<unknown>;
   readonly afterRemedy?: () => Promise<unknown>;
   /** The index of the remedy to follow, if the site offers several. */
   readonly way?: number;
-  /** Set if the site cannot report the condition, so that headquarters has to detect it. */
+  /** Set if the site cannot report the condition itself, in which case headquarters has to detect it. */
   readonly isFoundAtHeadquarters?: true;
 }
 
@@ -115,8 +115,9 @@ export const conditionAt = async (shop: TestNode, code: string): Promise<Conditi
 let chainAheadMs = 0;
 
 /**
- * Installs a clock for all nodes that start in this process during the test. Unlike `advanceClock`, advancing it also
- * affects the parts of a running node that have kept a reference to `Date.now`, such as its membership.
+ * Installs a clock for all nodes that start in this process during the test. Unlike `advanceClock`, advancing this
+ * clock also affects the components of a running node that have saved a reference to `Date.now`, such as the membership
+ * service.
  */
 export const installChainClock = (): void => {
   const { now } = Date;

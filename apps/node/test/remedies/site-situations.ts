@@ -60,7 +60,7 @@ const hubImpersonated = async (kind: "tls" | "plain"): Promise<SiteSituation> =>
   return { ...chain, acts: { "replace-program": await impersonate(chain.hub, kind) } };
 };
 
-/** Sets up a shop that is in the middle of receiving more data than the relay lets through. */
+/** Sets up a shop whose incoming transfer has stalled, because the relay lets only part of the data through. */
 const stalledTransfer = async (
   whileStopped = async (_: Chain): Promise<unknown> => undefined,
 ): Promise<SiteSituation> => {
@@ -78,7 +78,7 @@ const stalledTransfer = async (
 };
 
 /**
- * Sets up a shop or a hub that is limited to four writer UUIDs. The node restarts several times, and takes a new writer
+ * Sets up a shop or a hub that is limited to four writer UUIDs. The node restarts several times, and uses a new writer
  * UUID each time.
  */
 const restartLoop = async (writers: number, role: "shop" | "hub" = "shop"): Promise<SiteSituation> => {
@@ -150,7 +150,7 @@ const shopWithRenamedCopy = async (): Promise<SiteSituation> => {
     return eventually(isReported, Boolean, 3_000).catch(() => false);
   };
   await eventually(runCopy, Boolean);
-  // The shop joins again as a new member, and from then on the clone reports under the old membership.
+  // The shop rejoins as a new member. From then on, the clone reports under the shop's old member identity.
   return { ...chain, afterRemedy: () => copy.start() };
 };
 
@@ -169,8 +169,8 @@ const FULL_NODES_ONLY = "Only a full node has it, because it is about the sites 
 const TAKES_A_COPY = "A site takes a new copy instead, and its link is catching-up or refreshing meanwhile.";
 
 /**
- * Maps every condition to a setup that triggers it on a shop, or to the reason why headquarters can never see that
- * condition on a shop. The type forces an entry for each new condition.
+ * Maps every condition to a setup function that triggers it on a shop, or to a string that explains why headquarters
+ * can never see that condition on a shop. The type requires an entry for each new condition.
  */
 export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, SitePlant | string>> = {
   paused: async () => {
@@ -187,7 +187,7 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, SiteP
   "name-not-resolved": async () => {
     let isKnown = true;
     const { lookup } = dns;
-    // The name exists only in this mock, so no query leaves the machine.
+    // The host name exists only in this mock, so no DNS query leaves the machine.
     const mock = vi.spyOn(dns, "lookup").mockImplementation((name: string, ...rest: readonly unknown[]) => {
       if (name !== "hub.test" || isKnown)
         return Reflect.apply(lookup, dns, [name === "hub.test" ? "127.0.0.1" : name, ...rest]);
@@ -244,7 +244,8 @@ export const SITE_SITUATIONS: Readonly<Record<keyof typeof REPORTED_KINDS, SiteP
   "stamped-ahead": async () => {
     const chain = await startChain({ hasTwoHubs: true });
     const { headquarters, hub, shop } = chain;
-    // A link to headquarters would confirm the shop's clock, and the shop would then correct its timestamps at once.
+    // Pause the link to headquarters, which would otherwise confirm the shop's clock and let the shop correct its
+    // timestamps immediately.
     await headquarters.pause(shop);
     await hub.stop();
     const { acts: _, ...situation } = await withClock(chain, 86_400);

@@ -107,7 +107,10 @@ it("reports each link state in status --json, /readyz, /metrics, the web UI and 
   throttle.allow(1_000_000);
   await a.resume(throttled);
   const beforeSilent = await a.config();
-  /** A partner stays in the never-connected state for only a few seconds. */
+  /**
+   * Adds a partner that never responds. This is repeated before each check, because a partner stays in the
+   * never-connected state for only a few seconds.
+   */
   const addSilent = async (): Promise<void> => {
     await a.writeConfig(beforeSilent);
     await a.reload();

@@ -25,7 +25,7 @@ describe("a data directory that was rolled back", () => {
     await a.stop();
     await cp(data, copy, { recursive: true });
     await a.start();
-    // A restart without a rollback keeps the writer UUID, and so adds no row to the version vector.
+    // A restart without a rollback keeps the writer UUID, so no row is added to the version vector.
     expect((await a.status()).writerUuid).toBe(before);
     const forgotten = await a.put({ title: "forgotten" });
     await converge(a, b);

@@ -28,7 +28,7 @@ it("paused replication with a partner is reported everywhere, stays paused after
   await a.restart();
   const { partners } = await a.linkIs(b, "paused");
   expect(Date.parse(partners[0]?.pausedSince ?? "")).toBeLessThan(Date.now());
-  // The node has pulled nothing since its start, but remembers earlier pulls.
+  // The node has not pulled since it restarted, but it still reports the lag based on earlier pulls.
   expect(partners[0]?.lag?.secondsMax).toBeGreaterThan(0);
   expect(Date.parse(partners[0]?.forcedRefreshAt ?? "")).toBeGreaterThan(Date.now());
   await a.put({ title: "while it is paused" });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { REPOSITORY_FILES, textOfFile } from "../testing/repository-files.js";
 
-/** The units that pages use, converted to the units of the code: bytes and milliseconds. */
+/** Conversion factors from the units in the documentation to the units in the code (bytes and milliseconds). */
 const UNITS: Readonly<Record<string, number>> = {
   KiB: 2 ** 10,
   MiB: 2 ** 20,
@@ -15,9 +15,9 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 /**
- * A page links a number to a constant with a comment right after the number:
- * `4 MiB<!-- = protocol/src/limits entryBytesMax -->`. The comment contains a prefix of the file's path relative to
- * `packages`, and the name of the constant.
+ * Matches a documented number that is tied to a constant by a comment right after it: `4 MiB<!-- = protocol/src/limits
+ * entryBytesMax -->`. The comment contains a prefix of the file's path relative to `packages`, and the name of the
+ * constant.
  */
 const STATED_FIGURE = /(\d[\d,]*)(?:\s(\w+))?<!-- = (\S+ \w+) -->/g;
 

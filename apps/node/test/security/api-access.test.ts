@@ -214,7 +214,7 @@ describe("the data API over TLS", () => {
     const lineage = "live/node-a.example";
     await mkdir(join(certbot, "renewal-hooks/deploy"), { recursive: true });
     await mkdir(join(certbot, lineage), { recursive: true, mode: 0o700 });
-    /** Writes numbered files and links to them, as certbot does. */
+    /** Writes numbered certificate files and creates symbolic links to them, as certbot does. */
     const renew = async (number: number): Promise<string> => {
       const archive = join(certbot, `archive/${number}`);
       await mkdir(archive, { recursive: true });

@@ -55,7 +55,8 @@ it("the token for the documented Prometheus job works on every full node, but no
   await shop.linkIs(a, "in-sync");
   expect(await atShop(token)).toBe(401);
 
-  // After the node that created the token is removed, that node rejects the token, but the other nodes still accept it.
+  // Once the node that created the token has been removed from the cluster, that node rejects the token, but the other
+  // nodes still accept it.
   await b.json("members", "remove", a.origin);
   await later.restart();
   expect([await atA(token), await atB(token), await atLater(token)]).toEqual([401, 200, 200]);

@@ -18,7 +18,10 @@ useProcesses();
 /** `npm run test:long -- fleet` sets this to 1,000. */
 const SITES = Number(process.env.CONCORDAT_FLEET_SITES ?? 10);
 const DEADLINE_MS = 100_000 + 600 * SITES;
-/** The sites share one process. If more of them were busy at once, the connections of the others would time out. */
+/**
+ * The maximum number of sites that are busy at once. The sites share one process, so a higher number would make the
+ * other sites' connections time out.
+ */
 const BUSY_AT_ONCE = 16;
 /**
  * The failover delay. It is long enough that a site does not mistake a stall in the shared process for a hub failure.
@@ -92,7 +95,7 @@ const sell = async ({ orders, replica, till }: Shop): Promise<void> => {
   orders.push(result);
 };
 
-/** Records one sale at each shop, and waits until its hub has the sale. */
+/** Records one sale at each shop, and waits until the sale has reached the shop's hub. */
 const sellAndSend = async (shops: readonly Shop[]): Promise<void> => {
   const left = [...shops];
   const work = async (): Promise<void> => {

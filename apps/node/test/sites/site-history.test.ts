@@ -38,7 +38,7 @@ it("history and revert recognise a site, even if it follows a different full nod
   ]) {
     const { exitCode, stderr } = await shop.run(...command);
     expect.soft(exitCode).toBe(1);
-    expect.soft(stderr).toMatch(/A site never receives the records of full nodes.*Run the command on a full node/s);
+    expect.soft(stderr).toMatch(/A site only has the history records.*Run the command on a full node/s);
     expect.soft(stderr).not.toContain("no such transaction");
   }
   expect
@@ -47,10 +47,11 @@ it("history and revert recognise a site, even if it follows a different full nod
 
   await shop.stop();
   for (const node of [hub, other]) await siteIs(node, "shop-7", ({ isOnline }) => !isOnline);
-  // After a restart, the node that the site followed has no connection from which to learn the site's server UUID.
+  // Restart the site's hub, so that the hub no longer has a connection from which it could learn the site's server
+  // UUID.
   await hub.restart();
   for (const node of [hub, other]) {
     expect.soft((await node.run("history")).stdout.match(/ shop-7 +created /g)).toHaveLength(2);
-    expect.soft((await node.run("revert", id, "--dry-run")).stderr).toContain("shop-7 (its writes had arrived at");
+    expect.soft((await node.run("revert", id, "--dry-run")).stderr).toContain("shop-7 (writes received up to");
   }
 });

@@ -93,7 +93,7 @@ it("invite and join reject invalid site options without consuming a token", asyn
   const hq = await startNode();
   for (const [options, text] of [
     ["--writes a", "--reads"],
-    ["--reads a --writes b", 'Add "b" to the areas that it reads'],
+    ["--reads a --writes b", 'Add "b" to its readable areas'],
     ["--reads a,,b", 'Invalid area ""'],
     ["--reads a --writes a --read-only", "--read-only cannot"],
   ] as const)
@@ -162,7 +162,7 @@ it("a removed site receives no more changes, and can rejoin with other areas wit
   );
   expect([await shop.has(offer), await shop.has(late)]).toEqual([true, false]);
 
-  // The node that admitted the other site leaves, and that site keeps replicating.
+  // The node that admitted the other site leaves the cluster, and that site continues to replicate.
   await b.json("members", "remove", a.origin);
   await arrives(await other.put({ title: "goes to the node that is left" }), b);
   await holdsItsPart(other, b);

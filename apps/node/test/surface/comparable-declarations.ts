@@ -38,8 +38,8 @@ interface Edit extends Span {
 export type KnownMembers = ReadonlyMap<string, ReadonlySet<string>>;
 
 /**
- * The types that applications receive and pass back but never construct, and that may therefore gain required members.
- * A type that applications construct may only gain optional members.
+ * The types that applications receive and pass back but never construct. These types may gain required members, whereas
+ * a type that applications construct may only gain optional members.
  */
 export const MADE_BY_LIBRARIES = ["Replica", "Transaction", "Identity", "Certificate", "DeclaredKind", "RowSearch"];
 
@@ -56,11 +56,14 @@ const RAISED_LIMITS = [".MEMBERS_MAX", ".STATEMENTS_MAX"];
 export class ComparableDeclarations {
   readonly #source: Buffer;
   readonly #tree: Node;
-  /** swc's positions are byte offsets that continue from the previous file. */
+  /**
+   * The position at which this file starts. swc's positions are byte offsets that continue from the previously parsed
+   * file.
+   */
   readonly #start: number;
 
   constructor(text: string) {
-    // swc counts positions from the first token after any comment.
+    // Prepend a statement, because swc's starting position is the first token after any leading comment.
     const marked = `export {};\n${text}`;
     this.#source = Buffer.from(marked);
     this.#tree = parseSync(marked, { syntax: "typescript" }) as unknown as Node;

@@ -100,7 +100,7 @@ const writeComparable = (
         files: new Map(declarations.map(([path, declaration]) => [path, declaration.text(unionsFor(path))])),
       };
     });
-    // The compiler treats two packages with equal names and versions as the same.
+    // Use distinct versions, because the compiler treats two packages with the same name and version as identical.
     writePackages(comparable, join(directory, version, "node_modules/@concordat"), `1.0.0-${version}`);
   }
 };
@@ -123,8 +123,8 @@ interface ExportedName {
 }
 
 /**
- * Functions whose types are inferred from an application's kinds, so the compiler cannot compare them between versions.
- * An application that uses them is compiled instead.
+ * Functions whose types are inferred from an application's kinds. The compiler cannot compare these types between
+ * versions, so the test compiles an application that uses the functions instead.
  */
 const GENERIC = ["defineKinds", "openReplica"];
 

@@ -7,7 +7,9 @@ import { openapiDocument } from "@concordat/http-api/testing";
 import { errorCodeTables } from "../../src/reference/error-codes-page.js";
 import { metricsOf } from "../../src/reference/metrics-page.js";
 
-/** Names and types as JSON. Lists are unordered. Lists and objects may grow. */
+/**
+ * A JSON description of public names and types. Lists are unordered. Later versions may add items to lists and objects.
+ */
 export type Surface = string | number | readonly Surface[] | { readonly [name: string]: Surface };
 
 /** Returns everything that scripts and peers rely on, except the libraries' types. */
@@ -124,7 +126,7 @@ const typeOf = (schema: Schema): Surface => {
   return members.length > 0 ? Object.fromEntries(members) : [schema.type ?? "any"].flat().join(" or ");
 };
 
-/** Returns the paths at which `now` lacks a part of `released` or has a different type. */
+/** Returns the paths at which something in `released` is missing from `now` or has a different type. */
 export const missingIn = (now: Surface | undefined, released: Surface, place = ""): string[] => {
   if (Array.isArray(released)) {
     const all = Array.isArray(now) ? now : [now];

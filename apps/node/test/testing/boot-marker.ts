@@ -1,8 +1,8 @@
 import { lmdbStorage } from "@concordat/storage-lmdb";
 
 /**
- * Replaces the boot marker of a stopped node's data directory, and returns the previous text. An empty `text` has the
- * effect of a reboot, and `undefined` leaves the marker unchanged.
+ * Replaces the boot marker in a stopped node's data directory, and returns the previous contents. An empty `text`
+ * simulates a reboot, and `undefined` leaves the marker unchanged.
  */
 export const exchangeBootMarker = async (directory: string, text?: string): Promise<string> => {
   const storage = lmdbStorage(directory);

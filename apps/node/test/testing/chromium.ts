@@ -7,8 +7,8 @@ const SCRIPT = fileURLToPath(new URL("../../../../scripts/chromium.mjs", import.
 const found = spawnSync(process.execPath, [SCRIPT], { encoding: "utf8" });
 
 /**
- * Whether Chromium is installed. It is required when `CI=true`. Otherwise, a missing browser skips the browser tests
- * and prints the reason.
+ * Whether Chromium is installed. Chromium is required when `CI=true`. Otherwise, if it is missing, the browser tests
+ * are skipped and the reason is printed.
  */
 export const hasChromium = found.status === 0;
 if (!hasChromium) {
@@ -31,7 +31,7 @@ export const launchChromium = async (): Promise<Browser> => {
   return browser;
 };
 
-/** Launches Chromium with a profile in `directory`. Without a profile, it keeps IndexedDB only in memory. */
+/** Launches Chromium with a profile in `directory`. Without a profile, Chromium keeps IndexedDB only in memory. */
 export const launchChromiumWithProfile = (directory: string): Promise<BrowserContext> =>
   chromium.launchPersistentContext(directory, LAUNCH_OPTIONS);
 

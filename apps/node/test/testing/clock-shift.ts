@@ -24,7 +24,7 @@ export const advanceClock = (ms: number): void => {
 export class MovableClock {
   constructor(public secondsAhead: number) {}
 
-  /** Runs `start` so that it, and all asynchronous work that it begins, reads this clock. */
+  /** Runs `start` with this clock. All asynchronous work that `start` begins uses this clock too. */
   run<T>(start: () => T): T {
     return clocks.run(this, start);
   }

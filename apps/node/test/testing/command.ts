@@ -26,8 +26,8 @@ export interface CommandOptions {
 
 /**
  * Runs `concordat …` without a terminal. The command runs in this process if possible, which is about thirty times
- * faster than spawning it. `server`, concurrent commands, other versions and commands on a simulated machine get their
- * own process.
+ * faster than spawning it. A separate process is used for `server`, concurrent commands, other versions and commands on
+ * a simulated machine.
  */
 export const runCommand = async (args: readonly string[], options: CommandOptions): Promise<CommandResult> => {
   const isElsewhere = (options.program ?? CLI) !== CLI || (options.machine ?? []).length > 0;

@@ -14,14 +14,14 @@ export interface LogLine {
 
 const LAST_LINES = 20;
 /**
- * A generous startup timeout. A daemon that cannot start exits, so a slow one is probably just waiting for CPU time.
+ * A generous startup timeout. A daemon that cannot start exits, so a slow daemon is probably just waiting for CPU time.
  */
 const STARTS_WITHIN_MS = 200_000;
 
 abstract class LoggingDaemon {
   stderr = "";
 
-  /** Returns the complete log lines so far. */
+  /** Returns the complete log lines that have been written so far. */
   log(): LogLine[] {
     return this.stderr
       .split("\n")

@@ -6,8 +6,8 @@ import { setTimeout as sleep } from "node:timers/promises";
  */
 const INTERVAL_MS = { least: 10, most: 250 } as const;
 /**
- * The next delay is at least this fraction of the time waited so far. It is also at least `OF_LOOK` times as long as
- * the last poll took.
+ * The next delay is at least this fraction of the time waited so far. The delay is also at least `OF_LOOK` times the
+ * duration of the last poll.
  */
 const OF_WAITED = 1 / 5;
 const OF_LOOK = 2;

@@ -8,7 +8,7 @@ const WORKERS = 4;
 const worker = Number(process.env.VITEST_POOL_ID ?? 0) % WORKERS;
 let next = Math.floor(Math.random() * PORTS_PER_WORKER);
 
-/** Returns a free loopback port. Later calls do not return it again soon, so the test has time to bind it. */
+/** Returns a free loopback port. The port is not handed out again for a while, so the test has time to bind it. */
 export const freePort = async (): Promise<number> => {
   for (let tried = 0; tried < PORTS_PER_WORKER; tried += 1) {
     next = (next + 1) % PORTS_PER_WORKER;

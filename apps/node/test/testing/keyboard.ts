@@ -3,7 +3,7 @@ import type { Locator, Page } from "playwright-core";
 /** The maximum number of Tab presses that it may take to reach a control. */
 const TABS_MAX = 60;
 
-/** Operates a page with the keyboard only. It never clicks, and never sets the focus by script. */
+/** Operates a page using only the keyboard, without clicking or setting the focus from a script. */
 export class KeyboardUser {
   constructor(readonly page: Page) {}
 

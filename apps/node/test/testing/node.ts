@@ -64,8 +64,8 @@ const FOLDER = "concordat-test-";
 let folder = FOLDER;
 
 /**
- * Validates every status against its schema until the returned function is called. The schema is slow to load, so use
- * this in `beforeAll` only in files that put nodes into many states.
+ * Validates every status against its schema until the returned function is called. The schema is slow to load, so call
+ * this function (in `beforeAll`) only in test files that exercise many node states.
  */
 export const checkStatusShape = async (): Promise<() => void> => {
   const { nodeStatusShape } = await import("@concordat/http-api/testing");
@@ -276,7 +276,7 @@ export class TestNode {
     return this.ask("GET", `/v1/entries/${uuid}`);
   }
 
-  /** Returns whether the entry exists. A deleted entry does not count. */
+  /** Returns whether the entry exists and is not deleted. */
   async has(uuid: string): Promise<boolean> {
     const { status } = await fetchOnce({ socketPath: this.socketPath, path: `/v1/entries/${uuid}` });
     if (![200, 404, 410].includes(status)) throw new Error(`${this.origin} responded with status ${status}.`);

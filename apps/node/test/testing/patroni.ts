@@ -25,7 +25,7 @@ export const HAS_PATRONI = POSTGRES_PROGRAMS !== undefined && existsSync(PATRONI
 /**
  * Whether Patroni runs with its default timeouts, as in `npm run test:long`. A failover then starts when the dead
  * primary's lease in etcd expires. Otherwise the timeouts are so long that a busy machine cannot cause a failover, and
- * `killPrimary` revokes the lease instead of waiting.
+ * `killPrimary` revokes the lease instead of waiting for it to expire.
  */
 const HAS_DEFAULT_TIMEOUTS = process.env.CONCORDAT_PATRONI_TIMEOUTS === "default";
 const LONG_TIMEOUTS = { ttl: 900, retry_timeout: 300, loop_wait: 2 };
@@ -100,7 +100,7 @@ export class PatroniCluster {
     await this.#until(async () => (await this.query("SELECT 1 FROM pg_stat_replication")).length === 0);
   }
 
-  /** Kills the primary together with its Patroni, and resolves when Patroni has promoted a standby. */
+  /** Kills the primary together with its Patroni process, and resolves when Patroni has promoted a standby. */
   async killPrimary(): Promise<void> {
     const leader = await this.#etcdKey("leader");
     const primary = this.#members.find(({ name }) => name === leader?.value);
@@ -197,7 +197,7 @@ export class PatroniCluster {
     return (await response.json()) as T;
   }
 
-  /** Waits for a condition. An error counts as "not yet", because servers refuse connections while they start. */
+  /** Waits for a condition. An error is treated as "not yet", because servers refuse connections while they start. */
   async #until(holds: () => Promise<boolean>): Promise<void> {
     await eventually(
       () => holds().catch(String),

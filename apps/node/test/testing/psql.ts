@@ -15,7 +15,8 @@ export const POSTGRES_PROGRAMS = (existsSync(DEBIAN) ? readdirSync(DEBIAN) : [])
 export const psql = async (url: string, script: string, ...options: string[]): Promise<string> => {
   const args = ["--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1", ...options, url];
   const running = promisify(execFile)(join(POSTGRES_PROGRAMS ?? "", "psql"), args);
-  // psql exits without reading its input if it cannot connect. The exit code reports that.
+  // Ignore write errors, because psql exits without reading its input if it cannot connect. Its exit code reports that
+  // failure.
   running.child.stdin?.on("error", () => undefined).end(script);
   return (await running).stdout;
 };

@@ -14,7 +14,10 @@ const folderOf = (release: string): URL => new URL(`../released/${release}/`, im
 
 /** The output that a released version produced for its own data. */
 export interface Shown {
-  /** The time at which the output was recorded. At this time, the certificates are valid and nothing more is purged. */
+  /**
+   * The time at which the output was recorded. With the clock set to this time, the certificates are valid and no
+   * further data is purged.
+   */
   readonly shownAt: string;
   readonly made: MadeDatabase;
   readonly node: {

@@ -2,7 +2,10 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import type { TestNode } from "./node.js";
 
-/** Returns the resident memory of a node's process. macOS has no /proc, and a minimal Linux system has no `ps`. */
+/**
+ * Returns the resident memory of a node's process. Two methods are needed, because macOS has no /proc, and a minimal
+ * Linux system has no `ps`.
+ */
 export const residentMiB = ({ process: { pid } }: TestNode): number => {
   const kibibytes = existsSync("/proc/self/status")
     ? /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]

@@ -4,7 +4,10 @@ import { eventually } from "./eventually.js";
 import type { TestNode } from "./node.js";
 import { createCaller, createNode } from "./nodes.js";
 
-/** Returns an invitation token for a shop that reads the shared area and its own, and writes only its own. */
+/**
+ * Returns an invitation token for a shop that can read the shared area and its own area, and can write only to its own
+ * area.
+ */
 export const shopToken = async (inviter: TestNode, name: string): Promise<string> =>
   (await inviter.json<{ token: string }>("invite", "--name", name, "--reads", `all,${name}`, "--writes", name)).token;
 

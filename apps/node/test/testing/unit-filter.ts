@@ -37,7 +37,10 @@ const callsOf = async (words: readonly string[]): Promise<string[]> => {
   return (await Promise.all(calls)).flat();
 };
 
-/** The script that loads the filter. A negative number is a call that this architecture or libseccomp does not have. */
+/**
+ * The script that loads the filter. A negative call number means that this architecture or libseccomp does not support
+ * the call.
+ */
 const LOAD_FILTER = `
 import ctypes, errno, os, socket, sys
 KILL_PROCESS, ALLOW, PR_SET_NO_NEW_PRIVS = 0x80000000, 0x7fff0000, 38

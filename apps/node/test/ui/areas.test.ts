@@ -46,10 +46,10 @@ describe.runIf(hasChromium)("areas and sites in the data browser", () => {
   it("warns if an entry will not be replicated to any site, and moves an entry using the keyboard", async () => {
     const { hq, assam } = await openShop();
     const page = await open(hq, "/new?kind=salary");
-    await page.getByText("No site holds an entry without an area.").waitFor();
+    await page.getByText("Entries without an area are not replicated to any site.").waitFor();
     await page.getByRole("combobox", { name: "area", exact: true }).selectOption("Another area…");
     await page.getByLabel("Name of the other area").fill("bsael");
-    await page.getByText("No site holds the area “bsael”.").waitFor();
+    await page.getByText("No site stores the area “bsael”.").waitFor();
     expect(await barriersOnAnyScreen(page)).toEqual([]);
     await page.getByRole("button", { name: "Cancel" }).click();
 
@@ -65,7 +65,7 @@ describe.runIf(hasChromium)("areas and sites in the data browser", () => {
     await shop.create({ kind: "product", name: "House Blend", price: 5 });
     const page = await open(shop, "/data?kind=product");
     await cellOf(page, "Assam", "price").click();
-    await page.getByText("This site can only read the area “all”.").waitFor();
+    await page.getByText("This site has read-only access to the area “all”.").waitFor();
     expect(await page.locator("tbody :is(input:not([type=checkbox]), textarea, select)").count()).toBe(0);
     expect(await barriersOnAnyScreen(page)).toEqual([]);
     await page.keyboard.press("Escape");
@@ -80,7 +80,7 @@ describe.runIf(hasChromium)("areas and sites in the data browser", () => {
     await page.getByText("Deleted House Blend").waitFor();
 
     await visit(page, `/entry/${assam}`);
-    await page.getByText("This site can only read the area.").waitFor();
+    await page.getByText("This site has read-only access to the area.").waitFor();
     expect(await page.getByRole("button", { name: /^(Edit|Delete)$/ }).count()).toBe(0);
     await page.getByRole("link", { name: "Duplicate" }).click();
     const area = page.getByRole("combobox", { name: "area", exact: true });

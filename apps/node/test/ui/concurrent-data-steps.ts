@@ -105,7 +105,8 @@ export const DATA_STEPS: readonly Step[] = [
       await hq.patch(second, { state: "paid" });
       await hq.remove(third);
       await hq.patch(fourth, { note: "This change does not matter." });
-      // This order is paid at the last moment: after the web UI has read it again, and before the write arrives.
+      // This order is paid at the last moment: after the web UI has reread it, but before the web UI's write reaches
+      // the node.
       const late = others.pop() ?? "";
       const atLastMoment = [() => hq.patch(late, { state: "paid" })];
       await page.route("**/api/v1/transactions", async (route) => {
@@ -143,7 +144,7 @@ export const DATA_STEPS: readonly Step[] = [
       });
       await expectWrites(() => click("Restore Gunpowder"), "Could not restore Gunpowder");
       await hq.remove(teas.gunpowder);
-      await expectWrites(() => click("Restore Gunpowder"), "restored it and deleted it again");
+      await expectWrites(() => click("Restore Gunpowder"), "restored the entry and deleted it again");
     },
   },
   {
@@ -162,7 +163,7 @@ export const DATA_STEPS: readonly Step[] = [
       await hq.ask("POST", "/v1/transactions", { operations: [{ op: "create", uuid: chai, attributes, again: true }] });
       await expectWrites(() => click("Restore Chai"), "Could not restore Chai");
       await hq.remove(chai);
-      await expectWrites(() => click("Restore Chai"), "restored it and deleted it again");
+      await expectWrites(() => click("Restore Chai"), "restored the entry and deleted it again");
     },
   },
   {
@@ -232,7 +233,7 @@ export const DATA_STEPS: readonly Step[] = [
         () => hq.entry(teas.assam),
         ({ attributes }) => attributes.price === 61,
       );
-      await expectWrites(() => click("Use 13.5"), "It has changed since it was shown");
+      await expectWrites(() => click("Use 13.5"), "The conflict has changed since it was displayed");
     },
   },
 ];

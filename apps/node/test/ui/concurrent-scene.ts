@@ -36,7 +36,7 @@ export const openScene = async () => {
   await hq.patch(teas.darjeeling, { stock: 5, tags: ["black"], sizes: { small: 1, large: 2 } });
   const page = await openPage(hq);
 
-  /** Confirms an action, waits for its result, and expects exactly these changes. Null stands for a deletion. */
+  /** Confirms an action, waits for its result, and expects exactly these changes. `null` represents a deletion. */
   const expectWrites = async (
     confirm: () => Promise<unknown>,
     result: string | RegExp,

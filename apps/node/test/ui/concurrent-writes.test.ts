@@ -1,6 +1,6 @@
-// An operator uses every web UI control that writes data. Each time, a second client changes the same data
-// after the web UI has shown it and before the operator confirms. After each step, the second client's changes must be
-// intact, and only the still valid part of the operator's action may have been applied.
+// An operator uses every web UI control that writes data. Each time, a second client changes the same data after the
+// web UI has displayed it and before the operator confirms. After each step, the second client's changes must be
+// intact, and the operator's action must have been applied only where it is still valid.
 import { readdirSync, readFileSync } from "node:fs";
 import { join, parse } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -29,7 +29,7 @@ const CLIENTS = ["daemon", "data-api", "import-api", "request"];
 
 const CALL = /\b(?:acts\s*\.(?:perform|undo)|(?:api|daemon)\s*\.\w+|[a-z]+Import|post)(?=\()/g;
 
-/** The calls that only read. Any other call counts as a write, so that a new request is not overlooked. */
+/** The read-only calls. Any other call is treated as a write, so that a new request is not overlooked. */
 const READS = [
   ...["areas", "overview", "tokens"].map((name) => `daemon.${name}`),
   ...["conflicts", "conflictsNamed", "conflictsOf", "deleted", "entries", "entry"].map((name) => `api.${name}`),

@@ -51,7 +51,7 @@ const fill = async (node: TestNode, count: number): Promise<void> => {
         await transaction.create({
           kind: "order",
           number: at,
-          // Only some orders get a reference, because each reference adds an index row.
+          // Give only some orders a reference, because each reference adds an index row.
           ...(at % 10 > 5 && { customer: customers[at % CUSTOMERS] }),
         });
     });

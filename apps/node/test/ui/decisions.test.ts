@@ -14,7 +14,8 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
   afterAll(() => browser.close());
 
   /**
-   * Opens two replicas, runs `apart` while they are disconnected, reconnects them, and opens the first one's web UI.
+   * Opens two replicas, runs `apart` while they are disconnected, reconnects them, and opens the first replica's web
+   * UI.
    */
   const openShop = async (
     prepare: (here: Replica) => Promise<void>,
@@ -127,7 +128,7 @@ describe.runIf(hasChromium)("conflicts in the web UI", () => {
     const now = Date.now;
     const later = vi.spyOn(Date, "now").mockImplementation(() => now() + 30 * 24 * 3_600_000);
     onTestFinished(() => later.mockRestore());
-    // Without a partner, the purge depends only on the local clock.
+    // Disconnect the partner, so that the purge depends only on the local clock.
     disconnect();
     await here.purge();
     expect(await here.lookup(tea)).toEqual({ kind: "absent" });

@@ -264,7 +264,7 @@ describe.runIf(hasChromium)("the Overview, Nodes and Settings sections", () => {
     await showNode(page, c);
     await page.getByRole("button", { name: "Rename…" }).click();
     const renaming = page.getByRole("dialog", { name: `Rename ${labelOf(c)}` });
-    // This address leads to another node.
+    // This address belongs to a different node.
     const wrong = `repl://127.0.0.1:${a?.port}`;
     await renaming.getByLabel("New origin").fill(wrong);
     await renaming.getByText(`concordat members rename ${c.origin} ${wrong}`).waitFor();

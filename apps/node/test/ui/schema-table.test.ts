@@ -53,7 +53,7 @@ describe.runIf(hasChromium)("the table of a declared kind", () => {
     }
 
     // Delay the request for the first cell until the web UI has rejected the value in the next cell. The node then
-    // rejects the first value, and the two cells get focus in turn.
+    // rejects the first value too, and the two cells receive focus one after the other.
     let answer = (): void => {};
     const isTyped = new Promise<void>((resolve) => {
       answer = resolve;

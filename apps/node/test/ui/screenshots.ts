@@ -44,7 +44,7 @@ const take = async (page: Page, name: string, colorScheme: "light" | "dark" = "l
     });
 };
 
-/** Lets the shops take a varying number of orders each second. Returns the orders, newest first. */
+/** Makes the shops create a varying number of orders each second. Returns the orders, newest first. */
 const trade = async ({ shops, products }: DemoCluster): Promise<readonly string[]> => {
   const orders: string[] = [];
   for (let second = 0; second < TRADING_SECONDS; second++) {

@@ -1,7 +1,7 @@
 import { formatAge, formatDuration, formatTime, zoneAt } from "../model/quantity.js";
 import { useShell } from "./shell-context.js";
 
-/** Renders a time relative to the node's clock, such as `3 min ago` or `in 12 d`. Its tooltip has the exact time. */
+/** Renders a time relative to the node's clock, such as `3 min ago` or `in 12 d`. The tooltip shows the exact time. */
 export const Age = ({ at }: { readonly at: string }) => {
   const { nowMs } = useShell();
   const aheadMs = Date.parse(at) - nowMs;

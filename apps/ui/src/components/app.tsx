@@ -71,7 +71,7 @@ export const App = ({ daemon: client }: { readonly daemon: Daemon }) => {
   );
 };
 
-/** Returns the route to show. A replica inside an application has only the sections that show its data. */
+/** Returns the route to show. For an embedded replica, only the sections that display data are available. */
 const availableRoute = (route: AppRoute | undefined, isDaemon: boolean): AppRoute => {
   if (isDaemon) return route ?? { view: "overview" };
   return route === undefined || isClusterRoute(route) ? { view: "table" } : route;

@@ -5,8 +5,8 @@ import { Button, type ButtonLook } from "./button.js";
 export interface DialogButtonProps extends ButtonLook {
   readonly label: string;
   /**
-   * The name of the item that the action applies to. Only screen readers announce it, because sighted users can see the
-   * table row.
+   * The name of the item that the action applies to. It is exposed only to screen readers, because sighted users can
+   * see the table row.
    */
   readonly about?: string | undefined;
   readonly isDisabled?: boolean | undefined;

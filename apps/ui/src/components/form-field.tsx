@@ -52,7 +52,7 @@ export const SelectField = <Value extends string>({ label, hint, value, onValue,
   </Field>
 );
 
-/** Renders a group of radio buttons as cards, for a choice that needs explaining. */
+/** Renders a group of radio buttons as cards, for options that need a description. */
 export const ChoiceCards = <Value extends string>({ label, value, onValue, choices }: Chosen<Value>) => {
   const name = useId();
   return (

@@ -9,7 +9,7 @@ export interface PanelProps {
   readonly children: ComponentChildren;
 }
 
-/** Renders a titled part of a page, which screen readers can navigate to as a landmark. */
+/** Renders a titled section of a page, which screen readers can navigate to as a landmark. */
 export const Panel = ({ title, description, actions, children }: PanelProps) => {
   const id = useId();
   return (

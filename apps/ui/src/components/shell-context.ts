@@ -12,7 +12,7 @@ export interface ShellContext {
   readonly overview: Overview;
   /** The actions that the node allows. Components must not offer other actions. */
   readonly can: Capabilities;
-  /** The option to append to commands for this node, with a leading space. It may be empty. */
+  /** The command-line option to append to commands for this node, with a leading space. It may be empty. */
   readonly suffix: string;
   /** The current time according to the node's clock. */
   readonly nowMs: number;

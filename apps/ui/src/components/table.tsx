@@ -5,8 +5,8 @@ export interface Column<Row> {
   readonly label: string;
   readonly cell: (row: Row) => ComponentChildren;
   /**
-   * A `number` column is right-aligned. A `wide` column takes a whole line on a narrow screen. An `actions` column
-   * holds buttons, and only screen readers announce its label.
+   * A `number` column is right-aligned. A `wide` column spans the full width on a narrow screen. An `actions` column
+   * contains buttons, and its label is exposed only to screen readers.
    */
   readonly type?: "number" | "wide" | "actions";
 }
@@ -20,12 +20,14 @@ export interface TableSort {
 export interface TableProps<Row> {
   /** The table's name for screen readers. */
   readonly label: string;
-  /** The columns. The first one names the row. */
+  /** The columns. The first column is the row header. */
   readonly columns: readonly Column<Row>[];
   readonly rows: readonly Row[];
   readonly keyOf: (row: Row) => string;
   readonly sort?: TableSort;
-  /** Makes the column headers buttons that change the order. The caller sorts the rows. */
+  /**
+   * Turns the column headers into buttons that change the sort order. The caller is responsible for sorting the rows.
+   */
   readonly onSort?: (sort: TableSort) => void;
 }
 

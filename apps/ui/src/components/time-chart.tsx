@@ -16,7 +16,7 @@ export interface TimeChartProps {
 const HEIGHT = 160;
 const MINUTE_MS = 60_000;
 
-/** Draws a value over the last five minutes. */
+/** Draws a chart of a value over the last five minutes. */
 export const TimeChart = ({ label, timesMs, values, scaleMin, format }: TimeChartProps) => {
   const place = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);

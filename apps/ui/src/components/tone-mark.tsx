@@ -5,15 +5,15 @@ import type { Tone } from "../model/tone.js";
 export interface ToneMarkProps {
   readonly tone: Tone;
   /**
-   * Whether the icon precedes a message instead of a state. With the neutral tone, a message gets an information icon
+   * Whether the icon precedes a message instead of a state. With the neutral tone, a message uses the information icon
    * instead of the icon for an inactive state.
    */
   readonly isMessage?: boolean;
 }
 
 /**
- * Renders an icon whose shape and colour indicate the severity. It is decorative, because the adjacent text says the
- * same.
+ * Renders an icon whose shape and colour indicate the severity. The icon is decorative, because the adjacent text
+ * conveys the same information.
  */
 export const ToneMark = ({ tone, isMessage }: ToneMarkProps) => {
   const Icon = isMessage && tone === "neutral" ? Info : ICONS[tone];

@@ -17,7 +17,7 @@ export interface WriteOutcome {
   /** The ID of each transaction, or `undefined` if the transaction was not recorded in the history. */
   readonly transactions: (string | undefined)[];
   readonly skipped: SkippedChange[];
-  /** The error that ended the write, and the changes that remain. */
+  /** The error that interrupted the write, and the changes that were not written. */
   failure?: { readonly error: Error; readonly rest: readonly EntryChange[] };
 }
 
@@ -29,7 +29,7 @@ const ATTEMPTS_MAX = 5;
  * entry writes in the web UI go through this function. It reads the entries first, and makes the write conditional on
  * the values that it read.
  *
- * @param list if given, entries that no longer match this list are skipped too
+ * @param list if given, entries that no longer match this list's query are skipped too
  */
 export const writeIfUnchanged = async (
   api: DataApi,
@@ -76,7 +76,7 @@ const planWrite = async (api: DataApi, schema: SchemaJson, changes: readonly Ent
   return plan;
 };
 
-/** Returns the UUIDs of the entries that no longer match the list because someone else has changed them. */
+/** Returns the UUIDs of the entries that no longer match the list's query because someone else has changed them. */
 const unmatchedAmong = async (
   api: DataApi,
   list: SelectedFrom,

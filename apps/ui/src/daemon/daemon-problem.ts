@@ -1,4 +1,4 @@
-/** The error thrown when a request fails or gets no response. */
+/** The error thrown when a request fails or receives no response. */
 export class DaemonProblem extends Error {
   override readonly name = "DaemonProblem";
 

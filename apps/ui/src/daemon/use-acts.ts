@@ -37,10 +37,13 @@ const enqueue = <T>(work: () => Promise<T>): Promise<T> => {
   return done;
 };
 
-/** The key in the tab's session storage. It includes the path, because another node may use the same port later. */
+/**
+ * The key in the tab's session storage. The key includes the URL path, because another node may use the same port
+ * later.
+ */
 const STORED = `undo ${location.pathname}`;
 
-/** If an action changes more entries than this, listeners get one general notification instead of one per entry. */
+/** If an action changes more entries than this, listeners receive one general notification instead of one per entry. */
 const TOLD_MAX = 200;
 
 const CHANGED = "someone else has changed the data in the meantime";
@@ -92,7 +95,7 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
     } catch (error) {
       if (error instanceof PartlyDone) remember(error.act);
       else failedWrites.current += 1;
-      // A write that got no definite response may have been applied.
+      // A write without a definite response may have been applied, so clear the undo history.
       if (error instanceof DaemonProblem && (error.status ?? 500) >= 500) keep([]);
       throw error;
     }
@@ -110,8 +113,8 @@ export const useActs = (api: DataApi, feed: ChangeFeed): Acts => {
   };
   const undo = async (failedBefore: number): Promise<DoneAct | undefined> => {
     const last = newest.current.at(-1);
-    // If a write has failed since the user asked for the undo, the user meant to undo the failed write, so do not undo
-    // the previous one.
+    // If a pending write failed after the user requested the undo, the request was meant for that failed write. Do not
+    // undo the previous write instead.
     if (last === undefined || failedWrites.current > failedBefore) return undefined;
     try {
       const left = await takeBack(last);

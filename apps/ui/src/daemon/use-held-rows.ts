@@ -10,8 +10,8 @@ export interface HoldListeners {
 }
 
 /**
- * Returns the rows of a list, keeping them in place while the pointer or the focus is inside the table. When `list`
- * changes, the user has asked for different rows, so those are shown immediately.
+ * Returns the rows of a list, keeping them in place while the pointer or the focus is inside the table. A change to
+ * `list` means that the user has asked for different rows, so the new rows are shown immediately.
  */
 export const useHeldRows = (
   rows: readonly EntryJson[],

@@ -1,7 +1,7 @@
 import { useRef } from "preact/hooks";
 
 /**
- * Returns `items` in the order in which they first appeared, so that new items do not move existing ones. `isNew`
+ * Returns `items` in the order in which they first appeared, so that new items do not displace existing items. `isNew`
  * resets the order.
  */
 export const useKeptOrder = <T>(items: readonly T[], keyOf: (item: T) => string, isNew = false): readonly T[] => {

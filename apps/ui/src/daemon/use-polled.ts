@@ -7,13 +7,13 @@ export interface Polled<Answer> {
   readonly answer?: Answer | undefined;
   /** Why the latest request failed. */
   readonly failure?: string | undefined;
-  /** Whether the daemon is too old to have the route. */
+  /** Whether the daemon is too old to support the route. */
   readonly isUnsupported?: boolean;
 }
 
 const INTERVAL_MS = 10_000;
 
-/** Calls `ask` now and every ten seconds. The returned function calls it immediately, for use after an action. */
+/** Calls `ask` now and every ten seconds. The returned function triggers an immediate call, for use after an action. */
 export const usePolled = <Answer>(
   ask: (signal: AbortSignal) => Promise<Answer>,
 ): readonly [Polled<Answer>, () => void] => {

@@ -2,7 +2,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { ChangeFeed } from "./change-feed.js";
 import { keepReading } from "./keep-reading.js";
 
-/** The result of a request. Both properties are absent until the first answer arrives. */
+/** The result of a request. Both properties are absent until the first response arrives. */
 export interface Reading<T> {
   readonly value?: T;
   readonly problem?: string;

@@ -16,7 +16,9 @@ export interface RefreshControl {
 export const useRefresh = (daemon: Daemon, onEnd: () => void): RefreshControl => {
   const [run, setRun] = useState<RefreshRun | undefined>();
   const running = useRef<AbortController | undefined>(undefined);
-  /** The keep-or-discard option in the refresh request that triggered the current confirmation prompt. */
+  /**
+   * The keep-or-discard option that was sent with the refresh request that triggered the current confirmation prompt.
+   */
   const raisedBy = useRef<RefreshDecision | undefined>(undefined);
   const send = async (origin: string, decision: RefreshDecision | undefined, signal: AbortSignal) => {
     let last: RefreshRun | undefined;
@@ -30,8 +32,8 @@ export const useRefresh = (daemon: Daemon, onEnd: () => void): RefreshControl =>
   };
   const decide = async (origin: string, decision: RefreshDecision | undefined, signal: AbortSignal) => {
     if (run?.kind !== "would-discard") return send(origin, decision, signal);
-    // The user's choice applies to all of the node's local changes, so first check that those are still the changes
-    // that the user saw.
+    // The user's choice applies to all of the node's local changes, so first check that the set of local changes is
+    // still the same as when the user saw it.
     const now = await send(origin, raisedBy.current, signal);
     if (now?.kind !== "would-discard") return now;
     return isSameQuestion(run, now) ? send(origin, decision, signal) : { ...now, hasChanged: true };

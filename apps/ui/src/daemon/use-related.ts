@@ -36,10 +36,10 @@ export const useTargets = (api: DataApi, uuids: readonly string[], moment: strin
 /** The values from which entry labels are derived, keyed by UUID. */
 export type NamedEntries = ReadonlyMap<string, ChangedEntry | undefined>;
 
-/** Looking up a deleted entry's name takes one request, so at most this many names are looked up. */
+/** The maximum number of deleted entries whose names are looked up. Each lookup requires a separate request. */
 const DELETED_NAMED_MAX = 50;
 
-/** Loads entries like `useTargets`, and takes the last values of deleted entries from the history. */
+/** Loads entries like `useTargets`, and also reads the last values of deleted entries from the history. */
 export const useNamedEntries = (api: DataApi, uuids: readonly string[], moment: string): NamedEntries => {
   const targets = useTargets(api, uuids, moment);
   const [deleted, setDeleted] = useState<NamedEntries>(new Map());
@@ -71,7 +71,7 @@ export interface ReferredMatch {
 const MATCHES_SHOWN = 5;
 
 /**
- * Finds entries that match the search text and that are referenced by an entry of `kind` through one of `attributes`.
+ * Finds the entries that match the search text and are referenced by an entry of `kind` through one of `attributes`.
  */
 export const useReferredMatches = (
   api: DataApi,

@@ -8,15 +8,15 @@ import type { Acts } from "./use-acts.js";
 
 /** The entries that bulk actions apply to: the checked rows on the page, or all matching entries. */
 export interface Selection {
-  /** A snapshot of the entries from when the user selected them, updated with the user's own later changes. */
+  /** A snapshot of the entries, taken when the user selected them and updated with the user's own later changes. */
   readonly entries: readonly EntryJson[];
   readonly list: SelectedFrom;
-  /** The UUIDs of the selected rows of the page. */
+  /** The UUIDs of the selected rows on the page. */
   readonly ticked: ReadonlySet<string>;
   /** Whether the selection covers all matches. `finding` means that the matches are still loading. */
   readonly scope: "page" | "finding" | "matches";
   readonly problem: string | undefined;
-  /** Selects exactly these rows of the page. */
+  /** Selects exactly these rows on the page. */
   readonly tick: (uuids: ReadonlySet<string>) => void;
   readonly selectMatches: () => void;
 }
@@ -32,8 +32,8 @@ const NO_LIMIT = Number.POSITIVE_INFINITY;
 const byUuid = (entries: readonly EntryJson[]): State["selected"] => new Map(entries.map((one) => [one.uuid, one]));
 
 /**
- * Manages the selection in a list. "All matches" means the entries that matched when the user asked for them, so that
- * an action never affects more entries than its dialog has counted.
+ * Manages the selection in a list. "All matches" means the entries that matched when the user selected them, so that an
+ * action never affects more entries than its dialog reported.
  */
 export const useSelection = (
   api: DataApi,

@@ -9,8 +9,8 @@ vi.setConfig({ testTimeout: 60_000 });
 const entries = Array.from({ length: 25_000 }, (_, at) => ({ uuid: `u${at}`, attributes: { price: 1 } }));
 
 /**
- * Creates a writer whose node rejects the transactions with the given numbers, and records the sizes of the accepted
- * transactions.
+ * Creates a writer whose mock node rejects the transactions with the given sequence numbers. The sizes of the accepted
+ * transactions are recorded.
  */
 const writerWith = (isRecorded: boolean, ...rejected: readonly number[]) => {
   const sizes: number[] = [];

@@ -3,7 +3,7 @@ import type { Overview } from "@concordat/cli";
 /** The time span of the charts. */
 export const CHART_WINDOW_MS = 5 * 60_000;
 
-/** The entries that this node received from its partners between two polls. */
+/** The number of entries that this node received from its partners between two polls. */
 export interface ActivitySample {
   readonly atMs: number;
   readonly entriesPerSecond: number;
@@ -12,7 +12,7 @@ export interface ActivitySample {
 /** The samples of the last five minutes, oldest first. */
 export type Activity = readonly ActivitySample[];
 
-/** Adds the sample for the time between two overviews, and drops the samples that are too old for the chart. */
+/** Adds a sample for the interval between two overviews, and drops the samples that are too old for the chart. */
 export const withActivity = (activity: Activity, before: Overview | undefined, now: Overview): Activity => {
   if (before === undefined) return activity;
   const atMs = Date.parse(now.at);

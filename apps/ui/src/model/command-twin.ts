@@ -30,7 +30,7 @@ export const TWINS = {
   settle: (id: string, ...flags: readonly string[]): CommandTwin => command("conflicts", "resolve", id, ...flags),
 } as const;
 
-/** The node's shell. A page belongs to one node, so the value is the same for every command. */
+/** The node's shell. The web UI is connected to a single node, so the shell is the same for every command. */
 let shell: Shell = "posix";
 
 /** Sets the shell whose quoting rules `shellWord` uses. */

@@ -11,7 +11,7 @@ export interface AreaControlProps extends Partial<FieldProblem> {
    * entries.
    */
   readonly isNew: boolean;
-  /** The label of the empty choice. If it is set, that choice is always offered. */
+  /** The label of the empty option. If a label is given, the empty option is always offered. */
   readonly none?: string;
   readonly text: string;
   readonly onText: (text: string) => void;
@@ -67,11 +67,11 @@ export const AreaControl = ({ areas, isNew, none, text, onText, ...names }: Area
 export interface AreaReachProps {
   readonly areas: Areas;
   readonly area: string | undefined;
-  /** A label that identifies the entries, for use when the context does not. */
+  /** A label that identifies the entries, for use when the context does not make clear which entries are meant. */
   readonly about?: string;
 }
 
-/** Shows which sites hold an area's entries. */
+/** Shows which sites store an area's entries. */
 export const AreaReach = ({ areas, area, about }: AreaReachProps) => {
   const { text, isWarning } = reachOf(areas, area);
   return (

@@ -15,7 +15,7 @@ import { DeleteDialog } from "./delete-dialog.js";
 export interface BulkActionsProps {
   readonly selection: Selection;
   readonly columns: readonly Column[];
-  /** The rows of the page, which provide sample values for choosing an input type. */
+  /** The rows on the current page, which provide sample values for choosing an input type. */
   readonly rows: readonly EntryJson[];
   /** The query that selects all matching entries, including the condition on their kind. */
   readonly found: Pick<ListQuery, "search" | "filter">;

@@ -19,7 +19,7 @@ export interface BulkEditDialogProps {
   /** The entries as they were when the user selected them. */
   readonly entries: readonly EntryJson[];
   readonly list: SelectedFrom;
-  /** The rows of the page, which provide sample values for choosing an input type. */
+  /** The rows on the current page, which provide sample values for choosing an input type. */
   readonly rows: readonly EntryJson[];
   readonly columns: readonly Column[];
   /** Called if someone else has changed some of the entries. The user then has to select the entries again. */
@@ -106,7 +106,10 @@ export const BulkEditDialog = (props: BulkEditDialogProps) => {
   );
 };
 
-/** As in a table cell, Enter submits the text instead of adding an invisible line break. Shift+Enter adds a line. */
+/**
+ * As in a table cell, Enter submits the text instead of adding an invisible line break. Shift+Enter inserts a line
+ * break.
+ */
 const submitOnEnter = (event: KeyboardEvent): void => {
   const { target, key, shiftKey, isComposing } = event;
   if (key !== "Enter" || shiftKey || isComposing || !(target instanceof HTMLTextAreaElement)) return;

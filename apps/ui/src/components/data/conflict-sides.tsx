@@ -110,7 +110,7 @@ const ConflictTable = ({ decision, entries }: ConflictSidesProps) => {
       {conflicts.length > 1 && (
         <p class="hint">
           {rest > 0 && `The list omits ${formatCount(rest)} more. `}
-          The buttons apply to all of them. To decide on one entry only, open it.
+          The buttons apply to all of these entries. To resolve one entry separately, open it.
         </p>
       )}
     </>

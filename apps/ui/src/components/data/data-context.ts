@@ -43,7 +43,8 @@ export const lockOf = (
   { attributes }: Pick<EntryJson, "attributes">,
   name: string,
 ): string | undefined => {
-  if (areas && !mayWrite(areas, attributes)) return `This site can only read the area “${areaIn(areas, attributes)}”.`;
+  if (areas && !mayWrite(areas, attributes))
+    return `This site has read-only access to the area “${areaIn(areas, attributes)}”.`;
   if (!canWrite) return "This web UI is read-only.";
   const parent = name === areas?.attribute ? parentAttribute(schemaFor(schema, kindIn(attributes))) : undefined;
   return parent && `The entry is always in the area of its ${parent}.`;

@@ -32,8 +32,7 @@ export interface DecisionCardProps {
 const ENTRIES_NAMED = 10;
 
 /**
- * Renders a conflict: the entries that it is about, the competing values, and a button and shortcut key for each
- * resolution.
+ * Renders a conflict: the affected entries, the competing values, and a button and shortcut key for each resolution.
  */
 export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
   const { api, feed, acts, schema, areas, canWrite, command, decisions } = useData();
@@ -61,7 +60,7 @@ export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
       onResolved?.(label);
     } catch (error) {
       setFailure(`Could not resolve the conflict: ${error instanceof Error ? error.message : String(error)}`);
-      // The conflict may be out of date, because the change feed does not report purges.
+      // Reload the conflicts. This conflict may be out of date, because the change feed does not report purges.
       feed.tell(undefined);
     }
   };
@@ -120,7 +119,7 @@ export const DecisionCard = ({ decision, onResolved }: DecisionCardProps) => {
             {kind === "reference" && (target === undefined || failure !== undefined) && areas?.own === undefined && (
               <li>
                 <Button onClick={() => void recreate()}>Recreate the entry</Button>
-                <span class="under">Starts with an empty entry, which the references then point to.</span>
+                <span class="under">Creates an empty entry for the references to point to.</span>
               </li>
             )}
           </ul>
@@ -150,9 +149,9 @@ const BY_EDITING: Readonly<Record<string, string>> = {
   invalid: "To resolve this conflict, open each entry and correct it.",
 };
 
-const OUTDATED = "It has changed since it was shown. Check the versions, and choose again.";
+const OUTDATED = "The conflict has changed since it was displayed. Check the versions, and choose again.";
 
-const ELSEWHERE = "This site can only read the affected data. Resolve the conflict on a full node.";
+const ELSEWHERE = "This site has read-only access to the affected data. Resolve the conflict on a full node.";
 
 const programLine = (id: string, { body }: Choice): string =>
   `await replica.resolveConflict(${JSON.stringify(id)}, ${JSON.stringify(body)})`;

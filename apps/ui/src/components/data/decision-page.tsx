@@ -16,7 +16,8 @@ export const DecisionPage = () => {
   const settled = useRef<number | undefined>(undefined);
   // Hide resolved conflicts immediately, so that the next key press applies to the next card.
   const [gone, setGone] = useState<ReadonlySet<string>>(new Set());
-  // Forget IDs that have left the list, because a conflict can reappear, for example if an entry is deleted again.
+  // Forget the IDs of conflicts that are no longer listed, because a conflict can reappear, for example if an entry is
+  // deleted again.
   useEffect(
     () => setGone((before) => new Set(decisions.all.map(({ id }) => id).filter((id) => before.has(id)))),
     [decisions.all],
@@ -32,7 +33,7 @@ export const DecisionPage = () => {
   useHeadingFocus(shown.length === 0);
   const onResolved = ({ id }: Decision, index: number, label: string): void => {
     setGone((before) => new Set([...before, id]));
-    // With history on, the undo bar reports the resolution.
+    // If history is on, the undo bar already reports the resolution, so no message is needed here.
     setTold(isHistoryOn ? "" : `Resolved a conflict: ${label}.`);
     settled.current = index;
   };

@@ -14,7 +14,7 @@ export interface DeleteDialogProps extends Pick<ActionDialogProps, "title" | "co
 
 /**
  * Asks for confirmation before deleting entries, and shows how many other entries refer to them. If that number has
- * grown by the time that the user confirms, the dialog asks again.
+ * grown by the time the user confirms, the dialog asks again.
  */
 export const DeleteDialog = ({ uuids, run, children, ...dialog }: DeleteDialogProps) => {
   const { api, schema, isHistoryOn } = useData();

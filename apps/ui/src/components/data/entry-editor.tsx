@@ -79,7 +79,7 @@ export const EntryEditor = ({ entry, onEnd }: EntryEditorProps) => {
       {others.length > 0 && (
         <p role="alert" class="problem">
           Nothing was saved, because someone else has just changed {changesText(others)}. The fields that you did not
-          edit now show the new values. Save again to overwrite the others with your changes.
+          edit now show the new values. Save again to overwrite the remaining fields with your changes.
         </p>
       )}
     </EntryForm>

@@ -23,7 +23,7 @@ export interface EntryFormProps {
   readonly shown?: JsonObject;
   /** Whether the form creates a new entry. Empty fields are then omitted. */
   readonly isNew: boolean;
-  /** Describes the write that saving would perform, or returns `undefined` if there is nothing to write. */
+  /** Describes the write that saving the form would perform, or returns `undefined` if there is nothing to write. */
   readonly actOf: (attributes: JsonObject) => DataAct | undefined;
   readonly save: (attributes: JsonObject) => Promise<void>;
   readonly onCancel: () => void;

@@ -16,7 +16,9 @@ import { useClippedColumns } from "./use-clipped-columns.js";
 
 export interface EntryGridProps {
   readonly caption: string;
-  /** The column that holds the entries' names. If it is undefined, an extra first column shows each entry's label. */
+  /**
+   * The column that contains the entries' names. If it is undefined, an extra first column shows each entry's label.
+   */
   readonly naming: Column | undefined;
   readonly columns: readonly Column[];
   readonly entries: readonly EntryJson[];
@@ -104,8 +106,8 @@ export const EntryGrid = (props: EntryGridProps) => {
     const isLink = target.matches("a, button, input") && !isEditing;
     // Let the browser handle Enter when a link, button or checkbox has focus.
     if (step === undefined || (isLink && event.key === "Enter") || (step.act === "type" && name === undefined)) return;
-    // Do not prevent the default action for a typed character, so that the browser delivers it to the input that is
-    // about to get focus.
+    // Do not prevent the default action for a typed character, so that the browser delivers the character to the input
+    // that is about to receive focus.
     if (step.act !== "type") event.preventDefault();
     if (step.act === "cancel") cells.cancel(entry, name ?? "");
     else if (isEditing) cells.leave(entry, name, event.key === "Enter");
@@ -222,7 +224,7 @@ const nextToWrite = (cell: HTMLTableCellElement, step: number): HTMLTableCellEle
   return all[all.indexOf(cell) + step];
 };
 
-/** Focuses a cell. If the cell contains the link to the entry or a checkbox, that element gets focus instead. */
+/** Focuses a cell. If the cell contains the link to the entry or a checkbox, that element is focused instead. */
 const focusOn = (cell: HTMLTableCellElement | undefined, isBack = false): void => {
   const inside = cell?.querySelector<HTMLElement>(":scope > a.name, :scope > input");
   (inside ?? cell)?.focus({ preventScroll: isBack });

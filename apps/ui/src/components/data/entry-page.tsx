@@ -180,7 +180,8 @@ const Attribute = ({
 const Conflicts = ({ conflicts }: { readonly conflicts: readonly ConflictJson[] }) => (
   <>
     {conflicts.map((conflict) => {
-      // If several conflicts have the same cause, only the first one includes the deleted entry that they refer to.
+      // If several conflicts have the same cause, only the first conflict includes the deleted entry that they all
+      // refer to.
       const target = conflicts.find(({ cause }) => cause === conflict.cause)?.target;
       const whole = { ...conflict, ...(target && { target }) };
       return <DecisionCard key={conflict.id} decision={{ id: conflict.id, conflicts: [whole] }} />;

@@ -98,7 +98,7 @@ export const FieldControl = (props: FieldControlProps) => {
 
 interface CalendarProps {
   readonly name: string;
-  /** Whether the user picks a day without a time. */
+  /** Whether the user picks only a date, without a time. */
   readonly isOfDays: boolean;
   readonly onTime: (text: string) => void;
 }

@@ -109,7 +109,7 @@ export const GridRow = (props: GridRowProps) => {
           <td
             key={name}
             class={`${mark?.attributes.includes(name) ? "fresh" : ""} ${decimals.get(name) === undefined ? "" : "number"} ${isDefault ? "default" : ""}`}
-            title={isDefault ? "The default, because the entry has no value" : undefined}
+            title={isDefault ? "Default value (the entry has no value of its own)" : undefined}
             data-uuid={uuid}
             data-place={keyOf(entry, name)}
             data-name={name}

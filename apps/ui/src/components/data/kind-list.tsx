@@ -9,7 +9,7 @@ export interface KindListProps {
   readonly route: TableRoute | undefined;
 }
 
-/** The maximum number of kinds to list. Users can reach the other kinds with a filter. */
+/** The maximum number of kinds to list. Users can find the remaining kinds with a filter. */
 const KINDS_SHOWN = 200;
 
 const UNNAMED = "kind eq null";

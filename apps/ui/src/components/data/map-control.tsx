@@ -88,7 +88,9 @@ export const MapControl = ({ id, name, text, rules, onText, ...problem }: MapCon
 
 const ROWS_MAX = 6;
 
-/** In a cell, Tab moves between the inputs of the map instead of to the next cell, and Enter presses a button. */
+/**
+ * In a cell, Tab moves between the map's inputs instead of to the next cell, and Enter activates the focused button.
+ */
 const keepKey = (event: KeyboardEvent): void => {
   if (event.key === "Tab" || (event.key === "Enter" && (event.target as Element).matches("button")))
     event.stopPropagation();

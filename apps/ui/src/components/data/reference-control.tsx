@@ -8,7 +8,7 @@ import { EntryFinder, type FieldProblem } from "./entry-finder.js";
 export interface ReferenceControlProps extends FieldProblem {
   readonly id: string;
   readonly name: string;
-  /** The kind that the reference points to, if the schema names one. */
+  /** The kind that the reference points to, if the schema specifies it. */
   readonly kind: string | undefined;
   /** The UUID of the selected entry, or the search text if no entry is selected yet. */
   readonly text: string;

@@ -28,7 +28,7 @@ export const SetControl = ({ id, name, text, rules, onText }: SetControlProps) =
   const targets = useTargets(api, linkedUuids(elements), "");
   const write = (settled: readonly Json[], more: readonly Json[] = []): void =>
     onText(JSON.stringify([...settled, ...more.filter((one) => !settled.some((other) => isEqual(one, other)))]));
-  // Include the text being typed in the set, even before the user confirms it with Enter.
+  // Add the partially typed text to the set, even before the user confirms it with Enter.
   const follow = (text: string): void => {
     setTyping({ typed: text, settled: elements });
     write(elements, text.trim() === "" ? [] : elementsIn(text.trim(), elements, rules));

@@ -52,7 +52,7 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   const sort = route.sort && isSortable(rulesOf(schema, parseSort(route.sort).name)) ? route.sort : undefined;
   const usual = useDefaultOrder(api, whole, kind, total ?? overview.status.totals.liveEntries);
   const order = sort === undefined ? usual : { sort };
-  // The URL keeps the filter as the user typed it.
+  // The URL contains the filter as the user typed it, so convert its displayed values to stored values.
   const declared = declaredDisplay(whole, kind);
   const list = { kind, search, filter: meantFilter(filter, declared) };
   const found = { search, filter: ofKind(kind, list.filter) };

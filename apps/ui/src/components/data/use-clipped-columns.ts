@@ -3,7 +3,10 @@ import { useEffect, useState } from "preact/hooks";
 /** The edge at which a column is partly hidden. */
 export type ClippedColumns = ReadonlyMap<string, "start" | "end">;
 
-/** A column does not count as clipped if at most this many pixels are hidden, because they are only cell padding. */
+/**
+ * A column is not considered clipped if at most this many pixels are hidden, because those pixels are only cell
+ * padding.
+ */
 const PADDING_PX = 12;
 
 /**

@@ -5,10 +5,10 @@ const NEAREST: ScrollIntoViewOptions = { block: "nearest", inline: "nearest" };
 
 /**
  * Keeps a cell editor and its messages visible. The table clips its content, so this hook extends the table to fit the
- * editor. It also scrolls to the messages when the editor opens and when its input is rejected.
+ * editor. The hook also scrolls to the messages when the editor opens and when its input is rejected.
  *
  * @param problem the editor's current error message
- * @param open the cell that is open for editing. If it is another cell, that cell must stay in view.
+ * @param open the cell that is open for editing. If a different cell is open, that cell must stay in view.
  */
 export const useEditorInView = (
   editor: RefObject<HTMLElement | null>,
@@ -22,7 +22,8 @@ export const useEditorInView = (
     for (const part of [element, ...element.querySelectorAll(".cell-tools")]) observer.observe(part);
     if (open !== "another") {
       extendTable(element);
-      // The browser scrolls only to the focused input, which is one of many in a map.
+      // A map editor has many inputs, and the browser scrolls only to the focused input. Scroll the whole editor into
+      // view.
       element.querySelector(".of-map")?.scrollIntoView(NEAREST);
     }
     return () => observer.disconnect();

@@ -33,19 +33,21 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
   if (reading.value === undefined) return <NotLoaded {...reading} />;
   const { entries, next } = reading.value;
   /**
-   * Restores a deleted entry. A revert recovers all of the entry's values, but is used only if the deleting transaction
-   * changed no other entry.
+   * Restores a deleted entry. If the deleting transaction changed no other entry, the transaction is reverted, which
+   * recovers all of the entry's values. Otherwise the entry is recreated from the listed values.
    */
   const bringBack = async (entry: DeletedEntryJson): Promise<DoneAct | undefined> => {
     const { id } = entry.deletion;
-    // If the entry was deleted again since the list was loaded, that deletion is among the most recent ones.
+    // If the entry has been deleted again since the list was loaded, the new deletion is among the most recent
+    // deletions.
     const newest = (await api.deleted({ limit: CHECKED_ENTRIES })).entries.find(({ uuid }) => uuid === entry.uuid);
-    if (newest && newest.deletion.id !== id) throw new Error("Someone else has just restored it and deleted it again.");
+    if (newest && newest.deletion.id !== id)
+      throw new Error("Someone else has just restored the entry and deleted it again.");
     const [deletion] = isHistoryOn ? (await api.transaction(id)).transactions : [];
     if (deletion === undefined || deletion.revert || entriesIn(deletion) > 1)
       return writer.create(entry.attributes, entry.uuid, "Restored");
     const { revert, returned, skippedEntries } = await api.revert({ transactions: [id] }, { isPlan: false });
-    if (returned === 0) throw new Error(skippedEntries[0]?.message ?? "It may have been restored already.");
+    if (returned === 0) throw new Error(skippedEntries[0]?.message ?? "The entry may have been restored already.");
     return recordedAct(`Restored ${labelOf(entry, schema)}`, revert?.id);
   };
   /**

@@ -7,7 +7,7 @@ import { TransactionTable } from "./transaction-list.js";
 
 const CHANGES_SHOWN = 10;
 
-/** Lists the latest transactions that wrote an entry, which may be deleted. */
+/** Lists the latest transactions that wrote to an entry. The entry may have been deleted. */
 export const EntryHistory = ({ uuid }: { readonly uuid: string }) => {
   const { api, feed } = useData();
   const reading = useReading(feed, uuid, (signal) => api.history({ entry: uuid, limit: CHANGES_SHOWN }, signal));
@@ -17,7 +17,7 @@ export const EntryHistory = ({ uuid }: { readonly uuid: string }) => {
       {value === undefined ? (
         <NotLoaded {...reading} />
       ) : value.transactions.length === 0 ? (
-        <p class="soft">The history has no changes to this entry.</p>
+        <p class="soft">No changes to this entry have been recorded.</p>
       ) : (
         <TransactionTable transactions={value.transactions} isOfEntry />
       )}

@@ -10,7 +10,9 @@ import { EntryLink } from "../data/entry-link.js";
 import { TextField } from "../form-field.js";
 import { RevertButton } from "./revert-button.js";
 
-/** Renders the form that narrows the history to an actor and a time, and the button that reverts all matches. */
+/**
+ * Renders the form that filters the history by actor and time, and the button that reverts all matching transactions.
+ */
 export const HistoryFilter = ({ route }: { readonly route: HistoryRoute }) => {
   const { api, nowMs, schema } = useData();
   const { isDeleted = false, entry, by, since } = route;

@@ -22,7 +22,7 @@ export interface RevertButtonProps {
   /** A description of what is being reverted, such as "the import of prices.csv". */
   readonly name: string;
   readonly filter: RevertFilter;
-  /** The areas that the transaction wrote to, if a site made it. */
+  /** The areas that the transaction wrote to, if it was made on a site. */
   readonly areas?: readonly string[] | undefined;
   readonly isSmall?: boolean;
 }
@@ -47,8 +47,8 @@ export const RevertButton = ({ label, name, filter, areas: written, isSmall }: R
   };
   const revert = (): Promise<void> =>
     acts.perform(async () => {
-      // A filter may match more transactions by now, so revert only the previewed transactions. Still pass the filter,
-      // because its start time tells the revert which earlier values may also be wrong.
+      // The filter may match more transactions by now, so revert only the previewed transactions. Pass the filter as
+      // well, because the revert uses its start time to determine which earlier values may also be wrong.
       const previewed = { ...filter, transactions: filter.transactions ?? plan?.transactions.map(({ id }) => id) };
       const { revert, skipped, recordsSince } = await api.revert(previewed, { isPlan: false });
       if (revert === undefined)
@@ -76,7 +76,7 @@ export const RevertButton = ({ label, name, filter, areas: written, isSmall }: R
         {plan?.recordsSince !== undefined && (
           <Callout tone="warning">
             The history is complete only since {formatTime(plan.recordsSince)}, but the selection reaches further back.
-            Earlier transactions may be missing, and are then not reverted. If the mistake began before that time,
+            Earlier transactions may be missing and will not be reverted. If the mistake began before that time,
             recover the affected entries from a backup.
           </Callout>
         )}

@@ -43,7 +43,7 @@ export const TransactionList = ({ route }: { readonly route: HistoryRoute }) => 
         <TransactionTable transactions={transactions} isOfEntry={entry !== undefined} />
       ) : isFiltered ? (
         <EmptyState icon={History} title="No matching transactions">
-          “Made by” matches whole words from the start of the name. Records expire together with deletions.
+          “Made by” matches whole words from the start of the name. History has the same retention period as deletions.
           {by !== undefined && <SimilarActors route={route} by={by} />}
         </EmptyState>
       ) : (

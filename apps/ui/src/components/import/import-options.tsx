@@ -111,5 +111,5 @@ export const ImportOptions = ({ choices, format: latest, onChoices }: ImportOpti
   );
 };
 
-/** An empty name stays in the list, so that the user can type the comma before the next name. */
+/** Splits comma-separated names. Empty names are kept, so that the user can type a comma before the next name. */
 const namesIn = (names: string): ImportChoices => (names === "" ? [] : names.split(",").map((name) => ["text", name]));

@@ -44,7 +44,9 @@ export const ImportPage = ({ kind }: { readonly kind: string | undefined }) => {
       (error: Error) => setResult({ isFailure: true, text: `Could not read ${file.name}. ${error.message}` }),
     );
   };
-  /** Shows the result of a write. A plan that is still displayed is out of date, so it is requested again. */
+  /**
+   * Shows the result of a write. The write makes any displayed import plan out of date, so the plan is requested again.
+   */
   const report = (written: Result): void => {
     setResult(written);
     setChoices((same) => [...same]);

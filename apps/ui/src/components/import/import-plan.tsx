@@ -28,7 +28,7 @@ export interface ImportPlanProps {
   readonly file: string;
   readonly choices: ImportChoices;
   readonly report: UploadReport | undefined;
-  /** Whether the report was made with options that have since changed. */
+  /** Whether the options have changed since the report was generated. */
   readonly isStale: boolean;
   readonly isRunning: boolean;
   readonly onChoices: (choices: ImportChoices) => void;

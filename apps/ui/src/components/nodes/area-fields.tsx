@@ -12,7 +12,7 @@ export interface AreaFieldsProps {
 
 const AREAS_OFFERED = 8;
 
-/** Renders the fields for the areas that a site holds, may change, and may move entries to. */
+/** Renders the fields for the areas that a site stores, may change, and may move entries to. */
 export const AreaFields = ({ texts, onChange }: AreaFieldsProps) => {
   const held = parseAreas(texts.reads);
   const offered = useKnownAreas().filter((area) => !held.includes(area));
@@ -49,7 +49,7 @@ export const AreaFields = ({ texts, onChange }: AreaFieldsProps) => {
         <TextField
           label="Areas that it may change"
           placeholder="None"
-          hint="New entries get the first one. Leave this empty for a site that only reads."
+          hint="New entries are created in the first area. Leave this empty for a read-only site."
           value={texts.writes}
           onValue={(writes) => onChange({ writes })}
         />
@@ -66,8 +66,8 @@ export const AreaFields = ({ texts, onChange }: AreaFieldsProps) => {
 };
 
 /**
- * Returns the areas that sites hold. Areas that occur only in entries are added when the node's list of areas has
- * loaded.
+ * Returns the areas that are assigned to sites. Areas that occur only in entries are added once the node's list of
+ * areas has loaded.
  */
 const useKnownAreas = (): readonly string[] => {
   const { daemon, overview } = useShell();

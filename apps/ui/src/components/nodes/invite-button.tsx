@@ -27,7 +27,7 @@ interface InviteDialogProps {
 }
 
 const TYPES: readonly Choice<InvitedType>[] = [
-  { value: "site", label: "Site", hint: "Holds only some areas, such as those of one shop." },
+  { value: "site", label: "Site", hint: "Stores only some areas, such as the data of one shop." },
   { value: "full", label: "Full node", hint: "Receives all data, and may change all of it." },
   { value: "reader", label: "Read-only node", hint: "Receives all data, and may change nothing." },
 ];
@@ -148,7 +148,7 @@ const Invited = ({ answer, form }: { readonly answer: InviteAnswer; readonly for
   const { invitations, members } = useShell().overview;
   const { id, token, expiresAt, site, entriesWithoutArea = 0 } = answer;
   const usedBy = invitations?.find((one) => one.id === id)?.usedBy;
-  // An invitation counts as used only after the invited node has been approved.
+  // An invitation is marked as used only after the invited node has been approved.
   const waiting = members?.waiting.find((name) => answer.requiresApproval && name === (answer.name ?? name));
   return (
     <>

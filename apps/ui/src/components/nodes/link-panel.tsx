@@ -32,7 +32,10 @@ export const LinkState = ({ state }: { readonly state: string }) => (
   <ToneText tone={toneOfState(state)}>{state === "away" ? "Not connected" : headingOf(state)}</ToneText>
 );
 
-/** Renders the link to a partner. It names both nodes, because "this node" would be ambiguous on the partner's page. */
+/**
+ * Renders the replication link to a partner. The panel names both nodes, because "this node" would be ambiguous on the
+ * partner's page.
+ */
 export const LinkPanel = ({ partner, lag, actions, refresh }: LinkPanelProps) => {
   const { origin, state, message, direction, lastPullAt, lastSuppliedAt, entriesApplied, bytesReceived } = partner;
   const [pulls, supplies] = [direction !== "supply", direction !== "pull"];

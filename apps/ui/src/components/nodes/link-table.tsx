@@ -35,7 +35,7 @@ export const LinkTable = ({ row, rows }: { readonly row: NodeRow; readonly rows:
       description={
         report ? (
           <>
-            The partners that it pulls changes from, as it reported <Age at={report.at} />.
+            The partners that this node pulls changes from, as reported <Age at={report.at} />.
           </>
         ) : (
           "The partners that this node replicates with directly."

@@ -48,7 +48,10 @@ export const NodeListPage = ({ rows, route }: NodeListPageProps) => {
   );
 };
 
-/** Describes the list, and says where to manage the cluster if that is not possible on this node. */
+/**
+ * Returns the list's description. If the cluster cannot be managed from this node, the description says which node to
+ * use.
+ */
 const useDescription = (rows: readonly NodeRow[]): string => {
   const { overview, can } = useShell();
   const listed = overview.status.site
@@ -66,7 +69,7 @@ const NoOtherNodes = () => {
       {overview.status.origin === undefined
         ? "To replicate, add a [replication] section with an origin to server.toml, and restart the node."
         : can.invite
-          ? "Invite a full node to keep a second copy of all data, or a site that holds only some areas, such as a shop."
+          ? "Invite a full node to keep a second copy of all data, or a site (such as a shop) to store only some areas."
           : "Nodes appear here after they have joined the cluster."}
     </EmptyState>
   );

@@ -31,7 +31,7 @@ export interface NodePageProps {
 
 const PARENT = { label: "All nodes", href: hrefOf({ view: "nodes" }) };
 
-/** Renders everything about one node, with the actions that apply to it. */
+/** Renders the details of one node, with the actions that apply to it. */
 export const NodePage = ({ name, rows, lags, refresh }: NodePageProps) => {
   const { overview, can } = useShell();
   const row =

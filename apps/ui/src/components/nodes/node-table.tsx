@@ -92,7 +92,7 @@ const STATE_LABELS: Readonly<Record<NodeStateFilter, string>> = {
 
 interface FilterProps<Value> {
   readonly label: string;
-  /** The label of the choice that turns the filter off. */
+  /** The label of the option that turns the filter off. */
   readonly all: string;
   readonly value: Value | undefined;
   readonly choices: readonly (readonly [value: Value, label: string, count: number])[];

@@ -28,7 +28,7 @@ export const SitePanel = ({ row, areas, canChange }: SitePanelProps) => {
   return (
     <Panel
       title="Site settings"
-      description={`The attribute “${attribute}” of an entry decides which sites hold it.`}
+      description={`An entry's “${attribute}” attribute determines which sites store the entry.`}
       actions={
         canChange && (
           <>

@@ -14,7 +14,7 @@ const COLUMNS: readonly Column<SiteHealth["warnings"][number]>[] = [
   { label: "Last", type: "number", cell: ({ at }) => <Age at={at} /> },
 ];
 
-/** Renders what a site last reported about itself: its conditions, its disk, its clock and its log. */
+/** Renders a site's latest report about itself: its conditions, disk, clock and log. */
 export const SiteReport = ({ member }: { readonly member: MemberJson | undefined }) => {
   const health = member?.contact?.health;
   if (health === undefined) return null;
@@ -40,7 +40,7 @@ export const SiteReport = ({ member }: { readonly member: MemberJson | undefined
         </Facts>
       </Panel>
       {findings.length > 0 && (
-        <Panel title="Conditions at the site" description="The site wrote these messages and commands itself.">
+        <Panel title="Conditions at the site" description="These messages and commands come from the site itself.">
           <FindingList findings={findings} hasLinks={false} />
         </Panel>
       )}

@@ -10,7 +10,7 @@ export interface TaskListProps {
   readonly status: NodeStatus;
 }
 
-/** A hub may pull from hundreds of sites at once. */
+/** The maximum number of tasks to list, because a hub may pull from hundreds of sites at once. */
 const TASKS_SHOWN = 3;
 
 /** Lists the running tasks. The list is pinned to the bottom of the window so that it never shifts the layout. */

@@ -3,8 +3,8 @@ import { labelOf, type NodeRow, nodeRows } from "../../model/node-rows.js";
 import { useShell } from "../shell-context.js";
 
 /**
- * Returns a function that fetches a member again just before a dialog runs its action. That function throws if the name
- * no longer belongs to the member for which the dialog was opened, because requests address members by name.
+ * Returns a function that refetches a member just before a dialog runs its action. Requests address members by name, so
+ * the function throws if the name now belongs to a different member than when the dialog opened, or to no member.
  */
 export const useSameMember = (row: NodeRow): (() => Promise<NodeRow>) => {
   const { daemon } = useShell();

@@ -8,7 +8,7 @@ import { useOwnLabel, useShell } from "../shell-context.js";
 import type { Column } from "../table.js";
 import { ToneText } from "../tone-mark.js";
 
-/** Renders this node's version vector, or compares it with the one that a partner has acknowledged. */
+/** Renders this node's version vector, or compares it with the version vector that a partner has acknowledged. */
 export const VersionVectorPanel = ({ partner }: { readonly partner: NodePartnerJson | undefined }) => {
   const { status, members } = useShell().overview;
   const { rows } = ruvMatrix(status, partner ? [partner] : [], members?.members);
@@ -22,7 +22,7 @@ export const VersionVectorPanel = ({ partner }: { readonly partner: NodePartnerJ
       title="Version vector"
       description={
         partner
-          ? "How many of the changes from each server the two nodes are known to have."
+          ? "How up to date each of the two nodes is known to be with the changes from each server."
           : "The newest change that this node has from each server."
       }
     >

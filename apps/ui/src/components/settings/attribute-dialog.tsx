@@ -20,7 +20,7 @@ import { useUnchanged } from "../use-unchanged.js";
 export interface AttributeDialogProps {
   /** The attribute to edit. If it is omitted, the dialog adds a new attribute. */
   readonly rule?: RuleJson;
-  /** The kinds that the schema already has. An empty string stands for every kind. */
+  /** The kinds that the schema already declares. An empty string means all kinds. */
   readonly kinds: readonly string[];
   readonly onClose: () => void;
 }
@@ -51,8 +51,8 @@ const FLAG_TEXTS = {
 
 const PARENTS: Choices = [
   { value: "", label: "No" },
-  { value: "true", label: "Yes, follow it between areas" },
-  { value: "cascade", label: "Yes, and delete with it" },
+  { value: "true", label: "Yes, move with the parent" },
+  { value: "cascade", label: "Yes, and delete with the parent" },
 ];
 
 /**

@@ -19,7 +19,7 @@ import { useShell } from "../shell-context.js";
 import type { Column } from "../table.js";
 import { OlderDaemon } from "./older-daemon.js";
 
-/** Renders the node's backups, with the buttons that make and download one. */
+/** Renders the node's backups, with buttons to create and download a backup. */
 export const BackupPanel = () => {
   const { daemon, can, overview, poll } = useShell();
   const [{ answer, failure, isUnsupported }, reload] = usePolled(daemon.backups);
@@ -94,7 +94,7 @@ const Backups = ({ answer: { last, schedule, directory, files } }: { readonly an
       </Facts>
       {files.length === 0 ? (
         <EmptyState icon={Archive} title="No backups in this directory yet">
-          A backup is a consistent copy of this node's data in one file. The node keeps working while it is made.
+          A backup is a consistent copy of this node's data in one file. The node stays available during a backup.
         </EmptyState>
       ) : (
         <PagedTable

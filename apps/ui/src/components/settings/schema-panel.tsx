@@ -17,7 +17,7 @@ import { OlderDaemon } from "./older-daemon.js";
 export const SchemaPanel = () => {
   const { overview, can } = useShell();
   if (overview.rules === undefined) return <OlderDaemon />;
-  // The node still lists an attribute whose settings were removed.
+  // The node still lists attributes whose settings were removed, so filter those attributes out.
   const rules = overview.rules.filter((rule) => rule.rules.length > 0).toSorted((a, b) => a.name.localeCompare(b.name));
   const kinds = [...new Set(overview.rules.map(({ name }) => splitName(name).kind))].sort();
   const columns = can.editSchema ? [...COLUMNS, actionColumn(kinds)] : COLUMNS;

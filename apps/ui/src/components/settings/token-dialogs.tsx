@@ -42,7 +42,7 @@ export const CreateTokenDialog = ({ onChange, onClose }: TokenDialogProps) => {
         </p>
         <CommandLine command={token} isValue />
         <Nodes names={uninformed?.unreached}>
-          These nodes were not reached, and accept the token once they reconnect:
+          These nodes could not be reached, and will accept the token once they reconnect:
         </Nodes>
         <Nodes names={uninformed?.outdated}>These nodes reject the token until they are upgraded:</Nodes>
       </>
@@ -96,7 +96,9 @@ export const RevokeTokenDialog = ({ token, onChange, onClose }: TokenDialogProps
     onChange();
     if (unreached.length === 0) return "close";
     const result = (
-      <Nodes names={unreached}>These nodes were not reached, and accept the token until they reconnect:</Nodes>
+      <Nodes names={unreached}>
+        These nodes could not be reached, and will keep accepting the token until they reconnect:
+      </Nodes>
     );
     return { title: `Token ${name} revoked`, result };
   };

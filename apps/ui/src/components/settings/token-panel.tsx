@@ -20,7 +20,8 @@ import { CreateTokenDialog, RevokeTokenDialog } from "./token-dialogs.js";
 export const TokenPanel = () => {
   const { daemon, can } = useShell();
   const [{ answer, failure, isUnsupported }, reload] = usePolled(daemon.tokens);
-  // The dialog is not part of the token's row, because it has a result to show after the row is gone.
+  // The dialog is rendered outside the token's row, because it must still show its result after the row has been
+  // removed.
   const [revoked, setRevoked] = useState<TokenJson | undefined>();
   const revoke: Column<TokenJson> = {
     label: "Actions",

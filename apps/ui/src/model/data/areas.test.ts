@@ -29,8 +29,8 @@ it("lists each site that replicates an area once, and warns if no site replicate
   expect(["all", "bern", "bren", undefined].map((area) => reachOf(areas, area))).toEqual([
     { text: "Held by 2 sites: basel and bern.", isWarning: false },
     { text: "Held by the site bern.", isWarning: false },
-    { text: "No site holds the area “bren”.", isWarning: true },
-    { text: "No site holds an entry without an area.", isWarning: true },
+    { text: "No site stores the area “bren”.", isWarning: true },
+    { text: "Entries without an area are not replicated to any site.", isWarning: true },
   ]);
   const many = headquarters(...Array.from({ length: 1_000 }, (_, at) => `s${at}`)) as Areas;
   expect(reachOf(many, "all").text).toBe("Held by 1,000 sites: s0, s1, s2, s3, s4 and 995 more.");

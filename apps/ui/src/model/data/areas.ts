@@ -4,11 +4,14 @@ import { formatCount } from "../quantity.js";
 import { rulesOf } from "./columns.js";
 import { ownValue } from "./value.js";
 
-/** The areas (partition keys) of a cluster that has sites, as far as this node knows them. */
+/** The areas (partition keys) that this node is aware of, in a cluster that has sites. */
 export interface Areas {
   /** The attribute that holds an entry's area. */
   readonly attribute: string;
-  /** The names of the sites that hold each area. It is empty on a site, which does not see the other sites. */
+  /**
+   * The names of the sites that store each area. The map is empty on a site, because a site has no information about
+   * other sites.
+   */
   readonly holders: ReadonlyMap<string, readonly string[]>;
   /** This node's permissions, if it is a site. */
   readonly own: SiteRights | undefined;
@@ -110,18 +113,18 @@ export interface Reach {
 
 const SITES_NAMED = 5;
 
-/** Describes which sites hold the entries of `area`. On a site, it describes the site's own permissions instead. */
+/** Describes which sites store the entries in `area`. On a site, describes the site's own permissions instead. */
 export const reachOf = ({ holders, own }: Areas, area: string | undefined): Reach => {
   if (own) {
     if (own.writes.some((one) => one === area))
-      return { text: "This site holds and writes the area.", isWarning: false };
+      return { text: "This site stores the area and can write to it.", isWarning: false };
     return own.reads.some((one) => one === area)
-      ? { text: "This site can only read the area. Make changes on a full node.", isWarning: false }
-      : { text: "This site does not hold the area, so the entry will disappear here.", isWarning: true };
+      ? { text: "This site has read-only access to the area. Make changes on a full node.", isWarning: false }
+      : { text: "This site does not store the area, so the entry will disappear from this site.", isWarning: true };
   }
-  if (area === undefined) return { text: "No site holds an entry without an area.", isWarning: true };
+  if (area === undefined) return { text: "Entries without an area are not replicated to any site.", isWarning: true };
   const names = sorted(holders.get(area) ?? []);
-  if (names.length === 0) return { text: `No site holds the area “${area}”.`, isWarning: true };
+  if (names.length === 0) return { text: `No site stores the area “${area}”.`, isWarning: true };
   const rest = names.length - SITES_NAMED;
   const listed = rest > 1 ? [...names.slice(0, SITES_NAMED), `${formatCount(rest)} more`] : names;
   const sites = names.length === 1 ? "the site" : `${formatCount(names.length)} sites:`;

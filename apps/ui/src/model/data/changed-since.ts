@@ -39,10 +39,10 @@ const isSameAs = (merge: string | undefined, one: Json | undefined, other: Json 
 };
 
 /**
- * Returns the values of `now` that must not change between this read and the write. Last-writer-wins attributes that
- * the change replaces need no guard here, because the node checks those itself.
+ * Returns the values in `now` that must not change between this read and the write. Last-writer-wins attributes that
+ * the change replaces are not included, because the node checks those attributes itself.
  *
- * @param filtered the attributes that decide whether the entry is in the list from which it was selected
+ * @param filtered the attributes that determine whether the entry matches the list from which it was selected
  */
 export const guardedValues = (
   change: EntryChange,

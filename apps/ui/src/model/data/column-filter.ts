@@ -3,7 +3,7 @@ import { OPERATORS, pathText } from "./filter-completion.js";
 import { periodOf } from "./period.js";
 import { isObject } from "./value.js";
 
-/** A comparison that a column's filter offers. `missing` stands for `eq null`. */
+/** A comparison offered by a column's filter. `missing` means `eq null`. */
 export interface Comparison {
   readonly operator: string;
   readonly words: string;
@@ -43,8 +43,8 @@ export const comparisonsFor = (type: FieldType): readonly Comparison[] =>
 export const takesOperand = (operator: string): boolean => operator !== "pr" && operator !== "missing";
 
 /**
- * Returns the condition in filter syntax, or a validation error for the user's input. A local time and the name of a
- * referenced entry stay as they were typed, for `meantFilter` to translate.
+ * Returns the condition in filter syntax, or a validation error for the user's input. Local times and names of
+ * referenced entries are left as the user typed them, because `meantFilter` converts them later.
  */
 export const columnCondition = (field: Pick<Field, "name" | "type" | "text">, operator: string): Reading => {
   const path = pathText(field.name);

@@ -54,8 +54,8 @@ export const columnsOf = (schema: SchemaJson, entries: readonly Pick<EntryJson, 
 };
 
 /**
- * Returns the columns of a kind: every attribute that the schema declares for it, even if no entry has a value, and the
- * other attributes of the entries.
+ * Returns the columns for a kind: every attribute that the schema declares for the kind, even if no entry has a value,
+ * plus any other attributes that the entries have.
  */
 export const columnsFor = (
   schema: SchemaJson,
@@ -78,8 +78,8 @@ export const exampleIn = (entries: readonly Pick<EntryJson, "attributes">[], nam
   entries.map(({ attributes }) => ownValue(attributes, name)).find((value) => value !== undefined);
 
 /**
- * Sorts an entry's attributes for its page and its form. They keep their declared order, with the kind last. If the
- * attribute that holds the entry's name is not declared, it comes first.
+ * Sorts an entry's attributes for its page and its form. The attributes keep their declared order, with the kind last.
+ * If the attribute that contains the entry's name is not declared, that attribute comes first.
  */
 export const nameFirst = (columns: readonly Column[]): readonly Column[] => {
   const naming = NAME_ATTRIBUTES.find((name) => columns.some((column) => column.name === name));
