@@ -1,6 +1,9 @@
 /** Limits on the input from a partner. They protect memory and CPU time against a faulty or hostile partner. */
 export interface ProtocolLimits {
-  /** The maximum size of a request, which holds a version vector and a cursor. 64 KiB fits about 1,000 servers. */
+  /**
+   * The maximum size of a request, which contains a version vector and a cursor. 64 KiB is enough for about 1,000
+   * servers.
+   */
   readonly requestFrameBytesMax: number;
   /** The maximum size of a reply. It must be large enough for a chunk that holds the largest entry. */
   readonly replyFrameBytesMax: number;
@@ -11,8 +14,8 @@ export interface ProtocolLimits {
   /** The maximum number of rows in a version vector, which has one row per server. */
   readonly serversMax: number;
   /**
-   * Replaces `serversMax` if the partner supports version vectors in parts. Defaults to 100,000. Receiving that many
-   * new servers takes about 25 MB of memory.
+   * Replaces `serversMax` if the partner supports the `vector-parts` feature. Defaults to 100,000. Receiving that many
+   * new servers uses about 25 MB of memory.
    */
   readonly partedServersMax?: number | undefined;
   /**
@@ -40,10 +43,10 @@ export const VECTOR_PARTS_FEATURE = "vector-parts";
 /** The `Hello` feature for comparing version vectors by time range and sending their rows in pages. */
 export const VECTOR_PAGES_FEATURE = "vector-pages";
 
-/** The `Hello` feature with which a supplier announces that it supports `Follow` requests. */
+/** The `Hello` feature that indicates that a supplier supports `Follow` requests. */
 export const FOLLOW_FEATURE = "follow";
 
-/** The `Hello` feature with which a node announces that it can read compressed payloads. */
+/** The `Hello` feature that indicates that a node can read compressed payloads. */
 export const DEFLATE_FEATURE = "deflate";
 
 /** The default for `partedServersMax`. This many rows and their server table fit into one reply frame. */
@@ -63,8 +66,8 @@ export const serversMaxFor = (
 export const PAGED_SERVERS_MAX = 10_000_000;
 
 /**
- * The default for `wholeRowsMax`. For a vector of this size or smaller, a comparison saves few bytes over sending the
- * whole vector.
+ * The default for `wholeRowsMax`. For a vector of this size or smaller, comparing vectors saves very little bandwidth,
+ * so the whole vector is sent instead.
  *
  * @internal
  */
@@ -100,8 +103,8 @@ export const DEFAULT_LIMITS: ProtocolLimits = {
 };
 
 /**
- * A merged entry may be this many times the maximum entry size, because several nodes can each add up to the maximum
- * size to the entry before they replicate.
+ * The size limit for a merged entry, as a multiple of the maximum entry size. A merged entry can exceed the normal
+ * limit because several nodes can each fill the entry to that limit before they replicate.
  */
 const JOINED_ENTRIES_MAX = 32;
 

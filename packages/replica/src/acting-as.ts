@@ -3,8 +3,8 @@ import type { ReplicaHandle } from "./replica-handle.js";
 
 /**
  * Returns a view of `replica` that attributes its writes to `actor` in the history, instead of to `app`. The view is
- * cheap, so a server can make one for each request. Code that has only the view can append to the actor, with the
- * option `by` or with another `actingAs`, but cannot replace it.
+ * cheap, so a server can create one for each request. Code that has access only to the view cannot replace the actor.
+ * It can only append to the actor's name, using the `by` option or another `actingAs` call.
  *
  * @throws ReplicaError `invalid_argument` unless `actor` has 1 to 500 characters and no control characters.
  *

@@ -90,7 +90,8 @@ const yieldsTo = (one: Replica, other: Replica): boolean =>
 const isEmpty = (replica: Replica): boolean => replica.status().totals.liveEntries === 0;
 
 /**
- * Returns a domain's rank, based on when it was first connected. All empty replicas adopt the earliest domain.
+ * Returns a domain's rank, based on when the domain was first connected. All empty replicas adopt the domain that was
+ * connected first.
  */
 const ageOf = ({ domainUuid }: Replica): number => {
   const age = ages.get(domainUuid) ?? ages.size;

@@ -2,11 +2,11 @@ import { ProtocolError } from "../protocol-error.js";
 import type { Channel } from "./channel.js";
 
 /**
- * Holds the connections that outbound-only partners have opened so that this node can pull from them. This node cannot
- * connect to such a partner, so it waits for a connection with `next` instead.
+ * Manages the connections that outbound-only partners have opened so that this node can pull from them. This node
+ * cannot connect to such a partner, so it calls `next` to wait for an incoming connection instead.
  *
- * When a partner moves to another network, this node is not told that the old connections are gone. It learns that from
- * the partner's next connection, and closes the old ones so that it does not wait for their timeout.
+ * When a partner moves to another network, this node is not notified that the old connections are dead. It detects this
+ * when the partner connects again, and closes the old connections instead of waiting for them to time out.
  */
 export class Calls {
   /** The newest unused connection from each partner. */
@@ -33,7 +33,8 @@ export class Calls {
       take(channel);
       return;
     }
-    // The partner sends nothing until this node does, so this read only detects that the idle connection has closed.
+    // The partner sends nothing until this node sends the first frame, so this read serves only to detect when the idle
+    // connection closes.
     const first = channel.receive({ idle: true });
     const waiting = withFirst(first, channel);
     this.#waiting.set(partner, waiting);
@@ -85,12 +86,12 @@ const removeFrom = <T>(sets: Map<string, Set<T>>, partner: string, item: T): voi
   if (set?.delete(item) && set.size === 0) sets.delete(partner);
 };
 
-/** The options of `keepCalling`. */
+/** Options for `keepCalling`. */
 export interface CallingOptions {
   readonly connect: (signal: AbortSignal) => Promise<Channel>;
   /**
-   * Serves a connection on which the partner has started to pull. It may return a promise that settles when the
-   * connection is no longer in use.
+   * Serves a connection on which the partner has started to pull. The callback may return a promise that settles when
+   * the connection is no longer in use.
    */
   readonly onChannel: (channel: Channel) => void;
   /**
@@ -106,8 +107,8 @@ export interface CallingOptions {
 }
 
 /**
- * Keeps one idle connection open for a partner to pull on, until `signal` aborts. As soon as the partner starts to use
- * it, another one is opened, because the partner may need several. Never rejects.
+ * Keeps one idle connection open so that a partner can pull over it, until `signal` aborts. As soon as the partner
+ * starts to use the connection, another connection is opened, because the partner may need several. Never rejects.
  */
 export const keepCalling = async (options: CallingOptions): Promise<void> => {
   const { connect, keepsSpare = () => true, onChannel, pause, signal } = options;
@@ -166,7 +167,7 @@ const withMethods = (channel: Channel, methods: Partial<Pick<Channel, "close" | 
   });
 
 const calledAgain = (partner: string): ProtocolError =>
-  new ProtocolError("connection_lost", `${partner} has connected again, so its earlier connection is gone.`, {
+  new ProtocolError("connection_lost", `${partner} has connected again, so its previous connection was closed.`, {
     blame: "network",
   });
 

@@ -6,7 +6,7 @@ export class FrameQueue {
   #writer: Waiting<void> | undefined;
   #reader: Waiting<Uint8Array | undefined> | undefined;
   #closedToWriter: Error | undefined;
-  /** The error or clean close that the reader gets after the remaining frames. */
+  /** The error or clean close that is reported to the reader once it has read the remaining frames. */
   #closedToReader: { readonly error: Error | undefined } | undefined;
 
   constructor(private readonly framesMax: number) {}
@@ -45,7 +45,9 @@ export class FrameQueue {
     });
   }
 
-  /** Closes the writing side. The reader still gets the queued frames, followed by `readerError` or a clean close. */
+  /**
+   * Closes the writing side. The reader still receives the queued frames, followed by `readerError` or a clean close.
+   */
   finish(writerError: Error, readerError: Error | undefined): void {
     this.#closeWriter(writerError);
     if (this.#closedToReader) return;

@@ -5,7 +5,7 @@ import type { Channel, Traffic } from "./channel.js";
 import { FRAME_HEADER_BYTES } from "./frame.js";
 import { FrameQueue } from "./frame-queue.js";
 
-/** The options of `channelPair`. */
+/** Options for `channelPair`. */
 export interface ChannelPairOptions {
   /** The values of `partner` for the first and the second channel. */
   readonly partners?: readonly [string, string];

@@ -9,9 +9,9 @@ const BLOCK_BYTES = 64 * 1024;
 /** The largest header consists of a type byte and a 32-bit length. */
 const HEADER_BYTES_MAX = 5;
 const TWO_TO_THE_32 = 0x1_0000_0000;
-/** Up to this many characters, a loop is faster than calling the encoder. */
+/** For strings up to this length, a loop is faster than calling the encoder. */
 const SHORT_TEXT_LENGTH = 64;
-/** Up to this many bytes, a loop is faster than creating a view to copy. */
+/** For copies of up to this many bytes, a loop is faster than creating a view and copying it. */
 const SHORT_COPY_BYTES = 64;
 
 const encoder = new TextEncoder();
@@ -19,7 +19,8 @@ const encoder = new TextEncoder();
 let spare: ByteWriter | undefined;
 
 /**
- * Calls `write` and returns the bytes that it wrote, which the caller owns. `write` must not keep the shared writer.
+ * Calls `write` and returns the bytes that it wrote. The caller owns the result. `write` must not keep a reference to
+ * the shared writer.
  */
 export const writtenBytes = (write: (writer: ByteWriter) => void): Uint8Array => {
   // Mark the shared writer as in use, because a getter on the value being encoded may encode another value.

@@ -80,8 +80,8 @@ export const itemEnd = (bytes: Uint8Array, offset: number, end: number): number 
 };
 
 /**
- * Returns the end offset of a message field that a later version has added. In addition to the checks of `itemEnd`, map
- * keys must be strings and nesting must not exceed `depthMax`.
+ * Returns the end offset of an unknown message field from a newer protocol version. It performs the same checks as
+ * `itemEnd`, and also checks that map keys are strings and that nesting does not exceed `depthMax`.
  */
 export const checkedItemEnd = (bytes: Uint8Array, offset: number, end: number, depthMax: number): number => {
   itemEnd(bytes, offset, end);

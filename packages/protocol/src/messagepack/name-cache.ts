@@ -5,8 +5,8 @@ const SLOTS = 1024;
 const CACHED_BYTES_MAX = 32;
 
 /**
- * Caches up to 1,024 recently decoded short names. Entries tend to use the same few names, so the cache returns one
- * string per name, whose hash is already computed. Without this cache, a pull takes 10% longer.
+ * Caches up to 1,024 recently decoded short names. Entries tend to use the same few names, and reusing one string per
+ * name avoids recomputing the string's hash. Without this cache, a pull takes 10% longer.
  */
 const names: string[] = new Array<string>(SLOTS).fill("");
 

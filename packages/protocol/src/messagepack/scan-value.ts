@@ -141,8 +141,8 @@ const scanWideOrNegative = (reader: WireReader, token: number): void => {
 };
 
 /**
- * Checks a two's complement integer that was read as unsigned. It rejects values below `least`, which are not negative,
- * and values of `short` or more, which have a shorter encoding.
+ * Checks a two's complement integer that was read as unsigned. Values below `least` are rejected because they are not
+ * negative. Values of `short` or more are rejected because they have a shorter encoding.
  */
 const requireNegative = (value: number, least: number, short: number, start: number): void => {
   if (value < least) malformed("a non-negative integer uses a signed encoding", start);

@@ -77,7 +77,7 @@ describe("a value", () => {
   });
 });
 
-/** Checks that accepted bytes encode back to themselves. Returns 1 if `bytes` were accepted, and 0 otherwise. */
+/** Checks that any accepted input re-encodes to the same bytes. Returns 1 if `bytes` were accepted, and 0 otherwise. */
 const checkBytes = (bytes: Uint8Array): number => {
   let value: Value;
   try {

@@ -124,8 +124,9 @@ export class WireReader {
   }
 
   /**
-   * Reads a length, which must be in its shortest form. Lengths below `fixedBelow` are added to the type byte `fixed`.
-   * Larger lengths follow the type byte `wide` in `wideBytes` bytes, and each subsequent type byte doubles that width.
+   * Reads a length, which must be in its shortest form. A length below `fixedBelow` is encoded in the type byte itself,
+   * as `fixed` plus the length. A larger length is encoded in `wideBytes` bytes after the type byte `wide`. Each
+   * successive type code after `wide` doubles the width of the length field.
    */
   #length(fixed: number, fixedBelow: number, wide: number, wideBytes: 1 | 2, what: string): number {
     const start = this.at;

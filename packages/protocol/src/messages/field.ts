@@ -117,7 +117,7 @@ export const binaryUpTo = (bytesMax: number): Field<Uint8Array> =>
     (writer, value) => writer.binary(bytesWithin(value, bytesMax)),
   );
 
-/** Defines a non-essential binary field. An empty, oversized or non-binary item is read as `undefined`. */
+/** Defines a binary field that is safe to ignore. An empty, oversized or non-binary item is read as `undefined`. */
 export const binaryOrAbsent = (bytesMax: number): Field<Uint8Array | undefined> => ({
   shape: { kind: "scalar", isLenient: true },
   read: (decoded) =>
@@ -128,7 +128,7 @@ export const binaryOrAbsent = (bytesMax: number): Field<Uint8Array | undefined> 
   write: (writer, value) => writer.binary(value ?? new Uint8Array(0)),
 });
 
-/** A non-essential flag. Any item other than `true` is read as `undefined`. */
+/** A flag that is safe to ignore. Any item other than `true` is read as `undefined`. */
 export const flag: Field<true | undefined> = {
   shape: { kind: "scalar", isLenient: true },
   read: (decoded) => (decoded === true ? true : undefined),

@@ -3,7 +3,7 @@ import type { LimitingNode } from "./message.js";
 import { areTexts } from "./rules-bytes.js";
 
 /**
- * The maximum encoded size of `Hello.limitedBy`. It has space for a report that has been relayed through about a
+ * The maximum encoded size of `Hello.limitedBy`. This is enough for a report that has been relayed through about a
  * hundred nodes.
  */
 export const LIMITING_NODE_BYTES_MAX = 4_096;

@@ -1,4 +1,7 @@
-/** Limits on the strings in messages, in UTF-8 bytes. They are needed because the receiver stores and displays them. */
+/**
+ * Size limits for the strings in messages, in UTF-8 bytes. The limits are needed because the receiver stores and
+ * displays these strings.
+ */
 export const SOFTWARE_BYTES_MAX = 255;
 export const FEATURE_BYTES_MAX = 255;
 export const FEATURES_MAX = 64;

@@ -35,7 +35,7 @@ const PART_DIGEST_BYTES = 8;
 /** Caches the part digests of each vector, which is safe because vectors are immutable. */
 const digestsOfVectors = new WeakMap<PartedRuv, Uint8Array>();
 
-/** The vector that was hashed last. A new connection usually needs the digests of almost the same vector. */
+/** The most recently hashed vector. A new connection usually needs digests for a nearly identical vector. */
 let lastHashed: WeakRef<PartedRuv> | undefined;
 
 /**

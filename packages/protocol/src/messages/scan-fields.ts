@@ -28,7 +28,7 @@ export const scanFields = (
   return scan.bytesFrom(start);
 };
 
-/** Skips `count` items that a later version has added. */
+/** Skips `count` unknown items from a newer protocol version. */
 export const skipItems = (reader: WireReader, count: number, { depthMax }: MessageLimits): void => {
   for (let left = count; left > 0; left -= 1) reader.at = checkedItemEnd(reader.bytes, reader.at, reader.end, depthMax);
 };

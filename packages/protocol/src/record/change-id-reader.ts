@@ -7,7 +7,8 @@ import type { EntryLimits } from "./entry-record.js";
 /** Reads the change IDs in a record, and collects the timestamp summary that `ValidatedEntry` reports. */
 export class ChangeIdReader {
   /**
-   * The server and position of the last change ID read. They are cached because most attributes share one change ID.
+   * The server and position of the most recently read change ID. They are cached because most attributes share one
+   * change ID.
    */
   #server: ServerUuid | undefined;
   #index = 0;
@@ -17,7 +18,7 @@ export class ChangeIdReader {
   newestMicros = 0;
   newestOwnMicros = 0;
   isEarly = false;
-  /** The timestamp of the last change ID read. */
+  /** The timestamp of the most recently read change ID. */
   micros = 0;
 
   constructor(

@@ -175,7 +175,7 @@ class EntryEncoder {
     const { elements } = set;
     writer.text("set");
     writer.array(elements.size);
-    // Keys have one character per byte, so they sort like the elements' bytes.
+    // Each key has one character per byte, so sorting the keys sorts the elements by their encoded bytes.
     for (const key of [...elements.keys()].sort()) {
       const element = elements.get(key) as SetElement;
       writer.array(3);

@@ -15,13 +15,13 @@ import {
 } from "@concordat/crdt";
 
 /**
- * Splits `state` into partial states that merge back to it, each encoding to at most `bytesMax` bytes. This is needed
- * because merging can make an entry exceed the size limit for writes. A single version, set element, map key or counter
- * total that is too large gets a part of its own, which exceeds the limit.
+ * Splits `state` into partial states that, when merged, reproduce the original. Each part encodes to at most `bytesMax`
+ * bytes. This is needed because merging can make an entry exceed the size limit for writes. If a single version, set
+ * element, map key or counter total is too large, it is placed in a separate part that exceeds the limit.
  *
- * Parts with values come first, oldest first, followed by the element tombstones. A node may purge after it has
- * received only some of the parts. With this order, it never purges a tombstone before the removed value has arrived.
- * The versions of a register stay together if they fit.
+ * Parts with values come first, oldest first, followed by the element tombstones. A node may run a purge after it has
+ * received only some of the parts. This order ensures that the node never purges a tombstone before the removed value
+ * has arrived. The versions of a register stay together if they fit.
  *
  * Runs in O(n log n) time in the size of the entry. See section 13.4 of the protocol.
  */

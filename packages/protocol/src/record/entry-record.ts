@@ -36,8 +36,8 @@ export interface EntryLimits extends Pick<ProtocolLimits, "entryBytesMax" | "dep
   /** This node's index in the server table. Validation uses it to report this node's newest change in the record. */
   readonly ownIndex?: number | undefined;
   /**
-   * For each server in the table, the timestamp in microseconds up to which a version vector covers its changes.
-   * Validation reports whether the record has any change after that timestamp.
+   * The timestamp, in microseconds, up to which a version vector covers each server's changes, indexed like the server
+   * table. Validation reports whether the record contains any later change.
    */
   readonly claimedMicros?: readonly number[] | undefined;
   /** Replaces `claimedMicros` with a function of the server's index, for a table that is too large to copy. */

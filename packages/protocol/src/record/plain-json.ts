@@ -204,7 +204,7 @@ const UUID_TEXT_LENGTH = 36;
 
 const hexadecimalDigit = (value: number): number => (value < 10 ? 0x30 : 0x57) + value;
 
-/** Three letters that need no escaping, used to pad a single byte to a 32-bit word. */
+/** Three letters that do not need escaping, used to pad a single byte to a 32-bit word. */
 const FILLING = 0x61616100;
 
 /**

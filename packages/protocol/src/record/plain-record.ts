@@ -16,11 +16,11 @@ const SIBLINGS = 4;
  */
 export class PlainRecord {
   readonly reader: WireReader;
-  /** The server index, the timestamp in microseconds and the offset of the last change ID read. */
+  /** The server index, timestamp (in microseconds) and offset of the most recently read change ID. */
   server = 0;
   micros = 0;
   changeIdAt = 0;
-  /** Whether the last attribute read has a value. It is `false` if the value was removed. */
+  /** Whether the most recently read attribute has a value. It is `false` if the value was removed. */
   hasValue = false;
   #changeIdBytes = 0;
   #place = 0;
@@ -58,7 +58,7 @@ export class PlainRecord {
     return name;
   }
 
-  /** Rewinds to `start`, the offset of the last attribute read. */
+  /** Rewinds to `start`, the offset of the most recently read attribute. */
   back(start: number): void {
     if (this.reader.at > start) this.#place -= 1;
     this.reader.at = start;

@@ -26,7 +26,7 @@ export class PlainValues {
     this.ends = new Uint32Array(this.names.length);
   }
 
-  /** The server index and the timestamp in microseconds of the change ID that `readChangeId` read last. */
+  /** The server index and timestamp (in microseconds) from the most recent call to `readChangeId`. */
   server = 0;
   micros = 0;
 

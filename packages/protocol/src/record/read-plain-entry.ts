@@ -28,8 +28,8 @@ export interface PlainAttribute {
 export interface PlainEntrySink {
   begin(createdAt: ChangeId): void;
   /**
-   * Receives each attribute, in the UTF-8 order of the names. Consecutive attributes with equal change IDs share the
-   * object.
+   * Receives each attribute, sorted by the UTF-8 bytes of its name. Consecutive attributes with equal change IDs share
+   * one `ChangeId` object.
    */
   attribute(name: AttributeName, changeId: ChangeId, value: Value): void;
 }

@@ -15,7 +15,7 @@ export const readRecords = (reader: WireReader, entryBytesMax: number): PackedRe
     if (!isRecordOpening(bytes[start])) malformed("expected an entry record", start);
     reader.at = itemEnd(bytes, start, end);
     const length = reader.at - start;
-    // Each record costs some memory, so reject records that are too short to be valid.
+    // Every record has a memory overhead, so reject records that are too short to be valid.
     if (length < RECORD_BYTES_MIN) malformed("an entry record is too short", start);
     if (length > entryBytesMax)
       malformed(`an entry record has ${length} bytes, but the limit is ${entryBytesMax}`, start);

@@ -35,8 +35,9 @@ const PLACES = 64;
 const recent = new Array<RecurringAttribute | undefined>(PLACES).fill(undefined);
 
 /**
- * Reads the name of the attribute at position `place` in a validated record, and stops before its register state.
- * Usually this only compares bytes. Returns `undefined` unless the attribute consists of just a register.
+ * Reads the name of the attribute at position `place` in a validated record, and stops before its register state. In
+ * most cases, this requires only a byte comparison. Returns `undefined` unless the attribute consists of just a
+ * register.
  */
 export const takeRegisterName = (reader: WireReader, place: number): AttributeName | undefined => {
   const { bytes, at } = reader;

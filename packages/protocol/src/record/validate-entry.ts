@@ -7,7 +7,7 @@ import { ChangeIdReader } from "./change-id-reader.js";
 import { type EntryLimits, isMapOpening } from "./entry-record.js";
 import { StateValidator } from "./state-validator.js";
 
-/** The facts about a record that are collected during validation, without decoding the record. */
+/** Information about a record that is collected during validation, without decoding the record. */
 export interface ValidatedEntry {
   readonly kind: EntryState["kind"];
   /** The time of the newest change, in microseconds. */
@@ -54,8 +54,8 @@ export class EntryValidator {
   readonly #states: StateValidator;
   readonly #limits: EntryLimits;
   /**
-   * The attribute prefixes of earlier records, by position. Most entries have the same attributes as the previous one,
-   * and comparing bytes takes a third of the time of validating them.
+   * The attribute prefixes of earlier records, by position. Most entries have the same attributes as the previous
+   * entry, and comparing the bytes is three times as fast as validating them.
    */
   readonly #openings: Opening[] = [];
   #uuidStart = 0;

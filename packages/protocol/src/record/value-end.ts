@@ -3,7 +3,10 @@ import { itemEnd } from "../messagepack/item-end.js";
 const ARRAY_16 = 0xdc;
 const ARRAY_32 = 0xdd;
 
-/** For arrays with at least this many elements, a comparison with a cached copy is much faster than a traversal. */
+/**
+ * For arrays with at least this many elements, comparing the bytes with a cached copy is much faster than traversing
+ * the array.
+ */
 const ELEMENTS_MIN = 512;
 const REMEMBERED_MAX = 8;
 const REMEMBERED_BYTES_MAX = 1024 * 1024;
@@ -11,8 +14,8 @@ const REMEMBERED_BYTES_MAX = 1024 * 1024;
 type Compare = (left: Uint8Array, right: Uint8Array) => number;
 
 /**
- * The cache needs a native byte comparison, because only that is faster than traversing the array. Browsers do not
- * provide such a function.
+ * The cache is faster than traversing the array only if a native byte comparison is available. Browsers do not provide
+ * such a function.
  */
 const compare = (globalThis as { Buffer?: { readonly compare: Compare } }).Buffer?.compare;
 

@@ -8,7 +8,10 @@ export interface ExpectedStream {
   readonly domainUuid: DomainUuid;
   /** The consumer's server table. */
   readonly known: { readonly servers: { readonly length: number }; has(server: ServerUuid): boolean };
-  /** The maximum size of a version vector on the wire. With more servers, this node could not pull from any partner. */
+  /**
+   * The maximum size of a version vector on the wire. If this node's vector listed more servers than this, the node
+   * could no longer pull from any partner.
+   */
   readonly serversMax: number;
 }
 
@@ -38,7 +41,7 @@ export const refuseTooManyServers = (known: number, added: number, serversMax: n
   const count = known + added;
   if (added === 0 || count <= serversMax) return;
   throw falseClaim(
-    `listed so many new servers that this node would know ${count}, but the limit for a version vector is ${serversMax}`,
+    `listed new servers that would raise the total to ${count}, but the limit for a version vector is ${serversMax}`,
   );
 };
 
@@ -62,7 +65,7 @@ export const refuseFalseRow = ({ server, seen, purged, lineage }: WireRuvRow): v
 export const refuseFalsePlace = ({ uuid, conflictOf, createdAt }: EntryState): void => {
   if (conflictOf === undefined || conflictUuid(conflictOf, createdAt) === uuid) return;
   throw falseClaim(
-    `sent entry ${uuid} as the loser of a conflict over UUID ${conflictOf}, but that entry would have a different UUID`,
+    `sent entry ${uuid} as the loser of a conflict over UUID ${conflictOf}, but its UUID was not derived correctly`,
   );
 };
 

@@ -7,7 +7,7 @@ export const FEATURES = [
   "digest",
   /** The node's digests ignore data that a purge would remove, if its partner also supports this. */
   "lasting-digest",
-  /** The node needs no notification of changes that it supplied itself. */
+  /** The node does not need to be notified of changes that it supplied itself. */
   "shown",
   /** The node accepts streams with a CRC-32 checksum instead of SHA-256. */
   "crc32",
@@ -17,7 +17,7 @@ export const FEATURES = [
   "rules",
   /** The node can be a site (a partial replica), and applies the rights in a full node's `Hello`. */
   "site",
-  /** The node records its transactions while the cluster has history turned on. */
+  /** The node records its transactions whenever history is enabled for the cluster. */
   "history",
   /**
    * The node supports writer UUIDs. As a supplier, it sends its version vector if the two vectors differ for any of the
@@ -25,8 +25,8 @@ export const FEATURES = [
    */
   "writers",
   /**
-   * A full node accepts `Wake`, and `Follow` with `isQuiet` set. A site reads the membership digest in `Pong`, and
-   * keeps no spare connection.
+   * A full node accepts `Wake`, and `Follow` with `isQuiet` set. A site reads the membership digest in `Pong`, and does
+   * not keep a spare connection open.
    */
   "quiet",
   /**

@@ -24,7 +24,8 @@ export const placeOfCursor = ({ sequence, scan }: Cursor): FeedPlace =>
   scan ? { sequence: scan.sequence, scanned: scan.uuid } : placeAfter(sequence);
 
 /**
- * Compares positions by sequence number and then by UUID, with a finished scan last. Negative means `left` is first.
+ * Compares positions by sequence number and then by UUID. A finished scan sorts last. Returns a negative number if
+ * `left` comes first.
  */
 export const comparePlaces = (left: FeedPlace, right: FeedPlace): number => {
   if (left.sequence !== right.sequence) return left.sequence - right.sequence;
@@ -34,7 +35,7 @@ export const comparePlaces = (left: FeedPlace, right: FeedPlace): number => {
   return left.scanned < right.scanned ? -1 : 1;
 };
 
-/** The position in a chunk's cursor. */
+/** The feed position that a chunk's cursor refers to. */
 export interface NamedPlace {
   readonly place: FeedPlace;
   /** Whether everything up to this position has been sent. If not, a consumer cannot resume from it. */

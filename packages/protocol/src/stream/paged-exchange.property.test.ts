@@ -102,7 +102,7 @@ test("a comparison transfers little more than the changed rows, even if a change
   const learned = await compare(ours, theirs);
   expect([learned.size, learned.get(purged[0])]).toEqual([count + 100, purged[1]]);
   expect(bytes()).toBeLessThan(100 * 48 + 6_000);
-  // The request does not have to list the new rows as missing.
+  // The request stays small, because it does not have to list the supplier's new rows as missing.
   expect(asking.requestFor(ours).rows.length).toBeLessThan(20);
 });
 

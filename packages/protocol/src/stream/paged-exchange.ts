@@ -22,7 +22,7 @@ import { expectRowsDigest, invalidRows, receiveRowPages, rowPages, rowsTurning }
  */
 
 /**
- * Learns the supplier's vector by comparing it with `ours`, the consumer's own vector.
+ * Reconstructs the supplier's vector by comparing it with `ours`, the consumer's own vector.
  *
  * @throws ProtocolError
  * @internal

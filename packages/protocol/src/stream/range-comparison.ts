@@ -27,7 +27,8 @@ const SPLIT_INTO = 16;
 const FINAL_ROWS_MAX = 8;
 
 /**
- * The consumer's side of a comparison. It starts from its own vector, and corrects it until it equals the supplier's.
+ * The consumer's side of a comparison. The consumer starts with a copy of its own vector, and corrects the copy until
+ * it equals the supplier's vector.
  */
 export class RangeComparison {
   /** The consumer's reconstruction of the supplier's vector. It is exact except for the ranges in `#open`. */

@@ -24,7 +24,7 @@ export interface StreamSource {
 export interface StreamStep {
   readonly chunk: Chunk | undefined;
   readonly end: End | undefined;
-  /** Whether the next chunk continues the last entry. */
+  /** Whether the last entry of this chunk continues in the next chunk. */
   readonly isParted: boolean;
 }
 

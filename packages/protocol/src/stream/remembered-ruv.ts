@@ -57,7 +57,7 @@ export class RememberedRuv {
   #isInParts = false;
   /** The rows that the consumer has received from the supplier but has not checked yet. */
   #unchecked: WireRuvRow[] = [];
-  /** The rows that the supplier has received in `MovedRows` messages, ahead of the request that they belong to. */
+  /** The rows that the supplier has received in `MovedRows` messages, before the corresponding request has arrived. */
   #ahead = PartedRuv.EMPTY;
   #aheadCount = 0;
 
@@ -95,8 +95,7 @@ export class RememberedRuv {
   }
 
   /**
-   * Remembers a vector that the supplier has sent in pages. The first such vector is also the base for the next
-   * request.
+   * Stores a vector that the supplier has sent in pages. The first such vector is also the base for the next request.
    */
   rememberSupplier(ruv: PartedRuv): void {
     if (this.#supplier === undefined) this.#consumer = ruv;
@@ -113,7 +112,7 @@ export class RememberedRuv {
     this.#consumer = draft.finish();
   }
 
-  /** Returns whether the supplier sends its vector `ruv` in pages. */
+  /** Returns whether the supplier should send its vector `ruv` in pages. */
   isDueInPages(ruv: Ruv): boolean {
     return this.isPaged && !this.#isInParts && (this.#supplier !== undefined || ruv.size > this.#wholeRowsMax);
   }
@@ -147,7 +146,8 @@ export class RememberedRuv {
     if (size <= this.serversMax) return;
     throw new ProtocolError(
       "shape",
-      `The domain's history includes ${size} servers, but ${this.peer.software} supports only ${this.serversMax}. Upgrade the node that runs that version. It keeps its writes, and delivers them after the upgrade.`,
+      `The domain's history includes ${size} servers, but ${this.peer.software} supports only ${this.serversMax}. ` +
+        "Upgrade the node that runs that version. Its writes are not lost, and will replicate after the upgrade.",
       { blame: "peer" },
     );
   }
@@ -165,8 +165,8 @@ export class RememberedRuv {
   }
 
   /**
-   * Buffers the rows that reach the supplier ahead of the request that they belong to. Throws a `shape` error if there
-   * are too many.
+   * Buffers rows that reach the supplier before the corresponding request. Throws a `shape` error if there are too many
+   * rows.
    */
   addAhead(rows: readonly WireRuvRow[]): void {
     this.#aheadCount += rows.length;
@@ -203,7 +203,7 @@ export class RememberedRuv {
   }
 
   /**
-   * Applies the supplier's `VectorRows` on the consumer, whose own vector is `ours`.
+   * Called on the consumer to apply the supplier's `VectorRows`. `ours` is the consumer's own vector.
    *
    * @param isAnswer Whether the message is the reply to `partsOf(ours)`.
    * @throws ProtocolError `shape` for a wrong digest or too many rows.
@@ -219,7 +219,7 @@ export class RememberedRuv {
     this.#unchecked = this.#unchecked.concat(rows);
   }
 
-  /** Returns the supplier's vector on the consumer, along with the rows received since the last call. */
+  /** Called on the consumer. Returns the supplier's vector, along with the rows received since the last call. */
   takeSupplier(): { readonly ruv: PartedRuv; readonly rows: readonly WireRuvRow[] } {
     const rows = this.#unchecked;
     this.#unchecked = [];

@@ -6,9 +6,9 @@ import type { PackedRecords } from "../record/packed-records.js";
 import { validateEntries } from "../record/validate-entries.js";
 
 /*
- * A supplier sends records as it stores them, with indexes into its own server table. Instead of that whole table, a
- * consumer that supports `server-names` gets only the servers that the records refer to. Each server is sent once per
- * connection. See section 13.11 of the protocol.
+ * A supplier sends records in their stored form, which contains indexes into the supplier's own server table. A
+ * consumer that supports `server-names` does not receive that whole table, but only the servers that the records refer
+ * to. Each server is sent once per connection. See section 13.11 of the protocol.
  */
 
 /**
@@ -17,7 +17,7 @@ import { validateEntries } from "../record/validate-entries.js";
  * @internal
  */
 export interface StreamServers extends ServerList {
-  /** Returns the index of a server, or -1 if the table does not have it. */
+  /** Returns the index of a server, or -1 if the server is not in the table. */
   find(server: ServerUuid): number;
 }
 

@@ -2,7 +2,8 @@ import { setTimeout } from "node:timers/promises";
 import type { Channel, Traffic } from "../channel/channel.js";
 
 /**
- * The longest pause, which is well below the partner's frame timeout. Very large frames can therefore exceed the limit.
+ * The maximum pause, which is well below the partner's frame timeout. Because pauses are capped, very large frames can
+ * exceed the bandwidth limit.
  */
 const PAUSE_MS_MAX = 10_000;
 

@@ -34,7 +34,8 @@ describe("checkPeer", () => {
     ["not-valid-now", { verifyError: "CERT_HAS_EXPIRED" }],
     ["not-valid-now", { verifyError: "CERT_NOT_YET_VALID" }],
     ["not-self-signed", { verifyError: "INVALID_PURPOSE" }],
-    // OpenSSL reports no error only if its trust store contains a CA, which must never be the case here.
+    // OpenSSL reports success only if its trust store contains a CA. The trust store must always be empty, so a
+    // successful verification is rejected.
     ["not-self-signed", { verifyError: "null" }],
   ])("returns the verdict %s for a handshake with %o", (kind, facts) => {
     expect(checkPeer({ ...good, ...facts }, pins, nowMs).kind).toBe(kind);

@@ -4,7 +4,7 @@ import { isNodeCertificate } from "@concordat/identity";
 import { type Pin, type PinSet, publicKeyOf } from "./pin.js";
 import { APPLICATION_PROTOCOL, SUPPLY_PROTOCOL } from "./tls-identity.js";
 
-/** The facts about a peer that are known after the handshake, before any data is exchanged. */
+/** Information about a peer that is available after the handshake, before any data is exchanged. */
 export interface PeerFacts {
   readonly tlsVersion: string | null;
   /** The protocol negotiated through ALPN. It is `false` or `null` if the peer offered none. */

@@ -5,16 +5,19 @@ const COMPRESSED_BYTES_MIN = 16 << 10;
  * it saves.
  */
 const SLOW_LINE = 8_000;
-/** Compression stops only above this higher speed, because compression itself raises the measured throughput. */
+/**
+ * The speed above which compression stops. It is higher than `SLOW_LINE`, because compression itself raises the
+ * measured throughput.
+ */
 const FAST_LINE = 3 * SLOW_LINE;
 /**
- * The time window over which the link speed is averaged, counting only the time spent sending. It is longer than the
- * pauses that a partner makes to store data.
+ * The time window over which the link speed is averaged, counting only the time spent sending. The window is longer
+ * than the pauses during which a partner writes data to storage.
  */
 const MEASURED_MS = 1_000;
 /** Compression must reduce the size by at least 10%. */
 const WORTHWHILE = 0.9;
-/** After a frame fails to shrink, compression is tried on only one in this many large frames. */
+/** After compression fails to shrink a frame, it is attempted only once in every `FRAMES_SKIPPED` large frames. */
 const FRAMES_SKIPPED = 16;
 
 /** Decides which frames to compress, based on the measured link speed and on how much frames shrink. */
@@ -36,7 +39,7 @@ export class CompressionGauge {
     return this.#skipped === 0;
   }
 
-  /** Returns whether compression saved enough to send the compressed bytes. */
+  /** Returns whether compression saved enough space that the compressed form is worth sending. */
   hasShrunk(payloadBytes: number, compressedBytes: number): boolean {
     if (compressedBytes < WORTHWHILE * payloadBytes) return true;
     this.#skipped = FRAMES_SKIPPED;

@@ -18,7 +18,7 @@ import {
   type TlsIdentity,
 } from "./tls-identity.js";
 
-/** The options of `connectTls`. */
+/** Options for `connectTls`. */
 export interface ConnectTlsOptions {
   /** A host name, or an IP address without brackets. */
   readonly host: string;
@@ -172,8 +172,8 @@ const connectPeer = async <C>(options: PeerOptions, kind: ConnectionKind<C>): Pr
 };
 
 /**
- * The TCP connection was not established in time. This error has the same code as a timeout that the operating system
- * reports.
+ * Indicates that the TCP connection was not established in time. This error has the same code as an operating system
+ * timeout.
  */
 class ConnectTimeout extends Error {
   readonly code = "ETIMEDOUT";

@@ -10,12 +10,14 @@ interface Handshake {
 }
 
 /**
- * Tracks accepted connections that are not authenticated yet. Each has a fixed deadline, which received bytes do not
- * extend. Above `countMax`, a new connection evicts the oldest one from the address with the most connections, so that
- * idle connections from unknown clients cannot lock out a partner.
+ * Tracks accepted connections that are not authenticated yet. Each connection has a fixed deadline, which is not
+ * extended when data arrives. Once there are more than `countMax` connections, a new connection evicts the oldest
+ * connection from the address that has the most. This prevents idle connections from unknown clients from locking out a
+ * partner.
  *
- * Timeouts act on the TCP socket, because Node.js's handshake timeout does not close it. The TLS socket is matched by
- * its remote address and port. They are stored here, because a closed socket no longer reports them.
+ * A timeout closes the TCP socket directly, because Node.js's own handshake timeout leaves that socket open. The TLS
+ * socket is matched by its remote address and port. The address and port are stored here, because a closed socket no
+ * longer reports them.
  */
 export class Handshakes {
   /** The maximum number of pending handshakes. */

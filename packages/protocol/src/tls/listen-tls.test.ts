@@ -51,7 +51,8 @@ describe("unknown clients", () => {
     const served = await fixture.listen();
     const stranger = fixture.certificates.make();
     const consumer = await fixture.connect(portOf(served), { identity: stranger });
-    // Data that the consumer sends before it learns of the rejection must not turn the close into a reset.
+    // The consumer may send data before it is notified of the rejection. That data must not turn the clean close into a
+    // TCP reset.
     await consumer.send([new Uint8Array(1_000)]).catch(() => {});
     expect(await consumer.receive()).toBeUndefined();
     const refusal = await served.refusals.next();

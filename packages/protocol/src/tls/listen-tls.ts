@@ -26,30 +26,34 @@ import {
   type TlsIdentity,
 } from "./tls-identity.js";
 
-/** The options of `listenTls`. */
+/** Options for `listenTls`. */
 export interface ListenTlsOptions {
   readonly host: string;
   /** The port to listen on, or 0 to select a free port. */
   readonly port: number;
   readonly identity: TlsIdentity;
   /**
-   * The DER certificates of each partner by origin. A partner has one, or two during a renewal. The total limit is
-   * 8,192.
+   * The DER certificates of each partner, keyed by origin. A partner normally has one certificate, or two during a
+   * renewal. At most 8,192 certificates are allowed in total.
    */
   readonly partners: ReadonlyMap<string, readonly Uint8Array[]>;
   readonly limits: ProtocolLimits;
   readonly onChannel: (channel: Channel) => void;
   /**
-   * Receives the connections that outbound-only partners open for this node to pull on. If omitted, they are refused.
+   * Receives the connections that outbound-only partners open so that this node can pull from them. If this callback is
+   * omitted, such connections are refused.
    */
   readonly onCall?: (channel: Channel) => void;
   /**
-   * Receives connections from nodes whose certificates are not pinned, which the caller must authenticate through their
-   * messages. At most 32 are open at a time, not counting those of partners. If omitted, such connections are refused
-   * during the handshake.
+   * Receives connections from nodes whose certificates are not pinned. The caller must authenticate these nodes based
+   * on the messages that they send. At most 32 such connections are open at a time, not counting connections from
+   * partners. If this callback is omitted, such connections are refused during the handshake.
    */
   readonly onMeeting?: (meeting: Meeting) => void;
-  /** Reports each connection that did not become a channel. Any client can trigger this, so rate-limit the logging. */
+  /**
+   * Called for each connection that was rejected or failed during the handshake. Any client can trigger this callback,
+   * so rate-limit any logging.
+   */
   readonly onRefusal: (refusal: TlsRefusal) => void;
   /** Returns the current time in milliseconds since the Unix epoch. Defaults to `Date.now`. */
   readonly nowMs?: () => number;
@@ -61,8 +65,8 @@ export interface TlsRefusal {
   readonly remoteAddress: string;
   readonly error: ProtocolError;
   /**
-   * The partner whose private key the peer has proven that it holds. It is absent for unknown clients, whatever name
-   * they claim.
+   * The partner's origin, if the peer has proven that it has that partner's private key. It is absent for unknown
+   * clients, regardless of the name that they claim.
    */
   readonly partner?: string;
   /** The SHA-256 fingerprint of the peer's certificate, if it presented one. */
@@ -98,7 +102,10 @@ export const listenTls = async (options: ListenTlsOptions): Promise<TlsListener>
 /** Limits the connections from unpinned nodes, because each can hold one frame in memory. */
 const MEETINGS_MAX = 32;
 
-/** A member that admits several nodes at once tells this node about each of them on a separate connection. */
+/**
+ * When a cluster member admits several nodes at once, it opens a separate connection to this node to announce each new
+ * node.
+ */
 const MEETINGS_PER_PARTNER_MAX = 32;
 
 /** The maximum number of concurrent handshakes, in addition to the handshakes reserved for partners. */
@@ -111,9 +118,9 @@ const HANDSHAKES_MAX = 128;
 const HANDSHAKES_PER_PARTNER = 3;
 
 /**
- * The number of connections that the operating system queues. It may apply a lower limit of its own. Node.js accepts
- * one of them in each turn of the event loop, so a busy node has only a few handshakes in progress, and the others wait
- * here without a timeout.
+ * The length of the operating system's queue of pending connections. The operating system may apply a lower limit.
+ * Node.js accepts one queued connection per event loop iteration, so a busy node has only a few handshakes in progress.
+ * The remaining connections wait in the queue without a timeout.
  */
 const BACKLOG = 4_096;
 
@@ -340,7 +347,7 @@ class Listener implements TlsListener {
     const partners = new Set([...this.#pins.values()].map((pin) => pin.partner)).size;
     const handshakesMax = HANDSHAKES_MAX + partners * HANDSHAKES_PER_PARTNER;
     this.#handshakes.countMax = handshakesMax;
-    // Allow extra connections, because evicted handshakes count until their sockets have closed.
+    // Allow extra connections, because an evicted handshake still counts toward the limit until its socket has closed.
     this.#server.maxConnections = partners * limits.connectionsPerPartnerMax * (onCall ? 2 : 1) + 2 * handshakesMax;
   }
 }

@@ -16,9 +16,12 @@ export const MEETING_FRAME_BYTES_MAX = 512 * 1024;
  */
 export interface Meeting extends Channel {
   readonly peerCertificate: Uint8Array;
-  /** This is `false` if the peer's certificate is not valid yet, which means that one of the two clocks is wrong. */
+  /**
+   * This is `false` if the peer's certificate is not valid yet, which means that either this node's clock or the peer's
+   * clock is wrong.
+   */
   readonly isPeerValidNow: boolean;
-  /** Derives 32 bytes that only the two ends of this connection know, for the purpose `label` (RFC 8446, 7.5). */
+  /** Derives a 32-byte secret for the given `label` that only the two ends of this connection know (RFC 8446, 7.5). */
   exportKey(label: string): Uint8Array;
 }
 
@@ -44,7 +47,10 @@ export class TlsMeeting extends TlsChannel implements Meeting {
   }
 }
 
-/** Checks a peer whose certificate is not pinned. All checks of `checkPeer` apply, except for the peer's identity. */
+/**
+ * Checks a peer whose certificate is not pinned. It performs the same checks as `checkPeer`, except for the identity
+ * check.
+ */
 export const checkStranger = (facts: PeerFacts, peer: string, nowMs: number): PeerVerdict => {
   const { certificate, applicationProtocol } = facts;
   if (applicationProtocol !== MEETING_PROTOCOL || certificate === undefined) return checkPeer(facts, new Map(), nowMs);

@@ -72,8 +72,8 @@ export const versionMismatch = (peerVersion: string, cause?: unknown): ProtocolE
   );
 
 /**
- * Guesses which partner a rejected peer is: the partner with the same key, or else the only partner whose host name
- * appears in the certificate. Names prove nothing, so the result is only a hint.
+ * Guesses which partner a rejected peer might be. Returns the partner with the same key, or else the only partner whose
+ * host name appears in the certificate. Anyone can put any name in a certificate, so the result is only a hint.
  */
 export const probablePartner = (certificate: X509Certificate, pins: PinSet): Expectation | undefined => {
   const proven = partnerByKey(certificate, pins);

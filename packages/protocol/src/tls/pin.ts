@@ -17,7 +17,7 @@ export interface Pin {
 /** Pinned certificates by fingerprint. */
 export type PinSet = ReadonlyMap<string, Pin>;
 
-/** The maximum number of pinned certificates. Each of a cluster's 2,000 members may have four. */
+/** The maximum number of pinned certificates. This allows four certificates for each member of a 2,000-node cluster. */
 export const PINS_MAX = 8_192;
 
 /**

@@ -5,8 +5,8 @@ const READ_BYTES_MAX = 16 << 10;
 
 /**
  * Reads all data from an outgoing connection into one reused buffer. With `data` events, each read would allocate a
- * buffer, which doubles the garbage collector's work. No data arrives before the handshake ends, which is when the
- * channel starts listening.
+ * buffer, which doubles the garbage collector's work. No data is missed, because the channel starts listening when the
+ * handshake ends, and no data arrives before then.
  */
 export class ReceivedBytes {
   #listener: (bytes: Uint8Array) => void = () => {};

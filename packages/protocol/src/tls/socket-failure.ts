@@ -72,7 +72,7 @@ export const handshakeTimeout = (peer: string, timeoutMs: number): ProtocolError
     { blame: "peer", retryable: true },
   );
 
-/** Detects the TLS alerts with which other implementations reject a certificate (RFC 8446, section 6.2). */
+/** Detects the TLS alerts that other implementations send to reject a certificate (RFC 8446, section 6.2). */
 const isCertificateAlert = (code: string): boolean =>
   /ALERT_(BAD_CERTIFICATE|UNSUPPORTED_CERTIFICATE|CERTIFICATE_\w+|UNKNOWN_CA|ACCESS_DENIED|DECRYPT_ERROR)$/.test(code);
 

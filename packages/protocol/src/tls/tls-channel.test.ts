@@ -23,7 +23,7 @@ const sendAll = async (channel: Channel, payloads: readonly Uint8Array[]): Promi
   for (const payload of payloads) await channel.send([payload]);
 };
 
-/** Blocks the thread, as applying a frame does. */
+/** Blocks the thread, to simulate the work of applying a frame. */
 const workFor = (ms: number): void => {
   const until = performance.now() + ms;
   while (performance.now() < until);
@@ -195,7 +195,7 @@ describe("back-pressure", () => {
       expect(sameBytes(await consumer.receive(), payload)).toBe(true);
       consumed += frameBytes + FRAME_HEADER_BYTES;
       await new Promise((resolve) => setImmediate(resolve));
-      // The channel may have read ahead by the rest of one socket chunk.
+      // The channel may have read ahead, by at most one socket chunk.
       expect(consumer.traffic.bytesReceived - consumed).toBeLessThanOrEqual(64 * 1024);
     }
     await sent;

@@ -23,7 +23,9 @@ const HELD_FRAME_BYTES_MAX = 16 << 10;
 /** Once this many bytes are buffered, sending a small frame also waits for the socket. */
 const HELD_BYTES_MAX = 64 << 10;
 
-/** Frames of at least this size are slow to process, so other work gets to run before each one. */
+/**
+ * Frames of at least this size are slow to process, so the channel yields to the event loop before delivering each one.
+ */
 const LONG_FRAME_BYTES = 64 << 10;
 
 interface Receiver {
@@ -170,7 +172,7 @@ export class TlsChannel implements Channel {
 
   async close(reason?: Error): Promise<void> {
     const isClean = reason === undefined;
-    // A clean close still delivers the frame being sent, so its `send` resolves.
+    // A clean close still delivers the frame that is being sent, so the pending `send` call resolves.
     if (this.#failure === undefined) this.#stop(closedBecause(reason), isClean);
     await endSocket(this.#socket, isClean ? this.#limits.frameTimeoutMs : undefined);
   }

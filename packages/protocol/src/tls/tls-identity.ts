@@ -46,8 +46,9 @@ const read = new WeakMap<TlsIdentity, ReadIdentity & TlsIdentity>();
 let last: (ReadIdentity & TlsIdentity) | undefined;
 
 /**
- * Parses an identity, which blocks for milliseconds. The result is cached for the object, because a process may run
- * several nodes. The last result is also reused for an equal object.
+ * Parses an identity, which blocks the thread for several milliseconds. The result is cached per identity object,
+ * because a process may run several nodes. The most recent result is also reused for a different object with the same
+ * contents.
  *
  * @throws An error from OpenSSL if the certificate or key is invalid, or if they do not match.
  */

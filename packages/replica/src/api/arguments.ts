@@ -52,7 +52,7 @@ export const expectOnlyOptions = <T extends object>(options: T | undefined, know
   expectKnownOptions(options, known);
   for (const name in options) {
     if (Object.hasOwn(known, name) || options[name] === undefined) continue;
-    const message = `Unknown option ${JSON.stringify(name)}. This call takes: ${Object.keys(known).join(", ")}.`;
+    const message = `Unknown option ${JSON.stringify(name)}. Valid options are: ${Object.keys(known).join(", ")}.`;
     throw new ReplicaError("invalid_argument", message);
   }
 };
@@ -137,7 +137,7 @@ const described = (given: unknown): string => {
 };
 
 const storageFor = (given: unknown): string => {
-  if (typeof given === "function") return "Call the function, as in lmdbStorage(folder).";
+  if (typeof given === "function") return "Call the function and pass its result, as in lmdbStorage(folder).";
   const folder = JSON.stringify(typeof given === "string" ? given.slice(0, 200) : "./data");
   return `Use lmdbStorage(${folder}) to store data in a folder, or memoryStorage() to keep it in memory.`;
 };

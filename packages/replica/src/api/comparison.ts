@@ -34,7 +34,7 @@ export interface Difference {
    * differs.
    */
   readonly attributes: readonly string[] | undefined;
-  /** The harmless cause of the difference, or `undefined` if none was found. */
+  /** A harmless explanation for the difference, or `undefined` if none was found. */
   readonly explained: Explanation | undefined;
 }
 
@@ -46,7 +46,7 @@ export type Explanation =
   /** One side has purged data that the other side has not purged yet. */
   | "purged";
 
-/** The options of `Replica.compareWith`. */
+/** Options for `Replica.compareWith`. */
 export interface CompareOptions extends TaskOptions<CompareProgress> {
   /** The comparison stops after this many differences. The default is 1,000. */
   readonly differencesMax?: number | undefined;

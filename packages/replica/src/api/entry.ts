@@ -19,7 +19,7 @@ export interface EntryContent<A = Attributes> {
   readonly attributes: A;
   /**
    * The attributes that this node stores and replicates, but cannot read because its schema lacks their merge type. If
-   * the entry is read through a kind, this field also holds every value that the kind does not declare or accept.
+   * the entry is read through a kind, this field also contains every value that the kind does not declare or accept.
    */
   readonly unread: Readonly<Record<string, UnreadAttribute>>;
 }
@@ -37,13 +37,13 @@ export interface UnreadAttribute {
   readonly problem?: string;
 }
 
-/** A record with a UUID and named attributes, as reads return it. */
+/** A record with a UUID and named attributes, as returned by read operations. */
 export interface Entry<A = Attributes> extends EntryContent<A> {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
   /**
-   * The ID of the newest change whose effect is still present in the entry. Removing a value does not count as a change
-   * here.
+   * The ID of the newest change whose effect is still present in the entry. Changes that only remove a value are
+   * ignored.
    */
   readonly modifiedAt: ChangeId;
   /** @deprecated Always `undefined`. A UUID identifies one entry, even if several nodes created it. */
@@ -56,8 +56,8 @@ export interface Entry<A = Attributes> extends EntryContent<A> {
    */
   readonly hiddenValues?: Attributes;
   /**
-   * An opaque entity tag, for use with `ifVersion`. It is equal on two nodes if and only if they have the same merged
-   * state and return the same view of it.
+   * An opaque entity tag, for use with `ifVersion`. Two nodes return the same tag if and only if they have the same
+   * merged state and return the same view of that state.
    */
   readonly version: string;
   /**
@@ -100,9 +100,9 @@ export interface CounterChange {
 }
 
 /**
- * An idempotent update of a counter, which carries the running total of one client. It is safe to deliver the update
- * twice, late, or to any node, because only the highest `step` of each client counts. The client ID `by` must be used
- * by only one client.
+ * An idempotent counter update that carries one client's running total. It is safe to deliver the update twice, late,
+ * or to any node, because only the update with each client's highest `step` takes effect. The client ID `by` must be
+ * used by only one client.
  */
 export interface ClientCount {
   readonly by: string;

@@ -18,7 +18,7 @@ export interface HistorySettings {
 /** The settings to change with `Replica.setHistory`. Omitted settings keep their value. */
 export type HistorySettingsChange = { readonly [Name in keyof HistorySettings]?: HistorySettings[Name] | undefined };
 
-/** The history settings of the cluster, and the records that this node holds. */
+/** The cluster's history settings, and statistics about the history records on this node. */
 export interface HistoryStatus extends HistorySettings {
   /** The number of records. A transaction has one record for every 500 entries that it wrote. */
   readonly records: number;
@@ -37,8 +37,8 @@ export interface HistoryFilter {
   /** The IDs or short IDs of the transactions. */
   readonly transactions?: readonly string[] | undefined;
   /**
-   * A prefix of the actor's name, in whole words. `"token price-job"` matches `"token price-job nightly"`, but `"token
-   * price"` does not.
+   * A prefix of the actor's name, matched on whole words. `"token price-job"` matches `"token price-job nightly"`, but
+   * `"token price"` does not.
    */
   readonly by?: string | undefined;
   /** The earliest time, inclusive. */
@@ -47,7 +47,7 @@ export interface HistoryFilter {
   readonly until?: HistoryTime | undefined;
 }
 
-/** The options of `Replica.history`. */
+/** Options for `Replica.history`. */
 export interface HistoryOptions extends HistoryFilter {
   /** Returns only the transactions that wrote this entry, and only their changes to it. The entry may be deleted. */
   readonly entry?: Uuid | undefined;
@@ -62,13 +62,14 @@ export interface HistoryOptions extends HistoryFilter {
   /** Skips this many entries of each transaction. Pass `RecordedTransaction.entriesNext` to continue a long list. */
   readonly entriesFrom?: number | undefined;
   /**
-   * Ends the page early once its values reach about this many bytes. If the first transaction alone is larger, its
-   * `entries` list is truncated and `entriesNext` is set. By default, there is no limit.
+   * Ends the page early once the total size of its values reaches approximately this many bytes. If the first
+   * transaction alone is larger, its `entries` list is truncated and `entriesNext` is set. By default, there is no
+   * limit.
    */
   readonly bytesMax?: number | undefined;
 }
 
-/** The options of `Replica.followHistory`. `bytesMax` applies to each transaction. */
+/** Options for `Replica.followHistory`. `bytesMax` applies to each transaction. */
 export interface FollowHistoryOptions extends Pick<HistoryOptions, "by" | "entry" | "entriesMax" | "bytesMax"> {
   /** Also yields the transactions that the node has already recorded since this time, oldest first. */
   readonly since?: HistoryTime | undefined;
@@ -80,7 +81,7 @@ export interface HistoryPage<A = Attributes> {
   readonly transactions: readonly RecordedTransaction<A>[];
   /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
   readonly next: string | undefined;
-  /** If `by` matches no transaction, up to five similar actors that do. */
+  /** If `by` matches no transaction, this lists up to five similar actor names that do have transactions. */
   readonly similarActors?: readonly string[];
 }
 
@@ -88,8 +89,8 @@ export interface HistoryPage<A = Attributes> {
 export interface TransactionName {
   readonly id: string;
   /**
-   * Eight hexadecimal digits, for people to type. An ambiguous short ID, which matches several transactions, is
-   * rejected.
+   * An eight-digit hexadecimal ID that is easy to type. A short ID that matches several transactions is rejected as
+   * ambiguous.
    */
   readonly shortId: string;
 }
@@ -101,8 +102,8 @@ export interface RecordedTransaction<A = Attributes> extends TransactionName {
   /** The actor, such as `app`, `app ann` or `token price-job`. See `actingAs`. */
   readonly by: string;
   /**
-   * The areas in which a site wrote. It is absent if a full node made the transaction. The actor in a site's
-   * transaction is not verified.
+   * The areas that the transaction wrote to, if it was made on a site. It is absent if a full node made the
+   * transaction. The actor in a site's transaction is not verified.
    */
   readonly areas?: readonly string[];
   /**
@@ -125,10 +126,11 @@ export interface RecordedTransaction<A = Attributes> extends TransactionName {
 }
 
 /**
- * Describes a recorded revert. A large revert has several steps, and this object always holds the ID of the first step.
+ * Describes a recorded revert. A large revert has several steps, and this object always contains the ID of the first
+ * step.
  *
  * `undone` and `redone` together list at most 100 transactions, and `isReverted` is computed from the listed
- * transactions. To get the complete lists, select the revert with `transactions`.
+ * transactions. To get the complete lists, pass the revert's ID in the `transactions` filter.
  */
 export interface RecordedRevert extends TransactionName {
   /** The transactions that this revert undid. */
@@ -150,29 +152,30 @@ export interface TransactionSummary {
   readonly attributes: readonly string[];
 }
 
-/** What one transaction did to one entry. */
+/** The changes that one transaction made to one entry. */
 export interface RecordedChange<A = Attributes> {
   readonly uuid: Uuid;
   /** The entry's kind, if it has one. */
   readonly kind: string | undefined;
-  /** Restoring a deleted entry counts as `created`. */
+  /** Restoring a deleted entry is reported as `created`. */
   readonly action: "created" | "changed" | "deleted";
   /**
-   * The previous values of the changed attributes, as the writing node saw them. A set has only the removed elements,
-   * and a map has only the changed keys. If the entry was deleted, this field holds all of its values.
+   * The previous values of the changed attributes, as seen by the writing node. For a set, only the removed elements
+   * are included. For a map, only the changed keys are included. If the entry was deleted, this field contains all of
+   * its values.
    */
   readonly before: Partial<A>;
   /**
-   * The new values of the changed attributes. A set has only the added elements, and a map has only the changed keys.
-   * If the entry was created, this field holds all of its values. The field is empty if the entry has since changed so
-   * many times that the earlier state cannot be reconstructed.
+   * The new values of the changed attributes. For a set, only the added elements are included. For a map, only the
+   * changed keys are included. If the entry was created, this field contains all of its values. The field is empty if
+   * the entry has since changed so many times that the earlier state cannot be reconstructed.
    */
   readonly after: Partial<A>;
   /** The merge type of each attribute in `before` or `after`. */
   readonly merges: Readonly<Record<string, "register" | "set" | "map" | "counter" | "custom">>;
 }
 
-/** The options for a point-in-time read. */
+/** Options for a point-in-time read. */
 export interface PastOptions {
   /** Includes the changes up to and including this time. */
   readonly at: HistoryTime;
@@ -198,7 +201,7 @@ export type PastLookup<A = Attributes> =
   | { readonly kind: "live"; readonly entry: PastEntry<A> }
   | { readonly kind: "absent"; readonly isComplete: boolean };
 
-/** The options of `Replica.deletedEntries`. The filter applies to the transaction that deleted the entry. */
+/** Options for `Replica.deletedEntries`. The filter applies to the transaction that deleted the entry. */
 export interface DeletedEntriesOptions extends HistoryFilter, Pick<HistoryOptions, "after" | "bytesMax"> {
   /** Returns only the entries of this kind. */
   readonly kind?: string | undefined;
@@ -224,15 +227,18 @@ export interface DeletedEntriesPage<A = Attributes> {
   readonly next: string | undefined;
 }
 
-/** The options of `Replica.revert`. */
+/** Options for `Replica.revert`. */
 export interface RevertOptions {
-  /** Returns the plan, and writes nothing. */
+  /** Returns the plan without writing anything. */
   readonly dryRun?: boolean | undefined;
   /** A string that is appended to the revert's actor, like the `by` option of `transact`. */
   readonly by?: string | undefined;
   /** The maximum length of `RevertOutcome.entries` and of `RevertOutcome.skippedEntries`. The default is 100. */
   readonly entriesMax?: number | undefined;
-  /** Truncates `RevertOutcome.entries` once its values reach about this many bytes. By default, there is no limit. */
+  /**
+   * Truncates `RevertOutcome.entries` once the total size of its values reaches approximately this many bytes. By
+   * default, there is no limit.
+   */
   readonly bytesMax?: number | undefined;
   /** Called after each step, with the number of entries processed so far and the total number of entries. */
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
@@ -240,7 +246,7 @@ export interface RevertOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What a revert did, or what it would do in a dry run. */
+/** The result of a revert. In a dry run, it describes the changes that the revert would make. */
 export interface RevertOutcome<A = Attributes> {
   /** The IDs of the revert itself. It is `undefined` in a dry run, and if there was nothing to write. */
   readonly revert: TransactionName | undefined;
@@ -261,9 +267,9 @@ export interface RevertOutcome<A = Attributes> {
   readonly skipped: number;
   /** The changes to the first `entriesMax` entries. */
   readonly entries: readonly RecordedChange<A>[];
-  /** The first `entriesMax` of the skipped entries. */
+  /** The skipped entries, limited to the first `entriesMax`. */
   readonly skippedEntries: readonly SkippedEntry[];
-  /** If `by` matches no transaction, up to five similar actors that do. */
+  /** If `by` matches no transaction, this lists up to five similar actor names that do have transactions. */
   readonly similarActors?: readonly string[];
 }
 
@@ -273,13 +279,14 @@ export interface SkippedEntry {
   /**
    * Why the entry was skipped:
    *
-   * - `changed-since`: somebody else has written to it since.
-   * - `deleted-since`: somebody else has deleted it, or it has been purged.
-   * - `referenced`: the revert would delete it, but another entry refers to it.
-   * - `rejected`: the schema or a site's rights reject the earlier values, for example because one must be unique.
-   * - `not-revertible`: an attribute has a custom merge type, whose values only grow.
+   * - `changed-since`: someone else has modified the entry since the transaction.
+   * - `deleted-since`: someone else has deleted the entry, or it has been purged.
+   * - `referenced`: the revert would delete the entry, but another entry refers to it.
+   * - `rejected`: the schema or a site's rights do not allow the earlier values, for example because of a unique
+   *   constraint.
+   * - `not-revertible`: an attribute has a custom merge type, whose values can only grow.
    * - `ambiguous`: disconnected nodes each created an entry with this UUID, and the revert cannot tell them apart.
-   * - `unrecorded`: this node lacks the records that an exact revert needs.
+   * - `unrecorded`: this node lacks the history records that are needed for an exact revert.
    * - `family`: the entry can be deleted or restored only together with its parent, and the parent was skipped.
    */
   readonly reason:
@@ -316,8 +323,8 @@ export interface HistoryCalls<A = Attributes> {
    */
   setHistory(settings: HistorySettingsChange): Promise<void>;
   /**
-   * Returns a page of the transactions recorded on all nodes, newest first. Records are retained for as long as
-   * tombstones are. A site has only the records that sites wrote in its areas.
+   * Returns a page of the transactions recorded on all nodes, newest first. History records have the same retention
+   * period as tombstones. A site stores only the records of transactions that sites made in its areas.
    *
    * @throws ReplicaError `invalid_argument`, or `transaction_not_found` for an unknown ID in `transactions`.
    *

@@ -2,7 +2,7 @@
 export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   RECORDS.has(Object.prototype.toString.call(value)) || isTagged(value);
 
-/** A module namespace counts as a record, because a module may export the attributes of a kind. */
+/** A module namespace is treated as a record, because a module may export the attributes of a kind. */
 const RECORDS: ReadonlySet<string> = new Set(["[object Object]", "[object Module]"]);
 
 /** Accepts an object with a custom `Symbol.toStringTag`, provided that it has properties. */

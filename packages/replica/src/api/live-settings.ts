@@ -3,21 +3,21 @@ export interface LiveSettings {
   /** How often to poll partners, in addition to pulling when they announce changes. The default is 15,000. */
   readonly pollIntervalMs: number;
   /**
-   * The maximum clock skew. A change is rejected if its timestamp is further than this ahead of the local clock. The
-   * default is 300,000.
+   * The maximum clock skew. A change is rejected if its timestamp is ahead of the local clock by more than this amount.
+   * The default is 300,000.
    */
   readonly clockSkewMaxMs: number;
   /**
-   * How long tombstones of entries and elements are kept. A partner that was offline for longer has to pull everything
-   * once. The default is 604,800,000 (7 days).
+   * How long tombstones of entries and elements are kept. A partner that was offline for longer than this must pull the
+   * entire database again. The default is 604,800,000 (7 days).
    */
   readonly changelogMaxAgeMs: number;
   /** Rejects local writes with the error `read_only`. Replication continues. The default is false. */
   readonly readOnly: boolean;
   /**
-   * The attribute that holds an entry's area. A node normally learns this attribute from its first site. Set it
-   * explicitly to enable areas without a site, for example in tests. Child entries then follow their parent's area,
-   * `save` takes the area into account, and `put` preserves the area.
+   * The attribute that stores an entry's area. A node normally takes this setting from the first site that it is
+   * configured with. Set it explicitly to enable areas without a site, for example in tests. Child entries then follow
+   * their parent's area, `save` takes the area into account, and `put` preserves the area.
    */
   readonly area?: string | undefined;
   /** How long a site waits for its full node before copying the data from another partner. The default is 600,000. */

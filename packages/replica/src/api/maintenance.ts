@@ -1,10 +1,10 @@
-/** The options of a long-running operation. */
+/** Options for a long-running operation. */
 export interface TaskOptions<Progress> {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The options of `Replica.verify`. */
+/** Options for `Replica.verify`. */
 export interface VerifyOptions extends TaskOptions<VerifyProgress> {}
 
 /** The progress of `Replica.verify`. */
@@ -22,7 +22,7 @@ export interface VerifyReport {
   readonly problems: readonly string[];
 }
 
-/** The options of `Replica.backup`. */
+/** Options for `Replica.backup`. */
 export interface BackupOptions {
   /**
    * The origin of the node that makes the backup. It is stored in the header, so that the node can recognize its own
@@ -30,8 +30,8 @@ export interface BackupOptions {
    */
   readonly origin?: string | undefined;
   /**
-   * Text files that make up the node's identity, by name. They are stored unencrypted in the backup's header, and
-   * `readBackupHeader` returns them. `restore` ignores them.
+   * Text files that make up the node's identity, keyed by file name. They are stored unencrypted in the backup's
+   * header, and `readBackupHeader` returns them. `restore` ignores them.
    */
   readonly identity?: Readonly<Record<string, string>> | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -46,7 +46,7 @@ export interface BackupProgress {
   readonly bytes: number;
 }
 
-/** The options of `Replica.compact`. */
+/** Options for `Replica.compact`. */
 export interface CompactOptions extends TaskOptions<BackupProgress> {}
 
 /** The result of `Replica.compact`. */
@@ -72,7 +72,7 @@ export type PurgeOutcome =
   /** No partner has sent its clock yet, and the local clock alone does not justify a purge. */
   | { readonly kind: "no-clock-heard" };
 
-/** The options of `Replica.raiseServerLimit`. */
+/** Options for `Replica.raiseServerLimit`. */
 export interface RaiseServerLimitOptions {
   /** Raises the limit even if a known node runs an older version, or a partner has not connected yet. */
   readonly force?: boolean | undefined;

@@ -9,7 +9,8 @@ const oneOf =
     choices.includes(value as string) ? undefined : `one of ${choices.map((one) => JSON.stringify(one)).join(", ")}`;
 
 /**
- * Accepts truthy values such as `1`, which applications pass on purpose, but not `"false"`, which would count as true.
+ * Accepts truthy values such as `1`, which applications pass on purpose. Rejects `"false"`, which would be treated as
+ * true.
  */
 const flag: ValueCheck = (value) =>
   typeof value === "string" && /^(false|0|no|off)$/i.test(value) ? "true or false" : undefined;
@@ -20,7 +21,10 @@ const duration: ValueCheck = (value) =>
 const budget: ValueCheck = (value) =>
   value === false || (Number.isInteger(value) && Number(value) > 0) ? undefined : "a positive integer or false";
 
-/** An option has the same meaning in every call that takes it. */
+/**
+ * The check for each option name. One table is enough, because an option has the same meaning in every call that
+ * accepts it.
+ */
 const CHECKS: Readonly<Record<string, ValueCheck>> = {
   rules: oneOf("own", "domain"),
   uniqueConflict: oneOf("earliest", "all"),

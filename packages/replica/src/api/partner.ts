@@ -25,10 +25,13 @@ export interface PartnerOptions {
    */
   readonly calls?: boolean | undefined;
   /**
-   * Makes the partner a site (a partial replica). This node tells the partner that it is a site, so the partner needs
-   * no option of its own.
+   * Makes the partner a site (a partial replica). This node sends the site's rights to the partner, so no configuration
+   * is needed on the partner.
    */
   readonly site?: SiteOptions | undefined;
-  /** The previous origins of a partner that has moved. If one of them was paused, the partner stays paused. */
+  /**
+   * The previous origins of a partner whose address has changed. If replication was paused under one of these origins,
+   * it stays paused.
+   */
   readonly formerOrigins?: readonly string[] | undefined;
 }

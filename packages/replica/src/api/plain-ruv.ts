@@ -6,8 +6,8 @@ const plain = new WeakMap<Ruv, Ruv>();
 const COPIED_ROWS_MAX = 2_000;
 
 /**
- * Returns a version vector for applications. A small vector becomes a plain `Map`, which is cached. A large one is
- * returned as it is, because it is immutable and implements `ReadonlyMap`.
+ * Returns a version vector for use by applications. A small vector is copied into a plain `Map`, which is cached. A
+ * large vector is returned as is, because it is immutable and implements `ReadonlyMap`.
  */
 export const plainRuv = (ruv: Ruv): Ruv => {
   if (ruv.size > COPIED_ROWS_MAX) return ruv;

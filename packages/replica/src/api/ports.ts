@@ -9,7 +9,7 @@ export interface Ports {
 
 /** The source of time for a replica. */
 export interface Clock {
-  /** Returns whole microseconds since the Unix epoch. The wall clock may stand still or jump. */
+  /** Returns the time as an integer number of microseconds since the Unix epoch. The wall clock may stall or jump. */
   wallMicros(): number;
   /** Returns milliseconds since an arbitrary start. The value never decreases. */
   monotonicMs(): number;

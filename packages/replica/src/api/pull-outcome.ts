@@ -35,6 +35,6 @@ export interface ForkEvidence {
    */
   readonly oursMicros: number;
   readonly theirsMicros: number;
-  /** The fork point lies before this time, in microseconds. */
+  /** An upper bound on the time of the fork point, in microseconds. */
   readonly partedBeforeMicros: number;
 }

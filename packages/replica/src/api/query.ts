@@ -9,9 +9,9 @@ import type { ListOptions } from "./reading.js";
  */
 export interface ValueComparison<V = GivenValue> {
   readonly eq?: V;
-  /** Matches if no value equals this one. An entry without a value matches as well. */
+  /** Matches if none of the attribute's values equals the given value. An entry without a value also matches. */
   readonly ne?: V;
-  /** Whether the attribute has a value. An empty string, array or object counts as no value. */
+  /** Whether the attribute has a value. An empty string, array or object is treated as having no value. */
   readonly present?: boolean;
   readonly gt?: V;
   readonly gte?: V;
@@ -27,10 +27,10 @@ export interface ValueComparison<V = GivenValue> {
 /** A value to match exactly, or comparison operators. To match an object, write it as `{ eq: … }`. */
 export type Condition<V = GivenValue> = V | ValueComparison<V>;
 
-/** Conditions on the metadata of an entry. They go under the key `$meta` of `where`. */
+/** Conditions on an entry's metadata. Specify them under the `$meta` key of `where`. */
 export type MetaWhere = {
   readonly uuid?: string | MetaComparison<string>;
-  /** A `Date`, or an ISO 8601 time with an offset, which can also give microseconds. */
+  /** A `Date`, or an ISO 8601 timestamp with an offset. Use the string form for microsecond precision. */
   readonly createdAt?: GivenDate | string | MetaComparison<GivenDate | string>;
   readonly modifiedAt?: GivenDate | string | MetaComparison<GivenDate | string>;
 };
@@ -47,7 +47,7 @@ export type SortKey<N = string> =
   | { readonly attribute: N; readonly direction?: "asc" | "desc" | undefined }
   | { readonly meta: keyof MetaWhere; readonly direction?: "asc" | "desc" | undefined };
 
-/** A sort order with one or more keys. Each key breaks the ties that the previous keys leave. */
+/** A sort order with one or more keys. Each key is used to break ties in the preceding keys. */
 export type SortOrder<N = string> = N | SortKey<N> | readonly (N | SortKey<N>)[];
 
 /**
@@ -65,8 +65,8 @@ export interface Where {
 }
 
 /**
- * The options of `Replica.query`, `Replica.live` and `Replica.explain`. `O` is the type of `orderBy`. To hold a list of
- * sort keys, write `QueryOptions<Attributes, Where, SortOrder>`.
+ * Options for `Replica.query`, `Replica.live` and `Replica.explain`. `O` is the type of `orderBy`. To allow a list of
+ * sort keys, use `QueryOptions<Attributes, Where, SortOrder>`.
  */
 export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omit<ListOptions<A>, "after"> {
   readonly where?: W | undefined;
@@ -87,16 +87,17 @@ export interface QueryOptions<A = Attributes, W = Where, O = string> extends Omi
   /** The `next` cursor of the previous page. The cursor stays valid when entries change. */
   readonly after?: string | undefined;
   /**
-   * Words that must each occur in some value of the entry, ignoring case and accents. The search scans entries, so a
-   * page may end early, as with `filter`. Entries after its `next` cursor have not been searched yet.
+   * Search terms. Each word must occur in at least one of the entry's values, ignoring case and accents. The search
+   * scans entries, so a page may end early, as with `filter`. Entries after the page's `next` cursor have not been
+   * searched yet.
    */
   readonly search?: string | undefined;
 }
 
-/** The options that the queries of an untyped replica accept. */
+/** The query options for an untyped replica. */
 export type AnyQueryOptions = QueryOptions<Attributes, Where, SortOrder>;
 
-/** One page of the result of a query. */
+/** One page of query results. */
 export interface QueryPage<A = Attributes> {
   readonly entries: readonly Entry<A>[];
   /** Pass this as `after` to get the next page. It is `undefined` on the last page. */
@@ -113,7 +114,7 @@ export interface QueryPlan {
   readonly indexWith?: readonly string[];
   /** Attributes in `where` that the index covers. */
   readonly answered: readonly string[];
-  /** Attributes in `where` that are checked on each entry found. */
+  /** Attributes in `where` that the index does not cover, so they are checked against each candidate entry. */
   readonly tried: readonly string[];
   /** The attribute that the result is sorted by, or `uuid`, `@createdAt` or `@modifiedAt`. */
   readonly orderBy: string;

@@ -2,7 +2,7 @@ import type { ServerUuid, Uuid } from "@concordat/crdt";
 import type { Attributes, Entry } from "./entry.js";
 import type { GivenValue } from "./given-value.js";
 
-/** The options of `Replica.list`. */
+/** Options for `Replica.list`. */
 export interface ListOptions<A = Attributes> {
   readonly after?: Uuid | undefined;
   /** The maximum number of entries on a page. It must be a positive integer. By default, all entries are returned. */
@@ -19,7 +19,7 @@ export interface ListOptions<A = Attributes> {
  */
 export type EntryFilter<A = Attributes> = { accepts(entry: Entry<A>): boolean }["accepts"];
 
-/** The options of `Replica.find`. */
+/** Options for `Replica.find`. */
 export interface FindOptions extends ListOptions {
   readonly attribute: string;
   readonly value: GivenValue | null;
@@ -41,9 +41,9 @@ export interface ChangeFeed<A = Attributes> extends AsyncIterable<Change<A>> {
   readonly position: string;
 }
 
-/** The options of `Replica.changes`. */
+/** Options for `Replica.changes`. */
 export interface ChangesOptions {
-  /** Resumes after this position, which comes from the last handled change or from `ChangeFeed.position`. */
+  /** Resumes after this position. Use the position of the last change that you processed, or `ChangeFeed.position`. */
   readonly after?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -63,7 +63,7 @@ export type Change<A = Attributes> =
   | { readonly kind: "delete"; readonly position: string; readonly uuid: Uuid; readonly attributes?: undefined }
   | { readonly kind: "reset"; readonly position: string; readonly uuid?: undefined; readonly attributes?: undefined };
 
-/** The options of `Replica.waitFor`. */
+/** Options for `Replica.waitFor`. */
 export interface WaitOptions {
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;

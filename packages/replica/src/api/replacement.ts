@@ -2,11 +2,11 @@ import type { DomainUuid, ServerUuid, Uuid } from "@concordat/crdt";
 import type { BackupProgress, TaskOptions } from "./maintenance.js";
 import type { RefreshProgress } from "./replica-status.js";
 
-/** The options of `Replica.refresh`. */
+/** Options for `Replica.refresh`. */
 export interface RefreshOptions extends TaskOptions<RefreshProgress> {
   /**
-   * The origin of the partner to copy. On a site, the default is the site's hub. Otherwise, the default is the full
-   * node that this node connects to and pulls from, if there is exactly one.
+   * The origin of the partner to copy from. On a site, the default is the site's hub. Otherwise, the default is the
+   * full node that this node connects to and pulls from, if there is exactly one.
    */
   readonly from?: string | undefined;
   /** Keeps only the partner's data. Changes that only this node has are passed to `onDiscard`. */
@@ -17,9 +17,9 @@ export interface RefreshOptions extends TaskOptions<RefreshProgress> {
    */
   readonly keepLocalChanges?: boolean | undefined;
   /**
-   * What to do with entries that were deleted here but still exist on the partner. `keep` deletes them on the partner
-   * too, and `undo` brings them back. If there are such entries and neither this option nor `discardLocalChanges` is
-   * set, the outcome is `would-discard`. On a site (a partial replica), this option defaults to `keep` instead.
+   * What to do with entries that were deleted on this node but still exist on the partner. `keep` deletes them on the
+   * partner too, and `undo` restores them. If there are such entries and neither this option nor `discardLocalChanges`
+   * is set, the outcome is `would-discard`. On a site (a partial replica), this option defaults to `keep` instead.
    */
   readonly localDeletions?: "keep" | "undo" | undefined;
   /** Allows the refresh to discard changes even though `onDiscard` is not set. */
@@ -56,12 +56,12 @@ export type RefreshOutcome =
 
 export type RefusedRefresh = Extract<RefreshOutcome, { kind: "refused" }>;
 
-/** The options of `Replica.restore`. */
+/** Options for `Replica.restore`. */
 export interface RestoreOptions extends TaskOptions<BackupProgress> {
   readonly backup: AsyncIterable<Uint8Array>;
   /**
-   * Allows the restore to discard changes that the backup lacks. If a partner has those changes, replication brings
-   * them back.
+   * Allows the restore to discard changes that are not in the backup. If a partner has those changes, they are
+   * replicated back to this node.
    */
   readonly discardLocalChanges?: boolean | undefined;
 }

@@ -2,9 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 
 /** The stable code of a `ReplicaError`. */
 export type ReplicaErrorCode =
-  /**
-   * No live entry has this UUID, or the write used the API of one kind and the entry belongs to another kind.
-   */
+  /** No live entry has this UUID, or the write was made through a kind that the entry does not belong to. */
   | "entry_not_found"
   /** The entry was deleted. Write it with `again: true` to bring it back. */
   | "entry_deleted"

@@ -17,7 +17,7 @@ export interface ReplicaStatus {
   readonly readOnly: boolean;
   readonly ruv: Ruv;
   readonly totals: Totals;
-  /** @deprecated Always absent, because all nodes of a domain now share one list of rules. */
+  /** @deprecated Always absent, because all nodes of a domain now share one schema. */
   readonly rules?: AttributeRules | undefined;
   readonly partners: readonly PartnerStatus[];
   readonly refresh: RefreshProgress | undefined;
@@ -30,9 +30,9 @@ export interface ReplicaStatus {
   readonly indexProblem?: string;
   /** Set if this replica is a site, which holds only part of the data. */
   readonly site?: SiteStatus;
-  /** Set while this node lists conflicts of the kind `waiting`. The value is updated after a short delay. */
+  /** Set while this node has conflicts of the kind `waiting`. The value is updated after a short delay. */
   readonly waitingWrites?: WaitingWrites;
-  /** Set if this node has noticed since it started that its disk was rolled back or copied. */
+  /** Set if this node has detected, at any time since startup, that its disk was rolled back or copied. */
   readonly rollback?: Rollback;
   /** Set once the version vector has reached a quarter of its maximum size. */
   readonly serverLimit?: ServerLimit;
@@ -42,10 +42,13 @@ export interface ReplicaStatus {
   readonly history?: HistoryStatus;
 }
 
-/** A rollback of this node's disk, as revealed by a partner. Times are in microseconds since the Unix epoch. */
+/**
+ * A rollback of this node's disk, detected while replicating with a partner. Times are in microseconds since the Unix
+ * epoch.
+ */
 export interface Rollback {
   readonly noticedAtMicros: number;
-  /** The partner that revealed the rollback. */
+  /** The partner whose data revealed the rollback. */
   readonly origin: string;
   /** The time of the newest local write that was lost in the rollback. */
   readonly lostUntilMicros: number;
@@ -60,7 +63,7 @@ export interface Rollback {
 export interface ServerLimit {
   /** The number of rows. */
   readonly servers: number;
-  /** The number of rows that the cluster allows, and that all known nodes support. */
+  /** The maximum number of rows that the cluster allows and that all known nodes support. */
   readonly serversMax: number;
   /** Whether this node has stopped generating new writer UUIDs. Replication continues, without rollback protection. */
   readonly isReached: boolean;
@@ -74,7 +77,10 @@ export interface WriterWarning {
   readonly origin?: string;
   /** The number of writer UUIDs that the node has used for writes in the last week. */
   readonly writers: number;
-  /** Whether the budget is used up. This node then keeps its writer UUID, and is not protected against rollbacks. */
+  /**
+   * Whether the budget is exhausted. If so, this node stops changing its writer UUID, and is not protected against
+   * rollbacks.
+   */
   readonly isReached: boolean;
   readonly message: string;
   readonly remedy: string;
@@ -90,7 +96,7 @@ export interface StampedAhead {
   /** A human-readable description of the problem. */
   readonly message: string;
   readonly remedy: string;
-  /** How the problem gets resolved: automatically, by correcting a clock, or by waiting. */
+  /** How the problem will be resolved: automatically, by correcting a clock, or by waiting. */
   readonly mendedBy: "itself" | "clocks" | "time";
 }
 
@@ -205,17 +211,24 @@ export interface PartnerStatus {
   /** The progress of the pull that is running, if there is one. */
   readonly catchingUp: CatchingUp | undefined;
   /**
-   * The deadline for the next pull, in microseconds since the Unix epoch. After that time, this node needs a full copy.
-   * This is `changelogMaxAgeMs` after the last pull, or `undefined` if there has been no pull.
+   * The deadline for the next pull, in microseconds since the Unix epoch. After that time, this node needs a full copy
+   * of the partner's data. The deadline is `changelogMaxAgeMs` after the last pull, or `undefined` if there has been no
+   * pull.
    */
   readonly forcedRefreshAtMicros: number | undefined;
-  /** What the partner reported about itself. It is `undefined` before the partner's first hello. */
+  /**
+   * The information that the partner reported about itself. It is `undefined` until the partner has sent its first
+   * hello.
+   */
   readonly peer: Peer | undefined;
 }
 
 /** The changes that a partner has and this node lacks. */
 export interface Lag {
-  /** The age of the oldest change that is known to be missing, by its author's clock. It is 0 if there is none. */
+  /**
+   * The age of the oldest change that is known to be missing, according to the clock of the node that made the change.
+   * It is 0 if there is no such change.
+   */
   readonly seconds: number;
   /**
    * An upper bound for the age of missing changes, including unknown ones. It equals `seconds` while a connection is
@@ -231,7 +244,10 @@ export interface Lag {
  * node.
  */
 export interface BehindBy {
-  /** The age of the oldest unacknowledged change, by its author's clock. It is 0 if there is none. */
+  /**
+   * The age of the oldest unacknowledged change, according to the clock of the node that made the change. It is 0 if
+   * there is no such change.
+   */
   readonly seconds: number;
   /** An upper bound for the number of entries with unacknowledged changes. */
   readonly changes: number;
@@ -243,7 +259,7 @@ export interface CatchingUp extends Omit<RefreshProgress, "origin"> {
   readonly secondsLeft: number | undefined;
 }
 
-/** What a partner reported in its last hello, whichever side opened the connection. */
+/** The information that a partner reported in its last hello, regardless of which side opened the connection. */
 export interface Peer {
   readonly serverUuid: ServerUuid;
   readonly domainUuid: DomainUuid;
@@ -275,12 +291,12 @@ export interface RefreshProgress {
 }
 
 /**
- * Writes from sites that a full node is not allowed to apply. The node keeps them until someone accepts or rejects
- * them.
+ * Writes from sites that a full node has not applied because the sites were not authorized to make them. The node keeps
+ * these writes until someone accepts or rejects them.
  */
 export interface WaitingWrites {
   /** The number of entries that the writes would change. */
   readonly entries: number;
-  /** The origins of the sites that sent them, sorted. */
+  /** The sorted origins of the sites that sent the writes. */
   readonly sites: readonly string[];
 }

@@ -140,8 +140,8 @@ export interface Replica<
   ): Promise<Committed<T>>;
 
   /**
-   * Commits a change that modifies no entry, even if the replica is read-only. A node that has received this change
-   * also has everything that was written here before it. The change is durable when the promise resolves.
+   * Commits a change that does not modify any entry, even if the replica is read-only. Any node that has received this
+   * change also has all earlier writes from this replica. The change is durable when the promise resolves.
    */
   announce(): Promise<ChangeId>;
 
@@ -182,8 +182,8 @@ export interface Replica<
   /** Reads an entry like `get`, but distinguishes a deleted entry from one that is unknown. */
   lookup(uuid: Uuid): Promise<Lookup<A>>;
   /**
-   * Reads several entries at once. The result has the order of `uuids`, with `undefined` for missing and deleted
-   * entries.
+   * Reads several entries at once. The results are in the same order as `uuids`, with `undefined` for missing and
+   * deleted entries.
    */
   getMany(uuids: readonly Uuid[]): Promise<(Entry<A> | undefined)[]>;
   /**
@@ -238,16 +238,16 @@ export interface Replica<
    */
   query(options?: Q): Promise<QueryPage<A>>;
   /**
-   * Counts the entries that match. It reads no entries if an index alone can answer the query. It throws the same
-   * errors as `query`.
+   * Counts the matching entries. If an index alone can answer the query, no entries are read. It throws the same errors
+   * as `query`.
    */
   count(where?: Q["where"]): Promise<number>;
   /** Returns the plan that `query` would use now. It throws the same errors as `query`. */
   explain(options?: Q): Promise<QueryPlan>;
   /**
-   * Yields the result of a query, and then a new result whenever a local or replicated write changes it. A slow reader
-   * gets several changes in one result. The iteration ends when `signal` aborts or the replica closes. It throws the
-   * same errors as `query`.
+   * Yields the result of a query, and then a new result whenever a local or replicated write changes it. If the reader
+   * is slow, several changes are combined into one result. The iteration ends when `signal` aborts or the replica
+   * closes. It throws the same errors as `query`.
    *
    * @example
    * ```ts
@@ -270,9 +270,9 @@ export interface Replica<
   entries(): AsyncIterable<Entry<A>>;
 
   /**
-   * Follows the entries that change on this node, through local writes or replication. Each event has the entry's
-   * newest state, so several changes between two reads arrive as one event. The feed starts now, or at the position
-   * `after`. It ends when `signal` aborts or the replica closes.
+   * Returns a feed of the entries that change on this node, through local writes or replication. Each event contains
+   * the entry's newest state, so several changes between two reads arrive as one event. The feed starts now, or at the
+   * position `after`. It ends when `signal` aborts or the replica closes.
    *
    * @example
    * ```ts
@@ -356,13 +356,14 @@ export interface Replica<
    * Returns an opaque token for everything that this replica has seen. Pass it to `waitFor` on another replica to read
    * your own writes there.
    *
-   * Directly after a write, the token is smaller than 4 kB and fits in an HTTP header. At other times, it has about 31
-   * characters for each node whose changes have arrived since this replica's last write or start.
+   * Immediately after a write, the token is smaller than 4 kB and fits in an HTTP header. At other times, it contains
+   * about 31 characters for each node whose changes have arrived since this replica's last write or startup.
    */
   token(): string;
   /**
    * Waits until this replica has every write that `token` covers. The outcome is `timeout` if the timeout expires or
-   * the signal aborts first. The default timeout is 10,000 ms, and a timeout of 0 only checks.
+   * the signal aborts first. The default timeout is 10,000 ms. With a timeout of 0, the call checks once without
+   * waiting.
    *
    * @throws ReplicaError `invalid_token`, or `closed` if the replica closes first.
    *
@@ -395,8 +396,8 @@ export interface Replica<
    */
   unsent(): Promise<UnsentWrites>;
   /**
-   * Waits until a full node has stored this node's writes on its disk. The default timeout is 10,000 ms, and a timeout
-   * of 0 only checks. Throws `invalid_token`, or `closed` if the replica closes first.
+   * Waits until a full node has stored this node's writes on its disk. The default timeout is 10,000 ms. With a timeout
+   * of 0, the call checks once without waiting. Throws `invalid_token`, or `closed` if the replica closes first.
    *
    * @example
    * ```ts
@@ -466,11 +467,11 @@ export interface Replica<
   pullNow(): void;
 
   /**
-   * Replaces this replica's database with a copy of a partner's. Within one domain, local changes are merged into the
-   * copy by default. Reads and writes continue on the old database until the copy is swapped in atomically.
+   * Replaces this replica's database with a copy of a partner's database. Within one domain, local changes are merged
+   * into the copy by default. Reads and writes continue on the old database until the copy is swapped in atomically.
    *
-   * If the refresh fails, nothing is changed. The next attempt continues where this one stopped, unless this node is a
-   * site or its disk was full.
+   * If the refresh fails, nothing is changed. The next attempt resumes where the failed attempt stopped, unless this
+   * node is a site or its disk was full.
    *
    * @throws ProtocolError, StorageError, or ReplicaError `unknown_partner` or `partner_paused`.
    */
@@ -565,13 +566,13 @@ export interface Replica<
   close(): Promise<void>;
 }
 
-/** The options of `Replica.reconnectPartner`. */
+/** Options for `Replica.reconnectPartner`. */
 export interface ReconnectOptions {
   /** Also closes the connections that the partner has opened. */
   readonly both?: boolean | undefined;
 }
 
-/** The options of `Replica.pullFrom`. */
+/** Options for `Replica.pullFrom`. */
 export interface PullOptions {
   /**
    * Opens a second connection, which is used to compare histories if the partner reveals that this replica's history

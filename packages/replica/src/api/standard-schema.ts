@@ -32,7 +32,7 @@ const describeIssue = ({ message, path = [] }: StandardIssue): string => {
 
 /**
  * Returns the validator's messages, or an empty list if `value` is valid. If the validator throws or is asynchronous,
- * the value counts as invalid.
+ * the value is treated as invalid.
  */
 export const issuesOf = (schema: StandardSchema, value: unknown): readonly string[] =>
   verdictOn(schema, value).issues ?? [];
@@ -41,8 +41,8 @@ export const issuesOf = (schema: StandardSchema, value: unknown): readonly strin
 export const outputOf = (schema: StandardSchema, value: unknown): unknown => verdictOn(schema, value).output;
 
 /**
- * Returns the validator's output for `given` if the validator also accepts that output, and otherwise `given`. Stored
- * values must stay valid, because entries are validated again when they merge.
+ * Returns the validator's output for `given`, provided that the validator also accepts that output as input. Otherwise,
+ * returns `given`. Stored values must stay valid, because entries are validated again when they are merged.
  */
 export const answered = <T>(schema: StandardSchema, given: T): T => {
   const output = given === undefined || given === null ? undefined : outputOf(schema, given);

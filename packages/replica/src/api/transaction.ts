@@ -37,8 +37,9 @@ export interface Transaction<
    * Replaces the attributes of an entry with `attributes`, or creates the entry. It is always safe to write back the
    * attributes that a read returned.
    *
-   * Unreadable attributes, and those that a typed schema does not declare, are kept. The entry's area is also kept,
-   * unless `attributes` specifies one. Hidden values are kept too, unless the write sets a new value for that register.
+   * Unreadable attributes are kept, as are attributes that a typed schema does not declare. The entry's area is also
+   * kept, unless `attributes` specifies an area. Hidden values are kept too, unless the write sets a new value for that
+   * register.
    *
    * @throws ReplicaError `entry_deleted`, `version_mismatch`, `invalid_change`, `entry_too_large`.
    */
@@ -58,27 +59,28 @@ export interface Transaction<
   delete(uuid: Uuid, options?: WriteOptions): Promise<void>;
 }
 
-/** The options of `create`. */
+/** Options for `create`. */
 export interface CreateOptions extends HiddenOptions, ReturnOptions {
   /** The UUID of the new entry. By default, a random UUID is generated. */
   readonly uuid?: Uuid | undefined;
   /**
-   * Writes the values as defaults, so that any value that another node has written under `uuid` wins, however old it
-   * is. Unique attributes are written normally. Use it for settings that every node creates at its first start.
+   * Writes the values as defaults, so that any value that another node has written under `uuid` wins, regardless of its
+   * age. Unique attributes are written normally. Use this option for settings that every node creates when it first
+   * starts.
    */
   readonly defaults?: boolean | undefined;
 }
 
-/** The options of `Transaction.put`. */
+/** Options for `Transaction.put`. */
 export interface PutOptions extends WriteOptions, HiddenOptions, ReturnOptions {}
 
-/** The option for bringing back a deleted entry. */
+/** The option for restoring a deleted entry. */
 export interface ReturnOptions {
-  /** Brings a deleted entry back under the same UUID, so that references to it are valid again. */
+  /** Restores a deleted entry under the same UUID, so that references to it are valid again. */
   readonly again?: boolean | undefined;
 }
 
-/** The options for writing an entry that comes from an export. */
+/** Options for writing an entry that comes from an export. */
 export interface HiddenOptions {
   /**
    * The `Entry.hiddenValues` from an export. They are written too, and stay hidden if the schema hides them. A unique
@@ -89,7 +91,7 @@ export interface HiddenOptions {
   readonly exported?: boolean | undefined;
 }
 
-/** The options of a write to an existing entry. */
+/** Options for a write to an existing entry. */
 export interface WriteOptions {
   /**
    * Makes the write conditional (optimistic locking). It throws `version_mismatch` unless the entry is still at this
@@ -98,13 +100,13 @@ export interface WriteOptions {
   readonly ifVersion?: string | undefined;
 }
 
-/** The options of `modify`. */
+/** Options for `modify`. */
 export interface ModifyOptions extends WriteOptions {
   /**
-   * The values that the client last read, for a write that may arrive late or twice. Only the differences from them are
-   * written, so changes that others made in the meantime are kept. The write throws `version_mismatch` if the client
-   * and another writer have changed the same register to different values. A counter is incremented each time that the
-   * write arrives, unless the change is a `ClientCount`.
+   * The values that the client last read, for a write that may arrive late or twice. Only the differences from these
+   * values are written, so changes that others made in the meantime are kept. The write throws `version_mismatch` if
+   * the client and another writer have changed the same register to different values. A counter is incremented each
+   * time the write is delivered, unless the change is a `ClientCount`.
    */
   readonly seen?: GivenAttributes | undefined;
   /**
@@ -115,7 +117,7 @@ export interface ModifyOptions extends WriteOptions {
   readonly areValues?: boolean | undefined;
 }
 
-/** The options of `Replica.transact` and `Replica.resolveConflict`. */
+/** Options for `Replica.transact` and `Replica.resolveConflict`. */
 export interface TransactOptions {
   /**
    * Identifies the author of the transaction in the history. It is appended to the actor, so `by: "ann"` is recorded as

@@ -40,7 +40,8 @@ type InputOf<V> = V extends { readonly "~standard": { readonly types?: infer T }
   : Value;
 
 /**
- * The type that is stored for a validator: its output type if that is also valid input, and otherwise its input type.
+ * The stored type for a validator. This is the validator's output type if the output is also valid input, and otherwise
+ * its input type.
  */
 type OutputOf<V> = V extends { readonly "~standard": { readonly types?: infer T } }
   ? NonNullable<T> extends { readonly input: infer I; readonly output: infer O extends Value }
@@ -125,10 +126,12 @@ export type ChangeOf<R> =
 // The types below use only mapped types, with one conditional for each attribute. This lets an editor check 40 kinds in
 // less than a second.
 
-/** Matches the rules of an attribute that always has a value when it is read. */
+/** Matches the rules for attributes that always have a value when read. */
 type Shown = { readonly required: true } | { readonly default: unknown };
 
-/** The attributes that reads return for a kind, as in `KindAttributes<(typeof kinds)["order"]>`. */
+/**
+ * The type of the attributes that are returned when reading a kind, as in `KindAttributes<(typeof kinds)["order"]>`.
+ */
 export type KindAttributes<K> = { readonly [N in keyof K as K[N] extends Shown ? N : never]: ShownOf<K[N]> } & {
   readonly [N in keyof K as K[N] extends Shown ? never : N]?: ShownOf<K[N]>;
 };
@@ -149,17 +152,20 @@ export type KindChanges<K> = {
   readonly [N in keyof K]?: ChangeOf<K[N]> | (K[N] extends { readonly required: true } ? never : undefined);
 };
 
-/** The attributes that reads return under a schema, as in `AttributesOf<typeof attributes>`. */
+/**
+ * The type of the attributes that are returned when reading with a given schema, as in `AttributesOf<typeof
+ * attributes>`.
+ */
 export type AttributesOf<S> = IsTyped<S> extends true ? KindAttributes<S> : Attributes;
 
-/** The attributes that `create` and `put` accept under a schema. */
+/** The attributes that `create` and `put` accept for a given schema. */
 export type NewAttributes<S> =
   IsTyped<S> extends true
     ? NewKindAttributes<S>
     : Free<GivenAttributes[string]> &
         (IsLiteral<S> extends true ? { readonly [K in MergedNames<S>]?: GivenOf<S[K]> } : unknown);
 
-/** The changes that `modify` accepts under a schema. */
+/** The changes that `modify` accepts for a given schema. */
 export type ChangesOf<S> =
   IsTyped<S> extends true
     ? KindChanges<S>
@@ -176,8 +182,8 @@ type MergedNames<S> = NamesWith<S, { readonly merge: "set" | "map" | "counter" }
 export type NamesWith<S, Rule> = { [K in keyof S]: S[K] extends Rule ? K : never }[keyof S];
 
 /**
- * The options of `find`, limited to indexed attributes. For compatibility, the type also allows searching a map for one
- * of its values, although such a search never matches.
+ * Options for `find`, limited to indexed attributes. For compatibility, the type also allows searching a map for one of
+ * its values, although such a search never matches.
  */
 type FindOptionsOf<S> =
   IsTyped<S> extends true

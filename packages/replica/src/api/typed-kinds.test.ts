@@ -37,7 +37,8 @@ export const use${kind} = async ({ kinds: { k${kind} } }: KindReplica<typeof kin
 };`;
 
 test("type-checking queries on 40 kinds with 20 attributes each requires few type instantiations", async () => {
-  // The program and the sources need one root directory. On Windows, the temporary directory can be on another drive.
+  // The generated test program and the library sources must share a root directory. The system's temporary directory is
+  // not used, because on Windows it can be on another drive.
   const folder = await mkdtemp(fileURLToPath(new URL("../../node_modules/concordat-kinds-", import.meta.url)));
   const index = fileURLToPath(new URL("../index.js", import.meta.url));
   const numbers = Array.from({ length: KINDS }, (_, kind) => kind);

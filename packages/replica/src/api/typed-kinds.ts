@@ -23,8 +23,9 @@ import type {
 import type { ConditionOf, KindAttributes, KindChanges, NewKindAttributes, ShownOf } from "./typed-attributes.js";
 
 /**
- * Conditions by attribute, all of which must hold. `or` takes alternatives, unless the kind has an attribute `or`.
- * `$meta` takes conditions on the UUID and the timestamps. If `All` is given, a reference also takes `{ where: … }`.
+ * Conditions by attribute, all of which must hold. `or` accepts a list of alternatives, unless the kind has an
+ * attribute named `or`. `$meta` accepts conditions on the UUID and the timestamps. If `All` is given, a reference also
+ * accepts `{ where: … }`.
  */
 export type KindWhere<K, All = unknown> = {
   readonly [N in keyof K | "or" | "$meta"]?: N extends keyof K
@@ -66,7 +67,7 @@ export type KindInclude<K, All = unknown, Name = never> = {
 };
 
 /**
- * The options of a query on one kind. Sort keys and conditions through references need `All`, the type of all kinds.
+ * Options for a query on one kind. Sort keys and conditions on referenced entries require `All`, the type of all kinds.
  */
 export interface KindQuery<K, I = KindInclude<K>, All = unknown>
   extends Pick<QueryOptions, "search" | "reverse" | "missing" | "total" | "limit" | "after"> {
@@ -103,7 +104,7 @@ export type Included<All, K, I> = {
 type NamesOf<K, Shown> = { [N in keyof K]: ShownOf<K[N]> extends Shown ? N : never }[keyof K];
 type PartOf<V> = V extends readonly (infer E)[] ? E : V;
 
-/** The options of `sum`, `min` and `max`. */
+/** Options for `sum`, `min` and `max`. */
 export interface TotalOptions<K, B, All = unknown> extends Pick<QueryOptions, "search"> {
   readonly where?: KindWhere<K, All> | undefined;
   /** Groups the result by this attribute. Entries without a value are grouped under `undefined`. */
@@ -139,10 +140,10 @@ type Dated = GivenDate | string;
 /** The attributes that may hold any value, including calendar days. */
 type UntypedNames<K> = { [N in keyof K]: string extends PartOf<ShownOf<K[N]>> ? N : never }[keyof K];
 
-/** The options of `totals`. */
+/** Options for `totals`. */
 export interface TotalsOptions<K, N, B, All = unknown> extends Pick<QueryOptions, "search"> {
   readonly where?: KindWhere<K, All> | undefined;
-  /** The attribute to compute `sum`, `min` and `max` over. Without it, entries are only counted. */
+  /** The attribute for which `sum`, `min` and `max` are computed. If it is omitted, entries are only counted. */
   readonly of?: N | undefined;
   /** The attributes and calendar periods to group by. */
   readonly by?: B | readonly B[] | undefined;
@@ -150,14 +151,17 @@ export interface TotalsOptions<K, N, B, All = unknown> extends Pick<QueryOptions
 
 /** The totals of one group of entries. */
 export interface TotalsRow<K, N, B> {
-  /** The group's value for each attribute in `by`. It is `undefined` for the entries that have none. */
+  /**
+   * The group's value for each attribute in `by`. It is `undefined` for the group of entries that have no value for
+   * that attribute.
+   */
   readonly group: {
     readonly [G in B as G extends PeriodGrouping<infer A extends keyof K> ? A : G & keyof K]:
       | (G extends keyof K ? PartOf<ShownOf<K[G]>> : string)
       | undefined;
   };
   readonly count: number;
-  /** `undefined` unless all values of `of` are numbers. */
+  /** The sum. It is `undefined` unless all values of the `of` attribute are numbers. */
   readonly sum: [N] extends [never]
     ? undefined
     : [N] extends [NamesOf<K, number | readonly number[]>]
@@ -172,12 +176,12 @@ export interface KindEntry<All, K, I = unknown> extends Entry<KindAttributes<K>>
   readonly included: Included<All, K, I>;
 }
 
-/** One page of the result of a query on a kind. */
+/** One page of query results for a kind. */
 export interface KindPage<All, K, I> extends Pick<QueryPage, "next" | "total"> {
   readonly entries: readonly KindEntry<All, K, I>[];
 }
 
-/** The `LiveResult` of a kind. An entry also counts as changed when one of its included entries has changed. */
+/** The `LiveResult` of a kind. An entry is also reported as changed when one of its included entries has changed. */
 export type KindLiveResult<All, K, I> = { readonly [List in keyof LiveResult]: readonly KindEntry<All, K, I>[] };
 
 type KeyRule = { readonly unique: true } | { readonly uniqueWith: readonly string[] };

@@ -2,18 +2,21 @@ import type { WaitOptions } from "./reading.js";
 
 /** The local writes that no full node has acknowledged. They are lost if this node's disk is lost. */
 export interface UnsentWrites {
-  /** The number of entries that have such a write. An entry that was written several times counts once. */
+  /** The number of entries that have unacknowledged writes. An entry that was written several times is counted once. */
   readonly entries: number;
   /**
-   * The time of the last write to the least recently written of these entries, in microseconds since the Unix epoch. It
+   * The oldest last-write time among the entries with unacknowledged writes, in microseconds since the Unix epoch. It
    * is `undefined` if `entries` is 0.
    */
   readonly sinceMicros: number | undefined;
 }
 
-/** The options of `Replica.waitUntilSent`. */
+/** Options for `Replica.waitUntilSent`. */
 export interface WaitUntilSentOptions extends WaitOptions {
-  /** The value of `Replica.token()` after the write to wait for. The default is every write made so far. */
+  /**
+   * Identifies the write to wait for. Pass the value that `Replica.token()` returned after that write. By default, the
+   * call waits for all writes made so far.
+   */
   readonly token?: string | undefined;
 }
 

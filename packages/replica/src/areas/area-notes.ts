@@ -22,8 +22,8 @@ export const inAreaOf = (child: EntryState, parent: EntryState, attribute: strin
 };
 
 /**
- * Returns when the parent was assigned the area that `child` last inherited from it, in microseconds. Returns 0 if the
- * child's current area was written by an earlier version, or was inherited from a different parent.
+ * Returns the time, in microseconds, of the parent's area assignment that `child` most recently inherited. Returns 0 if
+ * the child's current area was written by an earlier version of Concordat, or was inherited from a different parent.
  */
 export const followedMicros = (child: EntryState, parent: Uuid, attribute: string): number => {
   const { named, register } = child.attributes.get(attribute) ?? {};

@@ -36,7 +36,8 @@ export const writtenAtSite = (batch: WriteBatch, state: EntryState, site: SiteRi
     const own = writes.length === 0 ? "is read-only" : `can only write to ${writes.join(", ")}`;
     const isNew = held === undefined && creation === filled && writes.length > 0;
     const message = isNew
-      ? `The new entry ${state.uuid} would be in ${where}, but this site ${own}. Set "${attribute}" to such an area, or send the write to a full node.`
+      ? `The new entry ${state.uuid} would be in ${where}, but this site ${own}. ` +
+        `Set "${attribute}" to a writable area, or send the write to a full node.`
       : `Entry ${state.uuid} is in ${where}, but this site ${own}. Send the write to a full node.`;
     throw new ReplicaError("area_not_writable", message, { entry: state.uuid });
   }
@@ -51,9 +52,10 @@ export const writtenAtSite = (batch: WriteBatch, state: EntryState, site: SiteRi
 };
 
 /**
- * If the change `at` has moved a staged entry, writes the new area into the entry's other creations too, because each
- * creation is replicated according to its own area. Creations that are deleted or kept apart are skipped. If the new
- * area is one that the site does not read, the site hides the entry.
+ * If the change `at` has moved a staged entry to another area, writes the new area to the entry's other creations too.
+ * (An entry has several creations if its UUID was created more than once.) This is needed because each creation is
+ * replicated according to its own area. Creations that are deleted or marked as separate entries are skipped. If the
+ * site cannot read the new area, the site hides the entry.
  */
 export const completeMove = (batch: WriteBatch, uuid: Uuid, attribute: string, at: ChangeId): void => {
   const creations = batch.creationsOf(batch.nameOf(uuid));
@@ -74,8 +76,8 @@ export const completeMove = (batch: WriteBatch, uuid: Uuid, attribute: string, a
 };
 
 /**
- * Returns `entry` moved to another area by a writer that has seen all of the entry's changes. Removing the area leaves
- * a marker that is never purged, because it proves that the entry moved.
+ * Returns `entry` with a new area, written so that it supersedes all of the entry's changes. Removing the area leaves a
+ * marker that is never purged, because the marker proves that the entry moved.
  */
 export const withArea = (
   entry: EntryState,

@@ -25,16 +25,18 @@ interface Circumstances extends Pick<Database, "index" | "rules"> {
 }
 
 /**
- * Moves existing children to the area of their parent. Each commit keeps the entries that it writes in the right area,
- * but children can be in the wrong area when `belongs` is first declared, when the first site joins, and after a
- * refresh. The sweep then reads all entries once, in the background and one page per commit.
+ * Moves existing children to their parent's area. Each commit already ensures that the entries it writes are in the
+ * right area. However, children can be in the wrong area when `belongs` is first declared, when the first site joins,
+ * and after a refresh. The sweep then reads all entries once, in the background and one page per commit.
  */
 export class FamilySweep {
   #last: Circumstances | undefined;
 
   constructor(private readonly context: SweepContext) {}
 
-  /** Starts a sweep if one may be needed. This is cheap, and does nothing unless the circumstances have changed. */
+  /**
+   * Starts a sweep if one may be needed. This call is cheap, and does nothing unless the `Circumstances` have changed.
+   */
   check(): void {
     if (this.#last && this.#isCurrent(this.#last)) return;
     const database = this.context.database();

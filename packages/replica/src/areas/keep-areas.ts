@@ -17,8 +17,8 @@ import { followedMicros, inAreaOf, markedApart } from "./area-notes.js";
 import { parentOf, parentRulesOf } from "./parents.js";
 
 /**
- * Identifies the rules under which all children are known to be in their parent's area. If this row is missing,
- * `FamilySweep` checks all children.
+ * Stores a fingerprint of the rules that were in effect when all children were last verified to be in their parent's
+ * area. If this row is missing, `FamilySweep` checks all children.
  */
 export const FAMILIES_PLACED = jsonRow<string>("families-placed");
 
@@ -53,8 +53,8 @@ export const keepAreas = async (batch: WriteBatch, attribute: string | undefined
 };
 
 /**
- * Marks each of a UUID's `creations` as a separate entry if its area differs from that of the primary creation. A
- * creation without an area is preferred as the primary one. Otherwise the earliest creation is chosen, excluding
+ * Marks each of a UUID's `creations` as a separate entry if its area differs from the primary creation's area. A
+ * creation without an area is preferred as the primary creation. Otherwise the earliest creation is chosen, excluding
  * `newcomer`.
  */
 export const keepApart = (
@@ -76,7 +76,10 @@ export const keepApart = (
   }
 };
 
-/** Moves each of `entries` that is not in the area of its parent, and then the descendants of those that moved. */
+/**
+ * Moves each entry in `entries` to its parent's area if it is not already there, and then does the same for the
+ * descendants of the moved entries.
+ */
 export const moveChildren = async (
   batch: WriteBatch,
   entries: readonly Uuid[],
@@ -125,16 +128,20 @@ const isInWrongArea = (batch: WriteBatch, childUuid: Uuid, parentUuid: Uuid, att
   const [child, parent] = [batch.visible(childUuid), batch.visible(parentUuid)];
   if (child === undefined || parent?.kind !== "live") return false;
   const [own, wanted] = [child, parent].map(({ attributes }) => attributes.get(attribute)?.register);
-  // Check the losing values too, so that no conflict remains if two nodes have followed the parent to different areas.
+  // Check the losing values too. If two nodes have moved the child to different areas while following its parent, this
+  // ensures that no conflict remains.
   const areas = own ? versionsOf(own).map(({ value }) => value) : [undefined];
   if (areas.every((area) => sameValue(area, wanted?.value))) return false;
-  // The child already reflects a move of its parent that has not reached this node yet.
+  // The child has already been updated for a newer move of its parent, which has not been replicated to this node yet.
   if (followedMicros(child, parent.uuid, attribute) > (wanted?.changeId.ts ?? 0)) return false;
   // If the parent's uuid was created in several areas, the reference does not say which creation it means.
   return !batch.creationsOf(parent.uuid).some(apartBy);
 };
 
-/** Entries in a cycle stay where they are, because two nodes would swap their areas endlessly. */
+/**
+ * Detects a cycle of parent references. Entries in a cycle are not moved, because two nodes would otherwise swap the
+ * entries' areas endlessly.
+ */
 const isOwnAncestor = async (batch: WriteBatch, uuid: Uuid): Promise<boolean> => {
   const visited = new Set<Uuid>();
   for (let next: Uuid | undefined = uuid; next !== undefined; ) {

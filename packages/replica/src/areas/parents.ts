@@ -13,7 +13,7 @@ export interface ParentRule {
   readonly cascades: boolean;
 }
 
-/** The `belongs` rules by kind. The key `undefined` stands for entries without a kind. */
+/** The `belongs` rules by kind. The key `undefined` represents entries without a kind. */
 export type ParentRules = ReadonlyMap<string | undefined, ParentRule>;
 
 /** The parent that an entry refers to, whether or not this node has the parent. */

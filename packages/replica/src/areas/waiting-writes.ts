@@ -50,14 +50,15 @@ export const readWaiting = async (
 };
 
 /**
- * Merges `write` into the note `name`. It never replaces the note, which may hold the last copy of other changes.
+ * Merges `write` into the note `name`. The note is never overwritten, because it may contain the only remaining copy of
+ * other changes.
  *
  * @returns whether a change was added to the note.
  */
 export const keepWaiting = async (batch: WriteBatch, name: string, write: WaitingWrite): Promise<boolean> => {
   const [before] = await readWaiting(batch, [name]);
   const state = before ? mergeEntry(before.state, write.state) : write.state;
-  // Rejecting the write will overwrite these changes, so the rejection needs a later change ID than they have.
+  // Rejecting the write will overwrite these changes, so advance the clock to give the rejection a later change ID.
   batch.builder.raiseClock(newestChangeOfEntry(state).ts);
   if (state === before?.state) return false;
   const table = new ServerTable();
@@ -67,7 +68,7 @@ export const keepWaiting = async (batch: WriteBatch, name: string, write: Waitin
   return true;
 };
 
-/** Removes a waiting write, as part of the batch or transaction to which `localNotes` belong. */
+/** Removes a waiting write, as part of the batch or transaction that owns `localNotes`. */
 export const removeWaiting = (
   { database, localNotes }: Pick<WriteBatch, "database" | "localNotes">,
   name: string,

@@ -6,7 +6,10 @@ import { combinedKey, derivedKey, entryKey } from "../database/key-space.js";
 import { visibleEntry } from "../merge-type/visible-state.js";
 import { EntrySlot } from "./entry-slot.js";
 
-/** The fields that distinguish one creation of a UUID from another. */
+/**
+ * The fields that identify a creation. When the same UUID is created more than once, each instance is called a
+ * creation.
+ */
 export type Creation = Pick<EntryState, "uuid" | "createdAt" | "conflictOf">;
 
 /** Caches the entries that a batch has read, with the batch's own writes applied. */
@@ -14,7 +17,7 @@ export class BatchEntries {
   protected readonly slots = new Map<Uuid, EntrySlot>();
   /** For each UUID that was created more than once, the derived UUIDs under which its later creations are stored. */
   protected readonly later = new Map<Uuid, Set<Uuid>>();
-  /** The stored combined rows of the UUIDs that have been looked up. */
+  /** The stored combined row for each UUID that has been looked up. */
   protected readonly combinedRows = new Map<Uuid, CombinedRow | undefined>();
   /** Maps each derived UUID that is no longer in use to the entry's real UUID. */
   readonly #former = new Map<Uuid, Uuid>();
@@ -40,7 +43,7 @@ export class BatchEntries {
     return value instanceof Promise ? value.then((read) => this.#take(uuid, read)) : this.#take(uuid, value);
   }
 
-  /** Caches a row, unless the batch has written that entry during the read. */
+  /** Caches a row, unless the batch wrote that entry while the row was being read. */
   #take(uuid: Uuid, value: Uint8Array | undefined): undefined {
     if (!this.slots.has(uuid)) this.slots.set(uuid, new EntrySlot(this.database, value));
   }
@@ -96,8 +99,8 @@ export class BatchEntries {
   }
 
   /**
-   * Returns the UUID that readers use for a loaded entry. For a later creation, that is the UUID that it was created
-   * with.
+   * Returns the UUID that readers use for a loaded entry. For a later creation, this is the original UUID, not the
+   * derived UUID under which it is stored.
    */
   nameOf(uuid: Uuid): Uuid {
     return this.slots.get(uuid)?.lostUuid ?? this.#former.get(uuid) ?? uuid;
@@ -114,7 +117,7 @@ export class BatchEntries {
     return this.slots.get(uuid)?.current;
   }
 
-  /** Returns whether exactly this record is stored under a loaded UUID. It decodes nothing. */
+  /** Returns whether exactly this record is stored under a loaded UUID, without decoding anything. */
   holds(uuid: Uuid, record: Uint8Array): boolean {
     const slot = this.slots.get(uuid);
     return slot?.stored !== undefined && slot.write === undefined && sameBytes(slot.stored.record, record);

@@ -54,7 +54,7 @@ export const changedCreations = (
   });
 };
 
-/** Extracts what one change has written to an attribute. */
+/** Extracts the values that one change has written to an attribute. */
 const writtenBy = (changeId: ChangeId, before: AttributeState, after: AttributeState) => {
   const isOwn = (one: { readonly changeId: ChangeId }): boolean => compareChangeIds(one.changeId, changeId) === 0;
   const ownIn = (register: RegisterState): Version[] => versionsOf(register).filter(isOwn);
@@ -66,7 +66,7 @@ const writtenBy = (changeId: ChangeId, before: AttributeState, after: AttributeS
     /** A value that replaces the attribute's whole content, regardless of its merge type. */
     whole: after.register && ownIn(after.register)[0],
     /**
-     * The losing values that `whole` does not replace, because a conflict resolution leaves them as separate conflicts.
+     * The losing values that `whole` does not replace. They remain as separate conflicts after a conflict is resolved.
      */
     waiting: after.register?.siblings ?? [],
     added: elements.filter(([, { present }]) => present).map(([key]) => key),
@@ -84,7 +84,8 @@ const addedTo = (state: AttributeState | undefined, written: Written): Attribute
   let after = state;
   if (whole === undefined) {
     if (removed.length > 0) after = changeElements(after, removed, [], changeId);
-    // Write the elements even if this creation has them, because the change may have removed and re-added them.
+    // Write the elements even if this creation already contains them, because the change may have removed and re-added
+    // them.
     if (added.length > 0) after = withElements(after ?? {}, added, { changeId, present: true });
     for (const [key, value] of keys) after = writeKey(after, key, value, changeId);
     if (counted !== undefined) after = withCounted(after, counted, changeId);
@@ -94,7 +95,7 @@ const addedTo = (state: AttributeState | undefined, written: Written): Attribute
 };
 
 /**
- * Removes from one creation the values that a change replaces. The causal context comes only from this creation,
+ * Removes the values that a change replaces from a single creation. The causal context comes only from this creation,
  * because a partner may receive the other creations late or not at all.
  */
 const replacedIn = (state: AttributeState, written: Written, declared: DeclaredMerge): AttributeState | undefined => {

@@ -4,15 +4,15 @@ import type { Database } from "../database/database.js";
 import { type StoredEntry, storedEntryOf } from "../database/rows.js";
 import { partFor, stateOfRecord } from "../database/stored-state.js";
 
-/** What a batch writes under one UUID. */
+/** A batch's pending write for one UUID. */
 export interface SlotWrite {
   /** The new record, or `undefined` to remove the entry. */
   readonly record: Uint8Array | undefined;
   /** The decoded record. If only part of the stored entry was decoded, this is the corresponding part. */
   state: EntryState | undefined;
   /**
-   * `put` moves the entry to the end of the feed, whereas `in place` keeps the entry's feed position. `plain` is a put
-   * that affects no derived rows.
+   * `put` moves the entry to the end of the feed, whereas `in place` keeps the entry's feed position. `plain` is like
+   * `put`, but does not affect any derived rows.
    */
   readonly kind: "put" | "in place" | "plain";
 }

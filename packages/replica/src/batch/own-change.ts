@@ -5,8 +5,8 @@ import type { WriteBatch } from "./write-batch.js";
 
 /**
  * Returns a function that provides the ID for a change that this node makes automatically, outside any transaction. The
- * ID is later than everything in `batch`. The first call adds the change to the batch, and later calls return the same
- * ID until the batch gets a newer change.
+ * ID is later than every change in `batch`. The first call adds the change to the batch, and later calls return the
+ * same ID until a newer change is added to the batch.
  */
 export const ownChangeIn = ({ builder, database }: WriteBatch): (() => ChangeId) => {
   let last: ChangeId | undefined;
@@ -25,7 +25,8 @@ const ANONYMOUS_SERVERS = new WeakMap<Database, ServerUuid>();
 
 /**
  * Adds a change to the batch under a temporary server UUID. Returns the change's ID, which is later than every change
- * in `entry`. A change by a real server would implicitly claim to have seen all of that server's earlier writes.
+ * in `entry`. A real server UUID cannot be used, because the change would then implicitly supersede all of that
+ * server's earlier writes.
  */
 export const anonymousChangeIn = ({ builder, database }: WriteBatch, entry: EntryState): ChangeId => {
   const server = ANONYMOUS_SERVERS.get(database) ?? newServerUuid(database.random);

@@ -42,7 +42,10 @@ import { hasLostValues } from "../view/visible-conflicts.js";
 export interface AttributeWrite {
   readonly changeId: ChangeId;
   readonly merge: MergeKind | DefinedKind;
-  /** The merge type that the attribute currently holds, if the schema does not declare it as a set, map or counter. */
+  /**
+   * The merge type of the attribute's stored value, if the schema does not declare the attribute as a set, map or
+   * counter.
+   */
   readonly held?: MergeKind | NamedKind | DefinedKind | undefined;
   /**
    * The hidden values. The writer could not see these values, so they are kept even if the change removes all values
@@ -233,8 +236,8 @@ const writeUsers = (
 };
 
 /**
- * Converts the attribute's current value from another merge type, if the custom type accepts it. The conversion uses
- * that value's change ID, so that it counts once even if two nodes convert it.
+ * Converts the attribute's current value from another merge type, if the custom type accepts it. The conversion reuses
+ * that value's change ID, so that the value is applied only once even if two nodes convert it.
  */
 const valueOfOtherType = <T>(state: AttributeState, merge: DefinedKind<T>): T | undefined => {
   const [value, changeId] = [visibleValue(state, undefined), newestChangeOf(state)];

@@ -50,7 +50,7 @@ export class WriteBatch extends BatchEntries {
   /** The local notes to write, by name. `undefined` removes a note. */
   readonly localNotes = new Map<string, string | undefined>();
   writes = false;
-  /** The first entry that was not written because it is too large. */
+  /** The first entry that was not written because it was too large. */
   tooLarge: TooLargeEntry | undefined;
   /** The random UUIDs that this batch has generated. No stored entry can refer to them. */
   readonly #drawn = new Set<Uuid>();
@@ -141,7 +141,7 @@ export class WriteBatch extends BatchEntries {
   }
 
   /**
-   * Writes what remains of an entry after a purge. The entry keeps its feed position, because partners and readers do
+   * Writes the remainder of an entry after a purge. The entry keeps its feed position, because partners and readers do
    * not need to be notified.
    */
   rewrite(state: EntryState): void {
@@ -265,14 +265,15 @@ export class WriteBatch extends BatchEntries {
       const value = after && now.later.length > 0 ? combinedRowBytes(now, this.encode(after)) : undefined;
       this.builder.addOperations([{ key: combinedKey(name), value }]);
       for (const uuid of this.storedUuidsOf(name)) {
-        // A single creation can only have a deletion conflict. All other conflicts belong to the combined entry.
+        // An individual creation can have only a deletion conflict. All other conflicts are recorded on the combined
+        // entry.
         const [creation, visible] = [this.current(uuid), uuid === name ? after : undefined];
         const states = [creation?.kind === "tombstone" && creation, visible?.kind === "live" && visible];
         const hasConflict = states.some((state) => state && hasConflicts(state, this.merges));
         const hasApart = uuid === name && creationsApart(creations).length > 0;
         this.builder.addOperations([conflictOperation(uuid, hasConflict || hasApart)]);
       }
-      // Rewrite the entry's own row, so that a storage adapter that mirrors entries sees it again.
+      // Rewrite the entry's own row, so that storage adapters that mirror entries are notified of the entry again.
       if (row && !value && holder?.stored && !holder.write)
         this.builder.rewriteEntry({ ...holder.stored, uuid: name, stored: holder.stored }, holder.stored);
       rows.replace(name, before, after);
@@ -285,7 +286,10 @@ export class WriteBatch extends BatchEntries {
     return combined;
   }
 
-  /** Moves entries to the end of the feed if this batch changes their hidden values without writing them. */
+  /**
+   * Moves entries to the end of the feed if this batch changes which of their values are hidden, without writing the
+   * entries themselves.
+   */
   async #republishAffected(targets: readonly Uuid[]): Promise<void> {
     const affected = await referrersOf(this.database, targets);
     for (const uuid of this.claims?.withChangedVisibility(this.database.index.constraints.uniquePolicy) ?? [])

@@ -19,7 +19,7 @@ import { standingsOf } from "../merge-type/visible-state.js";
 import { contentView } from "../view/entry-view.js";
 import { type ConflictsAt, conflictNames, deletedEntryOf } from "./entry-conflicts.js";
 
-/** Builds the conflicts over unique values. `rows` are the keys of the contested values. */
+/** Builds the conflicts for violated unique constraints. `rows` contains the keys of the duplicated values. */
 export const uniqueConflicts: ConflictsAt = async ({ database, visible }, rows) => {
   const { constraints } = database.index;
   const keys = rows.map((key) => valueKeyOfBytes(key.subarray(1)));
@@ -35,9 +35,9 @@ export const uniqueConflicts: ConflictsAt = async ({ database, visible }, rows) 
     const side = ({ uuid, changeId }: UniqueClaim): ConflictSide => ({ uuid, changeId, value });
     const { name, isHidden, isKept } = ruledAttribute(claim.attribute, constraints);
     const subject = holder
-      ? `Entry ${holder.uuid} had the value first, so it is hidden in the others.`
+      ? `Entry ${holder.uuid} had the value first, so the value is hidden in the other entries.`
       : "The value is hidden in all of them.";
-    const all = `Entry ${holder?.uuid ?? first.uuid} had the value first. Give the others a different value.`;
+    const all = `Entry ${holder?.uuid ?? first.uuid} had the value first. Change the value in the other entries.`;
     const count = masked.length + (holder ? 1 : 0);
     return {
       ...conflictNames("unique", [key], [key]),

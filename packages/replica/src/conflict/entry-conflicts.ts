@@ -47,8 +47,8 @@ export interface ConflictReading {
 export type ConflictsAt = (reading: ConflictReading, keys: readonly Uint8Array[]) => Promise<Conflict[]>;
 
 /**
- * Builds the conflicts inside entries, in the order of `keys`. These are updates that lost to a deletion, creations in
- * different areas, and overwritten values.
+ * Builds the conflicts that involve only a single entry, in the order of `keys`. These conflicts are updates that lost
+ * to a deletion, UUIDs that were created in several areas, and overwritten values.
  */
 export const entryConflicts: ConflictsAt = async ({ database, stored, visible }, keys) => {
   const { constraints } = database.index;
@@ -59,7 +59,7 @@ export const entryConflicts: ConflictsAt = async ({ database, stored, visible },
   for (const [at, uuid] of uuids.entries()) {
     const [creation, entry] = [creations[at], entries[at]];
     const gone = creation?.kind === "tombstone" ? await deletedEntryOf(database, stored, creation) : undefined;
-    // The conflict is listed once, under the first creation with updates that were concurrent with the deletion.
+    // List the conflict only once, under the first creation that was updated concurrently with the deletion.
     const lost = gone?.deleted.find((one) => lostUpdates(one));
     if (gone && lost?.uuid === uuid) conflicts.push(deletionView(lost, gone.entry, constraints.merges));
     if (entry?.kind !== "live" || entry.uuid !== uuid) continue;
@@ -107,7 +107,9 @@ const apartView = (entry: LiveEntry, apart: readonly EntryState[], merges: Decla
     uuid,
     attribute: undefined,
     key: undefined,
-    message: `Entry ${uuid} was created in several areas. Each site continues with its own entry, and only one is visible here. Use save with a unique key instead of a fixed uuid.`,
+    message:
+      `Entry ${uuid} was created in several areas. Each site keeps using its own entry, and only one of them is ` +
+      "visible on this node. Use save() with a unique key instead of a fixed UUID.",
     winner: side(entry),
     losers: apart.map(side),
     resolutions: [],
@@ -169,7 +171,7 @@ const overwriteView = (state: LiveEntry, conflict: OverwriteConflict, index: Row
 const counterMessage = (attribute: string, state: AttributeState, { winner, losers }: OverwriteConflict) => {
   if (!state.named?.has(ASSIGNED) || winner.value === undefined) return undefined;
   const [counter, visible] = [`The counter ${JSON.stringify(attribute)}`, visibleValue(state, "counter")];
-  const remedy = "Resolve the conflict, or set the counter again, to correct it.";
+  const remedy = "To correct the value, resolve the conflict or set the counter again.";
   if (readValue(winner.value) !== visible)
     return `${counter} was set on several nodes at once, and its value includes all of those changes. ${remedy}`;
   const assigned = assignmentWithoutReverts(state, Number(visible));
@@ -178,7 +180,7 @@ const counterMessage = (attribute: string, state: AttributeState, { winner, lose
     : undefined;
 };
 
-/** Builds the ID and the cause of a conflict. `id` must start with the parts of the key of the conflict's row. */
+/** Builds the ID and the cause of a conflict. `id` must start with the components of the conflict's row key. */
 export const conflictNames = (kind: ConflictKind, id: readonly string[], cause: readonly string[]) => ({
   id: [kind, ...id.map(encodeName)].join("."),
   cause: [kind, ...cause.map(encodeName)].join("."),

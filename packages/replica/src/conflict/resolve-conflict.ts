@@ -35,11 +35,11 @@ type Action = ConflictResolution["action"];
 
 /**
  * Resolves one conflict, or all conflicts that share a cause and support `action`. The resolution is a change that
- * supersedes all sides, so it resolves the conflict on every node that receives it. All earlier writes must already be
- * committed.
+ * supersedes the winner and all losers, so it resolves the conflict on every node that receives it. All earlier writes
+ * must already be committed.
  *
- * @returns the entry that holds the kept value, or from which a reference was removed. It is `undefined` if a deletion
- * was kept, or if several conflicts were resolved one by one.
+ * @returns the entry that contains the kept value, or from which a reference was removed. It is `undefined` if a
+ * deletion was kept, or if several conflicts were resolved individually.
  * @throws ReplicaError `conflict_not_found`, or `invalid_change` if the action does not apply.
  */
 export const resolveConflict = async (
@@ -98,12 +98,12 @@ const notResolvedBy = ({ id, resolutions, losers }: Conflict, action: string, lo
   if (action === "bring-back")
     return new ReplicaError(
       "invalid_change",
-      `Conflict ${id} has no deleted entry to bring back. If the entry was purged, create it again.`,
+      `Conflict ${id} has no deleted entry to restore. If the entry was purged, create it again.`,
     );
   const known = losers[loser]
     ? `Conflict ${id} cannot be resolved with ${action}. Use one of: ${resolutions.join(", ")}.`
     : `Conflict ${id} has no loser with the index ${loser}. The index must be from 0 to ${losers.length - 1}.`;
-  const byWriting = `Conflict ${id} can only be resolved by writing to the entry. The conflict's message says what is wrong.`;
+  const byWriting = `Conflict ${id} can only be resolved by writing to the entry. See the conflict's message for details.`;
   return new ReplicaError("invalid_change", resolutions.length === 0 ? byWriting : known);
 };
 
@@ -141,7 +141,7 @@ const resolveOverwrite = async (
 ): Promise<Uuid> => {
   const { attribute = "", id, key, uuid } = conflict;
   const { changeId, database } = transaction;
-  /** Returns the entry with the value of `side`, written so that it supersedes all sides. */
+  /** Returns the entry with the value from `side`, written so that it supersedes all conflicting values. */
   const withValue = (entry: EntryState, side: ConflictSide | undefined): EntryState => {
     const state = entry.attributes.get(attribute) ?? {};
     const bytes = side?.value === undefined ? undefined : encodeValue(side.value);
@@ -176,9 +176,9 @@ const restore = async (
 };
 
 /**
- * Returns the attributes of `entry`, prepared for being written to the entry `uuid`. Unique values that other entries
- * have are dropped, unless they are required or belong to the attribute `restored`. In those two cases, the duplicate
- * value is kept and becomes a conflict.
+ * Prepares the attributes of `entry` to be written to the entry `uuid`. Unique values that are already used by other
+ * entries are dropped, unless they are required or belong to the attribute `restored`. In those two cases, the
+ * duplicate value is kept and becomes a conflict.
  */
 const withoutTakenValues = async (
   transaction: EntryTransaction,
@@ -219,8 +219,8 @@ const withResolved = (
 };
 
 /**
- * Rewrites or removes one value. Other values that had lost to it are kept, because they are separate conflicts.
- * Rewriting the value makes it conflict with a concurrent removal on another node.
+ * Rewrites or removes one value. Other values that had lost to this value are kept, because they are separate
+ * conflicts. The value is rewritten so that a concurrent removal on another node is detected as a conflict.
  */
 const resolvedValue = (
   { changeId, constraints }: EntryTransaction,

@@ -25,8 +25,9 @@ import { copyIn } from "../transaction/restored-writes.js";
 import { withAssignment } from "../transaction/write-notes.js";
 
 /**
- * Finds the line (an original creation and its restored copies) for each of the `deleted` creations. The entry must be
- * loaded. Returns `undefined` if the UUID has since been used for a new, unrelated entry that is still live.
+ * Finds the `Line` (an original creation and its restored copies) that each of the `deleted` creations belongs to. The
+ * entry must be loaded. Returns `undefined` if the UUID has since been used for a new, unrelated entry that is still
+ * live.
  */
 export const linesToRestore = (
   { batch }: EntryTransaction,
@@ -41,8 +42,8 @@ export const linesToRestore = (
 
 /**
  * Builds a live copy of the deleted entry from the creations in `lines`. The copy includes the updates that lost to the
- * deletion. The caller must write the result. If the entry has been restored already, the copy only adds the late
- * writes to it.
+ * deletion. The caller must write the result. If the entry has already been restored, the copy only adds the writes
+ * that arrived after it was restored.
  */
 export const restoredEntry = async (transaction: EntryTransaction, lines: readonly Line[]): Promise<LiveEntry> => {
   const states = lines.map(stateOfLine);
@@ -62,8 +63,8 @@ export const restoredEntry = async (transaction: EntryTransaction, lines: readon
 };
 
 /**
- * Rewrites the visible values of independent creations so that they supersede the losing values, which the conflict did
- * not show.
+ * Rewrites the visible values so that they supersede the losing values from other, independent creations. Those losing
+ * values were not included in the reported conflict.
  */
 const withoutLosers = (state: AttributeState, { changeId, database }: EntryTransaction): AttributeState => {
   const isContested = (register: RegisterState | undefined): boolean => (register?.siblings.length ?? 0) > 0;

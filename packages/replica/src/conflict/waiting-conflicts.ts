@@ -25,7 +25,7 @@ import type { EntryTransaction } from "../transaction/entry-transaction.js";
 import { contentView } from "../view/entry-view.js";
 import { type ConflictsAt, conflictNames } from "./entry-conflicts.js";
 
-/** The two sides of a waiting write. */
+/** The local state of an entry, and the state that it would have if a waiting write were applied. */
 export interface Sides {
   /** This node's state of the creation, or `undefined` if the waiting write creates the entry. */
   readonly held: EntryState | undefined;
@@ -55,7 +55,9 @@ export const waitingConflicts: ConflictsAt = async ({ database, stored }, keys) 
       uuid,
       attribute: undefined,
       key: undefined,
-      message: `The site ${origin} sent changes to entry ${uuid} that its rights do not allow, as far as this node knows. Accept them with keep-loser, or reject them with keep-winner.`,
+      message:
+        `The site ${origin} sent changes to entry ${uuid} that it is not authorized to make, as far as this node ` +
+        "knows. Accept them with keep-loser, or reject them with keep-winner.",
       winner: held && side(held),
       losers: [side(merged)],
       resolutions: ["keep-winner", "keep-loser"],
@@ -68,11 +70,13 @@ export const waitingConflicts: ConflictsAt = async ({ database, stored }, keys) 
 export const localNoteOfWaiting = (id: string): string => `${WAITING}${id.slice(id.indexOf(".") + 1)}`;
 
 /**
- * Accepts or rejects a waiting write. Both decisions merge the site's changes, because another node may have applied
- * them, and this node's version vector must cover them eventually. A rejection then writes the previous values again.
+ * Accepts or rejects a waiting write. In both cases, the site's changes are merged, because another node may have
+ * applied them, and this node's version vector must cover them eventually. A rejection then writes the previous values
+ * again.
  *
- * @returns the uuid of the entry, unless it is deleted afterwards.
- * @throws ReplicaError `invalid_change` if the changes are later than this node's clock, `unknown_merge_kind`.
+ * @returns the UUID of the entry, unless the entry ends up deleted.
+ * @throws ReplicaError `invalid_change` if the timestamps of the changes are ahead of this node's clock, or
+ * `unknown_merge_kind`.
  */
 export const resolveWaiting = async (
   transaction: EntryTransaction,
@@ -93,7 +97,7 @@ export const resolveWaiting = async (
   return (isAccepted ? merged : held)?.kind === "live" ? (merged.conflictOf ?? merged.uuid) : undefined;
 };
 
-/** Compares the changes in `sent` with what this node has. */
+/** Compares the changes in `sent` with this node's stored state. */
 export const sidesOf = async (database: Database, stored: RowSource, sent: EntryState): Promise<Sides> => {
   const creations = await creationsOf(database, stored, sent.conflictOf ?? sent.uuid);
   const held = creations.find((creation) => sameCreation(creation, sent));
@@ -113,9 +117,11 @@ const reject = async (
 ): Promise<void> => {
   const { changeId, constraints } = transaction;
   const uuid = merged.conflictOf ?? merged.uuid;
-  // The clock was raised when the write arrived, but a restore or a refresh may have lowered it since.
+  // The clock was advanced when the write arrived, but a restore or a refresh may have set it back since then.
   if (newestChangeOfEntry(merged).ts >= changeId.ts) {
-    const message = `The waiting changes to entry ${uuid} are later than this node's clock, so they cannot be rejected yet. Check the clock, and try again.`;
+    const message =
+      `The waiting changes to entry ${uuid} have timestamps ahead of this node's clock, so they cannot be rejected ` +
+      "yet. Check the clock, and try again.";
     throw new ReplicaError("invalid_change", message, { entry: uuid });
   }
   if (held?.kind === "live" && merged.kind === "live")

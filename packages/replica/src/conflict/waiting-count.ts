@@ -11,8 +11,8 @@ import { AbortScope } from "../runtime/abort-scope.js";
 import { sidesOf } from "./waiting-conflicts.js";
 
 /**
- * The minimum delay between recounts that unrelated commits trigger. Each stored waiting write adds a millisecond to
- * the delay.
+ * The minimum delay between recounts that are triggered by unrelated commits. Each stored waiting write adds a
+ * millisecond to the delay.
  */
 const PAUSE_MS = 1_000;
 
@@ -25,7 +25,7 @@ export interface WaitingContext extends Pick<ReplicaContext, "clock" | "closing"
 
 interface StoredWrite {
   readonly origin: string;
-  /** Describes which area the entry is in on this node. The value changes with each move. */
+  /** Identifies the entry's area on this node. The value changes each time the entry moves. */
   readonly placement: string | undefined;
 }
 
@@ -75,7 +75,7 @@ export class WaitingCount {
     while (this.#isOutdated && !closing.aborted) {
       this.#isOutdated = false;
       this.#isUrgent = false;
-      // If the store fails, the previous result stays, and the count is repeated after the pause.
+      // If the store fails, keep the previous result, and retry the count after the delay.
       await this.#count().catch(() => {
         this.#isOutdated = true;
       });

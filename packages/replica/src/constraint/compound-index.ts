@@ -7,7 +7,7 @@ import { isDecodable, orderedValue } from "./ordered-value.js";
  * UUID. The values can be decoded again, so a query that needs no other attribute does not have to read the entry.
  */
 
-/** Stands for an attribute without a value. It sorts before every value. */
+/** Represents an attribute without a value. It sorts before every value. */
 const NO_VALUE: Uint8Array = Uint8Array.of(0x00);
 
 /**
@@ -23,5 +23,7 @@ export const encodeCompound = (values: readonly (Value | undefined)[]): Uint8Arr
   return encoded.length > ENCODED_BYTES_MAX ? IRREGULAR : encoded;
 };
 
-/** Leaves room for the name of the index in the longest key that every storage accepts. */
+/**
+ * This limit leaves enough space for the index name within the maximum key length that all storage adapters support.
+ */
 const ENCODED_BYTES_MAX = 1_024;

@@ -47,7 +47,7 @@ export const constraintsOf = (
   const columnsOf = (...uses: readonly ColumnUse[]): string[] =>
     [...columns].filter((column) => uses.some((use) => isColumnOf(use, column)));
   // If a kind declares a custom merge type, that type applies to the attribute in all entries. A built-in merge type
-  // does not, so the newest change determines the type.
+  // does not apply to other entries. For built-in types, the attribute's newest change determines the merge type.
   const kinds = new Map([
     ...merges,
     ...ofKinds.flatMap(({ stored, rules: { merge } }) => (isDefinedKind(merge) ? [[stored, merge] as const] : [])),
@@ -98,7 +98,10 @@ export const constraintsOf = (
 
 const FLAGS = ["index", "ordered", "unique", "reference", "required"] as const;
 
-/** Returns whether the schema has validators. These are application code, and may have changed since the last start. */
+/**
+ * Returns whether the schema has validators. Validators are application code, so they may have changed since the last
+ * start.
+ */
 export const hasValidators = ({ schema, entryKinds }: Pick<Constraints, "schema" | "entryKinds">): boolean =>
   [{ schema }, ...(entryKinds?.byName.values() ?? [])].some((one) => Object.values(one.schema).some(hasValidator));
 

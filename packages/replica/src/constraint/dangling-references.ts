@@ -9,11 +9,11 @@ import { stateOf } from "../database/stored-state.js";
 import { readTargets, referencesOf, targetsOf } from "./ruled-values.js";
 
 /**
- * The maximum number of dangling references to cache. With more than this, a scan fills a page of conflicts quickly
- * anyway.
+ * The maximum number of dangling references to cache. If there are more, no cache is needed, because a scan quickly
+ * finds enough of them to fill a page of conflicts.
  */
 const REMEMBERED_MAX = 10_000;
-/** After more changes than this, a full scan is faster than updating the cache. */
+/** If there are more changes than this, a full scan is faster than updating the cache. */
 const CHANGES_MAX = 10_000;
 
 /** The keys of the references that had no target at `position` in the feed. */
@@ -103,8 +103,8 @@ export const referrersOf = async ({ index, store }: Database, targets: readonly 
   await withSnapshot(store, async (snapshot) => {
     let next = "";
     for (const target of targets.toSorted()) {
-      // No references point to a UUID between the previous target and `next`. This skips most new entries without a
-      // read.
+      // No references point to any UUID between the previous target and `next`, so most new entries can be skipped
+      // without a read.
       if (target < next) continue;
       const range = referencesTo(target);
       const first = await firstRowOf(snapshot, { ...SPACES.reference, from: range.from });

@@ -44,12 +44,18 @@ export const isAmong = (value: Value, values: readonly Value[]): boolean => {
   return keysOfLists.get(values)?.has(listKeyOf(value)) === true;
 };
 
-/** Strings serve as their own keys, which avoids encoding them. No stored string starts with half a surrogate pair. */
+/**
+ * Strings are used directly as keys, which avoids encoding them. The keys of other values are prefixed with a lone
+ * surrogate, which cannot start a stored string, so the two sets of keys never collide.
+ */
 const listKeyOf = (value: Value): string => (typeof value === "string" ? value : `\udc00${indexedValueOf(value)}`);
 
 const indexedValueOf = (value: Value): IndexedValue => elementKey(encodeIndexed(value));
 
-/** Returns the encoded values under which an attribute is indexed, including hidden ones. It usually avoids copying. */
+/**
+ * Returns the encoded values under which an attribute is indexed, including hidden values. In most cases, the bytes are
+ * not copied.
+ */
 export const indexedBytes = (stored: AttributeState | undefined, declared: DeclaredMerge): readonly Uint8Array[] => {
   const state = stored && visibleState(stored, declared);
   const value = state?.register?.value;
@@ -88,7 +94,7 @@ export const indexKeyOf = (attribute: string, value: Uint8Array, createHash: Cre
     : indexKey(HASHED, valueKeyBytes(valueKeyOf({ attribute, bytes: value }, createHash)));
 };
 
-/** The index rows of an attribute whose keys end with the value itself. */
+/** Returns the range of an attribute's index rows in which the key ends with the value itself, not with a hash. */
 export const plainIndexRows = (attribute: string): KeyRange => prefixRange(indexKey(PLAIN, encodedName(attribute)));
 
 /** The index rows of long values, for all attributes. */
@@ -97,11 +103,11 @@ export const HASHED_INDEX_ROWS: KeyRange = prefixRange(indexKey(HASHED));
 /**
  * Returns the operations that record which entries have an indexed value.
  *
- * Up to a limit, the row `key` lists their UUIDs in order, so that one read finds them. Beyond the limit, that row
- * holds only their count and each entry gets a member row, so that a change never rewrites a long row. Member rows are
- * not removed here.
+ * If there are few entries, the row `key` lists their UUIDs in order, so that a single read finds them all. If there
+ * are many, that row stores only the count and each entry has its own member row, so that a change never rewrites a
+ * long row. This function does not remove member rows.
  *
- * @param others the number of further entries that already have member rows.
+ * @param others the number of additional entries that already have member rows.
  */
 export const rowsOfValue = (key: Uint8Array, uuids: readonly Uint8Array[], others = 0): Operation[] => {
   if (fitsRow(others + uuids.length)) return [{ key, value: uuids.length === 0 ? undefined : joinedBytes(uuids) }];
@@ -111,7 +117,7 @@ export const rowsOfValue = (key: Uint8Array, uuids: readonly Uint8Array[], other
 
 export const isMany = (row: Uint8Array): boolean => row.length === NUMBER_BYTES;
 
-/** Returns the number of entries that an index row lists or counts. */
+/** Returns the number of entries in an index row, which stores either a list of UUIDs or a count. */
 export const entriesOfRow = (row: Uint8Array | undefined): number => {
   if (row === undefined) return 0;
   return isMany(row) ? readNumber(row, 0) : row.length / UUID_BYTES;

@@ -13,8 +13,8 @@ const ORDERED_BYTES_MAX = 256;
 const KIND = { boolean: 0x10, number: 0x20, text: 0x30, bytes: 0x40, other: 0x50 } as const;
 
 /**
- * Encodes `value` as a sort key whose byte order is the order of the values: false before true, numbers by value, and
- * strings by code point. No key is a prefix of another, so a UUID can be appended.
+ * Encodes `value` as a sort key, so that comparing keys byte by byte orders the values correctly: false before true,
+ * numbers by value, and strings by code point. No key is a prefix of another, so a UUID can be appended.
  */
 export const orderedValue = (value: Value): Uint8Array => {
   if (typeof value === "string") return orderedAscii(value) ?? ofAnyLength(KIND.text, UTF8.encode(value));
@@ -23,7 +23,7 @@ export const orderedValue = (value: Value): Uint8Array => {
   return value instanceof Uint8Array ? ofAnyLength(KIND.bytes, value) : ofAnyLength(KIND.other, encodeValue(value));
 };
 
-/** Whether `readOrdered` returns exactly `value` for its encoding. */
+/** Returns whether `readOrdered` can recover `value` exactly from its encoding. */
 export const isDecodable = (value: Value): boolean =>
   typeof value === "string" ? isWholeInOrder(value) : typeof value === "number" || typeof value === "boolean";
 
@@ -48,7 +48,7 @@ export const isOrderedText = (bytes: Uint8Array, start: number): boolean => byte
 const FLOAT = new DataView(new ArrayBuffer(8));
 
 /**
- * Decodes a value for which `isDecodable` holds. Returns `undefined` for the zero byte that represents a missing value.
+ * Decodes a value that satisfies `isDecodable`. Returns `undefined` for the zero byte that represents a missing value.
  */
 export const readOrdered = (bytes: Uint8Array, start: number, end: number): Value | undefined => {
   const kind = bytes[start];
@@ -148,7 +148,7 @@ const ofAnyLength = (kind: number, whole: Uint8Array): Uint8Array => {
   return ordered;
 };
 
-/** Encodes a string that needs no escaping or truncation, and returns `undefined` for any other. */
+/** Encodes a string that needs no escaping or truncation. Returns `undefined` for all other strings. */
 const orderedAscii = (text: string): Uint8Array | undefined => {
   if (text.length > ORDERED_BYTES_MAX) return undefined;
   const ordered = new Uint8Array(1 + text.length + END.length);

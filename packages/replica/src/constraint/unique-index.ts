@@ -128,8 +128,8 @@ export class UniqueChanges {
 }
 
 /**
- * Returns the keys of the other Unicode normalization forms of a string, which look identical
- * (https://unicode.org/reports/tr15).
+ * Returns the keys for the other Unicode normalization forms of a string. These forms look identical but have different
+ * bytes (https://unicode.org/reports/tr15).
  */
 export const otherSpellingsOf = ({ attribute, bytes }: VisibleValue, createHash: CreateHash): ValueKey[] => {
   const value = bytes.some((byte, index) => index > 0 && byte > 0x7f) && decodeValue(bytes);

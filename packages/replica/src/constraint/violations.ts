@@ -62,24 +62,25 @@ const problemsOf = (
   if (!required && type === undefined && !hasValidator(rules)) return [];
   if (stored === undefined) return required ? [MISSING] : [];
   const value = visibleValue(stored, declared);
-  // A value of an unknown merge type counts as present.
+  // A value of an unknown merge type is treated as present.
   if (value === undefined) return required && !shownNamed(stored) ? [MISSING] : [];
   const problem = isValueType(type) && typeProblem(type, value, visibleKind(visibleState(stored, declared)));
   return [...(problem ? [problem] : []), ...rejectionsOf(value, rules)];
 };
 
-/** Returns why a kind does not accept `value` for one of its attributes, or an empty list if it does. */
+/** Returns the reasons why a kind rejects `value` for one of its attributes, or an empty list if the value is valid. */
 export const problemsInKind = (
   value: Value | undefined,
   { rules, default: instead }: Pick<EntryAttribute, "default" | "rules">,
 ): readonly string[] => {
   const { merge, required, type } = rules;
   if (value === undefined) return required && instead === undefined ? [MISSING] : [];
-  // A string that is not a valid calendar day is still returned by reads, as in versions that do not know this format.
+  // Reads still return a string that is not a valid calendar day, for consistency with versions that do not support
+  // this format.
   const notDay = rules.format && dayProblem(value, merge);
   if (notDay) return [notDay];
   if (fitsType(value, rules)) return rejectionsOf(value, rules);
-  return [(isValueType(type) && typeProblem(type, value)) || `is a ${merge}, but the stored value is not`];
+  return [(isValueType(type) && typeProblem(type, value)) || `must be a ${merge}, but is stored as another type`];
 };
 
 /** Returns the messages from the attribute's `validate` rule, and from its `type` if that is a validator. */

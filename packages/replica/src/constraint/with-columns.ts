@@ -90,7 +90,7 @@ const columnsOf = (state: LiveEntry, entryKinds: EntryKinds, known: DeclaredMerg
         columns.push([column, stateOfBytes(compoundOf(indexParts, state, known))]);
         continue;
       }
-      // A placeholder for a missing value is indexed, but does not count as a unique value or as a reference.
+      // A placeholder for a missing value is indexed, but is not treated as a unique value or as a reference.
       const takesAbsent = instead !== undefined || isColumnOf("index", column) || isColumnOf("ordered", column);
       if (value) columns.push([column, key && isColumnOf("unique", column) ? keyState(key, state, known) : value]);
       else if (absent !== undefined && takesAbsent) columns.push([column, stateOfValue(absent)]);
@@ -114,7 +114,7 @@ const keyState = (key: readonly KeyPart[], entry: LiveEntry, known: DeclaredMerg
 const compoundOf = (parts: readonly KeyPart[], entry: LiveEntry, known: DeclaredMerges): Uint8Array => {
   const { values } = valuesOfParts(parts, entry, known);
   const actual = parts.map((part, at) => (values[at] === undefined ? part.default : values[at]));
-  // A placeholder sorts like a value but matches no condition, which a row cannot express.
+  // A placeholder sorts like a value but matches no condition. A compound index row cannot represent that behavior.
   const hasPlaceholder = parts.some(({ absent }, at) => actual[at] === undefined && absent !== undefined);
   return hasPlaceholder ? IRREGULAR : encodeCompound(actual);
 };

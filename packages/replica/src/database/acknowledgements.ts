@@ -6,14 +6,15 @@ import { jsonRow } from "./meta.js";
 /**
  * The position up to which this node's own changes have been sent to at least one full node.
  *
- * This is a compressed version vector. A node accumulates writer UUIDs, and for almost all of them the partners already
- * have every change, so only the exceptions are listed.
+ * This is a compressed version vector. A node accumulates writer UUIDs over time, and partners already have every
+ * change from almost all of these writers. Only the remaining writers are therefore listed.
  */
 export interface SentPosition {
-  /** No entry at or before this feed number has an unsent change. */
+  /** No entry at or before this feed sequence number has an unsent change. */
   readonly sequence: number;
   /**
-   * The size of the server table at the time. No changes have been sent for writers that were added to the table later.
+   * The size of the server table when this position was recorded. No changes have been sent for writers that were added
+   * to the table later.
    */
   readonly serverCount: number;
   /** The current writer and every writer with unsent changes, each with the time of its last sent change. */
@@ -22,9 +23,11 @@ export interface SentPosition {
 
 /** How far one partner has acknowledged this node's feed. */
 export interface PartnerProgress {
-  /** The partner has everything up to this feed number. */
+  /** The partner has all changes up to this feed sequence number. */
   readonly sequence: number;
-  /** The time of the oldest change that the partner lacks, in microseconds. Absent if it lacks nothing. */
+  /**
+   * The time of the oldest change that the partner is missing, in microseconds. Absent if the partner has all changes.
+   */
   readonly oldestMicros?: number;
 }
 
@@ -35,12 +38,15 @@ interface StoredAcknowledgements {
 
 export const ACKNOWLEDGEMENTS = jsonRow<StoredAcknowledgements>("acknowledged");
 
-/** Every write is acknowledged, so storing the row each time would make every small commit a third larger. */
+/**
+ * The minimum interval between writes of the acknowledgements row. Every write is acknowledged, so storing the row each
+ * time would make every small commit a third larger.
+ */
 const STORED_EVERY_MICROS = 1_000_000;
 
 const NOTHING_SENT: SentPosition = { sequence: 0, serverCount: 0, sentMicros: {} };
 
-/** The parts of a database that determine which changes are its own. */
+/** The database fields that determine which changes were made locally. */
 export interface OwnChanges {
   readonly ruv: Ruv;
   readonly sequence: number;
@@ -51,7 +57,10 @@ export interface OwnChanges {
   readonly indexOf: (server: ServerUuid) => number | undefined;
 }
 
-/** Returns the time up to which the changes of `server` have been sent. Changes by other nodes count as sent. */
+/**
+ * Returns the time up to which the changes of `server` have been sent. Changes by other nodes are treated as already
+ * sent.
+ */
 export const sentThrough = (position: SentPosition, own: OwnChanges, server: ServerUuid): number => {
   const listed = position.sentMicros[server];
   if (listed !== undefined) return listed;
@@ -59,12 +68,15 @@ export const sentThrough = (position: SentPosition, own: OwnChanges, server: Ser
   return isNewWriter ? 0 : Number.POSITIVE_INFINITY;
 };
 
-/** Returns the position after a full node has acknowledged the version vector `theirs`. It never moves back. */
+/**
+ * Returns the position after a full node has acknowledged the version vector `theirs`. The position never moves
+ * backward.
+ */
 export const advanceSent = (position: SentPosition, own: OwnChanges, theirs: Ruv): SentPosition => {
   const sentMicros: Record<ServerUuid, number> = {};
   for (const writer of own.writers) sentMicros[writer] = own.ruv.get(writer)?.seen ?? 0;
-  // A refresh keeps local changes under their former writer UUIDs, which the new database cannot distinguish from those
-  // of other nodes.
+  // A refresh keeps local changes under their former writer UUIDs. The new database cannot distinguish those UUIDs from
+  // other nodes' writer UUIDs.
   const isFirst = position.serverCount === 0;
   let hasUnsent = false;
   for (const [server, { seen }] of differingRows(own.ruv, theirs)) {
@@ -77,7 +89,8 @@ export const advanceSent = (position: SentPosition, own: OwnChanges, theirs: Ruv
 };
 
 /**
- * Remembers across restarts what full nodes have acknowledged. Sites do not count, because they hold only their areas.
+ * Tracks which changes full nodes have acknowledged, and persists this data across restarts. Acknowledgements from
+ * sites are ignored, because a site stores only its own areas.
  *
  * The data is stored with a commit at most once a second, and when the replica closes. A crash can lose the latest
  * acknowledgements, so sent changes may look unsent, but unsent changes never look sent.
@@ -119,7 +132,7 @@ export class Acknowledgements {
     this.#isStored = false;
   }
 
-  /** Forgets the progress of every origin for which `isKept` returns false. */
+  /** Discards the recorded progress of every origin for which `isKept` returns false. */
   forget(isKept: (origin: string) => boolean): void {
     for (const origin of this.#partners.keys()) {
       if (isKept(origin)) continue;

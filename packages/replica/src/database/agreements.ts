@@ -48,8 +48,8 @@ export class Agreements {
   }
 
   /**
-   * Records that this server's changes up to `micros` are being sent to a partner that would accept them. This is
-   * stored with the next commit.
+   * Records that this server's changes up to `micros` are being sent to a partner that would accept them. The timestamp
+   * is stored with the next commit.
    */
   observeShared(micros: number): void {
     if (micros <= this.#sharedMicros) return;

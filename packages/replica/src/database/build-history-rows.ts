@@ -8,8 +8,9 @@ import { freshPagesIn, removalsOfRows } from "./snapshot-reads.js";
 import { stateOfRecord } from "./stored-state.js";
 
 /**
- * Builds the mention rows and the history totals if they are outdated, which happens when a released version has
- * written to the database. The caller must hold the write lock, unless the database is not served yet.
+ * Builds the mention rows (the index from entries and transactions to history records) and the history totals, if they
+ * are outdated. They become outdated when an older release writes to the database. The caller must hold the write lock,
+ * unless the database is not serving requests yet.
  */
 export const buildHistoryRows = async (database: Database): Promise<void> => {
   if (database.state.history) return;

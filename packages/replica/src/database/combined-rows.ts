@@ -101,7 +101,7 @@ const visiblePage = async (snapshot: Snapshot, range: KeyRange, limits: PageLimi
   }));
   const names = new Set(found.map(({ key }) => elementKey(key)));
   const others = stored.rows.filter(({ key, value }) => !names.has(elementKey(key)) && !lostUuidOf(value));
-  // Stop at the earlier end of the two pages, because rows after it may be missing from one of them.
+  // Stop at whichever of the two pages ends first, because later rows may be missing from that page.
   const ends = [stored.more && stored.rows.at(-1), combined.more && found.at(-1)].filter((row) => !!row);
   const [end] = ends.sort(inOrder);
   const complete = [...found, ...others].filter((row) => end === undefined || inOrder(row, end) <= 0).sort(inOrder);

@@ -19,13 +19,13 @@ export interface CertificateOptions {
   readonly days?: number;
   readonly subjectAltName?: string;
   readonly usage?: string;
-  /** An additional line for the extension file of openssl. */
+  /** An additional line for the OpenSSL extension file. */
   readonly extension?: string;
   /** The key algorithm. Defaults to Ed25519. */
   readonly keyAlgorithm?: "EC";
   /** The issuing certificate. By default, the certificate is self-signed. */
   readonly issuer?: MadeCertificate;
-  /** A certificate whose key to reuse. By default, a new key is generated. */
+  /** Reuses the key of this certificate. By default, a new key is generated. */
   readonly keyOf?: MadeCertificate;
 }
 
