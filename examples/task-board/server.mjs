@@ -14,7 +14,7 @@ import { kinds } from "./kinds.js";
 const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
 const [port = "8080", directory = pathOf("data")] = process.argv.slice(2);
 
-// A real application has its own accounts, and stores only hashes of passwords.
+// A real application would have its own user accounts, and would store only password hashes.
 const PASSWORD = "demo";
 const TEAMS = new Map([
   ["ann", ["Design"]],
@@ -36,7 +36,8 @@ const sync = createSync(db, {
   rightsOf: async (request) => {
     const user = (await sessionOf(request))?.attributes.user;
     const teams = TEAMS.get(user);
-    // Everybody in a team can change its tasks. Only the author can delete one, and nobody can forge the author.
+    // Any team member can change the team's tasks. Only the author can delete a task, and the author field cannot be
+    // forged.
     const allows = ({ before, after }) =>
       before && after
         ? before.attributes.author === after.attributes.author

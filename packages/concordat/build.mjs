@@ -36,8 +36,8 @@ const bundle = async () => {
 };
 
 /**
- * Bundles the client for browsers. It shares no chunk with the library, and fails if the client imports a Node.js
- * module.
+ * Bundles the client for browsers. The bundle shares no chunks with the library. The build fails if the client imports
+ * a Node.js module.
  */
 const bundleClient = async () => {
   const { metafile } = await build({

@@ -3,7 +3,7 @@ import { serverSignals } from "./commands/server-signals.js";
 import type { ProgramOptions } from "./program.js";
 import { ownStandardOutput } from "./terminal/standard-output.js";
 
-/** The options for running the command line. */
+/** The options for running the CLI. */
 export type CommandLineOptions = ProgramOptions;
 
 /** Runs the command in `process.argv`, and sets `process.exitCode`. */

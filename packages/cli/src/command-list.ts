@@ -1,6 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 
-/** The options that the executable passes to the command line. */
+/** The options that the executable passes to the CLI. */
 export interface ProgramOptions {
   /** The directory of the built web UI, for `concordat ui`. */
   readonly uiDirectory: string;
@@ -149,7 +149,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Lis
       load: async () => (await import("./commands/show-replication-certificate.js")).addShowCertificate,
     },
     "show-replication-certificate-metadata": {
-      summary: "Print its fingerprint and validity",
+      summary: "Print the certificate's details",
       load: async () => (await import("./commands/show-replication-certificate.js")).addShowCertificateMetadata,
     },
     "renew-replication-certificate": {

@@ -8,7 +8,7 @@ import { isTerminal, writeOutput } from "./terminal/standard-output.js";
 export type { ProgramOptions };
 
 /**
- * Creates the command line. A usage error throws Commander's error instead of exiting the process.
+ * Creates the CLI program. A usage error throws Commander's error instead of exiting the process.
  *
  * @param word the first argument. If it names a command other than `completion`, only that command is loaded. If it is
  * `--help`, `-h` or `--version`, no command is loaded.
@@ -47,7 +47,7 @@ const commandsFor = (word: string): readonly LoadCommand[] => {
   if (WITHOUT_COMMANDS.has(word)) return [];
   const listed = Object.values(COMMAND_GROUPS).flatMap((commands) => Object.entries(commands));
   const all = new Map([...listed.map(([name, { load }]) => [name, load] as const), ...Object.entries(HIDDEN_COMMANDS)]);
-  // `completion` describes the other commands, so it needs all of them.
+  // `completion` generates a script from the other commands, so all commands must be loaded.
   const named = word === "completion" ? undefined : all.get(word);
   return named ? [named] : [...all.values()];
 };

@@ -26,9 +26,9 @@ import { LocalWriter } from "./write/local-writer.js";
 const OPTIONS = { url: true, user: true, kinds: true, storage: true, fetch: true, autoSync: true, ports: true };
 
 /**
- * Opens an offline-first client. It keeps a copy of the entries that the user may read, and a queue of the user's
- * writes, and syncs both with a route that `createSync` serves. The promise resolves as soon as the stored copy has
- * been read, without waiting for the network.
+ * Opens an offline-first client. The client caches the entries that the user may read, and queues the user's writes. It
+ * syncs both with the server through the route that `createSync` serves. The promise resolves as soon as the cache has
+ * been loaded, without waiting for the network.
  *
  * @throws ClientError `storage_failed`, or ReplicaError `invalid_argument`.
  *
@@ -50,7 +50,7 @@ export const openClient = async <const All extends Kinds>(options: ClientOptions
   const randomId = (): string => base64Of(ports.random.bytes(15), "base64url");
   const store = await storage.open(`concordat ${JSON.stringify([url, user])}`).catch(throwStorageError);
   const state = new LocalState(store, randomId);
-  // If reading fails, the next write or exchange reports it.
+  // If the read fails, the next write or exchange reports the error.
   const refresh = (): void => void state.refresh().catch(() => undefined);
   store.watch?.(refresh);
   await state.load().catch(async (error: unknown) => {

@@ -26,8 +26,8 @@ export class StatusReader {
   }
 
   /**
-   * Yields each new status. After `closing` aborts, it still yields the final status, which may say why the client
-   * closed.
+   * Yields each new status. After `closing` aborts, the iterator still yields the final status, which may explain why
+   * the client closed.
    */
   follow(signal: AbortSignal | undefined, closing: AbortSignal): AsyncIterable<ClientStatus> {
     return endedByReturn((returned) => this.#follow([signal, returned], closing));
@@ -59,7 +59,7 @@ export class StatusReader {
   #read(rejected: ClientStatus["rejected"] | undefined): ClientStatus {
     const { state } = this;
     return {
-      // Do not count empty transactions, which are only placeholders for rejected ones.
+      // Do not count empty transactions, which are only placeholders for rejected transactions.
       unsent: state.pending().filter(({ operations }) => operations.length > 0).length,
       rejected: rejected ?? state.rejections().map(([id, stored]) => rejectedTransactionOf(id, stored, this.kinds)),
       problem: state.head.isErased ? closedError() : this.loop.problem,

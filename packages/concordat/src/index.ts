@@ -25,8 +25,8 @@ export * from "./replica-api.js";
 /**
  * Replicates `replica` with other nodes over the network, as the daemon does.
  *
- * Connections use mutual TLS 1.3 with self-signed certificates, which partners pin and which are renewed before they
- * expire.
+ * Connections use mutual TLS 1.3 with pinned self-signed certificates. The certificates are renewed automatically
+ * before they expire.
  *
  * @example
  * ```ts
@@ -43,7 +43,8 @@ export * from "./replica-api.js";
  * @throws IdentityError if the node's key or certificate cannot be used.
  */
 export const serve = async (replica: Replica, options: ServeOptions): Promise<ServedReplica> => {
-  // Load this lazily, because certificates and TLS make up most of the code, and many applications never connect.
+  // Load this module lazily, because certificate and TLS handling make up most of the code, and many applications never
+  // connect to another node.
   const cluster = await import("@concordat/cluster");
   return cluster.serve(replica, options);
 };

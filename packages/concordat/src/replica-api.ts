@@ -1,4 +1,5 @@
-// The part of @concordat/replica that is the public API of `concordat`. Every name here is a compatibility promise.
+// The subset of @concordat/replica that forms the public API of `concordat`. Every name exported here must remain
+// backward compatible.
 
 export type {
   AnyQueryOptions,

@@ -3,8 +3,8 @@ import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import { expect, it } from "vitest";
 
-// The client shares the library's query code, so one new import there can pull the storage format into every
-// application's browser bundle.
+// The client shares the library's query code, so a single new import in that code can pull the storage format into
+// every application's browser bundle.
 it("the client adds at most 35 KB to a page, minified and gzipped", async () => {
   const entryPoints = [fileURLToPath(new URL("../dist/client/index.js", import.meta.url))];
   const { outputFiles } = await build({ entryPoints, bundle: true, minify: true, format: "esm", write: false });

@@ -12,7 +12,7 @@ import { installCommand, outputPattern, PAGES_WITH_EXAMPLES, programsOf, shellSe
 import { ShellSession } from "./testing/shell-session.js";
 
 // Runs the examples in the README, the tutorials and the guides against the installed package. CONTRIBUTING.md
-// describes how a page marks them.
+// describes how to mark the examples on a page.
 
 const run = promisify(execFile);
 const folderOf = (name: string): string => dirname(createRequire(import.meta.url).resolve(`${name}/package.json`));

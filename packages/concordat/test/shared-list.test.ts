@@ -25,7 +25,8 @@ const expectTitles = (pages: readonly Page[], ...expected: string[]): Promise<un
 
 const rename = async (page: Page, title: string): Promise<void> => {
   await page.getByLabel("Title").fill(title);
-  // The field shows the title before it is stored. Wait for the write, because the order of writes decides the winner.
+  // The input field displays the title before it is stored. Wait for the write, because the order of the writes
+  // determines which value wins.
   const written = page.waitForResponse((response) => response.request().method() === "POST");
   await page.getByLabel("Title").press("Enter");
   await written;

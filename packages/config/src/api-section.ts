@@ -27,7 +27,10 @@ export const readApi = (table: TableReader | undefined, base: PathBase): ApiConf
 const isWithoutTls = (table: TableReader): boolean =>
   !table.has("tls_cert") && !table.has("tls_key") && (table.has("proxy_host") || table.has("site_partner_metrics"));
 
-/** Reports a data API that listens beyond loopback without TLS, because clients would send their tokens unencrypted. */
+/**
+ * Reports an error if the data API listens on a non-loopback address without TLS, because clients would send their
+ * tokens unencrypted.
+ */
 export const checkApiTls = (root: TableReader, bindAddress: BindAddress | undefined, api: ApiConfig): void => {
   if (bindAddress === undefined || isLoopbackHost(bindAddress.host)) return;
   const table = root.table("api");

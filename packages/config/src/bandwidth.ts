@@ -1,8 +1,8 @@
 const BITS: Readonly<Record<string, number>> = { kbit: 1e3, Mbit: 1e6, Gbit: 1e9 };
 
 /**
- * The minimum bandwidth limit. Below it, sending a single replication message would take longer than the partner's
- * timeout.
+ * The minimum bandwidth limit. At a lower rate, sending a single replication message would take longer than the
+ * partner's timeout.
  */
 const BITS_PER_SECOND_MIN = 256e3;
 

@@ -17,8 +17,8 @@ export const parseBindAddress = (text: string): BindAddressResult => {
 };
 
 /**
- * Returns whether two listeners conflict: they use the same port other than 0, and their hosts are equal or include a
- * wildcard.
+ * Returns whether two listeners conflict. They conflict if they use the same nonzero port, and either their hosts are
+ * equal or one host is a wildcard.
  */
 export const addressesOverlap = (one: BindAddress, other: BindAddress): boolean =>
   one.port !== 0 && one.port === other.port && (one.host === other.host || isEveryHost(one) || isEveryHost(other));

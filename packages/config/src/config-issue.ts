@@ -56,5 +56,8 @@ export interface ConfigIssue {
   readonly sourceLine: string;
 }
 
-/** The maximum length of `ConfigIssue.text`. It is enough to recognize a certificate, and fits on a terminal line. */
+/**
+ * The maximum length of `ConfigIssue.text`. This is long enough to identify a certificate, and short enough to fit on a
+ * terminal line.
+ */
 export const issueTextMax = 60;

@@ -44,7 +44,7 @@ export interface BackupConfig {
   readonly directory: string;
   /** The number of most recent backups to keep (`keep`). Defaults to 7. */
   readonly keepCount: number;
-  /** `with_identity`: whether backups include the node's private keys, membership and API tokens. Off by default. */
+  /** Whether backups include the node's private keys, membership and API tokens (`with_identity`). Off by default. */
   readonly withIdentity?: true;
 }
 
@@ -96,11 +96,17 @@ export interface ReplicationConfig {
   readonly uniqueConflict: UniqueConflict;
   /** How long before expiry the node renews its certificate. Defaults to 30 days, and is `undefined` for `"never"`. */
   readonly certificateRenewBeforeMs: number | undefined;
-  /** How long a site (a partial replica) waits for its full node before it switches to another (`switch_after`). */
+  /**
+   * How long a site (a partial replica) waits for its full node before it switches to another full node
+   * (`switch_after`).
+   */
   readonly switchAfterMs?: number;
   /** How many new writer UUIDs the node may create per week, or `false` for no limit (`writer_budget`). */
   readonly writerBudget?: number | false;
-  /** The partners in the order of the file. Their origins are unique, and differ from this node's origin. */
+  /**
+   * The partners, in the order in which they appear in the file. Their origins are unique, and differ from this node's
+   * origin.
+   */
   readonly partners: readonly PartnerConfig[];
 }
 
@@ -110,14 +116,20 @@ export type PartnerConfig = MutualPullPartner | PullPartner | AllowPullPartner;
 /** A partner that this node pulls from, and that also pulls from this node. */
 export interface MutualPullPartner extends PartnerIdentity {
   readonly type: "mutual-pull";
-  /** Whether this node may replace its database with the partner's automatically. Defaults to `false`. */
+  /**
+   * Whether this node may automatically replace its database with a copy of the partner's database. Defaults to
+   * `false`.
+   */
   readonly automaticRefresh: boolean;
 }
 
 /** A partner that this node pulls from. */
 export interface PullPartner extends PartnerIdentity {
   readonly type: "pull";
-  /** Whether this node may replace its database with the partner's automatically. Defaults to `false`. */
+  /**
+   * Whether this node may automatically replace its database with a copy of the partner's database. Defaults to
+   * `false`.
+   */
   readonly automaticRefresh: boolean;
 }
 
@@ -128,7 +140,7 @@ export interface AllowPullPartner extends PartnerIdentity {
 
 export interface PartnerIdentity {
   readonly origin: Origin;
-  /** The partner's certificate in DER. There can be two while the partner renews its certificate. */
+  /** The partner's certificates in DER format. There is normally one, but there can be two during a renewal. */
   readonly certificates: readonly Uint8Array[];
   /**
    * Whether to accept a renewed certificate that the partner has signed with the key of an already trusted certificate.

@@ -63,7 +63,9 @@ const syntax = (span: Span, message: string, remedy: Remedy = {}): Fault => ({
   remedy,
 });
 
-/** Describes a semantic error, mostly in the parser's own words, such as "Invalid date: month 13 out of range." */
+/**
+ * Describes a semantic error, mostly by reusing the parser's message, such as "Invalid date: month 13 out of range."
+ */
 const describeRule = (text: string, at: number, message = ""): Fault => {
   const [key] = message.startsWith("Cannot") ? keysAt(text, at) : [];
   if (key) {

@@ -20,7 +20,7 @@ export const kanidmKeys: Readonly<Record<string, string>> = {
   http_client_address_info: "remove this key",
 };
 
-/** These keys also end up in Concordat files by mistake, so these keys alone do not identify a Kanidm file. */
+/** Users also put these keys in Concordat files by mistake, so these keys alone do not identify a Kanidm file. */
 const commonKeys = ["version", "domain", "origin", "role", "tls_key"];
 
 export const isKanidmFile = (keys: readonly string[]): boolean => {

@@ -15,7 +15,8 @@ export const knownKeys = {
     "attributes",
   ],
   storage: ["type", "url", "sql_entries"],
-  // The cast keeps the released tuple type, because a longer tuple could break applications that use it.
+  // The cast preserves the tuple type from earlier releases, because a longer tuple could break applications that use
+  // it.
   api: ["tls_cert", "tls_key", "proxy_host"] as unknown as readonly ["tls_cert", "tls_key"],
   replication: [
     "origin",
@@ -53,8 +54,8 @@ const laterKeys: Readonly<Partial<Record<TableKind, readonly string[]>>> = {
 export const keysOf = (kind: TableKind): readonly string[] => [...knownKeys[kind], ...(laterKeys[kind] ?? [])];
 
 /**
- * Describes the table in which a misplaced key belongs. Returns `undefined` if the key is valid in no other table, or
- * in several.
+ * Describes the table in which a misplaced key belongs. Returns `undefined` unless the key is valid in exactly one
+ * other table.
  */
 export const homeOfKey = (key: string, notIn: TableKind): string | undefined => {
   const homes = tables.filter(({ kind }) => kind !== notIn && keysOf(kind).includes(key));

@@ -13,7 +13,7 @@ export const withPlainSpaces = (text: string): string =>
 
 const LETTERS = new RegExp(`${STRING_OR_COMMENT}|\\ufffd`, "g");
 
-/** Returns the offset of the first character outside a comment that could not be decoded. */
+/** Returns the offset of the first undecodable character that is not in a comment. */
 export const lostLetter = (text: string): number | undefined => {
   for (const { 0: found, index } of text.matchAll(LETTERS))
     if (!found.startsWith("#") && found.includes("\ufffd")) return index + found.indexOf("\ufffd");

@@ -5,7 +5,7 @@ import { ConfigError } from "./config-error.js";
 import { formatHostPort } from "./host-port.js";
 import { type Origin, parseCallerName, parseOrigin } from "./origin.js";
 
-/** The options of `renderConfig`. Either `origin` or `name` is required. */
+/** The options for `renderConfig`. Either `origin` or `name` is required. */
 export interface RenderConfigOptions {
   /** The `repl://host:port` that other nodes connect to. The replication listener uses the same port. */
   readonly origin?: string;

@@ -37,7 +37,7 @@ describe.runIf(hasChromium)("the history in the web UI", () => {
     const dialog = page.getByRole("dialog");
     await dialog.getByRole("row", { name: /Assam .*Replace price from 0 to 9/ }).waitFor();
     await dialog.getByRole("row", { name: /Mate .*Restore/ }).waitFor();
-    await dialog.getByText("Sencha keeps its price, because someone has changed it since.").waitFor();
+    await dialog.getByText("Sencha keeps its price, because someone has changed it in the meantime.").waitFor();
     expect(await barriersOnAnyScreen(page)).toEqual([]);
     expect(await priceOf(replica, assam)).toBe(0);
     const { result: later } = await replica.transact((tx) => tx.create({ name: "After the preview", price: 1 }), {

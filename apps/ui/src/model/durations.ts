@@ -1,4 +1,4 @@
-/** A duration that a form offers. Its value uses the command-line notation, such as `12h`. */
+/** A duration that can be selected in a form. Its value uses the command-line notation, such as `12h`. */
 export interface DurationChoice {
   readonly value: string;
   readonly label: string;
@@ -11,13 +11,13 @@ const UNITS = [
   { letter: "s", name: "second", ms: 1_000 },
 ] as const;
 
-/** Returns the length of a duration such as `12h` in milliseconds. Any other string counts as 0. */
+/** Converts a duration such as `12h` to milliseconds. Returns 0 for any other string. */
 export const durationMs = (value: string): number => {
   const [, count, letter] = /^(\d+)([dhms])$/.exec(value) ?? [];
   return Number(count ?? 0) * (UNITS.find((unit) => unit.letter === letter)?.ms ?? 0);
 };
 
-/** Expresses a duration in the largest unit that divides it. */
+/** Expresses a duration in the largest unit that divides it evenly. */
 export const durationChoice = (ms: number): DurationChoice => {
   const unit = UNITS.find((one) => ms % one.ms === 0) ?? UNITS[3];
   const count = Math.round(ms / unit.ms);
@@ -30,7 +30,7 @@ export const durationChoices = (...values: readonly string[]): readonly Duration
 /** The value of the choice for "no limit". */
 export const NEVER = "never";
 
-/** The choices for how long a site may be offline before it is reported. */
+/** The choices for how long a site may be offline before it is reported as silent. */
 export const EXPECT_CHOICES: readonly DurationChoice[] = [
   { value: NEVER, label: "Never" },
   ...durationChoices("15m", "1h", "12h", "1d", "3d", "7d"),

@@ -31,7 +31,7 @@ export const USUAL_TTL = "1h";
 
 export const isNamed = ({ type, isOutboundOnly }: InvitationForm): boolean => type === "site" || isOutboundOnly;
 
-/** Returns the request for a form. Fields that the chosen type of node does not have are left out. */
+/** Builds the request from the form. Fields that do not apply to the chosen node type are omitted. */
 export const inviteRequest = (form: InvitationForm): InviteRequest => {
   const { type, name, attribute, expectEvery, ttl, requiresApproval } = form;
   return {
@@ -62,6 +62,6 @@ export const inviteTwin = (form: InvitationForm): CommandTwin | undefined => {
   );
 };
 
-/** Returns the command for the new machine. None of its words needs quoting, so it works in every shell. */
+/** Returns the command to run on the new machine. None of its arguments need quoting, so it works in every shell. */
 export const joinCommand = (token: string, form: InvitationForm): string =>
   `concordat join ${token}${isNamed(form) ? "" : " --origin repl://ITS-NAME:8444"}`;

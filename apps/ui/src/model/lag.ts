@@ -17,7 +17,10 @@ export const lagText = (lag: LagJson | undefined): string => {
 export const behindText = (behind: { readonly seconds: number; readonly changes: number } | undefined): string =>
   behind === undefined ? "unknown" : formatDuration(behind.seconds * 1_000) + changesText(behind.changes);
 
-/** Returns true if no change is known to be missing, but the partner has not been heard from recently. */
+/**
+ * Returns true if the lag is only an upper bound. This is the case when no change is known to be missing, but the
+ * partner has not been heard from recently.
+ */
 const isBound = (lag: LagJson): lag is LagJson & { readonly secondsMax: number } =>
   lag.changes === undefined && lag.seconds === 0 && lag.secondsMax !== undefined;
 

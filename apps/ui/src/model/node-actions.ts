@@ -4,7 +4,7 @@ import { isOutboundOnly, type NodeRow } from "./node-rows.js";
 /** The actions that are available on a node's page. A flag is false if the daemon would always reject the action. */
 export interface NodeActions {
   readonly pause: boolean;
-  /** Replaces this node's data with a copy of the other node's. */
+  /** Replaces this node's data with a copy of the other node's data. */
   readonly refresh: boolean;
   readonly rename: boolean;
   readonly promote: boolean;
@@ -20,7 +20,7 @@ export const nodeActions = (row: NodeRow, can: Capabilities): NodeActions => {
   const pulls = partner !== undefined && partner.direction !== "supply" && partner.state !== "paused";
   return {
     pause: can.operate && partner !== undefined,
-    // A site holds only part of the data, so no node can be refreshed from one.
+    // A site holds only part of the data, so it cannot be the source of a refresh.
     refresh: can.operate && pulls && role !== "site",
     rename: hasOrigin && (isSelf ? can.operate : isManaged),
     promote: hasOrigin && isManaged && role !== "administrator",

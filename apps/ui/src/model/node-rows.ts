@@ -16,7 +16,7 @@ export const ROLE_LABELS: Readonly<Record<NodeRole, string>> = {
 };
 
 /**
- * Everything that this node knows about one node of the cluster, from the membership and from the link to that node.
+ * All available information about one node in the cluster, combined from the membership and from the link to that node.
  */
 export interface NodeRow extends NodeState {
   /** The name that identifies the node in commands: its origin, its name, or its member ID. */
@@ -27,7 +27,7 @@ export interface NodeRow extends NodeState {
   readonly role: NodeRole;
   /** When the node was last heard from. It is `undefined` if the node is online or has never been heard from. */
   readonly lastSeenAt: string | undefined;
-  /** The age of the oldest change that either side is known to lack. */
+  /** The age of the oldest change that is known to be missing on either node. */
   readonly lagMs: number | undefined;
   readonly version: string | undefined;
   readonly areas: SiteAreas | undefined;
@@ -40,11 +40,11 @@ export interface NodeRow extends NodeState {
 export interface NodeState {
   readonly state: string;
   readonly tone: Tone;
-  /** Whether the node is online, or `undefined` if this node has no way of knowing. */
+  /** Whether the node is online, or `undefined` if that is unknown. */
   readonly isOnline: boolean | undefined;
 }
 
-/** Full nodes exchange reports more often than this, so an older report is no evidence that a node is running. */
+/** Full nodes exchange reports more often than this, so an older report does not prove that a node is still running. */
 const REPORT_FRESH_MS = 60_000;
 
 /** Returns one row for each node: this node, the other members, and the partners that are not members. */
@@ -55,7 +55,7 @@ export const nodeRows = ({ status, members, at }: Overview): readonly NodeRow[] 
   const others = all
     .filter(({ isSelf }) => !isSelf)
     .map((member) => {
-      // `server.toml` may still name a renamed member by a former origin.
+      // `server.toml` may still refer to a renamed member by its old origin.
       const origin = [member.origin ?? "", ...(member.formerOrigins ?? [])].find((one) => partners.has(one)) ?? "";
       const partner = partners.get(origin);
       partners.delete(origin);
@@ -75,8 +75,9 @@ export const labelOf = (name: string): string => name.replace(/^repl:\/\//, "");
 export const needsAttention = ({ tone }: NodeState): boolean => tone === "trouble" || tone === "warning";
 
 /**
- * Returns the code of the worst problem that a member reports about itself. `site-trouble` does not count, because
- * every full node reports it for a fault at a site. It ranks below a node's other problems, so it never hides one.
+ * Returns the code of the worst problem that a member reports about itself. `site-trouble` is ignored, because every
+ * full node reports it whenever a site has a problem. That code has a lower priority than a node's own problems, so it
+ * never masks them.
  */
 export const ownProblemOf = (member: MemberJson | undefined): string | undefined =>
   member?.report?.worst === "site-trouble" ? undefined : member?.report?.worst;

@@ -6,8 +6,7 @@ import { withStop } from "./sentence.js";
 /** The local changes that require a decision from the user before the refresh can continue. */
 export interface RefreshQuestion extends WouldDiscardLine {
   /**
-   * Whether the user is being asked again because the local changes are different from those that the user last
-   * reviewed.
+   * Whether the user is being asked again, because the local changes have changed since the user last reviewed them.
    */
   readonly hasChanged?: boolean;
 }

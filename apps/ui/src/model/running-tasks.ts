@@ -7,7 +7,7 @@ export interface Task {
   /** The progress, or `undefined` until the total size is known. */
   readonly progress: CatchingUpJson | undefined;
   readonly secondsLeft: number | undefined;
-  /** Whether this page started the task and can therefore stop it. */
+  /** Whether this browser tab started the task and can therefore stop it. */
   readonly isOwn: boolean;
 }
 

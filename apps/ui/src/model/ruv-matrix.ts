@@ -2,7 +2,7 @@ import type { MemberJson, NodePartnerJson, NodeStatus } from "@concordat/daemon"
 import { formatDuration, formatTime } from "./quantity.js";
 import { SELF, serverNames, shortName } from "./server-names.js";
 
-/** A table of which replica has seen which changes, as far as this node knows. */
+/** A table that shows which changes each replica has received, according to this node. */
 export interface RuvMatrix {
   /** The column names: this node, followed by the partners that have acknowledged changes. */
   readonly columns: readonly string[];
@@ -27,8 +27,8 @@ export interface RuvCell {
 }
 
 /**
- * Builds the table that compares this node's version vector with those of `partners`. This node's row comes first,
- * followed by the servers with the newest changes.
+ * Builds the table that compares this node's version vector with the vectors of `partners`. This node's row comes
+ * first, followed by the servers with the newest changes.
  */
 export const ruvMatrix = (
   status: NodeStatus,

@@ -4,8 +4,8 @@ import type { RuleJson } from "@concordat/daemon";
 export const FLAGS = ["required", "unique", "index", "ordered"] as const;
 
 /**
- * The settings of one attribute, by name. A setting without a value, such as `required`, has the value `true`, and a
- * setting that is not set is absent or empty.
+ * The settings of one attribute, by name. A boolean setting such as `required` has the value `true`. An unset setting
+ * is absent or empty.
  */
 export type Settings = Readonly<Record<string, string>>;
 
@@ -59,8 +59,8 @@ export const splitName = (name: string): AttributeName => {
 };
 
 /**
- * Returns the attribute name as commands take it, such as `product.price`. If there is no kind and the attribute name
- * contains a dot, the result starts with a dot.
+ * Returns the attribute name in the form that commands accept, such as `product.price`. If there is no kind and the
+ * attribute name contains a dot, the result starts with a dot.
  */
 export const joinName = ({ kind, attribute }: AttributeName): string =>
   kind === "" && !attribute.includes(".") ? attribute : `${kind}.${attribute}`;

@@ -1,6 +1,6 @@
 import type { MemberJson } from "@concordat/daemon";
 
-/** The areas that a site holds, and those that it may change. */
+/** The areas that a site replicates, and the areas that it may write to. */
 export type SiteAreas = NonNullable<MemberJson["site"]>;
 
 /** A site's areas as the user types them, each as a comma-separated list. */

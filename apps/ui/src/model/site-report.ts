@@ -3,12 +3,12 @@ import type { MemberJson } from "@concordat/daemon";
 import { command } from "./command-twin.js";
 import { formatDuration } from "./quantity.js";
 
-/** What a site last reported about itself. */
+/** The latest health report from a site. */
 export type SiteHealth = NonNullable<NonNullable<MemberJson["contact"]>["health"]>;
 
 /**
- * A finding from this node, or a condition that a site has reported. A site may report a code that this version does
- * not know.
+ * A finding from this node, or a condition reported by a site. A site may report a code that this version does not
+ * recognize.
  */
 export interface ListedFinding extends Pick<ShownFinding, "about" | "origin" | "message" | "degrades" | "ways"> {
   readonly code: string;
@@ -31,10 +31,13 @@ export const reportedFindings = (name: string, { conditions }: SiteHealth): read
     })),
   }));
 
-/** The site's report takes time to arrive, so a smaller clock offset cannot be measured. */
+/**
+ * The smallest clock offset that can be measured. The precision is limited because the site's report takes time to
+ * arrive.
+ */
 const CLOCK_PRECISION_SECONDS = 2;
 
 export const clockOffsetText = (aheadSeconds: number): string =>
   Math.abs(aheadSeconds) < CLOCK_PRECISION_SECONDS
-    ? "Agrees with the full node"
+    ? "In sync with the full node"
     : `${formatDuration(Math.abs(aheadSeconds) * 1_000)} ${aheadSeconds > 0 ? "ahead" : "behind"}`;

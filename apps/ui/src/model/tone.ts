@@ -7,7 +7,7 @@ export type Tone = "well" | "neutral" | "under-way" | "warning" | "trouble";
 const NEUTRAL = ["supply-only", "away"];
 const UNDER_WAY = ["catching-up", "refreshing", "never-connected"];
 
-/** Returns the severity of a partner's state. An unknown state counts as `trouble`. */
+/** Returns the severity of a partner's state. An unknown state is treated as `trouble`. */
 export const toneOfState = (state: string): Tone => {
   if (state === "in-sync") return "well";
   if (NEUTRAL.includes(state)) return "neutral";

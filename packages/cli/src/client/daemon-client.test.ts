@@ -33,7 +33,7 @@ const against = async <T>(listener: RequestListener | undefined, work: (daemon: 
     if (pipe) await writePipeFile(adminBindPath, pipe);
     stopListening = () => {
       server.close();
-      // Like the daemon, remove the file that names the pipe.
+      // Remove the file that contains the pipe's name, as the daemon does.
       if (pipe) rmSync(adminBindPath);
     };
     cleanups.push(() => server.close());

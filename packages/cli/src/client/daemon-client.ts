@@ -21,7 +21,7 @@ export interface DaemonRequest {
 
 /**
  * An HTTP client for the daemon's admin socket. Every request throws a `CommandError` if the daemon is not running or
- * denies access. All methods except `response` also throw one if the daemon reports an error.
+ * denies access. All methods except `response` also throw a `CommandError` if the daemon reports an error.
  */
 export interface DaemonClient {
   /** Returns the parsed JSON response, or `undefined` if the response has no body. */
@@ -59,8 +59,8 @@ const CONNECTIONS = {
   keepAlive: true,
   maxSockets: 4,
   /**
-   * The idle timeout. It is shorter than the daemon's, so that the daemon never closes a connection just as the next
-   * request starts.
+   * The idle timeout. It is shorter than the daemon's idle timeout, so that the daemon never closes a connection just
+   * as the next request starts.
    */
   timeout: 1_000,
   // Without this option, Node.js checks whether the host name is an IP address, which takes longer than the request.
@@ -165,8 +165,8 @@ const responseTo = (
       ...(signal && { signal }),
     });
     request.on("error", reject).once("response", (response) => {
-      // The code that reads the response handles its errors. This listener prevents a crash if an error occurs after
-      // that code has stopped reading.
+      // Response errors are handled by the code that reads the response. This listener prevents a crash if an error
+      // occurs after that code has stopped reading.
       resolve(response.on("error", () => undefined));
     });
     request.end(bytes);

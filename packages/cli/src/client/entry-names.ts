@@ -19,7 +19,8 @@ export interface EntryToName {
 const UUIDS_MAX = 200;
 
 /**
- * The maximum number of deleted entries whose names are looked up in the history, because each lookup takes a request.
+ * The maximum number of deleted entries whose names are looked up in the history. The number is limited because each
+ * lookup needs a separate request.
  */
 const DELETED_MAX = 20;
 

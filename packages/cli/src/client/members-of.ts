@@ -3,8 +3,8 @@ import type { DaemonClient } from "./daemon-client.js";
 import { DaemonProblem } from "./problem-of.js";
 
 /**
- * Reads the member list for a command that can also work without the list. Returns an empty list if the daemon cannot
- * provide one.
+ * Reads the member list, for commands that do not strictly need it. Returns an empty list if the daemon cannot provide
+ * the members.
  */
 export const membersOf = async (daemon: DaemonClient, { origin }: NodeStatus): Promise<readonly MemberJson[]> => {
   if (origin === undefined) return [];

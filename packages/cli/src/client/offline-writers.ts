@@ -6,7 +6,10 @@ export const REPORT_FRESH_MS = 60_000;
 /** A node that accepts writes, and whose latest writes may not have reached this node. */
 export interface OfflineWriter {
   readonly origin: string;
-  /** The last time at which the node's writes were known to arrive. Absent if it has never been heard from. */
+  /**
+   * The latest time up to which the node's writes are known to have arrived. Absent if the node has never been heard
+   * from.
+   */
   readonly lastHeardAt?: string;
 }
 
@@ -43,14 +46,14 @@ export const offlineWriters = (
     });
 };
 
-/** A member, a partner from which this node pulls, or both. */
+/** A node that is a cluster member, a partner that this node pulls from, or both. */
 interface KnownNode {
   readonly origin: string;
   readonly member?: MemberJson;
   link?: NodePartnerJson;
 }
 
-/** Indexes the nodes by their current and former origins, because `server.toml` may still use a former one. */
+/** Indexes the nodes by their current and former origins, because `server.toml` may still use a former origin. */
 const nodesByOrigin = (
   partners: readonly NodePartnerJson[],
   members: readonly MemberJson[],

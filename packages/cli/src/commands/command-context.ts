@@ -39,7 +39,7 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
   work: (context: CommandContext, options: Options & CommonOptions, ...values: Values) => Promise<Answer | ExitCode>,
 ): void => {
   const config = command.createOption("-c, --config <file>", "The node's configuration file.");
-  // An empty variable counts as unset, like the other CONCORDAT_ variables.
+  // An empty value is treated as unset, as it is for the other CONCORDAT_ variables.
   if (process.env.CONCORDAT_CONFIG !== "") config.env("CONCORDAT_CONFIG");
   command
     .addOption(config.default("server.toml"))

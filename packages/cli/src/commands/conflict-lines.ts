@@ -9,8 +9,8 @@ import type { ServerNames } from "./server-names.js";
 import { unreadText } from "./unread-text.js";
 
 /**
- * Formats the output of `concordat conflicts list`, with one line per cause. A terminal gets short IDs, the age of the
- * losing side and a summary that is truncated to fit. A pipe gets complete IDs and exact times.
+ * Formats the output of `concordat conflicts list`, with one line per cause. Terminal output has short IDs, the age of
+ * the losing side and a summary that is truncated to fit. Piped output has complete IDs and exact times.
  */
 export const conflictListLines = (
   causes: ReadonlyMap<string, readonly ConflictJson[]>,
@@ -49,7 +49,7 @@ export const conflictListLines = (
 const ID_WIDTH_MAX = 30;
 const SUMMARY_VALUE_WIDTH_MAX = 30;
 
-/** Summarises a conflict by the names of its entries, and by its values or its message. */
+/** Summarises a conflict, using the names of its entries and either its values or its message. */
 const summaryOf = (conflict: ConflictJson, entryNames: EntryNames): string => {
   const { kind, uuid, attribute, message, winner, losers, target } = conflict;
   const nameOf = (one: string): string => nameText(one, entryNames) ?? one;

@@ -56,7 +56,7 @@ const addList = (conflicts: Command): void => {
   });
 };
 
-/** Returns the cause of a conflict, or its ID for older nodes, which do not report causes. */
+/** Returns the cause of a conflict. Falls back to the conflict's ID, because older nodes do not report causes. */
 const causeOf = ({ cause, id }: ConflictJson): string => cause ?? id;
 
 const addShow = (conflicts: Command): void => {
@@ -82,7 +82,7 @@ const addShow = (conflicts: Command): void => {
 };
 
 /**
- * Expands a short ID, as printed by `conflicts list`, to the full ID. Any other ID is returned as it is.
+ * Expands a short ID, as printed by `conflicts list`, to the full ID. Any other ID is returned unchanged.
  *
  * @throws CommandError if the short ID matches several conflicts or causes
  */
@@ -96,7 +96,7 @@ const completeId = async (daemon: DaemonClient, typed: string): Promise<string> 
   return [...matches][0] ?? typed;
 };
 
-/** Yields all conflicts, and reads them one page at a time. */
+/** Yields all conflicts, fetching one page at a time. */
 async function* allConflicts(daemon: DaemonClient, limit: string): AsyncGenerator<ConflictJson> {
   let after = "";
   do {
@@ -176,7 +176,7 @@ interface Chosen {
 }
 
 async function* namedConflicts(daemon: DaemonClient, ids: readonly string[]): AsyncGenerator<Chosen> {
-  // All IDs are expanded first, so that an ambiguous one stops the command before it has resolved anything.
+  // Expand all IDs first, so that an ambiguous ID stops the command before any conflict is resolved.
   const complete: string[] = [];
   for (const id of ids) complete.push(await completeId(daemon, id));
   for (const id of complete) {
@@ -207,7 +207,7 @@ const resolutionOf = (keep: string | undefined, restore: boolean, loser: string 
   if (restore ? keep !== undefined : !isSide)
     throw usageError("Specify exactly one of --keep winner, --keep loser, --restore or --bring-back.");
   if (loser !== undefined && !/^\d{1,4}$/.test(loser))
-    throw usageError(`--loser must be a number starting at 0, but got ${JSON.stringify(loser)}.`);
+    throw usageError(`--loser must be an index (0 or greater), but got ${JSON.stringify(loser)}.`);
   return { action: restore ? "restore" : `keep-${keep}`, ...(loser !== undefined && { loser: Number(loser) }) };
 };
 

@@ -31,7 +31,7 @@ export const addList = (entry: Command): void => {
         )
         .choices(["omit", "last"]),
     )
-    .option("--total", "Also print the number of entries on all pages.")
+    .option("--total", "Also print the total number of entries across all pages.")
     .option("--explain", "Print which index the list would use, instead of the entries.")
     .option("--limit <count>", "The maximum number of entries to print.", "100")
     .option("--cursor <cursor>", "Continue from where the previous page ended.");
@@ -64,7 +64,8 @@ export const addList = (entry: Command): void => {
 };
 
 /**
- * Returns the attribute of the first sort key, or `undefined` if that key is metadata. The daemon has checked the keys.
+ * Returns the attribute of the first sort key, or `undefined` if that key is a metadata field. The daemon has already
+ * validated the keys.
  */
 const firstAttribute = (orderBy: string): string | undefined => {
   const [first] = parseSortKeys(orderBy);

@@ -11,7 +11,7 @@ export interface EntryTable {
   readonly isTruncated: boolean;
 }
 
-/** A column is not narrowed below this width to make space for another one. */
+/** A column is never narrowed below this width to make space for another column. */
 const COLUMN_WIDTH_MIN = 12;
 
 /**
@@ -23,7 +23,7 @@ const COLUMN_WIDTH_MIN = 12;
  */
 export const entryTable = (entries: readonly EntryJson[], width: number, first?: string): EntryTable => {
   const names = attributeNames(entries, first);
-  // Even the narrowest columns take three characters each, which limits how many attributes need to be formatted.
+  // Every column needs at least three characters, so there is no point in formatting more attributes than this.
   const candidates = names.slice(0, Math.floor(width / 3));
   const rows = [
     ["UUID", ...candidates.map(printable)],

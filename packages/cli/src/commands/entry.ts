@@ -65,7 +65,7 @@ const pastEntryAnswer = async (daemon: DaemonClient, uuid: string, at: string): 
     lines: [JSON.stringify(entry, null, 2)],
     says: entry.isComplete
       ? []
-      : ["A later change to this entry has no record, so some values may be missing or too new."],
+      : ["A later change to this entry was not recorded, so some values may be missing or from a later time."],
   };
 };
 
@@ -110,7 +110,7 @@ const addDelete = (entry: Command): void => {
 
 const write = async ({ withDaemon }: CommandContext, request: DaemonRequest): Promise<Answer> => {
   const entry = await withDaemon((daemon) => daemon.json<EntryJson>(request));
-  // The user has just made this write, so its time and node are not worth showing.
+  // The user has just made this write, so there is no need to show when and on which node it was made.
   const { written: _, ...shown } = entry;
   return entryAnswer(entry, shown);
 };

@@ -52,8 +52,8 @@ export class FileImport {
   #sending: SendOptions;
 
   /**
-   * @param mayBeRefused whether a comparison could reject the file. In an empty database, the file is rejected only if
-   * it contradicts itself, the options or the schema.
+   * @param mayBeRefused whether comparing the file with the existing entries could cause it to be rejected. If the
+   * database is empty, the file is rejected only if it is inconsistent, or conflicts with the options or the schema.
    */
   private constructor(
     private readonly terminal: Terminal,
@@ -132,7 +132,7 @@ export class FileImport {
   /**
    * Compares the file with the existing entries, without writing anything.
    *
-   * @throws CommandError if the file contradicts itself or the existing entries
+   * @throws CommandError if the file is inconsistent or conflicts with the existing entries
    */
   async #compare(chosen?: Chosen): Promise<SentRows> {
     const { request, only, post } = this.#sending;

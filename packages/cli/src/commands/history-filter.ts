@@ -33,6 +33,6 @@ export const statusWithHistory = async (daemon: DaemonClient): Promise<NodeStatu
   });
 };
 
-/** Returns the line that suggests other values for `--by`, if the node has found any. */
+/** Returns a line that suggests similar actor names for `--by`, if the node found any. */
 export const similarActorLines = (actors: readonly string[] = []): string[] =>
   actors.length === 0 ? [] : [`Similar actors: ${actors.map((actor) => printable(JSON.stringify(actor))).join(", ")}`];

@@ -22,14 +22,14 @@ export interface HistoryView {
 
 const HISTORY_HEADER = ["ID", "WHEN", "BY", "ON", "WHAT"] as const;
 
-/** One line of the history. `note` follows `what`, and is never truncated. */
+/** One row of the history table. The `note` field is printed after the `what` field, and is never truncated. */
 export interface HistoryRow {
   readonly author: readonly [id: string, when: string, by: string, on: string];
   readonly what: string;
   readonly note: string;
 }
 
-/** Returns the table row of a transaction, in which `what` describes its changes. */
+/** Returns the table row for a transaction. The `what` argument describes the transaction's changes. */
 export const transactionRow = (transaction: RecordedTransactionJson, what: string, view: HistoryView): HistoryRow => {
   const notes = [
     ...(transaction.areas ? [`from a site in ${transaction.areas.join(", ")}`] : []),
@@ -60,7 +60,7 @@ const WHAT_WIDTH_MIN = 44;
 const ACTOR_WIDTH = 15;
 const NOTE_WIDTH_MAX = 24;
 
-/** The ways to narrow the columns to the left of WHAT, starting with the one that loses the least information. */
+/** The strategies for narrowing the columns to the left of WHAT, ordered from least to most information lost. */
 const NARROWINGS: readonly ((cells: readonly string[]) => readonly string[])[] = [
   (cells) => cells.slice(0, 3),
   ([id = "", when = "", by = ""]) => [
@@ -170,7 +170,7 @@ const replacementText = (...[name, from, to]: Pair): string => `${name} ${valueT
 const elementTexts = (sign: string, elements: Json | undefined): string[] =>
   elements === undefined ? [] : (Array.isArray(elements) ? elements : [elements]).map((one) => sign + valueText(one));
 
-/** Longer values are truncated. `--json` prints them completely. */
+/** Longer values are truncated. `--json` prints them in full. */
 const VALUE_CHARACTERS_MAX = 200;
 
 const valueText = (value: Json | undefined): string =>
@@ -183,7 +183,7 @@ const firstFew = (names: readonly string[], count = names.length): string => {
   return `${names.slice(0, NAMES_MAX).join(", ")}${more > 0 ? ` and ${formatCount(more)} more` : ""}`;
 };
 
-/** Describes the history settings of the cluster, and the records on this node. */
+/** Describes the cluster's history settings and the history records stored on this node. */
 export const historyText = (history: NodeStatus["history"]): string => {
   if (history === undefined || (!history.enabled && history.records === 0)) return "history off";
   const { enabled, records, bytes, bytesMax, excludedKinds } = history;

@@ -40,7 +40,7 @@ const change = ({ withDaemon }: CommandContext, body: HistorySettingsChange): Pr
       json: [answer],
       says: [
         printable(`✔ ${historyText(answer.history)}`),
-        "The other nodes adopt the setting with their next pull.",
+        "The other nodes will apply the setting the next time they pull changes.",
         ...warnings.map(({ message }) => printable(`warning: ${message}`)),
       ],
     };

@@ -38,7 +38,7 @@ export const addHistory = (program: Command): void => {
     .description("List the transactions of all nodes, newest first: when, by whom, on which node, and what changed.")
     .argument("[uuid-or-id]", "Show the old and new values of one entry, even a deleted one, or of one transaction.")
     .option("--by <actor>", "List only transactions whose actor begins with these words, such as 'token price-job'.")
-    .option("--since <time>", `List only transactions from this time on. ${TIME_HELP}`)
+    .option("--since <time>", `List only transactions at or after this time. ${TIME_HELP}`)
     .option("--until <time>", "List only transactions up to this time.")
     .option("--deleted", "List the deleted entries with their last values.")
     .option("--follow", "Print each transaction when it reaches this node, until you press Ctrl-C.")
@@ -89,7 +89,7 @@ const pathOf = (route: string, query: Readonly<Record<string, string>>): string 
   `/v1/history${route}?${new URLSearchParams(query)}`;
 
 const nextPageNotes = (next: string | undefined): string[] =>
-  next === undefined ? [] : [`There are more. For the next page, add --cursor ${next}`];
+  next === undefined ? [] : [`There are more results. For the next page, add --cursor ${next}`];
 
 const rowOf = (transaction: RecordedTransactionJson, { query, view }: Listing, names: EntryNames): HistoryRow => {
   const [change] = query.entry === undefined ? [] : transaction.entries;
@@ -129,7 +129,10 @@ const listTransactions = async (listing: Listing): Promise<Answer> => {
   return { json: transactions, ...listOf(rows, terminal), notes: nextPageNotes(next) };
 };
 
-/** Reads the selected transaction with up to `limit` of its entries. Large entries may span several pages. */
+/**
+ * Reads the selected transaction with up to `limit` of its entries. If the entries are large, this may take several
+ * pages.
+ */
 const readTransaction = async (
   daemon: DaemonClient,
   query: Listing["query"],
@@ -196,7 +199,7 @@ const followTransactions = (listing: Listing): Promise<ExitCode> =>
       if (!signal.aborted) throw error;
     }
     if (signal.aborted) return EXIT_CODE.ok;
-    throw new CommandError("The daemon has ended the feed, probably because it is shutting down.", {
+    throw new CommandError("The daemon closed the feed, probably because it is shutting down.", {
       code: "daemon_gone",
       remedy: "Run the command again with --since, so that no transaction is missed.",
     });

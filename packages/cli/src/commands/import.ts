@@ -25,7 +25,8 @@ export const addImport = (program: Command): void => {
     .option("-y, --yes", "Do not ask for confirmation.")
     .option(
       "--dry-run",
-      "Show what the import would do and check the constraints, without writing anything. Exits as the import would.",
+      "Show what the import would do and check the constraints, without writing anything. " +
+        "The exit code is the same as for a real import.",
     )
     .addOption(
       program

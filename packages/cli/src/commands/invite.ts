@@ -97,7 +97,10 @@ export const addInvite = (program: Command): void => {
   addRevoke(invite);
 };
 
-/** Returns warnings if the invitation grants more permissions than the operator may expect, or if its name is taken. */
+/**
+ * Returns warnings if the invitation grants more permissions than the operator may expect, or if the new node's name is
+ * already taken.
+ */
 const warningsOf = ({ id, name, site }: InviteAnswer, members: MembersAnswer["members"]): readonly string[] => [
   ...(site !== undefined && site.writes.length > 0 && site.gives === undefined
     ? [

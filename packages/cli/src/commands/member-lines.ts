@@ -16,7 +16,7 @@ export const memberLines = (
   nowMs: number,
   width?: number,
 ): string[] => {
-  // When the command runs on a site or an older daemon, `contact` is absent, so sites appear in the first table.
+  // `contact` is absent if the command runs on a site or on an older daemon. Sites then appear in the first table.
   const sites = members.filter((member): member is ContactedSite => member.contact !== undefined);
   const others = members.filter(({ contact }) => contact === undefined);
   const rows = others.map((member) => [
@@ -35,7 +35,8 @@ export const memberLines = (
     ...approved.map((name) => `${name} is approved, and will join the next time it connects.`),
     ...recoveries.map(
       (name) =>
-        `${name} made itself an administrator because no other was left. If you expected this, run: concordat members approve ${name}`,
+        `${name} made itself an administrator because no administrators were left. ` +
+        `If you expected this, run: concordat members approve ${name}`,
     ),
     ...(original === undefined ? [] : [copyLine(original)]),
     ...(isInUseElsewhere && original === undefined

@@ -38,7 +38,7 @@ const detailsOf = (name: string, members: readonly MemberJson[], status: NodeSta
     members.find(
       ({ id, formerOrigins }) => formerOrigins?.some(isName) || (name.length >= ID_LENGTH_MIN && id.startsWith(name)),
     );
-  // `server.toml` may still name a renamed member by a former origin.
+  // `server.toml` may still refer to a renamed member by its old origin.
   const origins = [member?.origin, ...(member?.formerOrigins ?? [])];
   const link = status.partners.find(({ origin }) => (member ? origins.includes(origin) : isName(origin)));
   if (member === undefined && link === undefined) throw unknownNode(name, status);
@@ -50,8 +50,8 @@ const detailsOf = (name: string, members: readonly MemberJson[], status: NodeSta
 
 const unknownNode = (name: string, { site }: NodeStatus): CommandError =>
   usageError(
-    `This node knows no node named ${JSON.stringify(name)}.`,
+    `Unknown node ${JSON.stringify(name)}.`,
     site
-      ? `A site knows only itself and the full nodes. To see another site, run this command on ${site.follows}.`
+      ? `A site can see only itself and the full nodes. To see another site, run this command on ${site.follows}.`
       : "To list the nodes, run: concordat members",
   );

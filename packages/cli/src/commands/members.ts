@@ -17,7 +17,7 @@ import { withMembers } from "./with-members.js";
 export const addMembers = (program: Command): void => {
   const members = program
     .command("members")
-    .description("List the nodes in the cluster and their state. `concordat members show` has the details of one.")
+    .description("List the nodes in the cluster and their state. For more details, use `concordat members show`.")
     .option("--watch", "Keep updating until interrupted.");
   defineCommand(members, "concordat members --watch", async (context, { watch }) => {
     const read = async (): Promise<Answer> => membersAnswer(context, await withMembers(context, readMembers));
@@ -86,7 +86,8 @@ const addRecover = (members: Command): void => {
     const lost = (await withMembers(context, readMembers)).members.filter(({ role }) => role === "administrator");
     terminal.say(`Administrators: ${lost.map(({ origin, id }) => origin ?? id).join(", ") || "none"}`);
     terminal.say(
-      "Continue only if they are permanently lost. If one is still available, run `concordat members promote` there instead.",
+      "Continue only if all administrators are permanently lost. " +
+        "If an administrator is still available, run `concordat members promote` there instead.",
     );
     if (yes !== true && !(terminal.interactive && (await confirm("Make this node an administrator?")))) {
       throw new CommandError("Confirmation is required. Nothing was changed.", {

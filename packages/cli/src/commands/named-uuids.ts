@@ -7,7 +7,7 @@ const NAME_CHARACTERS_MAX = 30;
 
 export const uuidsIn = (text: string): readonly string[] => text.match(UUIDS) ?? [];
 
-/** Returns the name of an entry as a list prints it, or `undefined` if the entry has none. */
+/** Returns an entry's name, formatted for a list, or `undefined` if the entry has no name. */
 export const nameText = (uuid: string, names: EntryNames): string | undefined => {
   const name = names.get(uuid);
   return name && truncated(printable(name), NAME_CHARACTERS_MAX);

@@ -19,7 +19,7 @@ export interface NodeDetails {
   readonly conditions: readonly ConditionJson[];
 }
 
-/** A label and its value. A fact without a value is not printed. */
+/** A label and its value. The label is not printed if there is no value. */
 type Fact = readonly [label: string, value: string | false | undefined];
 
 const LABEL_WIDTH = 18;
@@ -50,7 +50,7 @@ export const nodeDetailLines = (details: NodeDetails, style: Style, nowMs: numbe
           ...section("Latest warnings in the site's log", warningLines(health, style, nowMs)),
         ]
       : member?.contact
-        ? ["", "This node has received no report from the site since this node started."]
+        ? ["", "The site has not sent a report since this node started."]
         : []),
   ];
 };
@@ -91,7 +91,7 @@ const linkFacts = (link: NodePartnerJson, nowMs: number): Fact[] => {
   const { behindBy, certificates, direction, lag, lastPullAt, message, remedy, state } = link;
   const pulls = direction !== "supply";
   return [
-    // If the message has a remedy, it is printed with the conditions instead of here.
+    // If there is a remedy, the message is printed with the conditions instead of here.
     ["State", state === "in-sync" || remedy !== undefined ? state : `${state}. ${message}`],
     ["Direction", direction],
     ["Lag", pulls && lagText(lag)],
@@ -121,12 +121,15 @@ const healthLines = (health: SiteHealthJson, style: Style): string[] => {
   ];
 };
 
-/** The site's report takes time to arrive, so a smaller clock offset cannot be measured. */
+/**
+ * The smallest clock offset that can be measured. The precision is limited because the site's report takes time to
+ * arrive.
+ */
 const CLOCK_PRECISION_SECONDS = 2;
 
 const clockText = (aheadSeconds: number): string =>
   Math.abs(aheadSeconds) < CLOCK_PRECISION_SECONDS
-    ? "agrees with the full node"
+    ? "in sync with the full node"
     : `${formatDuration(Math.abs(aheadSeconds) * 1_000)} ${aheadSeconds > 0 ? "ahead of" : "behind"} the full node`;
 
 const warningLines = ({ warnings }: SiteHealthJson, { width }: Style, nowMs: number): string[] =>

@@ -40,13 +40,16 @@ export const omittedValueLines = async (
   });
 };
 
-/** Returns the last values of the deleted entry that a resolution restores, or `undefined` if it restores none. */
+/**
+ * Returns the last values of the deleted entry that a resolution restores, or `undefined` if the resolution does not
+ * restore an entry.
+ */
 const deletedValues = ({ kind, losers, target }: ConflictJson, { action, loser = 0 }: Resolution) => {
   if (action === "bring-back") return target?.attributes;
   return kind === "deletion" && action !== "keep-winner" ? losers[loser]?.attributes : undefined;
 };
 
-/** Returns, as JSON, the value or the set elements that `before` has and `after` lacks. */
+/** Returns the value or set elements that are present in `before` but missing from `after`, formatted as JSON. */
 const omittedOf = (before: unknown, after: unknown): string[] => {
   if (after === undefined) return [JSON.stringify(before)];
   if (!Array.isArray(before) || !Array.isArray(after)) return [];
@@ -61,7 +64,8 @@ const entryOf = async (daemon: DaemonClient, uuid: string): Promise<EntryJson | 
   try {
     return await daemon.json<EntryJson>({ method: "GET", path: `/v1/entries/${uuid}` });
   } catch (error) {
-    // The conflict is resolved by now, so the command must not fail if the entry has been deleted in the meantime.
+    // The conflict has already been resolved, so the command must not fail if the entry has been deleted in the
+    // meantime.
     if (error instanceof DaemonProblem) return undefined;
     throw error;
   }

@@ -2,7 +2,7 @@ import type { QueryPlan } from "@concordat/replica";
 import { shellWord } from "@concordat/storage/operating-system";
 import { printable } from "../terminal/printable.js";
 
-/** Describes a query plan. If the kind is known, a suggested index is given as the command that adds it. */
+/** Describes a query plan. If the kind is known, an index suggestion includes the command that creates the index. */
 export const planLines = (plan: QueryPlan, kind?: string): string[] => {
   const { orderBy, sorts, thenBy = [] } = plan;
   const order = `Sorted by:    ${[orderBy, ...thenBy].join(", ")}${sorts ? " (in memory)" : ""}`;

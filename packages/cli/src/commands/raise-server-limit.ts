@@ -18,6 +18,9 @@ export const addRaiseServerLimit = (program: Command): void => {
       daemon.json<ServerLimitAnswer>({ method: "POST", path: "/v1/admin/server-limit", body: { force } }),
     );
     const [servers, serversMax] = [answer.servers, answer.serversMax].map(formatCount);
-    return { json: [answer], says: [`The version vector may now grow to ${serversMax} rows. It has ${servers}.`] };
+    return {
+      json: [answer],
+      says: [`The version vector may now grow to ${serversMax} rows. It currently has ${servers}.`],
+    };
   });
 };

@@ -78,7 +78,7 @@ const CANCELLED = "Cancelled. Nothing was changed.";
 const bytesOf = (file: string, signal: AbortSignal): AsyncIterable<Uint8Array> =>
   createReadStream(file, { highWaterMark: 256 * 1024, signal });
 
-/** Verifies the whole backup file before the node is touched. */
+/** Verifies the whole backup file before anything on the node is changed. */
 const checkFile = async ({ terminal }: CommandContext, file: string, signal: AbortSignal): Promise<BackupSummary> => {
   const { checkBackup } = await import("@concordat/replica");
   const progress = reportProgress(terminal, "Checking");

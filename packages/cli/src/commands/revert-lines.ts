@@ -30,7 +30,7 @@ export const revertLines = (outcome: RevertOutcomeJson, stage: "plan" | "done"):
     ...section(returned, "brought back", changes("created")),
     ...section(changed, "reset to earlier values", changes("changed")),
     ...section(deleted, "deleted", changes("deleted")),
-    ...section(skipped, "left alone, completely or in part", reasons),
+    ...section(skipped, "skipped, completely or in part", reasons),
     ...(skippedEntries.some(({ reason }) => reason === "rejected") ? REJECTED_REMEDY : []),
   ];
   const heading = stage === "plan" ? `Plan for reverting ${selected}:` : `Result of reverting ${selected}:`;
@@ -57,8 +57,8 @@ const exampleLines = (examples: readonly string[], total: number): string[] => {
 };
 
 /**
- * Lists the nodes whose latest writes may not have reached this node. A revert can overwrite such a write. Running the
- * revert again restores the write.
+ * Lists the nodes whose latest writes may not have reached this node. A revert can overwrite a write that has not
+ * arrived yet. Running the revert again after the write has arrived restores that write.
  */
 export const offlineLines = (
   status: Pick<NodeStatus, "partners" | "site">,
@@ -68,7 +68,7 @@ export const offlineLines = (
   const lines = offlineWriters(status, members, now.getTime()).map(({ origin, lastHeardAt }) =>
     lastHeardAt === undefined
       ? `${origin} (not heard from yet)`
-      : `${origin} (its writes had arrived at ${shortTimeText(lastHeardAt, now)})`,
+      : `${origin} (writes received up to ${shortTimeText(lastHeardAt, now)})`,
   );
   if (lines.length === 0) return [];
   // An idle site receives reports only rarely, so it cannot tell whether a node that it does not follow is offline.

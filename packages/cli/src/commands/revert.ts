@@ -22,7 +22,7 @@ export const addRevert = (program: Command): void => {
     )
     .argument("[id...]", "The transactions, as listed by `concordat history`. Give a revert's own ID to undo it.")
     .option("--by <actor>", "Revert the transactions whose actor begins with these words, such as 'token price-job'.")
-    .option("--since <time>", `Revert only transactions from this time on. ${TIME_HELP}`)
+    .option("--since <time>", `Revert only transactions at or after this time. ${TIME_HELP}`)
     .option("--until <time>", "Revert only transactions up to this time.")
     .option("--dry-run", "Show the plan, and change nothing.")
     .option("--yes", "Do not ask for confirmation.");
@@ -46,15 +46,17 @@ export const addRevert = (program: Command): void => {
         notes: [...gapLines(plan, new Date()), ...offline],
       });
       if (options.dryRun) return EXIT_CODE.ok;
-      const question = plan.recordsSince === undefined ? "Revert?" : "Revert only what the history still has?";
+      const question =
+        plan.recordsSince === undefined ? "Revert?" : "Revert only the transactions that are still in the history?";
       if (!terminal.interactive || !(await confirm(question))) {
         terminal.say(
           `Nothing was changed.${terminal.interactive ? "" : " To revert without confirmation, add --yes."}`,
         );
         return EXIT_CODE.confirmationNeeded;
       }
-      // More transactions may match by now, but the user has confirmed only those in the plan. The filter is still
-      // sent, because its start time tells the revert which earlier values may also have been written by mistake.
+      // More transactions may match by now, but the user has confirmed only the transactions in the plan. The filter is
+      // still sent, because the revert uses its start time to determine which earlier values may also have been written
+      // by mistake.
       const outcome = await revert(daemon, { ...filter, transactions: plan.transactions.map(({ id }) => id) });
       return doneAnswer(outcome, []);
     });
@@ -75,7 +77,10 @@ const revert = (daemon: DaemonClient, body: object): Promise<RevertOutcomeJson> 
     }),
   );
 
-/** A revert that selects nothing fails, because the usual cause is a misspelt actor or a wrong time. */
+/**
+ * A revert that matches no transactions is reported as a failure, because the usual cause is a misspelt actor or a
+ * wrong time.
+ */
 const noMatchAnswer = (outcome: RevertOutcomeJson): Answer => ({
   json: [outcome],
   says: [

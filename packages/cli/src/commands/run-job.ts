@@ -18,7 +18,7 @@ interface JobProgress extends Progress {
   readonly step?: string;
 }
 
-/** Starts a long-running job in the daemon, passes on its progress reports, and returns its outcome. */
+/** Starts a long-running job in the daemon, forwards its progress reports, and returns its outcome. */
 export const outcomeOf = async <Outcome>(
   daemon: DaemonClient,
   request: JobRequest,

@@ -67,7 +67,7 @@ const addSet = (rules: Command): void => {
 const addUnset = (rules: Command): void => {
   const command = rules
     .command("unset")
-    .description("Remove an attribute from the schema, until an application declares new settings for it.")
+    .description("Remove an attribute from the schema. It returns if an application declares new settings for it.")
     .argument("<attribute>", "The attribute name, as shown by `concordat schema`.");
   defineCommand(command, "concordat schema unset product.price", async (context, _, name) => ({
     json: [await change(context, { name }, false)],

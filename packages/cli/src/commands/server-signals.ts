@@ -32,8 +32,8 @@ export class ServerSignals {
   }
 
   /**
-   * Calls `reload` for each SIGHUP. If one has already arrived, calls it immediately, because the file may have changed
-   * after it was read.
+   * Calls `reload` for each SIGHUP. If a SIGHUP has already arrived, calls `reload` immediately, because the file may
+   * have changed after it was read.
    */
   onReload(reload: () => void): void {
     this.#reload = reload;

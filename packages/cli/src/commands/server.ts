@@ -11,7 +11,9 @@ import { serverSignals } from "./server-signals.js";
 export const addServer = (program: Command): void => {
   const command = program
     .command("server")
-    .description("Run the node until `concordat stop`, SIGTERM or SIGINT ends it. SIGHUP reloads the configuration.");
+    .description(
+      "Run the node until stopped by `concordat stop`, SIGTERM or SIGINT. SIGHUP reloads the configuration.",
+    );
   defineCommand(command, "concordat server -c server.toml", async ({ terminal, file }) => {
     const signals = serverSignals();
     // If a stop signal arrives now, nothing is open yet, so the process can exit immediately.

@@ -50,7 +50,7 @@ export const addShowCertificateMetadata = (program: Command): void => {
     ];
     return {
       json: [{ fingerprintSha256, subject, serialNumber, hosts, notBefore, notAfter }],
-      // On a terminal, the fingerprint gets its own line, because it is 95 characters long.
+      // On a terminal, the fingerprint is printed on its own line, because it is 95 characters long.
       lines:
         terminal.style.width === undefined
           ? formatTable([[label, fingerprintSha256], ...rows])

@@ -9,7 +9,7 @@ export type ContactedSite = MemberJson & { readonly contact: SiteContactJson };
 
 const HEADER = ["SITE", "STATE", "WRITES ARRIVED", "FOLLOWS", "VERSION", "ATTENTION"];
 
-/** Formats a table of the sites, followed by a line that counts them. */
+/** Formats a table of the sites, followed by a summary line with their counts. */
 export const siteLines = (sites: readonly ContactedSite[], nowMs: number, width?: number): string[] => {
   const rows = sites.map((site) => [
     site.origin ?? site.id,

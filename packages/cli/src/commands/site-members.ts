@@ -43,7 +43,7 @@ const addSetAreas = (members: Command): void => {
       says: [
         ...(site ? [`The site ${origin} now ${printable(areasText(site))}.`] : []),
         ...withdrawalNote(before, answer.member),
-        ...silenceWarning(answer.member, "It keeps its former areas until it reconnects."),
+        ...silenceWarning(answer.member, "The site keeps its previous areas until it reconnects."),
       ],
     };
   });
@@ -80,7 +80,7 @@ const addSet = (members: Command): void => {
 const addRetire = (members: Command): void => {
   const command = members
     .command("retire")
-    .summary("Have a site send its writes and leave")
+    .summary("Retire a site after it sends its writes")
     .description(
       "Retire a site: it stops accepting writes, sends its remaining writes, erases its data and leaves the cluster. For a lost or stolen site, use `concordat members remove` instead.",
     )
@@ -92,7 +92,7 @@ const addRetire = (members: Command): void => {
       json: [answer],
       says: [
         `The site ${origin} is retiring. It disappears from \`concordat members\` once it has sent its remaining writes and erased its data.`,
-        ...silenceWarning(answer.member, "Do not wipe it yet: it may have writes that no other node has."),
+        ...silenceWarning(answer.member, "Do not wipe the site yet. It may have writes that no other node has."),
       ],
     };
   });
@@ -102,8 +102,8 @@ const change = <T = SiteAnswer>(context: CommandContext, action: string, body: o
   withMembers(context, (daemon) => daemon.json({ method: "POST", path: `/v1/admin/members/${action}`, body }));
 
 /**
- * Returns a note that the data of the removed areas is still on the site's disk. The site downloads a new copy without
- * those areas, but also keeps its previous database.
+ * Returns a note that the data from the removed areas is still on the site's disk. The site downloads a new copy of its
+ * data without those areas, but also keeps its previous database.
  */
 const withdrawalNote = (before: readonly MemberJson[], { id, origin, site }: MemberJson): string[] => {
   const former = before.find((member) => member.id === id && !member.isRetiring)?.site?.reads ?? [];

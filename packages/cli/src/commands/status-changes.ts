@@ -13,7 +13,9 @@ export interface StateChange {
 
 export type Seen = NodeStatus | { readonly stopped: string };
 
-/** Returns the state changes between `before` and `after`. Without `before`, every state counts as changed. */
+/**
+ * Returns the state changes between `before` and `after`. If `before` is undefined, every state is reported as changed.
+ */
 export const stateChanges = (before: Seen | undefined, after: Seen): StateChange[] => {
   const old = statesOf(before);
   const now = statesOf(after);

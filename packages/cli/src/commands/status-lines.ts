@@ -60,8 +60,8 @@ const nodeLines = (status: NodeStatus, nowMs: number): string[] => {
 const SERVERS_WARNED_PART = 0.9;
 
 /**
- * Warns about partners that are close to their server limit. A version vector has a row for every server that the
- * domain has ever had, and older versions support only a limited number.
+ * Warns about partners that are close to their server limit. A version vector has a row for every server that has ever
+ * belonged to the domain, and older versions support only a limited number of rows.
  */
 export const serverLines = ({ partners, servers }: Pick<NodeStatus, "partners" | "servers">): string[] =>
   partners.flatMap(({ origin, peer }) => {
@@ -75,8 +75,8 @@ export const serverLines = ({ partners, servers }: Pick<NodeStatus, "partners" |
   });
 
 /**
- * Reports a rollback of this node's disk, and warns if the version vector is approaching its size limit, at which
- * rollback protection stops.
+ * Reports a rollback of this node's disk. Also warns if the version vector is approaching its size limit, because
+ * rollback protection stops at that limit.
  */
 const rollbackLines = ({ rollback, serverLimit }: NodeStatus): string[] => [
   ...(rollback ? [printable(withLocalTimes(rollback.message))] : []),
@@ -131,7 +131,7 @@ const partnerLines = (status: NodeStatus, style: Style, nowMs: number, file: str
 const cellsOf = (partner: NodePartnerJson, status: NodeStatus, nowMs: number): string[] => {
   const { origin, direction, lag, behindBy, lastPullAt, onlineAt } = partner;
   const state = stateText(partner, status);
-  // The lag and last pull time of an unused link say nothing about the partner.
+  // The lag and last pull time of an unused link do not reflect the partner's state.
   if (onlineAt !== undefined || state === "standby") return [origin, state, ...HEAD.slice(2).fill(NOT_APPLICABLE)];
   const pulls = direction !== "supply";
   return [

@@ -21,7 +21,7 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
   defineCommand(command, example, async (context, options, folder) => {
     const port = options.port === undefined ? undefined : portOf(options.port);
     const isReadOnly = options.readOnly === true;
-    // A read-only UI gets its own address, so that its link can never lead to a UI that allows writes.
+    // A read-only UI uses a separate address, so that its link can never lead to a UI that allows writes.
     const placeOf = (directory: string): string | undefined => (isReadOnly ? undefined : placeFileOf(directory));
     const serve = async (source: UiSource, placeFile?: string): Promise<ExitCode> => {
       const running = port === undefined && placeFile !== undefined ? await linkOfRunning(placeFile) : undefined;
@@ -82,7 +82,7 @@ const printLink = async (terminal: Terminal, url: string): Promise<void> => {
 };
 
 const ENTRIES = {
-  entered: "A browser opened the link.",
+  entered: "The link was opened in a browser.",
   refused: "Rejected a link that was already used, expired or invalid. If that was not you, press Ctrl-C.",
 } as const;
 

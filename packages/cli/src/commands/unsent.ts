@@ -8,7 +8,7 @@ import { tell } from "../terminal/answer.js";
 import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand, withDaemonOr, withStoppedReplica } from "./command-context.js";
 
-/** The maximum time that a single request waits. It is below the API's limit. */
+/** The maximum wait time for a single request. It is below the API's limit. */
 const REQUEST_WAIT_MS = 10_000;
 
 export const addUnsent = (program: Command): void => {

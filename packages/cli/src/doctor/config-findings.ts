@@ -10,7 +10,7 @@ const REJOINED: Way = {
   steps: [runOn("another member", "invite"), run("join", "TOKEN")],
 };
 
-/** Returns findings for settings that are valid but are usually a mistake. */
+/** Returns findings for settings that are valid but usually indicate a mistake. */
 export const configFindings = ({ config, isRemoved, role }: PartnersOfFiles): Found[] => {
   const { logLevel, storage, replication } = config;
   const all: Found[] = [];
@@ -31,8 +31,8 @@ export const configFindings = ({ config, isRemoved, role }: PartnersOfFiles): Fo
   if (replication === undefined) return all;
 
   const { origin, bindAddress, partners } = replication;
-  // Skip an outbound-only node that was removed. The `membership-ended` condition already gives the remedy, which
-  // includes a site's areas.
+  // Skip an outbound-only node that was removed from the cluster. The `membership-ended` condition already provides the
+  // remedy, including the areas if the node was a site.
   if (partners.length === 0 && !(isRemoved && isCaller(origin))) {
     const words =
       'add a [replication."repl://host:port"] table for each partner, as shown in docs/guides/deployment.md';

@@ -9,8 +9,8 @@ export const isDenied = (error: Error): boolean =>
   [error, error.cause].some((one) => ["EACCES", "EPERM"].includes(codeOf(one) ?? ""));
 
 /**
- * Reports a finding if the owner of the node's directory cannot open a file in that directory. This checks owners and
- * modes, because `doctor` may be running as root, which can open every file.
+ * Reports a finding if the owner of the node's directory cannot open a file in that directory. The check inspects
+ * owners and modes instead of opening the files, because `doctor` may be running as root, which can open every file.
  */
 export const deniedFiles = async (dbPath: string): Promise<Found | undefined> => {
   const owner = await stat(dbPath).catch(() => undefined);

@@ -81,7 +81,7 @@ const examineAll = async (file: string): Promise<Examined> => {
     const running = await readRunningConfig(file);
     if (running !== undefined) {
       const live = await examineDaemon(file, { config: running, memberOrigins: new Set() }, undefined);
-      // The daemon reports the invalid file too, so drop its duplicate finding.
+      // The daemon also reports the invalid configuration file, so drop the duplicate finding.
       const others = live.findings.filter(({ code }) => code !== "config-invalid");
       return { ...live, findings: [...read.findings, ...others] };
     }
@@ -111,8 +111,8 @@ const readConfig = async (file: string): Promise<{ config: Config } | { findings
 };
 
 /**
- * Returns the partners from the configuration and the membership file. The members are omitted if that file cannot be
- * read.
+ * Returns the partners from the configuration and the membership file. The members are omitted if the membership file
+ * cannot be read.
  */
 const knownPartners = async (config: Config): Promise<PartnersOfFiles & { readonly unusable: readonly Found[] }> => {
   try {

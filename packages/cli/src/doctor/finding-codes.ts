@@ -3,7 +3,7 @@ import { CONDITION_KINDS, type ConditionKind } from "@concordat/http-api/json";
 const degrading = (meaning: string): ConditionKind => ({ meaning, degrades: true });
 const noteworthy = (meaning: string): ConditionKind => ({ meaning, degrades: false });
 
-/** The kinds of finding that only `doctor` reports. `CONDITION_KINDS` lists the kinds that a running node reports. */
+/** The kinds of finding that only `doctor` reports. The kinds that a running node reports are in `CONDITION_KINDS`. */
 const OF_FILES = {
   "config-unreadable": degrading("No command works without the configuration file."),
   "config-open": degrading("Other users can change the configuration, including the list of partners."),
@@ -30,7 +30,7 @@ const OF_FILES = {
   "learned-certificates-unusable": degrading(
     "The daemon will not start, because it would reject partners that have renewed their certificates.",
   ),
-  "membership-unusable": degrading("The daemon will not start, because it would not know who its partners are."),
+  "membership-unusable": degrading("The daemon will not start, because it cannot determine its partners."),
   "key-file-open": degrading(
     "Anyone who can read the key can impersonate this node, so the daemon will not start with it.",
   ),
@@ -44,9 +44,9 @@ const OF_FILES = {
     "A refresh or restore creates a second database and may run out of disk space. Writes fail when the disk is full.",
   ),
   "discarded-entries-kept": noteworthy(
-    "A refresh or restore saved entries that only this node had to a file, and the file still exists.",
+    "A refresh or restore saved this node's discarded entries to a file, and the file still exists.",
   ),
-  "conflicts-waiting": noteworthy("Values that lost a merge or violate the schema are waiting for a decision."),
+  "conflicts-waiting": noteworthy("There are unresolved conflicts: values that lost a merge or violate the schema."),
   "port-taken": degrading("The daemon cannot start because another process is listening on the replication port."),
   "bind-unavailable": degrading("The daemon cannot start because this machine does not have the configured address."),
   "origin-not-resolved": degrading("Partners that use the same DNS servers cannot find this node."),
@@ -58,7 +58,7 @@ const OF_FILES = {
   ),
 } as const satisfies Readonly<Record<string, ConditionKind>>;
 
-/** Every kind of finding by its stable code. `docs/errors/README.md` has a section for each. */
+/** All kinds of finding, keyed by their stable code. `docs/errors/README.md` has a section for each. */
 export const FINDINGS = { ...CONDITION_KINDS, ...OF_FILES };
 
 export type FindingCode = keyof typeof FINDINGS;

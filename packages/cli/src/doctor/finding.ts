@@ -73,6 +73,6 @@ export const findingOf = (one: Found | Condition | ConditionJson, file: string |
   };
 };
 
-/** Returns the conditions in a node's status, except transient ones that clear automatically. */
+/** Returns the conditions in a node's status, except transient conditions that clear automatically. */
 export const lastingConditions = ({ conditions = [] }: Pick<NodeStatus, "conditions">): readonly ConditionJson[] =>
   conditions.filter(({ code, severity }) => severity === "note" || FINDINGS[code].degrades);

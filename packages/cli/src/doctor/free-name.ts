@@ -1,8 +1,7 @@
 import { existsSync } from "node:fs";
 
 /**
- * Returns the first of `path`, `path-2`, `path-3` and so on that does not exist, so that earlier files are not
- * overwritten.
+ * Returns the first unused name among `path`, `path-2`, `path-3` and so on, so that earlier files are not overwritten.
  */
 export const freeName = (path: string): string => {
   let name = path;

@@ -42,8 +42,8 @@ const learnedCertificates = async (
   } catch (error) {
     if (codeOf(error) === undefined || !(error instanceof Error)) throw error;
     const path = learnedCertificatesPath(dbPath);
-    // The file can be moved aside, because partners either announce their certificates again or are reported as needing
-    // a new pin.
+    // It is safe to move the file aside. Each partner will either announce its certificate again, or be reported as
+    // needing a new pinned certificate.
     const remedy = oneWay(runProgram("mv", path, freeName(`${path}.unusable`)), run("server"));
     return { learned: new Map(), findings: [found("learned-certificates-unusable", path, error.message, remedy)] };
   }

@@ -10,7 +10,7 @@ const attributes: Schema = {
 };
 
 const late = "3f2b8c1e-9d4a-4e6f-8a7b-5c0d1e2f3a4b" as Uuid;
-/** The entry that loses the unique name has the lower UUID, so it comes first in an export. */
+/** The entry that loses the conflict over the unique name has the lower UUID, so it comes first in an export. */
 const LOSER = "00000000-0000-4000-8000-000000000001" as Uuid;
 const WINNER = "ffffffff-0000-4000-8000-000000000002" as Uuid;
 

@@ -63,8 +63,8 @@ interface ReportOptions {
   /** Whether the report describes a planned import rather than a completed one. */
   readonly isPlan?: boolean;
   /**
-   * The number of previously imported entries that are no longer in the file. Only the comparison that runs before the
-   * import counts them.
+   * The number of previously imported entries that are no longer in the file. They are counted only during the
+   * comparison that precedes the import.
    */
   readonly missing?: number | undefined;
 }

@@ -10,6 +10,6 @@ export const ERRORS_WITH_PAGE = [
 
 export const errorSection = (code: string): string => `docs/errors/README.md#${code}`;
 
-/** Returns the documentation section that explains an error, or `undefined` if the error has none. */
+/** Returns the documentation section that explains an error, or `undefined` if there is no such section. */
 export const errorPageOf = (code: string): string | undefined =>
   (ERRORS_WITH_PAGE as readonly string[]).includes(code) ? errorSection(code) : undefined;

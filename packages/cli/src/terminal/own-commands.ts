@@ -12,7 +12,7 @@ const IS_FOR_OTHERS = /\bon (repl:\S+|each of the others): concordat /;
  * Appends this node's `-c` option to a command at the end of `line`, so that the printed command works as shown. A
  * command that already has the option, or that is meant for another node, is left unchanged.
  *
- * @param file the configuration file, or `undefined` if commands find it by default
+ * @param file the configuration file, or `undefined` if it is in the default location
  */
 export const namingFile = (line: string, file: string | undefined): string =>
   file === undefined || line.includes(" -c ") || IS_FOR_OTHERS.test(line) || !COMMAND_AT_END.test(line)

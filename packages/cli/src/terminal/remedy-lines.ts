@@ -3,9 +3,9 @@ import { printable } from "./printable.js";
 import { wrapped } from "./table.js";
 
 /**
- * Formats a remedy for `status` and `doctor`. A pipe gets one line. On a terminal, each alternative starts on a new
- * line, and an alternative that is too long for one line gets one line per step. Commands are never wrapped, so that
- * they can be copied.
+ * Formats a remedy for `status` and `doctor`. Piped output is a single line. On a terminal, each alternative starts on
+ * a new line, and an alternative that is too long for one line is printed with one step per line. Commands are never
+ * wrapped, so that they can be copied.
  *
  * @param file the configuration file, if the printed commands need `-c`
  * @param width the width of the terminal, or `undefined` for a pipe

@@ -24,7 +24,7 @@ const mayBeTerminal = (descriptor: number): boolean => {
 let isDirect = false;
 
 /**
- * From now on, writes output directly to the file or pipe instead of through `process.stdout`. Creating that stream
+ * Makes all later output go directly to the file or pipe instead of through `process.stdout`. Creating that stream
  * takes longer than printing the output of most commands. The process exits when the pipe is closed, as in `concordat
  * export | head`.
  */

@@ -63,7 +63,7 @@ export const totalWidth = (widths: readonly number[]): number =>
   widths.reduce((sum, width) => sum + width, 0) + GAP.length * (widths.length - 1);
 
 /**
- * Wraps text at spaces. A word that is longer than a line is not broken, and without a width nothing is wrapped.
+ * Wraps text at spaces. A word that is longer than a line is not broken. If `width` is undefined, nothing is wrapped.
  *
  * @param prefix the start of the first line
  * @param indent the start of the following lines

@@ -16,7 +16,7 @@ it("the redirect file points to the link, is readable only by its owner, and is 
   await expect(stat(dirname(path))).rejects.toThrow("ENOENT");
 });
 
-// Windows has no snaps, and does not take the home directory from HOME.
+// Windows has no snap packages, and does not read the home directory from HOME.
 it.skipIf(isWindows)(
   "creates the redirect file in a non-hidden folder of the home directory when browsers are snaps",
   async () => {

@@ -4,14 +4,14 @@ import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 
 /**
- * Opens the link in the user's browser, if there is one. Returns `undefined` without trying if the redirect file cannot
- * be written, as in a container with a read-only file system. The user still has the printed link.
+ * Opens the link in the user's browser, if there is one. If the redirect file cannot be written, as in a container with
+ * a read-only file system, returns `undefined` without starting a browser. The user can still open the printed link.
  */
 export const openBrowser = async (url: string): Promise<RedirectFile | undefined> => {
   const file = await createRedirectFile(url).catch(() => undefined);
   if (file === undefined) return undefined;
   const { default: open } = await import("open");
-  // If no browser can be started, the user still has the printed link.
+  // If no browser can be started, the user can still open the printed link.
   const browser = await open(file.path).catch(() => undefined);
   browser?.on("error", () => {});
   return file;

@@ -26,7 +26,7 @@ export interface ShownStep {
   readonly words?: string;
 }
 
-/** Everything that the web UI shows about a node, apart from its entries. */
+/** All the data that the web UI displays about a node, apart from its entries. */
 export interface Overview {
   /**
    * The current time on the node's machine, in ISO 8601. The web UI calculates ages from it rather than from the
@@ -34,7 +34,10 @@ export interface Overview {
    */
   readonly at: string;
   readonly status: NodeStatus;
-  /** What the web UI may do. If this field is absent, the web UI offers no actions that change anything. */
+  /**
+   * The operations that the web UI is allowed to perform. If this field is absent, the web UI offers no actions that
+   * change anything.
+   */
   readonly can?: UiCapabilities;
   readonly findings: readonly ShownFinding[];
   /** The cluster's members. Present only if `[replication]` is configured. */
@@ -81,7 +84,7 @@ export const readOverview = async (
   const rules = await daemon
     .json<readonly RuleJson[]>({ method: "GET", path: "/v1/admin/rules" })
     .catch(() => undefined);
-  // A daemon that is older than this command does not have the route.
+  // An older daemon may not have this route.
   const { features } = await daemon
     .json<FeaturesAnswer>({ method: "GET", path: "/v1/admin/features" })
     .catch(() => ({ features: [] }));

@@ -1,6 +1,6 @@
-/** Where a client keeps its cache and its outbox. Test a custom adapter with `checkClientStorage`. */
+/** The storage for a client's cache and outbox. Test a custom adapter with `checkClientStorage`. */
 export interface ClientStorage {
-  /** Opens the store with this name, and creates it if necessary. Stores with different names share nothing. */
+  /** Opens the store with this name, and creates it if necessary. Stores with different names do not share data. */
   open(name: string): Promise<ClientStore>;
 }
 
@@ -9,8 +9,8 @@ export interface ClientStore {
   /** Returns the existing rows for `keys`, or all rows if `keys` is omitted. The rows come from one snapshot. */
   read(keys?: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /**
-   * Writes all rows atomically if the row `expected.key` has the value `expected.value` (compare and swap). `undefined`
-   * stands for a missing row, in `rows` as well as in `expected`. The write must be durable when the promise resolves.
+   * Writes all rows atomically if the row `expected.key` has the value `expected.value` (compare and swap). In both
+   * `rows` and `expected`, `undefined` represents a missing row. The write must be durable when the promise resolves.
    *
    * @returns false if the row has a different value, in which case nothing is written.
    * @throws an error with the name `QuotaExceededError` if there is no space left.
@@ -22,9 +22,9 @@ export interface ClientStore {
   /** Calls `listener` after another client writes to the store. Omit this method if the store cannot be shared. */
   watch?(listener: () => void): void;
   /**
-   * Waits for a lock that all users of the store share, and returns a function that releases it. The lock only avoids
-   * redundant requests, so it may be taken from a holder that has not released it within `patienceMs`. If `signal`
-   * aborts, the promise resolves without the lock.
+   * Acquires a lock that is shared by all users of the store, and returns a function that releases it. The lock exists
+   * only to avoid redundant requests, so it may be stolen from a holder that has not released it within `patienceMs`.
+   * If `signal` aborts, the promise resolves without the lock.
    */
   lock?(patienceMs: number, signal: AbortSignal): Promise<() => void>;
   close(): Promise<void>;

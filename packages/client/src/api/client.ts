@@ -11,19 +11,19 @@ import type { ClientError } from "./client-error.js";
 import type { ClientStorage } from "./client-storage.js";
 import type { RejectionCode } from "./messages.js";
 
-/** The options of `openClient`. */
+/** The options for `openClient`. */
 export interface ClientOptions<All> {
   /** The address of the route that `createSync` serves, such as `"/sync"`. */
   readonly url: string;
-  /** The ID of the signed-in user, as the server's `rightsOf` returns it. Each user has separate storage. */
+  /** The ID of the signed-in user, as returned by the server's `rightsOf`. Each user has separate storage. */
   readonly user: string;
   /** The schema, from `defineKinds`. It may be older or newer than the server's. */
   readonly kinds: All;
-  /** Where the cache and the outbox are kept. The default is `indexedDbStorage()`. */
+  /** The storage for the cache and the outbox. The default is `indexedDbStorage()`. */
   readonly storage?: ClientStorage | undefined;
   /** Sends the requests. Wrap the global `fetch` to add an `Authorization` header, or to choose among servers. */
   readonly fetch?: ((url: string, init: SyncRequestInit) => Promise<Response>) | undefined;
-  /** With `false`, the client contacts the server only when you call `sync`. The default is true. */
+  /** If `false`, the client contacts the server only when you call `sync`. The default is true. */
   readonly autoSync?: boolean | undefined;
   /**
    * Replaces the clock and the random number generator in tests.
@@ -104,11 +104,14 @@ export interface ClientStatus {
   readonly rejected: readonly RejectedTransaction[];
   /** The error from the last sync attempt, or `undefined` if that attempt succeeded. */
   readonly problem: ClientError | undefined;
-  /** Whether a server has ever answered. Until then, an empty result does not mean that there are no entries. */
+  /**
+   * Whether the client has ever received a response from a server. Until it has, a query may return an empty result
+   * even though matching entries exist.
+   */
   readonly hasData: boolean;
 }
 
-/** The options of `Client.close`. */
+/** The options for `Client.close`. */
 export interface CloseOptions {
   /** Also removes the user's data from the device, and closes the client in the user's other tabs. */
   readonly erase?: boolean | undefined;
@@ -142,8 +145,8 @@ export interface Client<All> {
    */
   sync(): Promise<void>;
   /**
-   * Queues a rejected transaction again. The retried transaction overwrites the values that the client currently shows.
-   * Does nothing if the ID is unknown, because another tab may have retried or discarded the transaction.
+   * Queues a rejected transaction again. The retried transaction overwrites the values that are currently visible on
+   * the client. Does nothing if the ID is unknown, because another tab may have retried or discarded the transaction.
    */
   retry(id: string): Promise<void>;
   /** Removes a rejected transaction permanently. Does nothing if the ID is unknown. */

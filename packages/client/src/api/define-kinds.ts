@@ -1,9 +1,9 @@
 import type { Kinds, KnownKindRules } from "@concordat/replica/portable";
 
 /**
- * Declares the kinds (collections) of an application, in a module that the browser and the server share. It has the
- * same types as the library's `defineKinds`. To keep the browser bundle small, it leaves the validation to the server's
- * `openReplica`.
+ * Declares an application's kinds (collections). Call it in a module that the browser and the server share. It has the
+ * same types as the library's `defineKinds`. To keep the browser bundle small, it does not validate the kinds. The
+ * server's `openReplica` does that.
  *
  * @example
  * ```ts

@@ -1,7 +1,10 @@
 import type { Json, JsonObject } from "@concordat/json/portable";
 import type { ServerUuid, Uuid } from "@concordat/replica/portable";
 
-/** The version that this client sends. A server must keep accepting it, because a cached page can be months old. */
+/**
+ * The protocol version that this client sends. Servers must keep accepting this version, because a cached web page can
+ * be months old.
+ */
 export const PROTOCOL_VERSION = 1;
 
 /**
@@ -22,13 +25,19 @@ export const PROTOCOL_LIMITS = {
    * steps (sequence numbers) are also computed from this limit.
    */
   operationsMax: 1_000,
-  /** The number of parts (one kind in one area) is limited because all their tags must fit into one request. */
+  /**
+   * The maximum number of cache parts, where a part is one kind in one area. The number is limited because the tags of
+   * all parts must fit into one request.
+   */
   partsMax: 1_000,
-  /** Many proxies close a request after 30 seconds of silence. */
+  /** Many proxies close a connection that has been idle for 30 seconds. */
   waitMsMax: 25_000,
 } as const;
 
-/** A change to one attribute. It names its merge type, so that a server with a different schema cannot misread it. */
+/**
+ * A change to one attribute. The change includes its merge type, so that a server with a different schema cannot
+ * misinterpret it.
+ */
 export type ValueChange =
   /** `value` is absent for a removal. `seen` is the previous value that the client saw, if any. */
   | { readonly merge: "register"; readonly value?: Json | undefined; readonly seen?: Json | undefined }
@@ -51,11 +60,11 @@ export interface Operation {
 export interface Write {
   readonly number: number;
   /**
-   * A random value that distinguishes this transaction from another one with the same number, made by a copy of the
-   * client.
+   * A random value that distinguishes this transaction from a transaction with the same sequence number that was made
+   * by a clone of the client.
    */
   readonly nonce: number;
-  /** If this is absent, the client only asks whether the transaction has been applied. */
+  /** If this field is absent, the client is only asking whether the transaction has been applied. */
   readonly operations?: readonly Operation[] | undefined;
   /** Whether an earlier request with this transaction may have reached a server. */
   readonly isRetry?: boolean | undefined;
@@ -88,7 +97,7 @@ export interface SyncRequest {
 
 type Stamp = readonly [micros: number, server: ServerUuid];
 
-/** An entry in a response. `attributes` uses stored names, and has no defaults. */
+/** An entry in a response. `attributes` uses the stored attribute names, and does not include default values. */
 export interface EntryRow {
   readonly uuid: Uuid;
   readonly version: string;
@@ -98,7 +107,7 @@ export interface EntryRow {
   readonly attributes: JsonObject;
 }
 
-/** The changes that bring the client's cached copy of a part up to date. */
+/** The changes that bring one part of the client's cache up to date. */
 export interface PartChange {
   readonly area: string;
   readonly kind: string;
@@ -111,8 +120,8 @@ export interface PartChange {
 
 export interface SyncResponse {
   /**
-   * The sequence number of the client's last transaction that this node has. It is lower than `last` in the request if
-   * the node is missing some transactions.
+   * The sequence number of the last transaction from this client that the node has applied. It is lower than `last` in
+   * the request if the node is missing some transactions.
    */
   readonly last: number;
   readonly token: string;
@@ -122,7 +131,7 @@ export interface SyncResponse {
    * Why the transaction after `last` was not applied. `entry` is always an entry that the transaction itself refers to.
    */
   readonly rejected?: { readonly code: RejectionCode; readonly entry?: Uuid | undefined } | undefined;
-  /** Indicates that a copy of the client has already used the transaction number after `last`. */
+  /** Indicates that a clone of the client has already used the sequence number after `last`. */
   readonly fork?: "certain" | "suspected" | undefined;
   /** The requested parts (an area and a kind) that the user is no longer allowed to read. */
   readonly dropped: readonly (readonly [area: string, kind: string])[];

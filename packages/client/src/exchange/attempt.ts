@@ -5,7 +5,8 @@ import { HEAD, type Head, OUTBOX, type QueuedTransaction } from "../local/stored
 import { bytesOf } from "../write/draft.js";
 
 /**
- * A confirmed transaction is kept for a day, so that the client can resend it if the node fails before replicating it.
+ * A confirmed transaction is kept for a day, so that the client can resend it if the node fails before the transaction
+ * has been replicated.
  */
 const KEEP_MICROS = 86_400_000_000;
 
@@ -67,7 +68,7 @@ export const attemptOf = (state: LocalState, options: AttemptOptions, uncounted:
 };
 
 /**
- * Returns the rows that increment the attempt counters. They are written before the request is sent, in case the
+ * Returns the row updates that increment the attempt counters. They are written before the request is sent, in case the
  * response never arrives.
  */
 export const rowsBeforeSending = ({ head, sent }: Attempt): Rows =>
@@ -77,8 +78,8 @@ export const rowsBeforeSending = ({ head, sent }: Attempt): Rows =>
   ]);
 
 /**
- * Returns the rows that decrement the attempt counters of the transactions after `last`, which the server did not
- * apply.
+ * Returns the row updates that decrement the attempt counters for the transactions after `last`. The server did not
+ * apply those transactions.
  */
 export const rowsOfUnapplied = (state: LocalState, { head, sent }: Attempt, last: number): Map<string, unknown> => {
   const unapplied = state.head.client === head.client ? sent.filter(({ number }) => number > last) : [];
@@ -86,7 +87,7 @@ export const rowsOfUnapplied = (state: LocalState, { head, sent }: Attempt, last
   return new Map(queued.map((one) => [OUTBOX + one.number, { ...one, attempts: Math.max(one.attempts - 1, 0) }]));
 };
 
-/** Returns the first transactions that fit into one request. */
+/** Returns as many of the transactions as fit into one request, starting with the first. */
 const fitting = (transactions: readonly QueuedTransaction[]): readonly QueuedTransaction[] => {
   let bytes = 0;
   const end = transactions.findIndex(({ operations }) => {

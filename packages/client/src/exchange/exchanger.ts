@@ -22,7 +22,7 @@ export class Exchanger {
   /**
    * Performs one exchange.
    *
-   * @param interruption cancels a request that is only waiting for changes. The exchange then counts as skipped.
+   * @param interruption cancels a request that is only waiting for changes. The exchange is then treated as skipped.
    * @returns whether the response has been stored.
    * @throws ClientError
    */
@@ -68,7 +68,7 @@ export class Exchanger {
   async #fail(attempt: Attempt, { error, isUnapplied }: Reply & { readonly kind: "failed" }): Promise<boolean> {
     const { state } = this;
     const [first, second] = attempt.sent;
-    // A proxy may have a lower limit than the server. One large transaction must not block all later ones.
+    // A proxy may have a lower size limit than the server. One large transaction must not block all later transactions.
     const isTooLarge = error.code === "request_too_large" && first !== undefined && first.operations.length > 0;
     if (isTooLarge && second) this.#writesMax = Math.ceil(attempt.sent.length / 2);
     this.#isReachable = isTooLarge;

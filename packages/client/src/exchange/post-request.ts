@@ -23,13 +23,13 @@ export type Reply =
   /** `isUnapplied` says that the request has certainly written nothing. */
   | { readonly kind: "failed"; readonly error: ClientError; readonly isUnapplied: boolean };
 
-/** Sends one request. It never rejects. */
+/** Sends one request. The returned promise never rejects. */
 export const postRequest = async (endpoint: Endpoint, request: SyncRequest, signal: AbortSignal): Promise<Reply> => {
   const { clock, fetch, url } = endpoint;
   const scope = new AbortScope([signal]);
   const within = <T>(timeoutMs: number, work: Promise<T>): Promise<T> => {
     const waiting = new AbortScope([scope.signal]);
-    const timeout = clock.sleep(timeoutMs, waiting.signal).then(() => Promise.reject(new Error("no response in time")));
+    const timeout = clock.sleep(timeoutMs, waiting.signal).then(() => Promise.reject(new Error("request timed out")));
     return Promise.race([work, timeout]).finally(() => waiting.abort());
   };
   try {

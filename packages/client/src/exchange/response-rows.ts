@@ -18,18 +18,20 @@ type Rows = Map<string, unknown>;
 
 /**
  * Returns whether a response still applies to the local state. A response is stale if another tab has stored a response
- * first. It is also stale if it may contain another tab's writes without confirming them, because those writes would be
- * shown twice.
+ * first. A response is also stale if it may contain another tab's writes without confirming them, because those writes
+ * would then be applied twice in the visible entries.
  */
 export const isCurrent = ({ head }: LocalState, attempt: Attempt): boolean =>
   head.client === attempt.head.client &&
   head.responses === attempt.head.responses &&
-  // If the browser has evicted the store, the cached data that the response updates is gone.
+  // If the browser has evicted the store, the response cannot be applied, because it updates cached data that no longer
+  // exists.
   head.tags.length === attempt.head.tags.length &&
   (attempt.sent.length > 0 || head.sends === attempt.head.sends);
 
 /**
- * Adds the writes that store an up-to-date response to `rows`. Adds nothing if the response contains no changes.
+ * Adds the row updates that store a current (not stale) response to `rows`. Adds nothing if the response contains no
+ * changes.
  *
  * @param rows the rows from `rowsOfUnapplied`.
  */

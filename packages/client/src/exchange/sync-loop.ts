@@ -22,7 +22,7 @@ export interface LoopContext extends ClientPorts {
   readonly closing: AbortSignal;
 }
 
-/** Decides when a tab talks to the server, and remembers why the last attempt failed. */
+/** Decides when a tab contacts the server, and records why the last attempt failed. */
 export class SyncLoop {
   problem: ClientError | undefined;
   readonly problemChanged = new CommitSignal();
@@ -90,8 +90,9 @@ export class SyncLoop {
   }
 
   /**
-   * Performs one exchange. Tabs take turns, because every tab sees the responses that any tab receives. A tab that has
-   * just started or has just failed does not wait for its turn, so that its status becomes accurate quickly.
+   * Performs one exchange. Tabs take turns, because a response received by one tab is shared with all the others. A tab
+   * that has just started, or whose last request failed, does not wait for its turn, so that its status is updated
+   * quickly.
    */
   async #exchangeInTurn(isRoutine: boolean): Promise<void> {
     const { closing, state, store } = this.context;
@@ -121,7 +122,7 @@ export class SyncLoop {
   }
 
   /**
-   * Records a response. A server that responds may still fail on every write, so the backoff is reset only when the
+   * Records a response. A server may respond but still fail on every write, so the backoff is reset only when the
    * client makes progress.
    */
   #noteResponse(hasConfirmed: boolean): void {

@@ -15,14 +15,14 @@ import {
   type StoredRejection,
 } from "./stored-rows.js";
 
-/** Gives typed access to the rows of a client's store. */
+/** Provides typed access to the rows in a client's store. */
 export class LocalState {
   readonly #shared: SharedRows;
   readonly #listeners = new Set<(former: Rows) => void>();
   #head: Head;
   /**
-   * The rows that a browser has evicted while this tab had them in memory. The next write saves these rows to the store
-   * again.
+   * The rows that the browser evicted from storage while this tab still had them in memory. The next write saves these
+   * rows to the store again.
    */
   #evicted: Rows = new Map();
 
@@ -97,7 +97,7 @@ export class LocalState {
     });
   }
 
-  /** Returns the rows that append a transaction to the outbox. */
+  /** Returns the row updates that append a transaction to the outbox. */
   appended({ nonce, madeMicros, operations }: LocalTransaction): Map<string, unknown> {
     const number = this.head.next;
     return new Map<string, unknown>([
@@ -106,7 +106,7 @@ export class LocalState {
     ]);
   }
 
-  /** Returns the rows that remove all data, and tell the other tabs to close. */
+  /** Returns the row updates that remove all data and signal the other tabs to close. */
   erased(): Rows {
     return new Map<string, unknown>([
       ...this.keys("").map((key) => [key, undefined] as const),

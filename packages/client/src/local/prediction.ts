@@ -108,12 +108,12 @@ export const decodeValue = (json: Json): Value => valueFromJson(json, "");
 
 export const decodeValues = (json: JsonObject): Attributes => mapMembers(json, decodeValue);
 
-/** Returns a string that identifies a value. The library sorts the elements of a set by it. */
+/** Returns a string key that identifies a value. The library sorts set elements by this key. */
 export const keyOf = (value: Value): string => elementKey(encodeValue(value));
 
 const changedValue = (had: Value | undefined, change: ValueChange, attribute?: EntryAttribute): Value | undefined => {
-  // The outbox holds the untransformed values that the application wrote, because the server applies a validator's
-  // transform itself.
+  // The outbox contains the untransformed values that the application wrote, because the server applies the validator's
+  // transform. The prediction therefore has to apply the transform too.
   const converted = <T extends Value>(value: T): T => {
     if ((attribute?.rules.merge ?? "register") !== change.merge || value === null) return value;
     const convert = exceptUnchanged(() => had, change.merge);

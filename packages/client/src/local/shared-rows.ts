@@ -2,27 +2,30 @@ import { Mutex, messageOf } from "@concordat/replica/portable";
 import { ClientError, closedError } from "../api/client-error.js";
 import type { ClientStore } from "../api/client-storage.js";
 
-/** A map from row keys to JSON-serializable values. `undefined` stands for a missing row. */
+/** A map from row keys to JSON-serializable values. `undefined` represents a missing row. */
 export type Rows = ReadonlyMap<string, unknown>;
 
 /**
- * The key of the row that every write updates with a compare-and-swap. The row also tells other tabs which rows they
- * have to read again.
+ * The key of the row that every write updates with a compare-and-swap. Other tabs also use this row to find out which
+ * rows they need to reload.
  */
 const REVISION = "revision";
 
 interface Revision {
   readonly id: string;
-  /** The latest writes, oldest first. Each has the ID of the revision that it replaced, and the keys that it wrote. */
+  /**
+   * The latest writes, oldest first. Each item contains the ID of the revision that the write replaced, and the keys
+   * that it wrote.
+   */
   readonly journal: readonly (readonly [before: string, keys: readonly string[]])[];
 }
 
-/** The size limit of the journal. A tab that has missed more writes than the journal holds reads all rows again. */
+/** The size limit of the journal. A tab reloads all rows if it has missed writes that are no longer in the journal. */
 const JOURNAL_KEYS_MAX = 128;
 
 /**
- * An in-memory copy of all rows in a store that other tabs write to as well. An update is computed from the copy, and
- * is computed again if another tab has written first. No tab ever waits for another.
+ * An in-memory copy of all rows in a store that is shared with other tabs. Each update is computed from the in-memory
+ * copy, and is recomputed if another tab has written first (optimistic concurrency). No tab ever waits for another.
  */
 export class SharedRows {
   readonly #rows = new Map<string, unknown>();
@@ -30,7 +33,7 @@ export class SharedRows {
   #revision: string | undefined;
   #isClosed = false;
 
-  /** @param onChange receives the former values of the rows that have changed. */
+  /** @param onChange receives the previous values of the rows that have changed. */
   constructor(
     private readonly store: ClientStore,
     private readonly randomId: () => string,

@@ -26,17 +26,17 @@ export interface Head {
   readonly client: string;
   /** The sequence number for the next transaction. */
   readonly next: number;
-  /** The sequence number of the last transaction whose writes are in the cached entries. */
+  /** The sequence number of the last transaction whose writes are reflected in the cached entries. */
   readonly last: number;
   /** The token from the last response. Absent until the first response arrives. */
   readonly token?: string | undefined;
   readonly tags: readonly PartTag[];
   readonly areaAttribute: string;
-  /** Counts the responses that any tab has stored. */
+  /** The number of responses that have been stored, across all tabs. */
   readonly responses: number;
-  /** Counts the requests with operations that any tab has sent. */
+  /** The number of requests containing operations that have been sent, across all tabs. */
   readonly sends: number;
-  /** Tells the other tabs that the user's data was erased. */
+  /** Signals to the other tabs that the user's data was erased. */
   readonly isErased?: boolean;
 }
 
@@ -48,7 +48,7 @@ export interface LocalTransaction {
 
 export interface QueuedTransaction extends LocalTransaction {
   readonly number: number;
-  /** The number of requests in which a server may have received and applied this transaction. */
+  /** The number of requests that may have delivered this transaction to a server and caused it to be applied. */
   readonly attempts: number;
   /** The token and the time of the response that confirmed the transaction. */
   readonly confirmed?: { readonly token: string; readonly micros: number } | undefined;

@@ -11,7 +11,7 @@ import { decodeValues, entryWith, Prediction } from "./prediction.js";
 import type { Rows } from "./shared-rows.js";
 import { type Bucket, bucketKeyOf, type CachedEntry, ENTRIES, type QueuedTransaction } from "./stored-rows.js";
 
-/** The entries that a client shows: its cache, with the unconfirmed transactions applied on top. */
+/** The entries that are visible on a client: the cached entries, with the unconfirmed transactions applied on top. */
 export class VisibleEntries implements MemoryEntries {
   readonly #listeners = new Set<(uuids: readonly Uuid[]) => void>();
   readonly #cached: MemoryEntries;

@@ -7,7 +7,8 @@ type Open = (suffix?: string) => Promise<ClientStore>;
 
 /**
  * Runs the conformance suite for a storage adapter, and rejects with the first requirement that the adapter violates.
- * It needs no test framework, so it can run on the device. It leaves a few stores whose names start with `conformance`.
+ * The suite needs no test framework, so it can run on the device. It leaves behind a few stores whose names start with
+ * `conformance`.
  *
  * @returns the requirements that were checked.
  *
@@ -62,7 +63,7 @@ const CHECKS: Readonly<Record<string, (open: Open, closeLast: () => Promise<void
     await expectRows(store, { a: "4", c: "3" });
   },
 
-  "a read of keys returns only those that exist": async (open) => {
+  "reading by key returns only the rows that exist": async (open) => {
     const store = await open();
     await write(store, { a: "1", b: "2" });
     await expectRows(store, { b: "2" }, ["missing", "b"]);
@@ -91,7 +92,7 @@ const CHECKS: Readonly<Record<string, (open: Open, closeLast: () => Promise<void
     await expectRows(await open(), { guard: `${winner}`, [winner]: "won" });
   },
 
-  "a read never sees half of a write": async (open) => {
+  "a read never sees a partial write": async (open) => {
     const [writer, reader] = [await open(), await open()];
     for (const value of ["1", "2", "3", "4"]) {
       const rows = Object.fromEntries(Array.from({ length: 20 }, (_, key) => [key, value]));
@@ -100,18 +101,18 @@ const CHECKS: Readonly<Record<string, (open: Open, closeLast: () => Promise<void
     }
   },
 
-  "rows are still there after the store was closed": async (open, closeLast) => {
+  "rows persist after the store is closed": async (open, closeLast) => {
     await write(await open(), { a: "1" });
     await closeLast();
     await expectRows(await open(), { a: "1" });
   },
 
-  "stores with different names share nothing": async (open) => {
+  "stores with different names do not share data": async (open) => {
     await write(await open("a"), { a: "1" });
     await expectRows(await open("A"), {});
   },
 
-  "a watcher is told of the writes of others": async (open) => {
+  "a watcher is notified of writes by other clients": async (open) => {
     const [writer, watcher] = [await open(), await open()];
     if (watcher.watch === undefined) return;
     let timer: ReturnType<typeof setTimeout> | undefined;

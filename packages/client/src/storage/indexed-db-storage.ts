@@ -78,7 +78,8 @@ class IndexedDbStore implements ClientStore {
   }
 
   /**
-   * Runs one transaction. `start` makes the requests, and returns a function that gives the result after the commit.
+   * Runs one IndexedDB transaction. `start` issues the requests, and returns a function that provides the result after
+   * the commit.
    */
   async #transact<T>(
     mode: "readonly" | "readwrite",

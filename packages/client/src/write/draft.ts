@@ -36,7 +36,10 @@ export interface DraftContext {
   readonly randomId: () => string;
 }
 
-/** A transaction that the application is still building. It collects the operations, and reads its own writes. */
+/**
+ * A transaction that the application is still building. It collects the operations, and its reads reflect its own
+ * writes.
+ */
 export class Draft {
   readonly calls = new TransactionCalls();
   readonly entries: Prediction;
@@ -152,7 +155,8 @@ export class DraftKind extends KindReader {
       const attribute = this.kind.attributes.get(name);
       if (attribute === undefined) throw unknownAttribute(this.kind, name, "invalid_change");
       const had = storedValueOf(entry, attribute.stored);
-      // When a form writes back all its fields, the unedited fields must not conflict with other users' changes.
+      // A form may save all of its fields, including unedited ones. The unedited fields must not conflict with other
+      // users' changes.
       const isUnchanged =
         change === undefined
           ? had === undefined
@@ -171,7 +175,7 @@ export const storedValueOf = (entry: Entry | undefined, name: string): Value | u
 export const bytesOf = (operations: readonly Operation[]): number =>
   new TextEncoder().encode(JSON.stringify(operations)).length;
 
-/** Throws ClientError `transaction_too_large` unless a server would accept a request with these operations. */
+/** Throws ClientError `transaction_too_large` if these operations exceed the server's limits for a request. */
 export const expectSendable = (operations: readonly Operation[]): void => {
   const { operationsMax, writeBytesMax } = PROTOCOL_LIMITS;
   const bytes = bytesOf(operations);

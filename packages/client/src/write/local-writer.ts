@@ -6,12 +6,15 @@ import { REJECTED } from "../local/stored-rows.js";
 import { Draft, type DraftContext, expectSendable, storedValueOf } from "./draft.js";
 import { withSeen } from "./value-change.js";
 
-/** As in the library, this is the longest that a transaction may wait for anything outside the database. */
+/** The maximum time that a transaction may wait for anything outside the database. The library has the same limit. */
 const IDLE_MS_MAX = 5_000;
 
 /** Runs the transactions of one tab, and appends them to the outbox. */
 export class LocalWriter {
-  /** Each transaction must see the earlier ones, or the server would mistake them for concurrent changes. */
+  /**
+   * Each transaction must see the results of earlier transactions. Otherwise the server would treat those results as
+   * concurrent changes.
+   */
   readonly #mutex = new Mutex();
   #lastMicros = 0;
 
@@ -70,8 +73,8 @@ export class LocalWriter {
   }
 
   /**
-   * Runs the application's callback, and fails if the callback is idle for too long, because it blocks all later
-   * writes.
+   * Runs the application's callback. Fails if the callback is idle for too long, because an open transaction blocks all
+   * later writes.
    */
   async #watched<T>(draft: Draft, work: (draft: Draft) => T | Promise<T>): Promise<T> {
     const running = new AbortScope([]);

@@ -4,23 +4,26 @@ import type { RejectionCode, ValueChange } from "../api/messages.js";
 import { decodeValue, decodeValues } from "../local/prediction.js";
 import type { StoredRejection } from "../local/stored-rows.js";
 
-/** A server sends only the code, because its own messages may name entries that the user must not see. */
+/** The server sends only the error code, because its own messages may mention entries that the user must not see. */
 const MESSAGES: Readonly<Record<RejectionCode, string>> = {
   version_mismatch: "Somebody else has changed the same value.",
-  entry_not_found: "The entry, or one that it refers to, was deleted or is no longer available to you.",
-  area_not_writable: "You may not write to the area of this entry.",
+  entry_not_found: "The entry, or an entry that it refers to, was deleted or is no longer available to you.",
+  area_not_writable: "You are not allowed to write to this entry's area.",
   not_allowed: "You are not allowed to make this change.",
-  unique_violation: "Another entry already has a value that must be unique.",
+  unique_violation: "A value must be unique, but another entry already uses it.",
   entry_invalid: "A value is missing, or is not valid.",
-  invalid_change: "The change does not fit the schema on the server.",
+  invalid_change: "The change does not match the server's schema.",
   entry_too_large: "The entry or the transaction is too large.",
 };
 
-/** Describes a stored rejection for the application, with the attribute names that the application declares. */
+/**
+ * Converts a stored rejection to the form that the application sees, using the attribute names that the application
+ * declares.
+ */
 export const rejectedTransactionOf = (id: string, stored: StoredRejection, kinds: EntryKinds): RejectedTransaction => ({
   id,
   code: stored.code,
-  message: MESSAGES[stored.code] ?? "The server has rejected the change.",
+  message: MESSAGES[stored.code] ?? "The server rejected the change.",
   entry: stored.entry,
   writes: stored.operations.map(({ op, kind, uuid, changes }) => {
     const named = Object.entries(changes).map(([name, change]) => {

@@ -16,7 +16,7 @@ import { keyOf } from "../local/prediction.js";
  * Converts a value that the application has written into the change that the server applies. A complete value for a
  * set, map or counter is converted to a delta from `had`, so that it merges with other users' changes.
  *
- * @param had the stored value that the client shows.
+ * @param had the stored value that is currently visible on the client.
  * @param isNew whether the entry is being created. If so, every input is treated as a complete value, as in the
  * library.
  * @throws ReplicaError `invalid_change`.

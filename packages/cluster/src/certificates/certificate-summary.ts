@@ -7,7 +7,9 @@ import { type ParsedCertificate, parseCertificate } from "@concordat/identity/x5
  */
 export type CertificateSummary = Pick<ParsedCertificate, "fingerprintSha256" | "notBeforeMs" | "notAfterMs">;
 
-/** Summaries are cached, because every status lists all accepted certificates and they rarely change. */
+/**
+ * Summaries are cached, because every status response lists all accepted certificates, and certificates rarely change.
+ */
 const summaries = new WeakMap<Uint8Array, CertificateSummary>();
 
 /**

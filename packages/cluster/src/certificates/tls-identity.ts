@@ -4,8 +4,8 @@ import type { TlsIdentity } from "@concordat/protocol/tls";
 const converted = new WeakMap<Identity, TlsIdentity>();
 
 /**
- * Converts an identity to the form that TLS needs. The same identity always yields the same object, so that it is
- * parsed only once.
+ * Converts an identity to the form that the TLS layer needs. The result is cached, so that each identity is parsed only
+ * once.
  */
 export const tlsIdentity = (identity: Identity): TlsIdentity => {
   const tls = converted.get(identity) ?? {

@@ -1,9 +1,11 @@
 import { join } from "node:path";
 
-/** Returns the path of the membership file, which exists once the node has invited or joined another node. */
+/**
+ * Returns the path of the membership file. The file exists once the node has invited another node or joined a cluster.
+ */
 export const membershipPath = (directory: string): string => join(directory, "membership.json");
 
-/** Returns the path of the sites file, which exists once the node knows of a site. */
+/** Returns the path of the sites file. The file exists once the node has learned about at least one site. */
 export const sitesPath = (directory: string): string => join(directory, "sites.json");
 
 /**
@@ -14,7 +16,7 @@ export const sitesPath = (directory: string): string => join(directory, "sites.j
  */
 export const clusterSettingsPath = (directory: string): string => join(directory, "cluster-settings.json");
 
-/** Returns the path of the file that says when each site was last seen. Only full nodes have it. */
+/** Returns the path of the file that records when each site was last seen. Only full nodes have this file. */
 export const sightingsPath = (directory: string): string => join(directory, "sightings.json");
 
 /** Returns the path of the directory with one file for each invitation that this node has issued. */

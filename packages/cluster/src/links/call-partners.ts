@@ -16,9 +16,9 @@ const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 10_000;
 
 /**
- * Takes the place of the listener on an outbound-only node. It dials every partner that may pull from this node, and
- * lets the partner pull over that connection. Dialling starts with the first `update`, and a change of identity reopens
- * all connections. Nothing is dialled after `close`.
+ * Replaces the listener on an outbound-only node. Connects to every partner that may pull from this node, and lets the
+ * partner pull over that connection. The first connections are opened by the first `update`, and a change of identity
+ * reopens all connections. No connection is opened after `close`.
  *
  * @param serve supplies changes over a connection, and resolves when the connection closes
  * @internal

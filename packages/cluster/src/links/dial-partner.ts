@@ -8,8 +8,8 @@ import type { Dial } from "./partner-set.js";
 import type { SpreadDialling } from "./spread-dialling.js";
 
 /**
- * Returns a dialler that uses the current certificates for each connection. For an outbound-only partner, it waits for
- * an incoming connection from `calls` instead.
+ * Returns a dialler that uses the current certificates for each connection. For an outbound-only partner, the dialler
+ * waits for an incoming connection from `calls` instead.
  *
  * @internal
  */

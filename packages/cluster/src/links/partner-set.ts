@@ -12,8 +12,8 @@ import { knownFingerprint } from "../certificates/known-fingerprint.js";
 export type Dial = (partner: PartnerConfig, signal: AbortSignal) => Promise<Channel>;
 
 /**
- * Converts partner configurations to replica options. An unchanged partner keeps the same options object, and therefore
- * its link.
+ * Converts partner configurations to replica options. The options object of an unchanged partner is reused, so that its
+ * link stays open.
  *
  * @internal
  */
@@ -73,6 +73,6 @@ export class PartnerSet {
   }
 }
 
-/** Returns a key built from the partner settings that cannot change without a new link. */
+/** Returns a key built from the partner settings that require a new link when they change. */
 const keyOf = ({ certificates, ...settings }: PartnerConfig): string =>
   JSON.stringify([settings, certificates.map(knownFingerprint)]);

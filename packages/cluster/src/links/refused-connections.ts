@@ -8,7 +8,7 @@ import type { TlsRefusal } from "@concordat/protocol/tls";
 export interface RefusedConnection {
   /** The code of the `ProtocolError`. */
   readonly code: string;
-  /** The message of the most recent refusal, which says what was expected and what was received. */
+  /** The error message of the most recent refusal, which states what was expected and what was received. */
   readonly message: string;
   readonly from: string;
   /** The partner's origin, if the client proved that it has that partner's key. */
@@ -28,7 +28,7 @@ const KINDS_MAX = 16;
 const REMIND_AFTER_MS = 60_000;
 
 /**
- * Remembers a bounded number of recently refused connections, grouped by reason and address.
+ * Records a bounded number of recently refused connections, grouped by reason and address.
  *
  * @internal
  */
@@ -60,7 +60,7 @@ export class RefusedConnections {
     return tell;
   }
 
-  /** Forgets the refusals of a partner or certificate that has since been accepted. */
+  /** Removes the recorded refusals for a partner or certificate that has since been accepted. */
   forget(partner: string, fingerprintSha256: string | undefined): void {
     for (const [key, one] of this.#byKind) {
       const isShown = fingerprintSha256 !== undefined && one.fingerprintSha256 === fingerprintSha256;

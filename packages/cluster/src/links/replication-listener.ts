@@ -22,7 +22,7 @@ export interface ReplicationListenerOptions {
 }
 
 /**
- * Starts the replication listener. Refused connections are logged and remembered for `status`.
+ * Starts the replication listener. Refused connections are logged, and recorded for `status`.
  *
  * @internal
  */
@@ -53,7 +53,7 @@ export const listenForPartners = ({
       metrics.observeRefusal(refusal.error.code);
       if (!refused.note(refusal, Date.now())) return;
       const { error, remoteAddress: from, partner } = refusal;
-      // Lost connections are routine, because port scans and killed partners cause them.
+      // Lost connections are routine. They are caused by port scans, and by partner processes that are killed.
       logger[error.code === "connection_lost" ? "debug" : "warn"](
         { event: "connection_refused", code: error.code, from, partner },
         error.message,

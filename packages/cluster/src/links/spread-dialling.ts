@@ -2,15 +2,15 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { MembershipService } from "@concordat/membership";
 import { DEFAULT_LIMITS } from "@concordat/protocol";
 
-/** These errors mean that this machine is offline. They say nothing about the partner. */
+/** These errors mean that this machine is offline. They do not indicate a problem with the partner. */
 const OFFLINE = /^(ENETUNREACH|ENETDOWN|EADDRNOTAVAIL|ENOTFOUND|EAI_AGAIN)$/;
 
 /** The maximum retry delay doubles with each consecutive timeout, up to this limit. */
 const WAIT_MS_MAX = 120_000;
 
 /**
- * How long a site in a large fleet waits in its hub's queue. A longer timeout would delay the failover from a hub whose
- * process is frozen, because the operating system still accepts that hub's connections.
+ * How long a site in a large fleet waits in its hub's connection queue. A longer timeout would delay failover when the
+ * hub's process is frozen, because the operating system keeps accepting connections for a frozen process.
  */
 export const QUEUE_TIMEOUT_MS = 60_000;
 
@@ -85,8 +85,8 @@ export class SpreadDialling {
 }
 
 /**
- * Returns whether the error means that the hub did not answer. Any other error, such as a rejected certificate, affects
- * only one connection.
+ * Returns whether the error means that the hub did not respond. Any other error, such as a rejected certificate,
+ * affects only one connection.
  */
 const isUnanswered = (error: Error): boolean =>
   ["connection_refused", "connection_lost", "name_not_resolved", "timeout"].includes(codeOf(error));

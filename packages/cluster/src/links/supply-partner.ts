@@ -5,9 +5,10 @@ import type { PartnerSet } from "./partner-set.js";
 /**
  * Passes incoming partner connections to the replica.
  *
- * The replica supplies all data to a partner unless it knows that the partner is a site. However, the replica and the
- * listener learn about new members at different times. An outbound-only node is therefore admitted only while the
- * replica and the membership agree on whether that node is a site. A rejected node reconnects automatically.
+ * The replica supplies all data to a partner unless the partner is registered as a site. However, the replica and the
+ * listener learn about new members at different times, so a new site could be mistaken for a full node. An
+ * outbound-only node is therefore admitted only while the replica and the membership agree on whether that node is a
+ * site. A rejected node reconnects automatically.
  *
  * @internal
  */

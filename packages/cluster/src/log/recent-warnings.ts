@@ -4,8 +4,9 @@ import type { LogFields, Logger } from "./logger.js";
 const EVENTS_MAX = 6;
 
 /**
- * The events whose messages are known not to contain entry values. Any other message might contain one, for example in
- * a request path or an error message. A new event's message therefore stays private until the event is listed here.
+ * The log events whose messages are known not to contain entry values. Any other message might contain an entry value,
+ * for example in a request path or an error message. A new event's message is therefore not reported until the event is
+ * listed here.
  */
 const QUOTABLE: ReadonlySet<string> = new Set([
   "changes_ahead",
@@ -28,7 +29,7 @@ const QUOTABLE: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Remembers the last few warnings and errors of a log, in the form in which a site reports them.
+ * Records the most recent warnings and errors from a log, in the format that a site uses to report them.
  *
  * @internal
  */

@@ -1,5 +1,8 @@
 const EXCHANGE_INTERVAL_MS = 10_000;
-/** The first exchanges are more frequent, because members often start together and may not all be up yet. */
+/**
+ * The first membership exchanges are more frequent, because members often start together and may not all be running
+ * yet.
+ */
 const FIRST_EXCHANGE_INTERVAL_MS = 1_000;
 
 /** Runs the rounds of membership exchanges at increasing intervals, and on request. */
@@ -18,12 +21,12 @@ export class ExchangeSchedule {
     this.#runAfter(0, FIRST_EXCHANGE_INTERVAL_MS);
   }
 
-  /** Runs an additional round as soon as the current one has ended. */
+  /** Runs an additional round as soon as the current round has finished. */
   runNow(): void {
     this.#running = this.#running.then(this.#exchange);
   }
 
-  /** Cancels the next round, and resolves when the current one has ended. */
+  /** Cancels the next round, and resolves when the current round has finished. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearTimeout(this.#timer);

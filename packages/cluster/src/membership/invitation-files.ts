@@ -14,7 +14,7 @@ const areas = v.array(v.string());
 
 const FILE = v.object({
   token: v.string(),
-  /** The expiry time is stored separately, because the token holds it only in whole seconds. */
+  /** The expiry time is stored separately, because the token stores it with a precision of only one second. */
   expiresAtMs: v.number(),
   terms: v.object({
     role: v.exactOptional(v.picklist(ROLES)),

@@ -26,7 +26,7 @@ export const inviteNode = async (
 };
 
 /**
- * Returns whether an attribute's settings prevent it from holding the area of an entry.
+ * Returns whether an attribute's settings make it unusable as the area attribute.
  *
  * @internal
  */
@@ -34,7 +34,7 @@ export const isUnfitForAreas = ({ rules }: { readonly rules?: Partial<StatedRule
   rules?.default !== undefined || (rules?.merge ?? "register") !== "register";
 
 /**
- * Returns the message for an attribute that cannot hold the area of an entry.
+ * Returns the error message for an attribute that cannot be used as the area attribute.
  *
  * @internal
  */
@@ -45,8 +45,8 @@ export const whyUnfit = (attribute: string): string =>
 const COUNTED_MAX = 1_000_000;
 
 /**
- * Counts the entries that have no area and so stay on full nodes. Returns `undefined` if there are too many entries to
- * count quickly.
+ * Counts the entries that have no area and are therefore stored only on full nodes. Returns `undefined` if there are
+ * too many entries to count quickly.
  *
  * @internal
  */

@@ -76,8 +76,8 @@ export const joinTopology = async (
     const { origin: inviter } = readJoinToken(token);
     return { kind: "joined", inviter, entries: liveEntries, isExchanging: true, isRepeated: true };
   }
-  // A node that joins as a site cannot keep its local data. If the node is already a site, the user need not choose
-  // between keeping and discarding, because a site sends its writes before it fetches a new copy.
+  // A node that joins as a site cannot keep its local data. If the node is already a site, the user does not have to
+  // choose between keeping and discarding, because a site sends its writes before it downloads a new copy of the data.
   const keeps = keepLocalChanges && !isForSite;
   const isDecided = keeps || discardLocalChanges || site !== undefined;
   const isCopy = service.isCopied;
@@ -146,7 +146,7 @@ const isLinked = (replica: Replica, to: string): boolean =>
 const isForked = (replica: Replica): boolean =>
   replica.status().partners.some(({ state }) => state === "duplicate-server-uuid");
 
-/** Joins, and waits for approval if the invitation requires it. Returns the inviter's origin. */
+/** Joins the cluster, and waits for approval if the invitation requires it. Returns the inviter's origin. */
 const becomeMember = async (
   service: MembershipService,
   token: string,
@@ -170,15 +170,15 @@ const missingChange = async (
   inviter: string,
   signal: AbortSignal,
 ): Promise<string | undefined> => {
-  // The inviter and the other members start pulling from this node once they hear from it.
+  // The inviter and the other members start pulling from this node once it has contacted them.
   const theirs = await service.askForChange(inviter);
-  // The empty test change belongs to no area, so a site learns of it only by pulling explicitly.
+  // The empty test change belongs to no area, so a site is not notified of it and has to pull explicitly.
   replica.pullNow();
   await service.exchange();
   const link = () => replica.status().partners.find(({ origin }) => origin === inviter);
   const isReader = service.role === "reader";
-  // Wait for the inviter's first request. If the inviter is up to date at that point, it later receives only new
-  // changes, without a scan of every entry.
+  // Wait for the inviter's first pull. If the inviter is up to date at that point, later pulls send only new changes
+  // and do not have to scan every entry.
   await becomes(() => isReader || link()?.acknowledgedRuv !== undefined, FIRST_REQUEST_TIMEOUT_MS, signal);
   const ours = isReader ? undefined : await replica.announce();
   const hasArrivedHere = (): boolean =>

@@ -3,11 +3,11 @@ import { holdsValues, type Replica } from "@concordat/replica";
 
 /**
  * Completes the retirement of a site: erases its database files and removes it from the cluster. Does nothing on any
- * other node, or while the site still has unsent writes. Call it regularly.
+ * other node, or while the site still has unsent writes. Call this function regularly.
  *
- * A retiring site is refreshed with an empty copy of the data, and keeps only the entries that have changes that its
- * full node lacks. The site drops each entry's values once the full node has applied them. A site that holds no values
- * can therefore leave without losing data.
+ * A retiring site is refreshed with an empty copy of the data. It keeps only the entries with changes that have not
+ * reached its full node. The site drops each entry's values once the full node has applied them. A site that holds no
+ * values can therefore leave without losing data.
  *
  * @returns whether the site has left.
  */
@@ -16,8 +16,8 @@ export const leaveIfRetired = async (service: MembershipService, replica: Replic
   if (!isRetired() || (await holdsValues(replica))) return false;
   // Compaction also removes the database from before the last refresh, which still has all of the site's data.
   const { kind } = await replica.compact();
-  // Leave only while a full node is connected and can be notified, because members refuse to talk to a node that has
-  // left.
+  // Leave only while a full node is connected and can be notified, because members refuse connections from a node that
+  // has already left.
   const isConnected = replica.status().partners.some(({ connected }) => connected);
   if (kind !== "compacted" || !isConnected || !isRetired()) return false;
   await service.remove(name);

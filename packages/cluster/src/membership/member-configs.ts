@@ -3,7 +3,8 @@ import type { MemberPartner } from "@concordat/membership";
 import { summarizeCertificate } from "../certificates/certificate-summary.js";
 
 /**
- * Converts members to the form that partners have in `server.toml`. Omits members without a usable name or certificate.
+ * Converts members to partner configurations, like those read from `server.toml`. Omits members without a usable name
+ * or certificate.
  */
 export const memberConfigs = (members: readonly MemberPartner[], ownOrigin: string): readonly PartnerConfig[] =>
   members.flatMap(({ origin: text, certificates: claimed, type, automaticRefresh, site }): PartnerConfig[] => {
@@ -15,8 +16,8 @@ export const memberConfigs = (members: readonly MemberPartner[], ownOrigin: stri
   });
 
 /**
- * Returns whether the bytes are a valid certificate. A member can sign arbitrary bytes, and one invalid pin would make
- * the listener reject all pins.
+ * Returns whether the bytes are a valid certificate. A member can sign arbitrary bytes, and a single invalid
+ * certificate would make the listener reject the whole list of pinned certificates.
  */
 const isCertificate = (der: Uint8Array): boolean => {
   try {

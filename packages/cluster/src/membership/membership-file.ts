@@ -46,7 +46,8 @@ export const readMembership = async (directory: string): Promise<MembershipState
     {
       code: "membership_unreadable",
       remedy:
-        "Move the file aside. A full node learns about the sites again from the other members, and a site must rejoin with a new token.",
+        "Move the file aside. A full node will fetch the list of sites again from the other members. " +
+        "A site must rejoin with a new token.",
     },
   );
   return readMembershipWith(directory, ofSites);
@@ -78,8 +79,8 @@ const stateOf = (content: unknown, ofSites: readonly Statement[] = []): Membersh
 
 /**
  * Writes the membership files, and resolves once they are durable. Sites are stored in a separate file, which older
- * versions neither read nor overwrite. After a crash, one file may be older than the other. Even then, a site is either
- * unknown or known together with its permissions.
+ * versions neither read nor overwrite. After a crash, one file may be older than the other. Even then, the node never
+ * loads a site without also loading that site's permissions.
  */
 export const writeMembership = async (
   directory: string,

@@ -48,7 +48,7 @@ export class MembershipLog {
     if (site)
       this.#logger.warn(
         { event: "site_configured", origin },
-        `${origin} is configured with the certificate of the site ${site.origin}, which locks both out; ${remedy}`,
+        `${origin} is configured with the certificate of the site ${site.origin}, so neither can connect; ${remedy}`,
       );
     else
       this.#logger.warn(

@@ -62,10 +62,10 @@ export interface OriginKeeper {
   readonly write: (from: string, to: string) => Promise<void>;
 }
 
-/** These timeouts are short, because an unresponsive member delays contact with the next one. */
+/** These timeouts are short, because an unresponsive member delays the connection to the next member. */
 const MEETING_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 5_000, frameTimeoutMs: 15_000 };
 
-/** Joins get longer timeouts, because the inviter connects back before it responds and both connections may be slow. */
+/** Joins use longer timeouts, because the inviter connects back before it responds and both connections may be slow. */
 const JOIN_LIMITS = { ...DEFAULT_LIMITS, handshakeTimeoutMs: 20_000, frameTimeoutMs: 60_000 };
 
 /**
@@ -162,8 +162,8 @@ export class NodeMembership {
   }
 
   /**
-   * Returns the partners from the configuration file, with the certificates that they report as members, followed by
-   * all members that are not in the file.
+   * Returns the partners from the configuration file, followed by all members that are not in the file. A configured
+   * partner that is also a member includes the certificates that it has published in the membership.
    */
   partnersBeside(partners: readonly PartnerConfig[]): readonly PartnerConfig[] {
     const { tables, members } = this.service.partners(
@@ -195,8 +195,8 @@ export class NodeMembership {
 
   /**
    * The reason why this node's writes could never replicate, or `undefined` if they can. No partner pulls from a reader
-   * or from a removed site. This does not apply to a read-only site, which rejects each write because the area is not
-   * writable.
+   * or from a removed site. A read-only site is handled separately: it rejects each write because the entry's area is
+   * not writable.
    */
   get readOnlyBecause(): "reader" | "removed" | "retiring" | undefined {
     const { removal, role, site } = this.service;
@@ -216,8 +216,8 @@ export class NodeMembership {
     });
     this.#log.begin();
     this.#explainReadOnly();
-    // Apply the membership now, because the replica must know the area attribute before any write, and only the replica
-    // knows which full node a site follows.
+    // Apply the membership now, because the replica needs the area attribute before any write, and only the replica can
+    // determine which full node a site follows.
     if (this.service.areaAttribute !== undefined) await this.#apply();
     this.#findings = findings;
     this.#schedule.start();
@@ -258,7 +258,7 @@ export class NodeMembership {
     try {
       await this.#sightings.update(options);
     } catch (err) {
-      this.#logger.warn({ event: "sightings_not_kept", err }, "Could not store when the sites were last seen.");
+      this.#logger.warn({ event: "sightings_not_kept", err }, "Could not save the sites' last-seen times.");
     }
   }
 
@@ -326,8 +326,8 @@ export class NodeMembership {
     const parsed = parseOrigin(text);
     if (!parsed.ok) throw new TypeError(`${text} is not a valid origin: ${parsed.reason}.`);
     const stop = AbortSignal.any([signal, this.#stopping.signal]);
-    // A site uses the normal timeouts, because it gains nothing by giving up early, and its hub may be busy with many
-    // other sites.
+    // A site uses the normal timeouts, because giving up early has no benefit, and its hub may be busy with many other
+    // sites.
     const routine = this.service.site ? DEFAULT_LIMITS : MEETING_LIMITS;
     const meet = (queueTimeoutMs?: number): Promise<Meeting> =>
       meetTls({
@@ -339,7 +339,7 @@ export class NodeMembership {
         queueTimeoutMs,
         signal: stop,
       });
-    // `isPatient` marks a connection for a join. It skips the pacing, because an operator is waiting.
+    // `isPatient` indicates a connection for a join. Such a connection is not paced, because an operator is waiting.
     return isPatient ? meet() : this.dialling.dial(text, stop, meet);
   }
 

@@ -4,8 +4,8 @@ import type { LinkState, Replica, ReplicaStatus } from "@concordat/replica";
 import type { NodeFindings } from "./own-report.js";
 
 /**
- * How long a transient condition must last before the site reports it. The time is reset whenever no full node
- * responds.
+ * How long a transient condition must last before the site reports it. The timer is reset whenever none of the full
+ * nodes responds.
  */
 const LASTING_MS = 15_000;
 
@@ -13,7 +13,7 @@ const LASTING_MS = 15_000;
 const CHEAP_COUNT_MAX = 1_000;
 const RECOUNT_MS = 300_000;
 
-/** Collects what a site reports about its own state. */
+/** Collects the data for a site's health report. */
 export class OwnHealth {
   readonly #directory: string;
   #transientSinceMs = new Map<string, number>();
@@ -51,7 +51,7 @@ export class OwnHealth {
 
   /**
    * Omits transient conditions until they have lasted for `LASTING_MS`. Every reconnection causes such conditions, and
-   * in a large fleet some site is always reconnecting.
+   * in a large fleet there is always a site that is reconnecting.
    */
   #lasting(conditions: readonly ReportedCondition[], isInTouch: boolean): readonly ReportedCondition[] {
     const [nowMs, before] = [Date.now(), this.#transientSinceMs];

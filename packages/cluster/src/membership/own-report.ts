@@ -4,11 +4,11 @@ import type { RecentWarnings } from "../log/recent-warnings.js";
 import type { NodeCertificates } from "../renewal/node-certificates.js";
 import { VERSION } from "../version.js";
 
-/** Stores what a node knows about its own backups and those of the other members. */
+/** Stores information about this node's backups and the other members' backups. */
 export interface BackupReports {
   /** Returns the backups to report to the other members, given the backups that those members have reported. */
   known(origin: string, reported: readonly NodeBackup[]): readonly NodeBackup[];
-  /** Remembers the newest of the reported backups. */
+  /** Records the newest of the reported backups. */
   noteNewest(reported: readonly NodeBackup[]): Promise<void>;
 }
 
@@ -16,7 +16,7 @@ export interface BackupReports {
 export interface ClusterBackups {
   /** Whether every member reports its backups. */
   readonly isKnown: boolean;
-  /** The newest backup that any member knows of. */
+  /** The newest backup reported by any member. */
   readonly last: NodeBackup | undefined;
 }
 

@@ -12,13 +12,14 @@ import { clusterSettingsPath } from "../files/membership-path.js";
 import { readMembershipWith } from "./membership-file.js";
 
 const ABOUT =
-  "The hashes of the cluster's API tokens, and how often its sites are expected, signed by the administrators. The node maintains this file.";
+  "The hashes of the cluster's API tokens and the expected contact intervals of its sites, " +
+  "signed by the administrators. The node maintains this file.";
 
 const FILE = v.object({ statements: v.array(base64Bytes) });
 
 /**
- * Reads the cluster settings, and keeps those that `isWanted` accepts. Throws a `CommandError` if the file exists and
- * cannot be read.
+ * Reads the cluster settings, and returns the settings that `isWanted` accepts. Throws a `CommandError` if the file
+ * exists but cannot be read.
  */
 export const readSettings = async (
   directory: string,
@@ -30,7 +31,7 @@ export const readSettings = async (
     (content) => v.parse(FILE, content).statements.filter(isWanted).map(settingCodec.read),
     {
       code: "membership_unreadable",
-      remedy: "Move the file aside. The node learns the settings again from the other full nodes.",
+      remedy: "Move the file aside. The node will fetch the settings again from the other full nodes.",
     },
   )) ?? [];
 

@@ -35,20 +35,20 @@ const FILE = v.object({ shared: LIST, inferred: LIST });
 export const readSightings = (directory: string): Promise<StoredSightings | undefined> =>
   readKeptFile(sightingsPath(directory), "sightings", (content) => v.parse(FILE, content), {
     code: "membership_unreadable",
-    remedy: "No action is needed. The node replaces the file, and learns the sightings again.",
+    remedy: "No action is needed. The node will replace the file and collect the last-seen times again.",
   });
 
-/** The minimum interval between writes of the file, which limits the cost when many sites connect and disconnect. */
+/** The minimum interval between writes to the file. It limits disk I/O when many sites connect and disconnect. */
 const CHANGED_WRITE_MS = 30_000;
 /**
- * The interval between writes of the file if only the heartbeats have changed. After a crash, a site's "last seen" time
- * is out of date by at most this much.
+ * The interval between writes to the file if only the heartbeats have changed. After a crash, a site's "last seen" time
+ * is out of date by at most this interval.
  */
 const UNCHANGED_WRITE_MS = 300_000;
 
 /**
- * Periodically saves the times at which sites were last seen. These times are only for display, so a crash may lose the
- * latest ones.
+ * Periodically saves the times at which sites were last seen. These times are only for display, so it is acceptable to
+ * lose the latest updates in a crash.
  */
 export class SightingsFile {
   readonly #directory: string;

@@ -12,14 +12,14 @@ const siteLink = (partner: PartnerStatus, hasWaitingWrites: boolean): SiteLink =
   const { connected, inSyncAtMicros, isPulling = false, lag, lastSuppliedAtMicros, peer, state } = partner;
   const isInSync = connected && state === "in-sync" && lag?.secondsMax === 0;
   return {
-    // A site pulls only from the node that it follows. Its idle connections to other nodes do not count as being
-    // online.
+    // A site pulls only from the node that it follows. An idle connection to any other node does not mean that the site
+    // is online there.
     isOnline: isPulling || isInSync,
     heardAtMs: lastSuppliedAtMicros && lastSuppliedAtMicros / 1_000,
     isInSync,
     inSyncAtMs: inSyncAtMicros && inSyncAtMicros / 1_000,
-    // An application can set `software` to any string. In that case, the version comes from the site's membership
-    // report.
+    // An application can set `software` to any string. If the string does not match, the version is taken from the
+    // site's membership report instead.
     version: /^concordat\/(\S+)$/.exec(peer?.software ?? "")?.[1],
     hasWaitingWrites,
   };

@@ -11,7 +11,7 @@ import { readSightings } from "./sightings-file.js";
 export const readStoredExtras = async (directory: string, logger: Logger): Promise<StoredExtras> => {
   const skip = (err: unknown): undefined => {
     const reason = err instanceof Error ? err.message : String(err);
-    logger.warn({ event: "membership_file_skipped", err }, `The node starts without one of its files. ${reason}`);
+    logger.warn({ event: "membership_file_skipped", err }, `Skipped an unreadable file at startup. ${reason}`);
   };
   return {
     settings: await readSettings(directory),

@@ -3,7 +3,7 @@ import type { Logger } from "../log/logger.js";
 
 /**
  * Makes a site download a new copy of its data from the full node at `origin`. The site keeps its unsent writes. If the
- * copy fails, the site stays with its current full node. Never rejects.
+ * download fails, the site continues to use its current full node. Never rejects.
  */
 export const switchHub = async (
   replica: Replica,
@@ -18,5 +18,5 @@ export const switchHub = async (
   );
   if (failure === undefined)
     logger.info({ event: "hub_changed", origin, from }, `This site now follows ${origin} instead of ${from}.`);
-  else logger.debug({ event: "hub_not_changed", origin }, `This site could not move to ${origin}: ${failure}`);
+  else logger.debug({ event: "hub_not_changed", origin }, `This site could not switch to ${origin}: ${failure}`);
 };

@@ -67,7 +67,7 @@ export class NodeNetwork {
     );
   }
 
-  /** Loads the node's membership and certificates. It opens no connection. */
+  /** Loads the node's membership and certificates, without opening any connections. */
   static async open(options: NodeNetworkOptions): Promise<NodeNetwork> {
     const { replication, readOnly, directory, logger, writeOrigin } = options;
     const keeper: OriginKeeper | undefined = writeOrigin && {
@@ -137,7 +137,7 @@ export class NodeNetwork {
   }
 
   async #stop(): Promise<void> {
-    // A link that still waits for permission to dial would keep the replica from closing.
+    // A link that is still waiting for permission to dial would prevent the replica from closing.
     this.#allowDialling();
     this.#stopWatchingSleep?.();
     await this.membership.close();
@@ -145,7 +145,7 @@ export class NodeNetwork {
     await this.#listening?.listener.close();
   }
 
-  /** Replaces all connections, because they may have died during a sleep without closing. */
+  /** Replaces all connections, because they may have died silently while the machine was asleep. */
   #reconnect(): void {
     const { replica, listener } = this.#started;
     // Do not interrupt a running refresh, which detects a dead connection on its own.

@@ -45,7 +45,8 @@ export const watchSleep = (onWake: () => void): (() => void) => {
   const check = (isContinued: boolean): void => {
     const now = readActivity();
     const activity = activityBetween(before, now);
-    // The overdue timer may fire before the signal is delivered, so a stall in the previous check counts too.
+    // The overdue timer may fire before the signal is delivered, so a stall detected by the previous check is also
+    // considered.
     const isAwakened = activity === "slept" || (isContinued && (wasStalled || activity === "stalled"));
     before = now;
     wasStalled = activity === "stalled" && !isAwakened;
@@ -62,7 +63,10 @@ export const watchSleep = (onWake: () => void): (() => void) => {
   };
 };
 
-/** All nodes in a process share one signal listener, because Node.js warns about more than ten. */
+/**
+ * All nodes in a process share one signal listener, because Node.js prints a warning if there are more than ten
+ * listeners.
+ */
 const continueListeners = new Set<() => void>();
 
 const tellOfContinue = (): void => {

@@ -48,7 +48,7 @@ it("follows a certificate chain to its end from any pinned certificate", () => {
   expect(accepted([one], chain)).toEqual(["two", "three"]);
   expect(accepted([two], chain)).toEqual(["two", "three"]);
   expect(accepted([three], chain)).toEqual(["three"]);
-  // Only the last certificate was seen in use, so all earlier ones are rejected.
+  // Only the last certificate has been seen in use, so all earlier certificates are rejected.
   expect(accepted([one], [learned(one, two), learned(two, three, 9)])).toEqual(["three"]);
   expect(accepted([one, stranger], [learned(one, two, 5)])).toEqual(["stranger", "two"]);
 });

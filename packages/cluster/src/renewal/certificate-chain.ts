@@ -3,16 +3,19 @@ import { knownFingerprint } from "../certificates/known-fingerprint.js";
 import type { LearnedCertificate } from "./learned-certificate.js";
 
 export interface CertificateChain {
-  /** The accepted certificates as DER, by fingerprint. Pinned certificates come before learned ones. */
+  /** The accepted certificates as DER, by fingerprint. Pinned certificates come before learned certificates. */
   readonly accepted: ReadonlyMap<string, Uint8Array>;
-  /** The learned certificates that have a valid chain from a pinned one, including superseded ones. */
+  /**
+   * The learned certificates that have a valid signature chain from a pinned certificate. Superseded certificates are
+   * included.
+   */
   readonly learned: readonly LearnedCertificate[];
 }
 
 /**
- * Follows the signatures from pinned certificates to learned ones, ignoring learned certificates without such a chain.
- * Once a certificate has been seen in use, all earlier ones are rejected, even if they are pinned. Takes about 10 ms
- * per learned certificate.
+ * Follows the signature chains from pinned certificates to learned certificates, and ignores learned certificates
+ * without such a chain. Once a certificate has been seen in use, all earlier certificates are rejected, even if they
+ * are pinned. Takes about 10 ms per learned certificate.
  *
  * @param isTaken returns whether a certificate belongs to another partner
  * @param isMember whether `pinned` comes from the partner's signed profile. Only a newer profile invalidates those
@@ -38,7 +41,10 @@ export const followChain = (
   return { accepted, learned: following };
 };
 
-/** Returns the fingerprints of all certificates that precede one that has been seen in use. */
+/**
+ * Returns the fingerprints of all superseded certificates. A certificate is superseded once a later certificate in its
+ * chain has been seen in use.
+ */
 const superseded = (following: readonly LearnedCertificate[]): ReadonlySet<string> => {
   const ended = new Set<string>();
   for (const { fingerprintSha256, signedBy, inUseSinceMs } of [...following].reverse()) {

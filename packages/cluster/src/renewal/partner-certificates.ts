@@ -33,8 +33,8 @@ export interface MemberOrigins {
   /** The origins of the partners that have no table in server.toml. */
   readonly current: ReadonlySet<string>;
   /**
-   * The origins of removed members, and the old origins of renamed ones. Certificates that were announced under these
-   * origins are no longer needed.
+   * The origins of removed members, and the old origins of renamed members. Certificates that were announced under
+   * these origins are no longer needed.
    */
   readonly former: ReadonlySet<string>;
 }
@@ -60,7 +60,10 @@ export class PartnerCertificates {
   #chains: ReadonlyMap<string, CertificateChain> = new Map();
   #members = NO_MEMBERS;
   #last: Promise<unknown> = Promise.resolve();
-  /** The last rejected announcement of each partner. Every `Hello` repeats it, but it is logged only once. */
+  /**
+   * The last rejected announcement from each partner. The partner repeats the announcement in every `Hello`, but the
+   * rejection is logged only once.
+   */
   readonly #refused = new Map<string, string>();
 
   constructor(context: PartnerCertificatesContext) {
@@ -81,7 +84,8 @@ export class PartnerCertificates {
   }
 
   /**
-   * Replaces the pinned certificates and rereads the learned ones. Throws if `hold` throws or the file cannot be read.
+   * Replaces the pinned certificates and rereads the learned certificates. Throws if `hold` throws or the file cannot
+   * be read.
    */
   setPartners(partners: readonly PartnerConfig[], members = this.#members): Promise<void> {
     return this.#serially(async () => {
@@ -311,8 +315,8 @@ const pinsOf = (
   );
 
 /**
- * Assigns each certificate to one partner: the partner that has the certificate pinned in server.toml, or else the
- * first partner that announced it.
+ * Assigns each certificate to one partner. A pinned certificate belongs to the partner that it is pinned for in
+ * server.toml. Any other certificate belongs to the first partner that announced it.
  */
 const takenBy = (partners: readonly PartnerConfig[], learned: LearnedCertificates) => {
   const holders = new Map<string, string>();

@@ -2,7 +2,7 @@ import type { Certificate } from "@concordat/identity";
 
 const DAY_MS = 86_400_000;
 
-/** How long offline partners have to learn about a successor certificate. */
+/** The time allowed for offline partners to receive a successor certificate. */
 export const OVERLAP_MS = 14 * DAY_MS;
 
 /** The minimum remaining validity of the current certificate when the node switches to its successor. */
@@ -39,7 +39,10 @@ export const decideSwitch = (
   return { kind, having, waitingFor, untilMs };
 };
 
-/** Returns whether it is time to renew the certificate. If `renewBeforeMs` is `undefined`, it is never renewed. */
+/**
+ * Returns whether it is time to renew the certificate. If `renewBeforeMs` is `undefined`, the certificate is never
+ * renewed.
+ */
 export const isRenewalDue = (
   { notAfterMs }: Pick<Certificate, "notAfterMs">,
   renewBeforeMs: number | undefined,

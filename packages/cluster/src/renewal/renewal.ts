@@ -101,12 +101,12 @@ export class Renewal {
   }
 
   /**
-   * Starts a renewal, or continues the one that is running. It switches certificates immediately if `now` is true, if
-   * no partner has to learn of the successor first, or if the current certificate is invalid and so cannot sign an
+   * Starts a renewal, or continues the renewal in progress. Switches certificates immediately if `now` is true, if no
+   * partner needs to receive the successor first, or if the current certificate is invalid and so cannot sign an
    * announcement.
    *
-   * @param isAnother whether another node keeps using the current certificate, in which case partners must not treat
-   * the new one as its successor. Any running renewal is then discarded.
+   * @param isAnother whether another node continues to use the current certificate. If so, partners must not treat the
+   * new certificate as its successor, and any renewal in progress is discarded.
    */
   renew({ now, isAnother = false }: { readonly now: boolean; readonly isAnother?: boolean }): Promise<void> {
     return this.#serially(async () => {

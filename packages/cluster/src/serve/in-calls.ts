@@ -2,7 +2,7 @@ import { MembershipError } from "@concordat/membership";
 
 /**
  * Rewrites errors from `work` to mention library calls instead of CLI commands, for applications that have no daemon.
- * The rewrite happens here because the message may come from another node that is a daemon.
+ * Errors are rewritten here rather than at their source, because a message may come from a remote daemon.
  */
 export const inCalls = async <T>(work: () => T | Promise<T>): Promise<T> => {
   try {
@@ -19,7 +19,7 @@ export const withCalls = (text: string): string =>
 const CALLS: readonly (readonly [command: RegExp, call: string])[] = [
   [/ To see which tokens have been used, run `concordat invite list`\./, ""],
   [/Revoke some with `concordat invite revoke`/, "Wait until some of them have expired"],
-  // The next two patterns match the wording of nodes up to version 0.4.0.
+  // The next two patterns match the messages sent by nodes up to version 0.4.0.
   [/; `concordat invite list` shows who used the others/, ""],
   [/revoke some with `concordat invite revoke`/, "wait until they have expired"],
   [

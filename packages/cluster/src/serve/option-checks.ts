@@ -1,6 +1,6 @@
 import { ReplicaError } from "@concordat/replica";
 
-/** Describes the values that an option takes. */
+/** Describes the values that an option accepts. */
 export interface OptionCheck {
   /** The description for error messages, such as "an array". */
   readonly takes: string;
@@ -14,7 +14,7 @@ export interface OptionCheck {
 /** Lists every option of `T`. The compiler rejects a list that omits an option. */
 export type OptionChecks<T> = Readonly<Record<keyof T, OptionCheck>>;
 
-/** The check for an option that is parsed from a string, or from a value that converts to one, such as a `URL`. */
+/** The check for an option that is parsed from a string, or from a value that converts to a string, such as a `URL`. */
 export const PARSED_STRING: OptionCheck = {
   takes: "a string",
   accepts: (value) => typeof value === "string",

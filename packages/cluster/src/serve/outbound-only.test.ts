@@ -100,8 +100,8 @@ it("an idle site opens no connections, and still learns of its removal in the ne
   const before = connections.length;
   await hub.create({ area: "north" });
   await passSeconds(120);
-  // A site that connected in every round would open twelve connections. The hub connects to its own origin to detect
-  // clones of itself, and retries if the fake timers make that attempt time out.
+  // If the site reconnected in every round, there would be twelve connections. A few connections are expected, because
+  // the hub connects to its own origin to detect clones, and retries if the fake timers make that attempt time out.
   expect(connections.length - before).toBeLessThan(4);
   expect(await node.waitFor(hub.token(), PROMPTLY)).toEqual({ kind: "seen" });
 

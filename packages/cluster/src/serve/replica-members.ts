@@ -8,14 +8,15 @@ import type { NodeMembership } from "../membership/node-membership.js";
 import { inCalls, withCalls } from "./in-calls.js";
 import { callerOrigin } from "./served-partner.js";
 
-/** The options of `members.join`, including what happens to the entries that the replica already has. */
+/** The options for `members.join`, including how to handle the replica's existing entries. */
 export interface JoinMembersOptions extends Omit<JoinOptions, "token"> {
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Manages the members of a cluster. On failure, each method throws a `MembershipError` whose message says what to do.
+ * Manages the members of a cluster. On failure, each method throws a `MembershipError` whose message explains how to
+ * fix the problem.
  *
  * @example
  * ```ts

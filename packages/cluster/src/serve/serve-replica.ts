@@ -24,15 +24,15 @@ export interface ServeOptions {
   /** The directory for the node's key and certificate, which are created on the first start. */
   readonly directory: string;
   /**
-   * The address at which partners reach this node, as `repl://host:port`. Without an origin the node is outbound-only
-   * and works behind NAT. It then joins with a token, opens the connections for both directions itself, and uses the
-   * name from its invitation.
+   * The address at which partners reach this node, as `repl://host:port`. Without an origin, the node is outbound-only
+   * and works behind NAT. An outbound-only node joins with a token, uses the name from its invitation, and opens the
+   * connections for both directions of replication.
    */
   readonly origin?: string | undefined;
   readonly partners?: readonly ServedPartner[] | undefined;
   /**
-   * The address to listen on, as `host:port`. Defaults to the origin's port, on the loopback interface if the origin is
-   * a loopback address and on all interfaces otherwise.
+   * The address to listen on, as `host:port`. The default port is the origin's port. By default, the node listens on
+   * the loopback interface if the origin is a loopback address, and on all interfaces otherwise.
    */
   readonly bindAddress?: string | undefined;
   readonly log?: Log | undefined;
@@ -74,7 +74,7 @@ const RENEW_BEFORE_MS = 30 * 24 * 3_600_000;
 
 /**
  * Replicates `replica` with other nodes over the network, in the same way as the daemon. Connections use mutual TLS 1.3
- * with self-signed certificates, which partners pin and which are renewed automatically before they expire.
+ * with pinned self-signed certificates. The certificates are renewed automatically before they expire.
  *
  * @example
  * ```ts
@@ -97,7 +97,7 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
   const logger = warnings.watching(loggerOfPort(options.log ?? SILENT_LOG));
   await ensureDirectory(resolve(options.directory));
   const replication = { origin, bindAddress, partners, certificateRenewBeforeMs: RENEW_BEFORE_MS };
-  // This is the application's own setting. A member with the reader role is read-only regardless of it.
+  // This is the application's own setting. A member with the reader role is read-only regardless of this setting.
   const { readOnly } = replica.status();
   const network = await NodeNetwork.open({ replication, readOnly, directory: options.directory, logger });
   const { membership, certificates, partners: links } = network;

@@ -29,8 +29,8 @@ const PARTNER_CHECKS: OptionChecks<ServedPartner> = {
   origin: PARSED_STRING,
   certificate: PARSED_STRING,
   type: { takes: `one of ${TYPES.map((type) => `"${type}"`).join(", ")}`, accepts: (value) => TYPES.includes(value) },
-  // Applications pass truthy values such as `1` on purpose, but a string such as "false" is rejected because it would
-  // count as true.
+  // Truthy values such as `1` are accepted, because applications pass them on purpose. A string such as "false" is
+  // rejected, because it would be treated as true.
   automaticRefresh: {
     takes: "true or false",
     accepts: (value) => typeof value !== "string" || !/^(false|0|no|off)$/i.test(value),

@@ -10,7 +10,7 @@ const run = promisify(execFile);
 
 /**
  * Runs a guide's `npm install` command in a new, empty directory, using the packed tarballs and fetching their
- * dependencies from the registry. Guides with the same command get copies of one installation.
+ * dependencies from the registry. Guides with the same command each receive a copy of a single cached installation.
  */
 export const installInto = async (name: string, command: string): Promise<string> => {
   const folder = await mkdtemp(join(tmpdir(), `concordat-${name}-`));

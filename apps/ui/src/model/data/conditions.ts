@@ -35,8 +35,8 @@ export const isFilter = (typed: string, attributes: readonly string[]): boolean 
 };
 
 /**
- * Returns the attributes that a filter reads. A dotted path may be an attribute's name, or may refer to a value nested
- * in an attribute.
+ * Returns the attributes that a filter reads. A dotted path is either the name of an attribute or the path of a value
+ * nested inside an attribute.
  */
 export const filteredAttributes = (filter: string | undefined): readonly string[] =>
   conditionsOf(filter)
@@ -44,8 +44,8 @@ export const filteredAttributes = (filter: string | undefined): readonly string[
     .flatMap((path) => path.split(".").map((_, at, parts) => parts.slice(0, at + 1).join(".")));
 
 /**
- * Returns whether a filter has a condition on referenced entries. If it does, an entry can stop matching when an entry
- * that it refers to changes.
+ * Returns whether a filter has a condition on referenced entries. With such a filter, a change to a referenced entry
+ * can remove the referring entry from the results.
  */
 export const followsReferences = (filter: string | undefined): boolean => {
   const follows = (one: Filter): boolean =>
@@ -114,7 +114,10 @@ export const conditionWords = ({ text, filter }: Condition, nameOf: (value: stri
   return `${path} ${operatorWords(operator, shown.type === "time" || periodOf(operand) !== undefined)} ${nameOf(operand) ?? shown.text}`;
 };
 
-/** Returns the condition that an attribute equals or contains `value`, or `undefined` if a filter cannot express it. */
+/**
+ * Builds a condition that tests whether an attribute equals or contains `value`. Returns `undefined` if the filter
+ * syntax cannot express this test.
+ */
 export const conditionFor = (name: string, value: Json): string | undefined => {
   if (isObject(value)) return typeof value.$integer === "string" ? `${pathText(name)} eq ${value.$integer}` : undefined;
   if (Array.isArray(value)) return value.length === 1 ? conditionFor(name, value[0] as Json) : undefined;
@@ -122,8 +125,8 @@ export const conditionFor = (name: string, value: Json): string | undefined => {
 };
 
 /**
- * Adds a condition for the kind. It goes last, because the node uses the first indexed condition, and the kind is the
- * least selective.
+ * Adds a condition on the kind. The condition goes last, because the node uses the first indexed condition, and the
+ * kind is the least selective.
  */
 export const ofKind = (kind: string | undefined, filter: string | undefined): string | undefined =>
   joined(filter, kind === undefined ? undefined : conditionFor("kind", kind));

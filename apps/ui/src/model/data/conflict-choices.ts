@@ -24,7 +24,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   "bring-back": ["--bring-back"],
 };
 
-/** Returns the available resolutions. The list is empty if only a new write to the entries can resolve the conflict. */
+/** Returns the available resolutions. The list is empty if the conflict can be resolved only by editing the entries. */
 export const choicesOf = (decision: Decision, entries: Entries, schema: SchemaJson): readonly Choice[] => {
   const { id, conflicts } = decision;
   const [{ kind, losers, target, resolutions }] = conflicts;
@@ -51,7 +51,10 @@ interface Situation {
 /** Describes the outcome of each action for one type of conflict. Actions without an outcome are not offered. */
 type Outcomes = (situation: Situation) => Readonly<Record<string, Outcome | undefined>>;
 
-/** Longer values are not quoted in a label, because the card shows them in full. */
+/**
+ * The maximum length of a value in a label. Longer values are left out of the label, because the conflict card shows
+ * them in full.
+ */
 const LABEL_CHARACTERS = 32;
 
 /** Returns a short label for each conflicting value, starting with the winning value. */
@@ -135,7 +138,7 @@ const referenceOutcomes: Outcomes = ({ decision: { conflicts }, entries, schema 
   return {
     "keep-winner": {
       label: stays ? `Keep the broken ${references}` : `Remove the ${references}`,
-      meaning: name === undefined ? "The entry stays missing." : `${name} stays deleted.`,
+      meaning: name === undefined ? "The missing entry is not restored." : `${name} stays deleted.`,
     },
     "bring-back": { label: `Restore ${name}`, meaning: `Undoes the deletion, which repairs the ${references}.` },
   };

@@ -27,10 +27,10 @@ export const decisionsOf = (conflicts: readonly ConflictJson[]): readonly Decisi
 };
 
 /**
- * Returns whether resolving the conflicts in `now` would affect any conflict or value that the user did not see in
- * `shown`.
+ * Returns whether the current conflicts (`now`) include any conflict or value that was not displayed to the user
+ * (`shown`), and that a resolution would affect.
  *
- * @param isPartial whether the card said that it shows only some of the conflicts with its cause
+ * @param isPartial whether the card told the user that it lists only some of the conflicts with this cause
  */
 export const hasUnseen = (shown: Decision, now: readonly ConflictJson[], isPartial: boolean): boolean => {
   const seen = new Map(shown.conflicts.map((conflict) => [conflict.id, JSON.stringify(sidesOf(conflict))]));
@@ -48,8 +48,8 @@ export const sidesOf = ({ winner, losers }: ConflictJson): readonly ConflictSide
 ];
 
 /**
- * Returns the UUIDs of the entries that a group of conflicts is about. For a duplicate value, these are all the entries
- * that have the value.
+ * Returns the UUIDs of the entries involved in a group of conflicts. For a duplicate value, the result includes every
+ * entry that has the value.
  */
 export const uuidsOf = ({ conflicts }: Decision): readonly string[] => [
   ...new Set(conflicts.flatMap((one) => (one.kind === "unique" ? sidesOf(one).map(({ uuid }) => uuid) : one.uuid))),
@@ -88,11 +88,13 @@ const TITLES: Readonly<Record<string, string>> = {
   creation: "Created twice",
 };
 
-/** Returns the name of a type of conflict. A type from a later version keeps its technical name. */
+/**
+ * Returns the display name of a conflict type. An unknown type from a newer version is displayed by its internal name.
+ */
 export const conflictTitle = ({ kind }: ConflictJson): string => TITLES[kind] ?? kind;
 
 /**
- * Returns the name of the site that sent a write that is waiting for a decision. The name is available only in the
+ * Returns the name of the site whose write is waiting for an operator's decision. The name has to be parsed from the
  * conflict's message.
  */
 export const senderOf = ({ message }: ConflictJson): string => {
@@ -115,7 +117,7 @@ export const decisionText = (decision: Decision, entries: Entries): string => {
     case "deletion":
       return `${subject} ${isOne ? "was" : "were"} edited on one node and deleted on another. The deletion is in effect.`;
     case "waiting":
-      return `The changes that ${senderOf(first)} made to ${subject} are outside its rights, so they have not been applied.`;
+      return `${senderOf(first)} made changes to ${subject} without permission, so the changes have not been applied.`;
     case "unique":
       return uniqueText(decision, entries);
     case "invalid": {
@@ -165,8 +167,8 @@ const pluralOf = (noun: string): string => {
 };
 
 /**
- * Formats the competing values of one attribute. Values are shown as JSON if their display would hide a difference in
- * type, as between 5 and "5".
+ * Formats the conflicting values of one attribute. Values are formatted as JSON if the normal format would hide a
+ * difference in type, such as 5 versus "5".
  *
  * @param entries the entries that the values may refer to
  */

@@ -1,23 +1,23 @@
 import type { EntryJson } from "@concordat/http-api/json";
 import type { EntryChange } from "./entry-change.js";
 
-/** A write that this page has made, with the information needed to undo it. */
+/** A write made from this browser tab, with the information needed to undo it. */
 export interface DoneAct {
   /** A description of the action for the user. */
   readonly words: string;
   /** A warning about the entries that the action skipped. */
   readonly warning?: string | undefined;
-  /** The equivalent command, if a single command can do the same. */
+  /** The equivalent CLI command, if the action can be expressed as a single command. */
   readonly command?: string | undefined;
   /**
-   * The changes, as far as this page knows them. They are used to update the displayed entries until those entries are
+   * The changes that are known to the web UI. They are used to update the displayed entries until those entries are
    * reloaded.
    */
   readonly changes: readonly EntryChange[];
   readonly undoing: Revert | ImportUndo | WriteBack;
 }
 
-/** Undoes an action that the history has recorded. */
+/** Undoes an action by reverting the transactions that were recorded in the history. */
 export interface Revert {
   readonly kind: "revert";
   readonly transactions: readonly string[];
@@ -29,13 +29,14 @@ export interface ImportUndo {
   readonly id: string;
 }
 
-/** Undoes an action that has no record in the history, by writing the earlier values again. */
+/** Undoes an action that was not recorded in the history, by writing back the previous values. */
 export interface WriteBack {
   readonly kind: "write-back";
   /** Returns whether an entry still has the values that the action wrote. */
   readonly holds: (change: EntryChange, now: EntryJson | undefined) => boolean;
   /**
-   * Resolves to the number of entries that someone else has changed since. Rejects if all of the entries have changed.
+   * Resolves to the number of entries that someone else has changed in the meantime. Rejects if all of the entries have
+   * changed.
    */
   readonly write: () => Promise<number>;
 }
@@ -44,14 +45,17 @@ export interface WriteBack {
 export class PartlyDone extends Error {
   constructor(
     message: string,
-    /** The part that was written. */
+    /** The part of the action that was committed. */
     readonly act: DoneAct,
   ) {
     super(message);
   }
 }
 
-/** Returns the action for a write that can be undone only by a revert, or `undefined` if it was not recorded. */
+/**
+ * Creates the undo record for a write that can be undone only by a revert. Returns `undefined` if the write was not
+ * recorded in the history.
+ */
 export const recordedAct = (words: string, id: string | undefined): DoneAct | undefined =>
   id === undefined ? undefined : { words, changes: [], undoing: { kind: "revert", transactions: [id] } };
 
@@ -67,7 +71,7 @@ export type DoneActs = readonly DoneAct[];
 export const withAct = (acts: DoneActs, act: DoneAct | undefined): DoneActs =>
   act === undefined ? [] : [...acts, act].slice(-KEPT_MAX);
 
-/** Serializes the actions that can still be undone after a reload. It omits the values of the entries. */
+/** Serializes the actions that can still be undone after a page reload. Entry values are omitted. */
 export const storedActs = (acts: DoneActs): string =>
   JSON.stringify(
     acts

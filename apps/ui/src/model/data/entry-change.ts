@@ -1,7 +1,10 @@
 import type { EntryJson, Json, JsonObject } from "@concordat/http-api/json";
 import { changedKeys, ownValue } from "./value.js";
 
-/** An entry's content before and after a change. A side is `undefined` if the entry does not exist at that point. */
+/**
+ * An entry's content before and after a change. `before` or `after` is `undefined` if the entry does not exist at that
+ * point.
+ */
 export interface EntryChange {
   readonly uuid: string;
   readonly before: EntryContent | undefined;
@@ -10,7 +13,7 @@ export interface EntryChange {
 
 export type EntryContent = Pick<EntryJson, "attributes" | "hiddenValues">;
 
-/** The parts of an entry that are needed to change it. */
+/** The fields of an entry that are needed to build a change. */
 export type ChangedEntry = EntryContent & Pick<EntryJson, "uuid">;
 
 export const changedNames = ({ before, after }: EntryChange): readonly string[] =>

@@ -110,7 +110,7 @@ export const readField = ({ type, text }: Pick<Field, "type" | "text">): Reading
   }
 };
 
-/** One key of a map, as the user edits it. The text of a map's field is the JSON of its rows. */
+/** One key-value pair of a map, as edited in the form. A map field stores its rows as JSON in its `text`. */
 export interface MapRow extends Pick<Field, "type" | "text"> {
   readonly key: string;
 }
@@ -119,7 +119,7 @@ export const MAP_ROW_TYPES: readonly FieldType[] = ["text", "number", "boolean",
 
 export const mapRowsIn = (text: string): readonly MapRow[] => JSON.parse(text || "[]");
 
-/** Gives a row the simplest type that preserves its value exactly. */
+/** Creates a row with the simplest field type that preserves the value exactly. */
 const mapRowOf = (key: string, value: Json): MapRow => {
   const type = MAP_ROW_TYPES.find((one) => canBe(value, one)) ?? "json";
   return { key, type, text: textOf(value, type) };
@@ -167,7 +167,10 @@ const hasNull = (json: Json): boolean =>
 
 const isNullOfDocument = (json: Json): boolean => isObject(json) && isTagged(json) && json.$object === null;
 
-/** The decimal separator of the user's locale, which decides whether 1,234 or 1.234 means more than a thousand. */
+/**
+ * The decimal separator of the user's locale. It determines whether input such as 1,234 or 1.234 is read as a decimal
+ * or as a number with a thousands separator.
+ */
 const DECIMAL_SIGN = (1.5).toLocaleString().includes(",") ? "," : ".";
 
 /** Converts a number that may have thousands separators or a decimal comma to JSON syntax. */
@@ -178,8 +181,8 @@ export const plainNumber = (text: string, decimalSign = DECIMAL_SIGN): string =>
   if (last === undefined) return compact;
   const isGrouped = /^-?\d{1,3}(?:[.,]\d{3})+(?:[.,]\d*)?$/.test(compact);
   const areEqual = signs.every((sign) => sign === last);
-  // A separator that occurs more than once is a thousands separator. So is a single separator before three digits,
-  // unless it is the locale's decimal separator.
+  // A separator that occurs more than once is a thousands separator. A single separator followed by three digits is
+  // also a thousands separator, unless it is the locale's decimal separator.
   const isThousands = isGrouped && areEqual && (signs.length > 1 || last !== decimalSign);
   if (isThousands) return compact.replaceAll(last, "");
   if (areEqual && signs.length > 1) return text;
@@ -221,8 +224,8 @@ export const readForm = (fields: readonly Field[], shown: JsonObject = {}): Read
 };
 
 /**
- * Returns whether a field of this type can represent `value`. If it cannot, switching to the type is a change even
- * though the text is the same.
+ * Returns whether a field of this type can represent `value`. If not, switching the field to this type is treated as an
+ * edit, even though the text is unchanged.
  */
 const canBe = (value: Json, type: FieldType): boolean => {
   const reading = readField({ type, text: textOf(value, type) });

@@ -16,8 +16,8 @@ export interface FilterWords {
   /** Returns sample values of an attribute, most useful first. */
   readonly valuesOf: (attribute: string) => readonly Json[];
   /**
-   * Returns the completion words for the entries that an attribute refers to, or `undefined` if the attribute is not a
-   * reference.
+   * Returns the completion suggestions for the entries that an attribute refers to, or `undefined` if the attribute is
+   * not a reference.
    */
   readonly referredBy?: (attribute: string) => FilterWords | undefined;
 }

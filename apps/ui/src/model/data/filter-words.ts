@@ -31,8 +31,8 @@ export const observedDisplay =
   };
 
 /**
- * Returns the words for completing a filter on a kind: the declared attributes, the attributes of the loaded entries,
- * and sample values.
+ * Returns the autocomplete suggestions for a filter on a kind: the declared attributes, the attributes of the loaded
+ * entries, and sample values.
  */
 export const filterWords = (schema: SchemaJson, kind: string | undefined, loaded: Loaded): FilterWords => {
   const own = schemaFor(schema, kind);

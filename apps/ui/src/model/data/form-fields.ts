@@ -7,8 +7,8 @@ import { ownValue } from "./value.js";
 type Examples = readonly Pick<EntryJson, "attributes">[];
 
 /**
- * Returns the fields of an entry's form: one for each attribute that its kind declares, and one for each other
- * attribute of the entry or of the examples.
+ * Returns the fields of an entry's form. There is a field for each attribute declared by the entry's kind, and for any
+ * other attribute found in the entry or in the examples.
  */
 export const formFields = (schema: SchemaJson, attributes: JsonObject, examples: Examples = []): readonly Field[] =>
   nameFirst(columnsFor(schema, kindIn(attributes), [...examples, { attributes }])).map(({ name, rules }) =>
@@ -26,7 +26,8 @@ export const startingValues = (schema: SchemaJson, kind: string | undefined): Js
 };
 
 /**
- * Adds the declared attributes that a form lacks, because the schema or its kind has changed since the form was opened.
+ * Adds fields for declared attributes that are missing from a form. Fields can be missing if the schema or the entry's
+ * kind has changed since the form was opened.
  */
 export const withDeclared = (fields: readonly Field[], schema: SchemaJson): readonly Field[] => {
   const kind = fields.find(({ name }) => name === KIND)?.text;
@@ -36,7 +37,9 @@ export const withDeclared = (fields: readonly Field[], schema: SchemaJson): read
   return fields.toSpliced(fields.at(-1)?.name === KIND ? -1 : fields.length, 0, ...added);
 };
 
-/** Returns whether a field has a value to write. A text field that the user has cleared counts as an empty string. */
+/**
+ * Returns whether a field has a value to write. A text field that the user has cleared is written as an empty string.
+ */
 export const hasValue = ({ type, text, isUnset }: Field): boolean => text !== "" || (type === "text" && !isUnset);
 
 /** A form, together with the entry values that the user's edits are based on. */
@@ -56,7 +59,8 @@ export const rebasedForm = (schema: SchemaJson, { base, fields }: EditedForm, la
       : (find(now, field.name) ?? []),
   );
   const added = now.filter(({ name }) => !find(fields, name) && !find(old, name));
-  // Edits to sets and counters are written as differences, so keep the value that the user started from as their base.
+  // Edits to sets and counters are written as deltas, so their base must remain the value that the user started
+  // editing.
   const merging = fields.filter((field) => {
     const merge = rulesOf(schemaFor(schema, kindIn(base)), field.name)?.merge;
     return isEdited(field) && hasValue(field) && (merge === "set" || merge === "counter");

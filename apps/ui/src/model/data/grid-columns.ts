@@ -5,8 +5,8 @@ import { ownValue, shownValue } from "./value.js";
 type Rows = readonly Pick<EntryJson, "uuid" | "attributes">[];
 
 /**
- * Returns the attribute that provides the label for most rows. If the rows are of mixed kinds, it must provide the
- * label for all of them.
+ * Returns the attribute that provides the label for most rows. If the rows are of mixed kinds, the attribute must
+ * provide the label for every row.
  */
 export const namingAttribute = (rows: Rows, schema: SchemaJson, areMixed = false): string | undefined => {
   const names = rows.map(({ attributes }) => labelNameOf(attributes, schema));
@@ -20,8 +20,8 @@ export const SHOWN_AT_FIRST = 12;
 const LONG_CHARACTERS = 60;
 
 /**
- * Returns the default columns. Prefers attributes that are indexed or constrained, and those for which most entries
- * have a short value.
+ * Returns the default columns. Prefers attributes that are indexed or constrained, and attributes that have a short
+ * value in most entries.
  */
 export const firstColumns = (columns: readonly Column[], rows: Rows): ReadonlySet<string> => {
   const usefulness = ({ name, rules = { merge: "" } }: Column): number => {
@@ -36,7 +36,7 @@ export const firstColumns = (columns: readonly Column[], rows: Rows): ReadonlySe
   return new Set(ranked.slice(0, SHOWN_AT_FIRST).map(({ column }) => column.name));
 };
 
-/** Updates the rows without moving any. New rows are appended, and removed rows stay in place. */
+/** Updates the rows without reordering them. New rows are appended, and removed rows stay in place. */
 export const heldRows = (before: readonly EntryJson[], now: readonly EntryJson[]): readonly EntryJson[] => {
   const latest = new Map(now.map((entry) => [entry.uuid, entry]));
   const known = new Set(before.map(({ uuid }) => uuid));

@@ -26,8 +26,8 @@ const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
 };
 
 /**
- * Maps a key press to a table action. `hasLines` means that the open input has several lines, and needs the up and down
- * arrows itself.
+ * Maps a key press to a table action. `hasLines` means that the open input is multi-line, so the up and down arrows
+ * must move the caret instead.
  */
 export const gridStep = (event: GridKey, isEditing: boolean, hasLines = false): GridStep | undefined => {
   const { key, shiftKey, ctrlKey, metaKey, altKey } = event;

@@ -2,7 +2,10 @@ import type { UploadOutcome } from "@concordat/import";
 import { shellWord } from "../command-twin.js";
 import { formatCount, formatEntries } from "../quantity.js";
 
-/** The options of an import, as the flags of `concordat import` without their dashes. A switch has the value "true". */
+/**
+ * The options for an import, expressed as `concordat import` flags without the leading dashes. A boolean flag has the
+ * value "true".
+ */
 export type ImportChoices = readonly (readonly [flag: string, value: string])[];
 
 const SWITCHES = ["no-key", "no-kind", "no-area", "restart", "replace", "bare"];
@@ -60,7 +63,10 @@ export const remediesIn = (remedy: string | undefined): readonly ImportRemedy[] 
     return { words: words.charAt(0).toUpperCase() + words.slice(1), choices };
   });
 
-/** Adds the choices of a remedy. Further `text` columns are added to the ones that were chosen before. */
+/**
+ * Applies the choices from a remedy. Any `text` columns in the remedy are added to the previously chosen `text`
+ * columns.
+ */
 export const withRemedy = (choices: ImportChoices, remedy: ImportChoices): ImportChoices => {
   const others = remedy.filter(([flag]) => flag !== "text");
   const replaced = others.reduce((all, [flag, value]) => withChoice(all, flag, value), choices);
@@ -74,10 +80,10 @@ export const importAction = ({ created, updated }: Pick<UploadOutcome, "created"
   return created === 0 ? `Replace ${replaces}` : `Create ${formatCount(created)} and replace ${replaces}`;
 };
 
-/** Returns whether two plans of the same file would write the same rows over the same values. */
+/** Returns whether two import plans for the same file would write the same rows and overwrite the same values. */
 export const isSamePlan = (one: UploadOutcome | undefined, other: UploadOutcome | undefined): boolean => {
   const effectOf = ({ created, updated, needsReplace, replacedHash, edits }: UploadOutcome): string =>
-    // A daemon up to version 0.5.0 computes no hash, so only the listed values can be compared.
+    // Daemons up to version 0.5.0 do not compute the hash, so only the listed values can be compared.
     JSON.stringify([created, updated, needsReplace, replacedHash || edits]);
   return one !== undefined && other !== undefined && effectOf(one) === effectOf(other);
 };

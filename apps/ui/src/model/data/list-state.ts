@@ -18,13 +18,13 @@ export interface ListSize {
   readonly hasPages: boolean;
 }
 
-/** Formats the size of a list, as in "220 matches". An unknown size is left out. */
+/** Formats the size of a list, as in "220 matches". The number is omitted if it is unknown. */
 export const countText = (count: number | undefined, isAll: boolean): string => {
   if (count === undefined) return "matches";
   return isAll ? formatEntries(count) : `${formatCount(count)} ${count === 1 ? "match" : "matches"}`;
 };
 
-/** Returns the line below a table, which says how many entries it lists. */
+/** Returns the status line below a table, which shows how many entries are listed. */
 export const listState = ({ shown, searched, isReading }: ListProgress, size: ListSize): string => {
   const { total, matches, isAll, hasPages } = size;
   if (isReading) {

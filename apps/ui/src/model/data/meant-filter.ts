@@ -26,8 +26,8 @@ export const declaredDisplay =
   };
 
 /**
- * Translates a filter on displayed values into a filter on stored values. A local day, minute or second
- * stands for that whole period, and a reference is compared by the name of its target.
+ * Translates a filter on displayed values into a filter on stored values. A local date, minute or second matches that
+ * whole period. A reference is compared by the name of its target.
  */
 export const meantFilter = (filter: string | undefined, displayOf: DisplayOf): string | undefined => {
   const conditions = conditionsOf(filter);
@@ -45,7 +45,8 @@ const translated = (filter: Filter, displayOf: DisplayOf): Filter => {
     return { ...filter, filters: filter.filters.map((one) => translated(one, displayOf)) };
   if (filter.kind === "not") return { ...filter, filter: translated(filter.filter, displayOf) };
   if (filter.kind === "meta") return filter.field === "uuid" ? filter : overPeriod(filter);
-  // `displayOf` does not describe the attributes of a referenced entry, so only its metadata is translated.
+  // `displayOf` does not describe the attributes of a referenced entry, so only conditions on that entry's metadata are
+  // translated.
   if (filter.kind === "reference") return { ...filter, filter: translated(filter.filter, () => undefined) };
   if (filter.kind !== "compare") return filter;
   const display = displayOf(filter.path);

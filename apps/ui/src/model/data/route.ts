@@ -10,11 +10,11 @@ export type Route =
 export interface HistoryRoute {
   /** Whether to list the deleted entries instead of the transactions. */
   readonly isDeleted?: boolean;
-  /** The ID of the one transaction to show. */
+  /** The ID of a single transaction to show. */
   readonly transaction?: string | undefined;
   /** The UUID of the entry whose transactions to list. */
   readonly entry?: string | undefined;
-  /** The first words of the actor's name, to filter by. */
+  /** Filters the transactions to actors whose name begins with these words. */
   readonly by?: string | undefined;
   /** The earliest time, in ISO 8601. */
   readonly since?: string | undefined;

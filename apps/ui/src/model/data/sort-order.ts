@@ -15,8 +15,8 @@ export const nextSort = (sort: string | undefined, name: string, isDefault: bool
 };
 
 /**
- * Returns whether sorting by a column produces an order that makes sense to the user. A reference column does not,
- * because it would be sorted by UUID.
+ * Returns whether sorting by a column produces a meaningful order. A reference column is not sortable, because it would
+ * be sorted by UUID.
  */
 export const isSortable = (rules: AttributeRulesJson | undefined): boolean =>
   !rules?.reference && rules?.merge !== "map";

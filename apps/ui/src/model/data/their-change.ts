@@ -9,8 +9,8 @@ export const theirChangeText = (theirs: Json | undefined): string =>
   theirs === undefined ? "removed this value" : `changed this value to ${valueText(theirs)}`;
 
 /**
- * Describes another user's change to a map by the keys that both users have changed. Saving overwrites only those keys,
- * and they may be missing from the shortened text of the whole map.
+ * Describes another user's change to a map by listing the keys that both users have changed. Saving overwrites only
+ * those keys. Printing the whole map instead could hide them, because long values are truncated.
  */
 export const theirMapChangeText = (
   before: Json | undefined,

@@ -42,8 +42,8 @@ export const importIn = (actor: string): string | undefined => {
 export const fileName = (path: string): string => (path === "-" ? "standard input" : path.replace(/^.*[/\\]/, ""));
 
 /**
- * Returns the transactions that a transaction's Revert button undoes. An import and a revert can consist of many
- * transactions.
+ * Returns the transactions to undo when the user clicks a transaction's Revert button. There can be many, because an
+ * import or a revert may span several transactions.
  */
 export const revertTarget = ({
   id,
@@ -96,17 +96,17 @@ export const revertCommand = (
   return `concordat revert ${words.map(shellWord).join(" ")}${suffix}`;
 };
 
-/** Says why a revert skips an entry. The text follows the entry's name. */
+/** Explains why a revert skips an entry. The returned text is displayed after the entry's name. */
 export const skipText = ({ reason, attributes, message }: RevertOutcomeJson["skippedEntries"][number]): string => {
-  const kept = attributes.length === 0 ? "stays as it is" : `keeps its ${listed(attributes)}`;
-  if (reason === "changed-since") return `${kept}, because someone has changed it since.`;
-  if (reason === "deleted-since") return "is skipped, because it has been deleted since.";
+  const kept = attributes.length === 0 ? "is left unchanged" : `keeps its ${listed(attributes)}`;
+  if (reason === "changed-since") return `${kept}, because someone has changed it in the meantime.`;
+  if (reason === "deleted-since") return "is skipped, because it has been deleted in the meantime.";
   if (reason === "ambiguous")
     return "is not reverted completely, because disconnected nodes created it more than once.";
-  if (reason === "family") return "stays as it is, because its parent does.";
+  if (reason === "family") return "is left unchanged, because its parent is left unchanged.";
   if (reason === "unrecorded")
     return attributes.length === 0
-      ? "is not reverted completely, because the history lacks records that it needs."
+      ? "is not reverted completely, because some of its history records are missing."
       : `${kept}, because the history has no record of the earlier value.`;
   return reason === "referenced" ? "is not deleted, because other entries refer to it." : `${kept}. ${message}`;
 };

@@ -2,7 +2,10 @@ import type { Json, JsonObject } from "@concordat/http-api/json";
 import { KIND, shortened } from "./columns.js";
 import { isEqual, ownValue, shownValue } from "./value.js";
 
-/** One attribute's value before and after a change. A side is `undefined` if the attribute has no value. */
+/**
+ * One attribute's value before and after a change. `before` or `after` is `undefined` if the attribute has no value at
+ * that point.
+ */
 export interface ValueChange {
   readonly name: string;
   readonly before: Json | undefined;

@@ -77,7 +77,8 @@ export const isEqual = (one: Json | undefined, other: Json | undefined): boolean
 };
 
 /**
- * Returns the keys whose values differ between two objects. A value that is not an object counts as an empty object.
+ * Returns the keys whose values differ between two objects. A value that is not an object is treated as an empty
+ * object.
  */
 export const changedKeys = (one: Json | undefined, other: Json | undefined): readonly string[] => {
   const [had, has] = [isObject(one) ? one : {}, isObject(other) ? other : {}];
