@@ -10,10 +10,10 @@ export interface CertificateExtensions {
 }
 
 /**
- * Validates a certificate's extensions and returns the hosts that they name.
+ * Validates a certificate's extensions and returns the hosts that they list.
  *
  * Throws `certificate_is_authority` if the certificate could issue other certificates, and `certificate_purpose` if
- * OpenSSL would reject it for a client or a server. Invalid content causes a plain decoding error.
+ * OpenSSL would reject it as a client or server certificate. Malformed content causes an ordinary decoding error.
  */
 export const readCertificateExtensions = (extensions: readonly DerElement[]): CertificateExtensions => {
   const contents = new Map(extensions.map(readExtension));

@@ -12,7 +12,10 @@ const shortNames: ReadonlyMap<string, string> = new Map([
   ["0.9.2342.19200300.100.1.25", "DC"],
 ]);
 
-/** Formats a name as in RFC 4514, last part first, with control characters escaped. */
+/**
+ * Formats a distinguished name according to RFC 4514, with its components in reverse order and control characters
+ * escaped.
+ */
 export const formatDistinguishedName = (name: DerElement | undefined): string =>
   elementsOf(name, TAG.sequence)
     .flatMap((parts) => elementsOf(parts, TAG.set))

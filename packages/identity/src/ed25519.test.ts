@@ -81,7 +81,8 @@ test("rejects every signature for a public key of small order", () => {
     expect(noble.Point.fromBytes(key).isSmallOrder()).toBe(true);
     for (const start of smallOrder) expectForged(forgery(start), key);
   }
-  // Without the check, OpenSSL accepts any message for the neutral element.
+  // Without the small-order check, OpenSSL would accept a forged signature on any message if the key is the neutral
+  // element.
   const neutral = bytes(`01${"00".repeat(31)}`);
   const spki = Buffer.concat([Buffer.from("302a300506032b6570032100", "hex"), neutral]);
   const key = createPublicKey({ key: spki, format: "der", type: "spki" });
@@ -94,7 +95,8 @@ test("rejects every signature for a public key that is invalid under RFC 8032", 
     for (const sign of [0, 0x80]) {
       const key = y.map((byte, index) => (index === 31 ? byte | sign : byte));
       expect(() => noble.Point.fromBytes(key)).toThrow();
-      // These keys include a non-canonical neutral element, for which OpenSSL accepts any message.
+      // These keys include a non-canonical encoding of the neutral element, for which OpenSSL accepts a forged
+      // signature on any message.
       for (const start of smallOrder) expectForged(forgery(start), key);
     }
   }

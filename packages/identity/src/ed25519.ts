@@ -2,8 +2,8 @@ import { Buffer } from "node:buffer";
 import { createPrivateKey, createPublicKey, verify } from "node:crypto";
 
 /*
- * Ed25519 operations that run at every startup, implemented with OpenSSL. They match keys with certificates and verify
- * the signatures of known certificates. The infrequent operations are in `noble-ed25519.ts`.
+ * Ed25519 operations that run at every startup, implemented with OpenSSL. They check that a key matches its
+ * certificate, and verify the signatures of known certificates. Less frequent operations are in `noble-ed25519.ts`.
  */
 
 /** The length of an Ed25519 seed (private key) and of a public key (RFC 8032, section 5.1). */
@@ -46,8 +46,8 @@ const SIGNATURE_BYTES = 64;
 const P = 2n ** 255n - 19n;
 
 /**
- * One of the y coordinates that the curve points of order 8 have. `SMALL_ORDER` has the y coordinates of all points
- * whose order divides 8.
+ * The y coordinate of a curve point of order 8. `SMALL_ORDER` contains the y coordinates of all points whose order
+ * divides 8.
  */
 const ORDER_8 = 0x05fc536d880238b13933c6d305acdfd5f098eff289f4c345b027b2c28f95e826n;
 const SMALL_ORDER: ReadonlySet<bigint> = new Set([1n, P - 1n, 0n, ORDER_8, P - ORDER_8]);

@@ -37,7 +37,7 @@ const handshake = async (
   await once(listener.listen(0, "127.0.0.1"), "listening");
   const address = listener.address();
   const port = typeof address === "object" ? (address?.port ?? 0) : 0;
-  // Leave Node.js's default check of the host against the certificate enabled.
+  // Keep Node.js's default hostname verification enabled.
   const socket = connect({ ...tls(client), host: "127.0.0.1", port });
   try {
     return await new Promise((resolve) => {

@@ -1,8 +1,8 @@
 import { IdentityError } from "./identity-error.js";
 
 /**
- * A host that a certificate can name: a lower-case DNS name, or an IP address as a canonical string and as 4 or 16
- * bytes.
+ * A host that can appear in a certificate. It is either a lower-case DNS name or an IP address. An IP address is stored
+ * both as a canonical string and as 4 or 16 bytes.
  */
 export type Host =
   | { readonly kind: "dns"; readonly text: string }
@@ -48,7 +48,8 @@ const parseNameOrAddress4 = (host: string): Host | undefined => {
   const text = canonicalHostname(host)?.replace(/\.$/, "");
   if (text === undefined) return undefined;
   if (!/^[0-9.]+$/.test(text)) return isDnsName(text) ? { kind: "dns", text } : undefined;
-  // The URL standard also accepts addresses such as "1" and "127.1", which are more likely mistakes.
+  // Require the canonical form. The URL standard also accepts addresses such as "1" and "127.1", but those are probably
+  // typos.
   return text === host ? { kind: "address", text, octets: Uint8Array.from(text.split("."), Number) } : undefined;
 };
 

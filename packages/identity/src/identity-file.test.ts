@@ -170,7 +170,8 @@ test("does not save a key and certificate that do not match", async () => {
 test("wraps operating system errors in identity_file_io and keeps the cause", async () => {
   writeFileSync(directory, "a file where the directory should be");
   const error = { code: "identity_file_io", cause: { code: expect.any(String) } };
-  // Windows reports a path below a file as missing, which is not an error when loading.
+  // On Windows, a path whose parent is a regular file is reported as not found, and `loadIdentity` does not treat that
+  // as an error.
   if (!isWindows) await expect(loadIdentity(directory)).rejects.toMatchObject(error);
   await expect(saveIdentity(directory, identityOf("a"))).rejects.toMatchObject(error);
   const other = join(root, "other");

@@ -31,7 +31,7 @@ const FILE_BYTES_MAX = 64 * 1024;
  */
 export const loadIdentity = (directory: string): Promise<Identity | undefined> => load(identityFilePath(directory));
 
-/** Loads the successor identity in `directory`. It behaves like `loadIdentity`. */
+/** Like `loadIdentity`, but loads the successor identity in `directory`. */
 export const loadSuccessor = (directory: string): Promise<Identity | undefined> => load(successorFilePath(directory));
 
 const load = async (path: string): Promise<Identity | undefined> => {
@@ -76,7 +76,7 @@ export const saveIdentity = async (directory: string, identity: Identity): Promi
 export const loadOrCreateIdentity = (directory: string, options: CreateIdentityOptions): Promise<Identity> =>
   loadOrCreate(identityFilePath(directory), () => createIdentity(options));
 
-/** Loads the successor of `identity`, or creates and saves one. It behaves like `loadOrCreateIdentity`. */
+/** Like `loadOrCreateIdentity`, but loads or creates the successor of `identity`. */
 export const loadOrCreateSuccessor = (
   directory: string,
   identity: Identity,
@@ -105,7 +105,7 @@ const loadOrCreate = async (path: string, create: () => Identity): Promise<Ident
   const kept = await load(path);
   if (kept !== undefined) return kept;
   const created = create();
-  // Unlike a rename, a hard link fails if another process has created the file.
+  // Use a hard link instead of a rename, because linking fails if another process has already created the file.
   if (await publish(path, created, link)) return created;
   const winner = await load(path);
   if (winner !== undefined) return winner;

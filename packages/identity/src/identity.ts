@@ -14,7 +14,7 @@ export interface Identity {
   readonly privateKeyPem: string;
 }
 
-/** The options of `renewIdentity`. */
+/** Options for `renewIdentity`. */
 export interface RenewIdentityOptions {
   /**
    * The current time, in milliseconds since the Unix epoch. The certificate is valid from five minutes before this time
@@ -25,11 +25,13 @@ export interface RenewIdentityOptions {
   readonly randomBytes: (length: number) => Uint8Array;
   /** The 32-byte private key (RFC 8032). Defaults to `randomBytes(32)`. */
   readonly seed?: Uint8Array;
-  /** The `repl://host:port` or bare host to name in the certificate. A renewal keeps the old hosts by default. */
+  /**
+   * The `repl://host:port` origin or bare host to include in the certificate. A renewal keeps the old hosts by default.
+   */
   readonly origin?: string;
 }
 
-/** The options of `createIdentity`, which requires an origin. */
+/** Options for `createIdentity`. Unlike a renewal, it requires an origin. */
 export interface CreateIdentityOptions extends RenewIdentityOptions {
   readonly origin: string;
 }

@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { getPublicKey, hashes, sign, verify } from "@noble/ed25519";
 
 /*
- * Infrequent Ed25519 operations: creating keys, signing, and verifying signatures that this node sees for the first
- * time. Startup uses `ed25519.ts` instead, because OpenSSL verifies ten times faster and needs no warm-up.
+ * Infrequent Ed25519 operations: creating keys, signing, and verifying newly received signatures. Startup uses
+ * `ed25519.ts` instead, because OpenSSL verifies ten times faster and needs no warm-up.
  */
 
 // The noble library has no synchronous SHA-512 of its own.

@@ -45,7 +45,8 @@ export const verifySuccessor = (
   predecessor: Pick<Certificate, "der" | "publicKey">,
   announcement: SuccessorAnnouncement,
 ): Certificate => {
-  // Also run the check that is used at startup, so that a restart never rejects an announcement accepted here.
+  // Also run the check that is used at startup, so that an announcement accepted here cannot be rejected after a
+  // restart.
   const successor = verifyKnownSuccessor(predecessor, announcement);
   const signed = signedBytes(predecessor.der, successor.der);
   if (verifyNewSignature(announcement.signature, signed, predecessor.publicKey)) return successor;
@@ -53,8 +54,8 @@ export const verifySuccessor = (
 };
 
 /**
- * Verifies a stored announcement that has already passed `verifySuccessor`. It uses only OpenSSL, and takes half the
- * time.
+ * Verifies a stored announcement that has already passed `verifySuccessor`. This function uses only OpenSSL, and is
+ * twice as fast.
  */
 export const verifyKnownSuccessor = (
   predecessor: Pick<Certificate, "der" | "publicKey">,

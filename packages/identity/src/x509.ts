@@ -30,7 +30,7 @@ export interface ParsedCertificate {
 export const parseCertificate = (input: Uint8Array | string): ParsedCertificate => {
   const certificate = open(input);
   const { raw } = certificate;
-  // OpenSSL also accepts PEM here, and ignores trailing bytes.
+  // OpenSSL also accepts PEM and ignores trailing bytes, so check that the input is exactly the parsed DER.
   if (typeof input !== "string" && !raw.equals(input)) {
     throw new IdentityError(
       "certificate_trailing_bytes",
@@ -53,8 +53,8 @@ export const parseCertificate = (input: Uint8Array | string): ParsedCertificate 
 const ED25519_PREFIX = Buffer.from("302a300506032b6570032100", "hex");
 
 /**
- * Encodes a key as a DER SubjectPublicKeyInfo. Ed25519 keys are exported as JWK first, which takes OpenSSL 1 µs instead
- * of 100 µs.
+ * Encodes a key as a DER SubjectPublicKeyInfo. Ed25519 keys are converted via JWK, because OpenSSL exports JWK in 1 µs
+ * and DER in 100 µs.
  */
 export const encodePublicKey = (key: KeyObject): Buffer =>
   key.asymmetricKeyType === "ed25519"

@@ -1,4 +1,4 @@
-// Runs a command on identity files in a separate process, with the built package.
+// Runs a command on identity files in a separate process, using the compiled package.
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { createIdentity, loadOrCreateIdentity, saveIdentity } from "@concordat/identity";

@@ -3,8 +3,8 @@ import type { Member } from "./members.js";
 import { MembershipError } from "./membership-error.js";
 
 /**
- * Returns whether the cluster has fewer than two administrators. With two, the loss of one node never blocks membership
- * changes.
+ * Returns whether the cluster has fewer than two administrators. With two administrators, losing one node never blocks
+ * membership changes.
  */
 export const lacksAdministrators = (members: readonly Member[]): boolean =>
   members.filter(({ role }) => role === "administrator").length < 2;
@@ -12,8 +12,8 @@ export const lacksAdministrators = (members: readonly Member[]): boolean =>
 /**
  * Checks that `key` belongs to an administrator.
  *
- * @param ownOrigin The origin of the node with that key. Any other member with this origin is a lost node that this
- * node has replaced, so the error does not suggest running the command there.
+ * @param ownOrigin The origin of the node with that key. Any other member with this origin is a failed node that has
+ * since been replaced, so the error does not suggest running the command on that member.
  * @throws MembershipError `not_administrator`, with the origins of some administrators.
  */
 export const assertAdministrator = (members: readonly Member[], key: MemberKey, ownOrigin?: string): void => {

@@ -28,8 +28,8 @@ export const statementsBySites = (
 };
 
 /**
- * Decides which members a peer may learn about. A site learns only about the full nodes and itself, and a node running
- * an older version learns only about the full nodes.
+ * Decides which members are visible to a peer. A site can see only the full nodes and itself, and a node running an
+ * older version can see only the full nodes.
  */
 export class Audience {
   readonly #listener: Listener;
@@ -69,7 +69,7 @@ const subjectOf = (content: StatementContent): MemberKey =>
   content.kind === "profile" ? content.author : content.subject;
 
 /**
- * Groups the statements by the site that they are about. Statements about full nodes are stored under the key
+ * Groups the statements by the site that they refer to. Statements about full nodes are stored under the key
  * `undefined`.
  */
 const statementsBySite = memoized((membership: Membership) => {
@@ -79,7 +79,7 @@ const statementsBySite = memoized((membership: Membership) => {
   );
 });
 
-/** A name has several keys if the site was removed and invited again. */
+/** A site name maps to several keys if the site was removed and then invited again. */
 const siteKeysByName = memoized(({ sites }: Members) =>
   groupBy(sites?.keys() ?? [], (key) => sites?.get(key)?.rights.content.name),
 );

@@ -11,8 +11,8 @@ export type Whereabouts = Pick<Profile, "origin" | "certificates">;
  * Signs a new profile for a member. Returns `undefined` if the current profile is still correct.
  *
  * Call this at startup and after a change, but never in response to another profile. Otherwise, two nodes cloned from
- * the same disk would keep replacing each other's profile. The serial is a timestamp, so it increases even after the
- * disk has been rolled back.
+ * the same disk would keep replacing each other's profile. The serial number is a timestamp, so it increases even after
+ * the disk has been rolled back.
  */
 export const describeMember = (
   membership: Membership,

@@ -49,7 +49,7 @@ export const lackingOf = (
 export const takeStatements = (membership: Membership, sent: readonly Uint8Array[]): Membership =>
   withStatements(membership, readUnknown(membership, sent.slice(0, STATEMENTS_MAX)));
 
-/** Decodes and verifies the statements that `membership` does not have yet. Known statements are skipped. */
+/** Decodes and verifies the statements that are not yet in `membership`. Known statements are skipped. */
 export const readUnknown = (membership: Membership, sent: readonly Uint8Array[]): readonly Statement[] => {
   const known = knownIds(membership);
   return sent.filter((bytes) => !known.has(statementId(bytes))).map(readStatement);

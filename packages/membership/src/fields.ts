@@ -71,7 +71,7 @@ export const memberKey: Field<MemberKey> = {
   read: (value) => memberKeyFromBytes(bytes(MEMBER_KEY_BYTES).read(value)),
 };
 
-/** Returns a codec for one of `words`, which is encoded as its index. */
+/** Returns a codec for a value from `words`. The value is encoded as its index in the list. */
 export const oneOf = <T extends string>(words: readonly T[]): Field<T> => ({
   write: (word) => words.indexOf(word),
   read: (value) => words[integer.read(value)] ?? malformed(`expected one of ${words.join(", ")}`),
@@ -96,10 +96,10 @@ export const list = <T>(countMax: number, { write, read }: Field<T>): Field<read
 });
 
 /**
- * Returns a codec for an object that is encoded as an array, with one element for each of `fields` in order. Additional
- * elements come from later versions and are ignored.
+ * Returns a codec for an object that is encoded as an array, with one element for each of `fields` in order. Extra
+ * elements, which later versions may add, are ignored.
  *
- * @param countMin The number of elements that every version sends. Trailing elements beyond these are omitted if they
+ * @param countMin The number of elements that every version sends. Any further trailing elements are omitted if they
  * are undefined, false or empty, and are then decoded as undefined.
  */
 export const record = <T extends object>(

@@ -4,9 +4,9 @@ import type { Member } from "./members.js";
 import { suppliersAfter } from "./pull-partners.js";
 
 /**
- * Returns the full nodes that a site can follow, in the site's order of preference. The order is determined by
- * rendezvous hashing. Each full node is the first choice of an equal fraction of the sites. When a full node is lost,
- * only the sites that followed it move, and they spread evenly over the remaining full nodes.
+ * Returns the full nodes that a site can use as its hub, in the site's order of preference. The order is determined by
+ * rendezvous hashing, so each full node is the first choice for an equal share of the sites. When a full node fails,
+ * only its own sites switch hubs, and they are distributed evenly across the remaining full nodes.
  */
 export const hubsOf = (members: readonly Member[], site: MemberKey): readonly Member[] =>
   suppliersAfter(members, site)

@@ -17,8 +17,8 @@ export interface Introduction {
   /** Whether the sender supports sites. Older versions omit this field or send false. */
   readonly knowsSites?: boolean | undefined;
   /**
-   * The sender's rights, if it is a site. They are separate from `statements`, where an older version would reject
-   * them.
+   * The sender's rights, if it is a site. The rights are sent separately, because an older version would reject them if
+   * they were in `statements`.
    */
   readonly rights?: Uint8Array | undefined;
 }
@@ -73,8 +73,8 @@ export const introduce = (membership: Membership, key: MemberKey): Introduction 
 };
 
 /**
- * Answers an introduction based only on signatures, because the sender's certificate may be new or its admission may
- * not have arrived yet.
+ * Responds to an introduction. The decision is based only on signatures, because the sender's certificate may be new,
+ * or this node may not have received the sender's admission yet.
  *
  * @param shown The DER certificate with which the sender authenticated this connection. The sender's profile must list
  * this certificate.

@@ -6,7 +6,7 @@ import { MEMBERS_MAX } from "./limits.js";
 import { MembershipError } from "./membership-error.js";
 import type { Role } from "./statement.js";
 
-/** The terms on which the node that presents the token is admitted. */
+/** The terms of admission for the node that presents the token. */
 export interface InvitationTerms {
   readonly role?: Role;
   /** Whether an operator must approve the node before it is admitted. */
@@ -21,7 +21,7 @@ export interface Invitation extends InvitationTerms {
   /** The ID that identifies the invitation in lists. It is not secret. */
   readonly id: string;
   readonly expiresAtMs: number;
-  /** The name that the new node gets if it is outbound-only. */
+  /** The name to assign to the new node if it is outbound-only. */
   readonly name?: string | undefined;
   /** The origin of the node that has used the invitation. */
   readonly usedBy: string | undefined;
@@ -69,8 +69,8 @@ export class Invitations {
   }
 
   /**
-   * Passes each changed invitation to `keep`, or `undefined` for a deleted invitation. If `keep` rejects, the remaining
-   * changes stay pending. Calls must not overlap.
+   * Calls `keep` with each changed invitation, or with `undefined` for a deleted invitation. If `keep` rejects, the
+   * remaining changes stay pending. Calls must not overlap.
    */
   async storeChanges(keep: (id: string, invitation: StoredInvitation | undefined) => Promise<void>): Promise<void> {
     for (const id of [...this.#changed]) {
@@ -176,7 +176,7 @@ export interface Redeemed {
    * claimed the token first, or if it has been revoked.
    */
   readonly take: () => boolean;
-  /** Releases the token if the node was not admitted after all. */
+  /** Releases the token if the admission fails. */
   readonly giveBack: () => void;
   /** @deprecated Use `take`, which reports whether the token was available. */
   readonly spend: () => void;

@@ -4,9 +4,9 @@ import { type Membership, withStatements } from "./membership.js";
 import { signStatement } from "./statement-bytes.js";
 
 /**
- * Keeps the sites that a removed administrator had admitted, by re-signing their rights if `secret` belongs to an
- * administrator. A site must wait for approval if another node had already removed the site's inviter when the site
- * joined.
+ * Preserves the sites that a removed administrator had admitted, by re-signing their rights. Does nothing unless
+ * `secret` belongs to an administrator. If a site joined after another node had removed its inviter, the site is not
+ * preserved and must wait for approval.
  *
  * @param before The members before the removal was known.
  */

@@ -19,8 +19,8 @@ export const RELEASED_MEMBERS_MAX = 256;
 export const RELEASED_STATEMENTS_MAX = 4_000;
 
 /**
- * The maximum number of reports in one membership exchange, and of links in one report. Released versions reject
- * anything above these limits.
+ * The maximum number of reports in one membership exchange, which is also the maximum number of links in one report.
+ * Released versions reject messages that exceed this limit.
  */
 export const REPORTS_MAX = 256;
 export const REPORTED_LINKS_MAX = 512;
@@ -39,13 +39,13 @@ export const STATEMENT_BYTES_MAX = 48 * 1024;
 /** The maximum number of current and upcoming certificates per member. */
 export const CERTIFICATES_MAX = 4;
 
-/** The maximum size of a certificate. A certificate that Concordat generates has about 500 bytes. */
+/** The maximum size of a certificate. Certificates that Concordat generates are about 500 bytes long. */
 export const CERTIFICATE_BYTES_MAX = 4_096;
 
-/** The maximum number of areas that a site reads. Three lists of this size fit in a statement. */
+/** The maximum number of areas that a site can read. Three lists of this size fit in a statement. */
 export const AREAS_MAX = 100;
 
-/** The maximum size in UTF-8 bytes of an area, and of the area attribute's name. */
+/** The maximum length of an area name or the area attribute's name, in UTF-8 bytes. */
 export const AREA_BYTES_MAX = 128;
 
 /** The maximum length of an origin. A DNS name has at most 253 characters. */

@@ -9,8 +9,9 @@ import { type Profile, ROLES, type Statement, type StatementContent } from "./st
 export interface Membership {
   readonly founder: MemberKey;
   /**
-   * The members that this node's operator has recognised as administrators because no administrator was left, in
-   * ascending order. No statement records this, so it applies only on this node.
+   * The members that this node's operator has approved as administrators after the cluster lost all of its
+   * administrators, in ascending order. The approval is not recorded in a signed statement, so it applies only on this
+   * node.
    */
   readonly recognized: readonly MemberKey[];
   /** The statements, with at most one per author, subject and kind. */
@@ -108,7 +109,7 @@ const rank = (content: StatementContent): number => {
     case "rights":
       return content.serial;
     case "removal":
-      // The removal with the shorter `stays` list wins. A member that the winning removal does not list must be
+      // The removal with the shorter `stays` list wins. Members that are missing from the winning list must be
       // readmitted.
       return -content.stays.size;
   }

@@ -27,9 +27,9 @@ export interface Partner {
 /**
  * Returns a node's partners: first the partners in `server.toml`, then the remaining members.
  *
- * A section in `server.toml` sets the address and the type, and a member's profile adds its certificates. The
- * certificates of a removed member are rejected even if a section pins them. A section never applies to a site, so a
- * certificate that belongs to both a section and a site is rejected for both.
+ * A section in `server.toml` sets the address and the type, and a member's profile contributes additional certificates.
+ * The certificates of a removed member are rejected even if a section pins them. A section never applies to a site, so
+ * if a section pins a site's certificate, the certificate is accepted for neither the section's partner nor the site.
  */
 export const partnersOf = (
   { members, removed }: Members,

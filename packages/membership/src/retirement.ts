@@ -2,20 +2,20 @@ import type { Areas, AskedAreas } from "./areas.js";
 import { withoutHandover } from "./sites.js";
 
 /**
- * The only area that a retiring site reads. No entry is in this area, so the site is empty after it next copies its
- * data. Retirement is expressed as ordinary rights so that nodes running version 0.4 can understand it.
+ * The only area that a retiring site reads. No entry belongs to this area, so the site is empty after its next full
+ * copy of the data. Retirement is expressed as ordinary rights for compatibility with nodes running version 0.4.
  */
 const EMPTY_AREA = "x.concordat/retired";
 
 /**
- * The rights of a site that has been told to retire: it writes nothing and receives nothing.
+ * The rights of a site that is being retired. Such a site can neither write nor receive any entries.
  *
  * @internal
  */
 export const RETIRED_RIGHTS: AskedAreas = { reads: [EMPTY_AREA], writes: [] };
 
 /**
- * Returns whether a site with these rights has been told to retire.
+ * Returns whether a site with these rights is being retired.
  *
  * @internal
  */

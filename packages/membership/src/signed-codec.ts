@@ -63,7 +63,7 @@ export const signedCodec = <Content extends { readonly kind: string; readonly au
   };
 };
 
-/** Returns the ID that identifies a statement without sending all of it. */
+/** Returns a statement's ID, which lets nodes refer to the statement without sending it in full. */
 export const statementId = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex").slice(0, 32);
 
 const signedOf = <C>(content: C, bytes: Uint8Array): Signed<C> => ({ content, bytes, id: statementId(bytes) });

@@ -1,7 +1,7 @@
 import type { MemberKey } from "./member-key.js";
 import { type Removal, ROLES, type Role, type Statement, type StatementContent, weakerRole } from "./statement.js";
 
-/** The status of every key according to the statements, including former members. */
+/** The membership status of every key, including former members, as derived from the statements. */
 export interface Standing {
   /** Every key that was ever an administrator. The set only grows, so that a removal stays valid. */
   readonly everAdministrators: ReadonlySet<MemberKey>;
@@ -10,8 +10,8 @@ export interface Standing {
   /** The valid removals, keyed by the removed member. */
   readonly removals: ReadonlyMap<MemberKey, readonly Removal[]>;
   /**
-   * The role of every key that was admitted through a chain of administrators. Removed members keep their role here,
-   * because the members that they admitted depend on it. Sites are not included.
+   * The role of every key that was admitted through a chain of administrators. Removed members keep their role in this
+   * map, because the admissions that they signed depend on that role. Sites are not included.
    */
   readonly roles: ReadonlyMap<MemberKey, Role>;
 }
@@ -130,7 +130,7 @@ const rolesFrom = (
 
 /**
  * Returns the role that an administrator's endorsement of a member still grants. If the administrator was removed, the
- * endorsement counts only if every removal statement lists the member in `stays`.
+ * endorsement remains valid only if every removal statement lists the member in `stays`.
  */
 const countingRole = ({ subject, role }: Voucher, removals: readonly Removal[]): Role | undefined => {
   let left: Role | undefined = role;

@@ -24,7 +24,7 @@ export interface Admission {
 export interface Profile {
   readonly kind: "profile";
   readonly author: MemberKey;
-  /** The version of the profile. The highest serial wins. */
+  /** The version of the profile. The highest serial number wins. */
   readonly serial: number;
   /**
    * The `repl://host:port` address, or the name of an outbound-only node. It is empty for a read-only member that no
@@ -41,7 +41,10 @@ export interface Removal {
   readonly author: MemberKey;
   readonly subject: MemberKey;
   readonly removedAtMs: number;
-  /** The member's last origin, for display and for sections in `server.toml` that still use it. */
+  /**
+   * The member's last origin. It is used for display, and to match sections in `server.toml` that still refer to the
+   * member.
+   */
   readonly origin: string;
   /**
    * The SHA-256 fingerprints of the member's certificates. No member accepts them any more, even if `server.toml` pins
@@ -49,7 +52,7 @@ export interface Removal {
    */
   readonly fingerprints: readonly Uint8Array[];
   /**
-   * The members that the removed member had admitted and whose admission stays valid, sorted by key. This includes
+   * The members that were admitted by the removed member and remain admitted, sorted by key. The list includes
    * previously removed administrators, because the roles of other members depend on them.
    */
   readonly stays: ReadonlyMap<MemberKey, Role>;
@@ -63,17 +66,17 @@ export interface Rights {
   readonly kind: "rights";
   readonly author: MemberKey;
   readonly subject: MemberKey;
-  /** The version of the rights. The highest serial wins. */
+  /** The version of the rights. The highest serial number wins. */
   readonly serial: number;
   /** The site's name, which overrides the origin in its profile. */
   readonly name: string;
   /** The attribute that holds an entry's area. */
   readonly attribute: string;
-  /** The areas that the site reads. `undefined` means all areas, which this version never signs. */
+  /** The areas that the site reads. `undefined` means all areas, but this version never signs such rights. */
   readonly reads: readonly string[] | undefined;
   readonly writes: readonly string[];
   /**
-   * The areas that the site was ever allowed to write, up to a limit. The areas in `gives` are also encoded in this
+   * The areas that the site was ever allowed to write to, up to a limit. The areas in `gives` are also encoded in this
    * list (see `wasOf`).
    */
   readonly was: readonly string[];

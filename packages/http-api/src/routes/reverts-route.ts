@@ -27,20 +27,20 @@ export const RevertBody = shape({
     v.pipe(
       v.array(v.string("must be the ID of a transaction"), "must be an array of transaction IDs"),
       v.minLength(1, "must not be empty"),
-      v.description("The IDs or short IDs of the transactions. Only this property can select an earlier revert."),
+      v.description("The full or short IDs of the transactions. This is the only way to select an earlier revert."),
     ),
   ),
   by: v.optional(
     v.pipe(
       v.string("must be a string"),
       v.regex(/\S/, "must not be empty"),
-      v.description("The first words of the actor, such as `token price-job`."),
+      v.description("The leading words of the actor's name, such as `token price-job`."),
     ),
   ),
   since: timeText("The earliest time, inclusive."),
   until: timeText("The latest time, inclusive."),
   dryRun: v.optional(
-    v.pipe(v.boolean("must be true or false"), v.description("Returns the plan, and writes nothing.")),
+    v.pipe(v.boolean("must be true or false"), v.description("Returns the planned changes without writing them.")),
   ),
   entries: v.optional(
     v.pipe(

@@ -24,7 +24,7 @@ export const registerSchemaRoutes = (app: Hono, { replica }: ApiContext): void =
       "search",
     );
     if (query.by === undefined && list.length > 0)
-      throw invalidParameter("thenBy needs by, as in by=shop&thenBy=status.");
+      throw invalidParameter("The thenBy parameter requires the by parameter, as in by=shop&thenBy=status.");
     const by = query.by === undefined ? [] : [query.by, ...list];
     return Response.json(await totalsToJson(replica, { ...query, by, filter: filterOf(query) }));
   });

@@ -60,15 +60,18 @@ const groupingsOf = ({ by, per, timeZone }: TotalsParameters): EntryTotalsOption
   if (by.length > HTTP_LIMITS.groupingsMax)
     throw invalidParameter(`Totals can be grouped by at most ${HTTP_LIMITS.groupingsMax} attributes.`);
   if (new Set(by).size < by.length)
-    throw invalidParameter("by and thenBy name an attribute twice. Remove one of them.");
+    throw invalidParameter("The by and thenBy parameters list the same attribute twice. Remove the duplicate.");
   const groupings = by.map((attribute) => ({ attribute }));
   if (per === undefined && timeZone !== undefined)
-    throw invalidParameter("timeZone has no effect without per. Add per=day, or remove timeZone.");
+    throw invalidParameter(
+      "The timeZone parameter has no effect without the per parameter. Add per=day, or remove timeZone.",
+    );
   if (per === undefined) return groupings;
   const period = PERIODS.find((one) => one === per);
   if (period === undefined)
     throw invalidParameter(`per must be one of ${PERIODS.join(", ")}, but got ${JSON.stringify(per.slice(0, 60))}.`);
   const last = groupings.pop();
-  if (last === undefined) throw invalidParameter("per needs an attribute that holds dates, as in by=placedAt&per=day.");
+  if (last === undefined)
+    throw invalidParameter("The per parameter requires a date attribute to group by, as in by=placedAt&per=day.");
   return [...groupings, { ...last, per: period, timeZone: timeZone ?? "UTC" }];
 };

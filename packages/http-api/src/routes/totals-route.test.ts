@@ -60,7 +60,7 @@ describe.each(SCHEMAS)("GET /v1/totals with %s", (_, options) => {
     ['shop ne "north"', 4_300],
     ["not (shop pr) or cents eq 1", 4_001],
     ['placedAt gt "2026-01-31" and placedAt le "2026-02-02"', 21],
-    // A declared date is compared as an instant, and any other attribute as a string.
+    // An attribute that is declared as a date is compared as a point in time. Other attributes are compared as strings.
     ['placedAt ge "2026-01-31T23:00-02:00" and placedAt lt "2026-02-02T09:00:00.000Z"', options.kinds ? 300 : 320],
     ['kind eq "order" and placedAt sw "2026-02"', 4_300],
     ["shop eq 5", undefined],
@@ -120,11 +120,11 @@ it("totals include entries without a `kind` attribute, and values of the wrong t
 
 it.each([
   ["by=shop&thenBy=shop", "twice"],
-  ["thenBy=shop", "needs by"],
+  ["thenBy=shop", "requires the by parameter"],
   [`by=${[..."abcdefghi"].join("&thenBy=")}`, "at most 8"],
   ["per=day", "by=placedAt"],
   ["by=placedAt&per=decade", '"decade"'],
-  ["by=placedAt&timeZone=UTC", "without per"],
+  ["by=placedAt&timeZone=UTC", "without the per parameter"],
   ["by=placedAt&per=day&timeZone=Mars", '"Mars"'],
   ["by=shop&per=day", "is not a day or a timestamp"],
   ["by=placedAt&per=day&timeZone=BST", "abbreviation"],

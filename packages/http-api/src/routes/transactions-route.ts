@@ -37,8 +37,8 @@ const applyAll = async (
 };
 
 /**
- * Attributes a constraint error to the last operation that wrote the offending entry, because constraints are checked
- * only at commit.
+ * Adds the index of the responsible operation to a constraint error. Constraints are checked only at commit, so the
+ * error is attributed to the last operation that wrote the offending entry.
  */
 const placed = (error: unknown, results: readonly OperationResult[]): unknown => {
   if (!(error instanceof ReplicaError) || error.entry === undefined) return error;

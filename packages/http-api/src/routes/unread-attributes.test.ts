@@ -24,7 +24,7 @@ const UNREAD = unread(["a"], ["b"]);
 
 interface Meeting {
   readonly api: ApiUnderTest;
-  /** An application in the same domain that knows the merge type. */
+  /** An application in the same domain that has the merge type registered. */
   readonly knowing: Replica;
   readonly uuid: Uuid;
   readonly path: string;
@@ -38,7 +38,7 @@ const exchange = async (left: Replica, right: Replica): Promise<void> => {
   connection.disconnect();
 };
 
-/** Creates a node that holds an entry written by two applications, both of which know the merge type. */
+/** Creates a node with an entry that was written by two applications, both of which have the merge type registered. */
 const meeting = async (): Promise<Meeting> => {
   const api = await openApi();
   const open = async (): Promise<Replica> => {

@@ -7,8 +7,8 @@ import type { Http2Bindings, HttpBindings } from "@hono/node-server";
 export type Fetch = (request: Request, bindings: HttpBindings | Http2Bindings) => Response | Promise<Response>;
 
 /**
- * A client that sent a request within this time is expected to send another, because load balancers poll every few
- * seconds.
+ * A client that has sent a request within this period is assumed to be still active, because load balancers poll every
+ * few seconds.
  */
 const CLIENT_COUNTS_MS = 15_000;
 const QUIET_MS = 1_000;
@@ -33,7 +33,7 @@ export class RunningRequests {
       outgoing.once("close", () => this.#ended(outgoing));
       const response = await fetch(request, bindings);
       const isStream = response.headers.get("content-type")?.startsWith("text/event-stream") ?? false;
-      // A connection that stayed open after its stream ended would delay the shutdown.
+      // Disable keep-alive, because a connection that stays open after its last response would delay the shutdown.
       if (isStream || this.#state !== "serving") response.headers.set("connection", "close");
       if (isStream) this.#ended(outgoing);
       return response;

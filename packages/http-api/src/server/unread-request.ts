@@ -15,7 +15,9 @@ interface ReadFailure {
   readonly bytesParsed?: number;
 }
 
-/** Returns the problem for a request that could not be parsed, or `undefined` if the connection is gone. */
+/**
+ * Returns the `Problem` to send for a request that could not be parsed, or `undefined` if the connection has closed.
+ */
 export const unreadRequestProblem = (error: Error & ReadFailure): Problem | undefined => {
   const code = codeOf(error) ?? "";
   if (code === "HPE_HEADER_OVERFLOW") {

@@ -30,7 +30,9 @@ const siteHealthShape = shape({
   clockAheadSeconds: optional(
     v.pipe(v.number(), v.description("How far the site's clock was ahead of the full node's. Negative if behind.")),
   ),
-  unsentEntries: optional(v.pipe(count, v.description("The number of entries with writes that only the site had."))),
+  unsentEntries: optional(
+    v.pipe(count, v.description("The number of entries with writes that the site had not yet sent to a full node.")),
+  ),
   warnings: v.pipe(
     listOf(shape({ event: v.string(), at: timeShape, count, message: v.string() })),
     v.description(
@@ -42,13 +44,17 @@ const siteHealthShape = shape({
 const contactEntries = {
   isOnline: v.pipe(v.boolean(), v.description("Whether the site is connected to a full node.")),
   lastSeenAt: optional(
-    v.pipe(timeShape, v.description("When a full node last heard from the site. Absent if no contact is known.")),
+    v.pipe(
+      timeShape,
+      v.description("When a full node was last in contact with the site. Absent if no contact has been recorded."),
+    ),
   ),
   writesArrivedUntil: optional(
     v.pipe(
       timeShape,
       v.description(
-        "Every write that the site made before this time has arrived at a full node. Absent for a site that only reads, and if it is unknown.",
+        "All writes that the site made before this time have reached a full node. " +
+          "Absent if the site is read-only or the time is unknown.",
       ),
     ),
   ),
@@ -58,14 +64,16 @@ const contactEntries = {
   version: optional(v.pipe(v.string(), v.description("The site's version of Concordat."))),
   writesWaitingAt: v.pipe(
     listOf(v.string()),
-    v.description("The origins of the full nodes at which writes from the site are waiting for a decision."),
+    v.description(
+      "The origins of the full nodes that are holding writes from the site until an operator accepts or rejects them.",
+    ),
   ),
   expectEverySeconds: optional(
     v.pipe(v.number(), v.description("How often the site is expected to connect, as set with `--expect-every`.")),
   ),
   isOverdue: v.pipe(v.boolean(), v.description("Whether the site has been offline for longer than expected.")),
   health: optional(
-    v.pipe(siteHealthShape, v.description("What the site last reported about itself. Treat its strings as untrusted.")),
+    v.pipe(siteHealthShape, v.description("The site's latest health report. Treat its strings as untrusted.")),
   ),
 };
 
@@ -101,5 +109,5 @@ export type SitesJson = v.InferOutput<typeof sitesShape>;
  */
 export type SiteContactJson = v.InferOutput<typeof siteContactShape>;
 
-/** What a site last reported about itself. */
+/** A site's latest health report. */
 export type SiteHealthJson = v.InferOutput<typeof siteHealthShape>;

@@ -37,7 +37,7 @@ import { isTrouble, verdictOf } from "./verdict.js";
 
 /** The status of a replica as JSON. Times are in ISO 8601 with microseconds, and unknown values are omitted. */
 export type StatusJson = v.InferOutput<typeof statusShape>;
-/** A condition as the status reports it. */
+/** A health condition as it appears in the status response. */
 export type ConditionJson = v.InferOutput<typeof conditionShape>;
 /** The status of the replication link to one partner. */
 export type PartnerJson = v.InferOutput<typeof partnerShape>;
@@ -141,7 +141,7 @@ const conditionJson = ({ remedy, headline: _, ...condition }: Condition, file?: 
   remedies: remedy,
 });
 
-/** Converts a condition to JSON using the replica's own remedies, which are written for application developers. */
+/** Converts a condition to JSON using the library's remedies, which are written for application developers. */
 const conditionOfProgram = (
   { remedy, headline: _, ...condition }: Condition,
   { partners }: ReplicaStatus,

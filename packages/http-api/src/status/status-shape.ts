@@ -60,7 +60,10 @@ export const areas = {
   reads: listOf(v.string()),
   writes: listOf(v.string()),
   gives: optional(
-    v.pipe(listOf(v.string()), v.description("The other areas that the site may move entries to. Absent means any.")),
+    v.pipe(
+      listOf(v.string()),
+      v.description("The other areas that the site may move entries to. If absent, any area is allowed."),
+    ),
   ),
 };
 
@@ -105,7 +108,10 @@ const partnerEntries = {
         seconds,
         v.description("The age of the oldest change that the partner has not acknowledged, or 0 if it is up to date."),
       ),
-      changes: v.pipe(count, v.description("An upper bound on the number of entries that have changed since then.")),
+      changes: v.pipe(
+        count,
+        v.description("An upper bound on the number of entries with changes that the partner has not acknowledged."),
+      ),
     }),
   ),
   acknowledged: optional(
@@ -122,7 +128,8 @@ const partnerEntries = {
     v.pipe(
       timeShape,
       v.description(
-        "After this time, the partner may have purged deletions that this node has not seen. Each pull postpones it.",
+        "After this time, the partner may have purged deletions that this node has not received. " +
+          "Each pull extends the deadline.",
       ),
     ),
   ),
@@ -166,14 +173,20 @@ const ruvRowShape = shape({ seen: timeShape, purged: optional(timeShape) });
 
 const rollbackShape = shape({
   noticedAt: timeShape,
-  origin: v.pipe(v.string(), v.description("The partner that revealed the rollback.")),
-  lostUntil: v.pipe(timeShape, v.description("The time of the newest local write that the disk no longer had.")),
-  recoveredEntries: v.pipe(count, v.description("The number of entries for which partners have returned lost writes.")),
+  origin: v.pipe(v.string(), v.description("The partner through which the rollback was detected.")),
+  lostUntil: v.pipe(timeShape, v.description("The time of the newest local write that was lost in the rollback.")),
+  recoveredEntries: v.pipe(
+    count,
+    v.description("The number of entries whose lost writes have been recovered from partners."),
+  ),
   message: v.string(),
 });
 
 const serverLimitShape = shape({
-  serversMax: v.pipe(count, v.description("The number of servers that this node and all of its partners support.")),
+  serversMax: v.pipe(
+    count,
+    v.description("The maximum number of servers that this node and all of its partners support."),
+  ),
   isReached: v.pipe(v.boolean(), v.description("Whether this node is no longer protected against rollbacks.")),
   message: v.string(),
   remedy: v.string(),
@@ -194,7 +207,9 @@ const statusEntries = {
   version: v.string(),
   domainUuid: uuidShape,
   serverUuid: uuidShape,
-  writerUuid: optional(v.pipe(uuidShape, v.description("The UUID in the change IDs of new local writes."))),
+  writerUuid: optional(
+    v.pipe(uuidShape, v.description("The server UUID that is used in the change IDs of new local writes.")),
+  ),
   readOnly: v.pipe(v.boolean(), v.description("Whether local writes are rejected with `read_only`.")),
   totals: shape({ liveEntries: count, tombstones: count, recordBytes: count }),
   site: optional(
@@ -209,7 +224,7 @@ const statusEntries = {
     v.pipe(rollbackShape, v.description("Present if the node has detected a rollback of its disk since it started.")),
   ),
   serverLimit: optional(
-    v.pipe(serverLimitShape, v.description("Present once `servers` has reached a quarter of the supported number.")),
+    v.pipe(serverLimitShape, v.description("Present once `servers` has reached a quarter of the supported maximum.")),
   ),
   servers: v.pipe(
     count,
@@ -270,7 +285,8 @@ export const nodeStatusShape = shape({
     v.pipe(
       listOf(v.string()),
       v.description(
-        "The files of entries that a refresh or restore discarded. `concordat doctor` says how to recover them.",
+        "The files that contain entries discarded by a refresh or restore. " +
+          "`concordat doctor` explains how to recover them.",
       ),
     ),
   ),

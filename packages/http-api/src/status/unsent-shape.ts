@@ -4,7 +4,10 @@ import * as v from "valibot";
 export const unsentShape = shape({
   isSent: v.pipe(
     v.boolean(),
-    v.description("Whether a full node has the write of `token`. Without a token, whether it has all earlier writes."),
+    v.description(
+      "Whether the write identified by `token` has reached a full node. " +
+        "Without a token, whether all earlier writes have.",
+    ),
   ),
   entries: v.pipe(
     v.number(),
@@ -13,7 +16,7 @@ export const unsentShape = shape({
     v.description("The number of entries with local writes that no full node has acknowledged."),
   ),
   since: v.exactOptional(
-    v.pipe(timeShape, v.description("When the least recently written of these entries was last written.")),
+    v.pipe(timeShape, v.description("The oldest last-write time among the unacknowledged entries.")),
   ),
 });
 

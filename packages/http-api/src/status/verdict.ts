@@ -22,14 +22,14 @@ export const verdictOf = (
   if (worst) return `Attention: ${headlineOf(worst)}${andMore(otherTasks(worst, others))}; ${holding}.`;
   if (partners.length === 0) return `Running without partners, ${holding}.`;
 
-  // Ignore a site's links to the nodes that it does not follow, because those links are expected to be on standby.
+  // On a site, ignore the links to full nodes other than its hub, because those links are expected to be on standby.
   const relevant = site
     ? partners.filter(({ origin, state }) => state !== "away" || origin === site.follows)
     : partners;
   return `${linksText(relevant, node)}, ${holding}.`;
 };
 
-/** Summarizes links that need no attention. It says "all" only if every partner is connected. */
+/** Summarizes the state of healthy links. The summary uses the word "all" only if every partner is connected. */
 const linksText = (partners: readonly PartnerStatus[], node: NodeFacts | undefined): string => {
   const elsewhere = sitesOnlineElsewhere(node);
   const present = partners.filter((partner) => !isAbsent(partner));
@@ -54,7 +54,7 @@ const linksText = (partners: readonly PartnerStatus[], node: NodeFacts | undefin
     return `In sync with ${inSync.toLocaleString("en")} of ${total}${catchingUp}${remark}`;
   }
   if (pulled.length === 1) return `In sync with ${pulled[0]?.origin}${remark}`;
-  // A supply-only partner that is not currently pulling may be offline.
+  // Omit "all" if a supply-only partner is not currently pulling, because that partner may be offline.
   const isAll =
     remark === "" && present.every(({ state, isPulling }) => state !== "supply-only" || isPulling !== false);
   if (isAll && pulled.length === 2) return "In sync with both partners";
@@ -70,11 +70,11 @@ const isAbsent = ({ isPulling, origin, site, state }: PartnerStatus): boolean =>
 
 const isOutboundOnly = (origin: string): boolean => !origin.includes("://");
 
-/** The maximum number of absent partners to list by name in the summary. */
+/** The maximum number of disconnected partners to list by name in the summary. */
 const PARTNERS_NAMED_MAX = 3;
 
 const missingText = (missing: readonly PartnerStatus[], node: NodeFacts | undefined): string => {
-  // Say "offline" only for sites. Any other partner may be connected to another node without the daemon knowing.
+  // Use "offline" only for sites. The daemon cannot tell whether any other partner is connected to a different node.
   const state = node?.sites && missing.every(({ site }) => site) ? "offline" : "not connected";
   const names = missing.map(({ origin }) => origin);
   const subject = names.length > PARTNERS_NAMED_MAX ? names.length.toLocaleString("en") : names.join(", ");
@@ -94,7 +94,7 @@ const headlineOf = ({ code, about, message, headline }: Condition): string => {
   return headline ?? kind.headline?.replace("*", () => about) ?? message;
 };
 
-/** Counts the additional problems. Conditions that share a remedy count as one. */
+/** Counts the problems other than the worst one. Conditions with the same remedy are counted once. */
 const otherTasks = (worst: Condition, others: readonly Condition[]): number =>
   new Set([worst, ...others].map(({ remedy }) => remedyText(remedy))).size - 1;
 

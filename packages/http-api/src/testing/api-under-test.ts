@@ -66,7 +66,7 @@ const ANSWERS: readonly (readonly [RegExp, v.GenericSchema])[] = [
 
 const NO_METRICS: ApiMetrics = { text: async () => "", observeRequest: () => undefined };
 
-/** Checks that the response is a complete problem, and returns its status, code and members. */
+/** Checks that the response is a well-formed problem+json document, and returns its status, code and other fields. */
 export const problemOf = async (response: Response): Promise<{ status: number; code: string; detail: string }> => {
   if (response.headers.get("Content-Type") !== "application/problem+json") {
     throw new Error(`Expected a problem+json response, but got status ${response.status}: ${await response.text()}`);

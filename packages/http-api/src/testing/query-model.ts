@@ -1,4 +1,4 @@
-// A reference model of queries, for the property test that compares the library and the HTTP API with it. It shares no
+// A reference implementation of queries. A property test compares the library and the HTTP API against it. It shares no
 // code with the query engine.
 
 export type Scalar = string | number;

@@ -5,7 +5,7 @@ export const TOKEN_SCOPES = ["monitor", "read", "write"] as const;
 /** The permissions of an access token. */
 export type TokenScope = (typeof TOKEN_SCOPES)[number];
 
-/** The stored record of a token, which is enough to recognise the token but not to recreate it. */
+/** The stored record of a token. The record is sufficient to verify the token, but not to reconstruct it. */
 export interface TokenRecord {
   readonly name: string;
   readonly scope: TokenScope;
@@ -19,8 +19,8 @@ export interface TokenRecord {
 }
 
 /**
- * Returns the key under which the use of a token is recorded. A cluster token can have the same name as another token.
- *
+ * Returns the key under which a token's usage is recorded. The name alone is not enough, because a cluster token can
+ * have the same name as another token.
  * @internal
  */
 export const tokenUseKey = ({ everywhere, name, sha256 }: TokenRecord): string =>

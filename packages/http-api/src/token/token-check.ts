@@ -31,7 +31,7 @@ export class TokenCheck {
   constructor(
     private readonly store: TokenStore,
     private readonly nowMs: () => number,
-    /** Called when a use cannot be recorded. The request succeeds anyway. */
+    /** Called when a token's usage cannot be recorded. The request succeeds anyway. */
     private readonly onNoteFailed: (error: unknown) => void,
   ) {}
 
@@ -49,7 +49,10 @@ export class TokenCheck {
     return { kind: "valid", record };
   }
 
-  /** Returns when a client last sent this token after it had expired. `name` is as in `TokenStore.noteUse`. */
+  /**
+   * Returns when a client last tried to use this token after it had expired. `name` has the same format as in
+   * `TokenStore.noteUse`.
+   */
   refusedAtMs(name: string): number | undefined {
     return this.#expiredAtMs.get(name);
   }

@@ -24,9 +24,9 @@ export interface CellRules {
   /** Whether the column's cells are kept as strings. */
   readonly isText: boolean;
   readonly decimal: DecimalSign | undefined;
-  /** Whether localised words such as WAHR and VRAI are read as booleans. */
+  /** Whether localised words for true and false, such as WAHR and VRAI, are read as booleans. */
   readonly hasTruths: boolean;
-  /** The cells that mean "no value", if the user has replaced `DEFAULT_NULLS`. */
+  /** The cell values that represent a missing value, if the user has overridden `DEFAULT_NULLS`. */
   readonly nulls?: readonly string[] | undefined;
 }
 
@@ -37,7 +37,7 @@ export interface CellRules {
  */
 export const DEFAULT_NULLS: readonly string[] = ["NULL", "\\N"];
 
-/** Writes a string in the notation that spreadsheets use for literal text, which is never read as a null. */
+/** Wraps a string in the spreadsheet notation for literal text. A cell in this notation is never read as null. */
 export const literalCell = (cell: string): string => `="${cell}"`;
 
 const literalIn = (cell: string): string | undefined => /^="(.*)"$/s.exec(cell)?.[1];
@@ -118,8 +118,8 @@ export const hasTruths = (cells: readonly string[]): boolean =>
   TRUTHS.some((words) => words.every((word) => cells.includes(word)));
 
 /**
- * Returns a canonical form of a cell, which does not depend on how a spreadsheet saved the cell. The second argument is
- * the cell parsed without `isText`.
+ * Returns a canonical form of a cell that is independent of spreadsheet formatting. The second argument is the result
+ * of parsing the cell with `isText` off.
  */
 export const canonicalCell = (cell: string, { type, json }: Cell): string => {
   if (typeof json !== "string") return type === "empty" ? "" : JSON.stringify(json);

@@ -49,7 +49,7 @@ const asNull = (cell: string): string => `read it as empty with --null ${optionV
 const keep = (column: Column): string => `import the column as strings with ${asText(column)}`;
 
 /**
- * Detects the decimal separator from numbers that can be read in only one way. Returns `undefined` if the cells are
+ * Detects the decimal separator from the unambiguous numbers in `cells`. Returns `undefined` if the cells are
  * inconclusive.
  */
 export const decimalOf = (cells: readonly string[]): DecimalSign | undefined => {

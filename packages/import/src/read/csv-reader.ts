@@ -19,7 +19,10 @@ export class CsvReader extends Parser {
   #unsplit: string | undefined = "";
   #linesSplit = 0;
 
-  /** @param nulls the cells that mean "no value". If such a cell is quoted, the reader returns it as literal text. */
+  /**
+   * @param nulls the cell values that represent a missing value. If such a cell is quoted, the reader returns it as
+   * literal text.
+   */
   constructor(
     private readonly delimiter: string,
     private readonly nulls = DEFAULT_NULLS,
@@ -57,7 +60,10 @@ export class CsvReader extends Parser {
     return true;
   }
 
-  /** Parses a row again to find its quoted cells. Asking the parser about every cell of a file would be much slower. */
+  /**
+   * Reparses a row to find out which of its cells are quoted. Requesting that information for every cell in the file
+   * would be much slower.
+   */
   #withLiterals(record: readonly string[], raw: string): readonly string[] {
     const quoted = new Set<number>();
     parse(raw, {
@@ -80,5 +86,5 @@ const optionsFor = (delimiter: string): Options => ({
   trim: true,
 });
 
-/** Lines longer than this go to the full parser, which enforces the size limit. */
+/** Lines longer than this are passed to the full parser, which enforces the size limit. */
 const LINE_MAX = 64 * 1024;

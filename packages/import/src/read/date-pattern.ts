@@ -1,23 +1,24 @@
 import { DEFAULT_NULLS, quoted, readCell } from "./cell.js";
 import { UnclearFile } from "./import-options.js";
 
-/** How the dates of one column are written. */
+/** The date format of one column. */
 export interface DatePattern {
   readonly column: string;
-  /** The order of the parts and their separator, such as `DD/MM/YYYY`. */
+  /** The order of day, month and year, and the separator between them, such as `DD/MM/YYYY`. */
   readonly pattern: string;
 }
 
 const PATTERNS = /^(?:DD([-./]?)MM\1YYYY|MM([-./]?)DD\2YYYY|YYYY([-./]?)MM\3DD)$/;
 
-/** Parses a value of the option `--date`. Throws `UnclearFile` if it is malformed. */
+/** Parses the value of a `--date` option. Throws `UnclearFile` if the value is malformed. */
 export const parseDatePattern = (option: string): DatePattern => {
   const at = option.lastIndexOf("=");
   const pattern = option.slice(at + 1).toUpperCase();
   if (at > 0 && PATTERNS.test(pattern)) return { column: option.slice(0, at), pattern };
   throw new UnclearFile(
-    `the option --date ${quoted(option)} is not a column with a date pattern`,
-    "Write it like --date issued=DD/MM/YYYY. The order may also be MM/DD/YYYY or YYYY/MM/DD, and the separator a dot, a hyphen or nothing.",
+    `the option --date ${quoted(option)} is not of the form COLUMN=PATTERN`,
+    "Use the form --date issued=DD/MM/YYYY. " +
+      "The order can also be MM/DD/YYYY or YYYY/MM/DD, and the separator can be a dot or a hyphen, or omitted.",
   );
 };
 
@@ -54,7 +55,7 @@ const dateConverter = (pattern: string): ((text: string) => string | undefined) 
   return (text) => {
     const { year, month = "", day = "", hour, rest } = expression.exec(text.trim())?.groups ?? {};
     const iso = `${year}-${month.padStart(2, "0")}-${day.padStart(2, "0")}`;
-    // JavaScript reads 30 February as a day in March.
+    // Check the day, because `Date` rolls an invalid date such as 30 February over into March.
     if (year === undefined || new Date(iso).getUTCDate() !== Number(day)) return undefined;
     return hour === undefined ? iso : `${iso} ${hour.padStart(2, "0")}${rest}`;
   };

@@ -32,7 +32,7 @@ export const decisionOf = (plan: SentRows, imports: readonly ImportSummary[], fi
   const doubt = plan.doubt(ofFile.length > 0);
   if (doubt) return { kind: "doubt", doubt };
   if (plan.badRow || (counts.changed > 0 && plan.isEdited)) return { kind: "write" };
-  // If the same path has since been imported with different rows, these rows count as new again.
+  // An earlier import of these rows is ignored if the same path has since been imported with different rows.
   const isKnown = standing.some((one) => one.print === plan.print && ofFile.indexOf(one) < 1);
   const isBehind = rows.exported > 0 && counts.kept + counts.deleted > 0;
   // Check this before counting new rows, because applications may append their own lines to an export.

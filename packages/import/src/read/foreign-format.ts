@@ -1,17 +1,17 @@
 import { CommandError, forShell } from "@concordat/system";
 import { UnclearFile } from "./import-options.js";
 
-/** A file format: its description, how its files start, and what the user should do with such a file. */
+/** A file format, consisting of a description, the signature at the start of such a file, and advice for the user. */
 type Format = readonly [name: string, beginning: string | RegExp, remedy: string];
 
 const formatOf = (formats: readonly Format[], head: string): Format | undefined =>
   formats.find(([, beginning]) => (typeof beginning === "string" ? head.startsWith(beginning) : beginning.test(head)));
 
-/** Throws `UnclearFile` if the file starts like a known binary format. */
+/** Throws `UnclearFile` if the file starts with the signature of a known binary format. */
 export const expectText = (head: Buffer): void =>
   refuse(formatOf(BINARY, head.toString("latin1", 0, 20)) ?? (isBson(head) ? BSON : undefined));
 
-/** Throws `UnclearFile` if the text starts like an unsupported format that cannot be mistaken for CSV. */
+/** Throws `UnclearFile` if the start of the text matches an unsupported format that cannot be mistaken for CSV. */
 export const expectNoOtherText = (head: string): void => refuse(formatOf(TEXTS, head));
 
 /** Throws `UnclearFile` if the text looks like YAML. Call this only after ruling out CSV. */
@@ -36,7 +36,7 @@ const WRITE_JSON = 'Convert it to UTF-8 JSON with one entry per line, such as {"
 const WRITE_TABLE = "Export it as CSV from the application that created it.";
 
 /**
- * Builds the remedy that tells the user how to convert a file. If the shell cannot pipe the data, the remedy uses an
+ * Builds the remedy that explains how to convert a file. If the shell cannot pipe the data, the remedy uses an
  * intermediate file.
  */
 const converted = (command: string, piped: string, toFile: string): string =>
@@ -72,7 +72,10 @@ const BINARY: readonly Format[] = [
 ];
 const BSON: Format = ["BSON", "", converted("import --bare", "bsondump FILE", "bsondump --outFile rows.json FILE")];
 
-/** The unsupported text formats. The order matters, because a pattern may also match later formats. */
+/**
+ * The unsupported text formats. The order matters, because one format's pattern may also match formats later in the
+ * list.
+ */
 const TEXTS: readonly Format[] = [
   ["a Markdown code block", /^\s*(?:```|~~~)/, "Remove the lines that contain ``` or ~~~."],
   ["an address book (vCard)", /^\s*BEGIN:VCARD/i, WRITE_TABLE],

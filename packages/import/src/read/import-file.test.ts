@@ -88,7 +88,7 @@ it.each([
   ["issued=MM/DD/YYYY", "13/04/2026", "not a date of the form"],
   ["issued=DD/MM/YYYY", "30/02/2026", "not a date of the form"],
   ["issued=DD/MM/YYYY", "03/04/26", "not a date of the form"],
-  ["issued=DD/MM/YY", "03/04/26", "date pattern"],
+  ["issued=DD/MM/YY", "03/04/26", "COLUMN=PATTERN"],
   ["paid=DD/MM/YYYY", "03/04/2026", "does not exist"],
 ])("--date %s rejects a file with the cell %s, and imports nothing", async (pattern, cell, message) => {
   const { replica, importing } = await openImporter();

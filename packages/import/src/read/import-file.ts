@@ -6,7 +6,7 @@ import type { MatchOptions } from "./refusals.js";
 import { runImport } from "./run-import.js";
 
 /**
- * The options of `importFile`. Each has the meaning of the `concordat import` flag with the same name.
+ * Options for `importFile`. Each option corresponds to the `concordat import` flag of the same name.
  *
  * @internal
  */
@@ -15,7 +15,7 @@ export interface FileImportOptions extends Omit<MatchOptions, "textsAmong"> {
 }
 
 /**
- * What an import wrote, or what a dry run would write.
+ * A summary of the changes that an import made, or would make in the case of a dry run.
  *
  * @internal
  */

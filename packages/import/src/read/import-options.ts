@@ -16,14 +16,14 @@ export interface ImportOptions {
   /** The columns to convert to ISO dates, each with the pattern of its dates, as in `issued=DD/MM/YYYY`. */
   readonly date?: readonly string[] | undefined;
   readonly decimal?: DecimalSign | undefined;
-  /** The unquoted CSV cells that mean "no value". The default is `NULL` and `\N`. */
+  /** The unquoted CSV cell values that represent a missing value. The defaults are `NULL` and `\N`. */
   readonly null?: readonly string[] | undefined;
 }
 
 /** The schema settings that affect an import, by attribute name. */
 export type Schema = Readonly<Record<string, { readonly merge: string; readonly unique?: boolean | undefined }>>;
 
-/** A node's schema, as `GET /v1/schema` returns it. */
+/** A node's schema, as returned by `GET /v1/schema`. */
 export interface NodeSchema {
   readonly attributes: Schema;
   readonly kinds?: Readonly<Record<string, Schema>>;
@@ -45,8 +45,8 @@ export const rulesOfAll = ({ attributes, kinds = {} }: NodeSchema): Schema =>
 export const CORRECT = "Correct the file.";
 
 /**
- * An error about a file or row that cannot be read until the user corrects it or passes more options. The message is a
- * clause that follows the file name or line number.
+ * An error for a file or row that cannot be read until the user corrects it or passes more options. The message is a
+ * sentence fragment, to be appended to the file name or line number.
  */
 export class UnclearFile extends Error {
   constructor(

@@ -21,7 +21,7 @@ export interface ImportTarget {
   schema(): Promise<Schema>;
   /** Lists the recorded imports, newest first. */
   imports(): Promise<readonly ImportSummary[]>;
-  /** Returns the attributes in `names` that already hold strings. */
+  /** Returns the attributes in `names` whose existing values are strings. */
   textsAmong(names: readonly string[], kind: string | undefined): Promise<readonly string[]>;
   /** Returns the function that sends the batches of one import. */
   sender(request: SendOptions["request"]): Promise<SendOptions["post"]>;

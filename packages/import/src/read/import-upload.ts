@@ -6,7 +6,7 @@ import { type ImportRun, type RunOptions, runImport } from "./run-import.js";
 import type { RowExample } from "./sent-rows.js";
 
 /**
- * The options of `importUpload`. Apart from `name`, each has the meaning of the `concordat import` flag.
+ * Options for `importUpload`. Except for `name`, each option corresponds to a `concordat import` flag.
  *
  * @internal
  */
@@ -18,7 +18,7 @@ export type UploadOptions = Omit<RunOptions, "file" | "putsBack" | "textsAmong">
  * @internal
  */
 export interface UploadReport {
-  /** How the file is read. It is absent if the format is unclear. */
+  /** The detected file format. It is absent if the format could not be determined. */
   readonly format?: UploadFormat;
   readonly outcome?: UploadOutcome;
   /** Why the import stopped or would stop. The remedy names the options that resolve the problem. */
@@ -36,7 +36,7 @@ export interface UploadFormat {
 
 /** @internal */
 export interface UploadOutcome {
-  /** The ID for undoing the import. It is absent if nothing was written. */
+  /** The ID to use to undo the import. It is absent if nothing was written. */
   readonly id: string | undefined;
   readonly created: number;
   readonly updated: number;
@@ -54,8 +54,8 @@ export interface UploadOutcome {
   /** The first few values that the file changes. */
   readonly edits: readonly UploadedValue[];
   /**
-   * In a dry run, a hash of all values that the file replaces, except counters. Two dry runs of one file have different
-   * hashes if someone has changed one of those values in the meantime.
+   * In a dry run, a hash of all values that the import would overwrite, except counters. Two dry runs of the same file
+   * have different hashes if any of those values was changed in between.
    */
   readonly replacedHash: number;
   /** The first few database values that are kept even though the file has different values. */
@@ -87,7 +87,8 @@ export const importUpload = async (
   try {
     const opened = await openUpload(name, bytes, { ...options, textsAmong }, await target.schema());
     read = { format: formatOf(opened) };
-    // Only `replace` overwrites other people's changes, so that a real run never does more than its dry run showed.
+    // Overwrite other people's changes only if `replace` is set, so that a real import never changes more than its dry
+    // run reported.
     const run = await runImport(target, opened, { ...options, file: name, putsBack: dryRun });
     const format = formatOf(opened);
     return { format: { ...format, notes: [...format.notes, ...run.warnings] }, outcome: outcomeOf(run) };

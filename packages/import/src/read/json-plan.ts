@@ -27,7 +27,8 @@ const DOCUMENTS = /^\s*(?:\[|\{(?:[^\n]*[{,])?[^\S\n]*\n\s*["}]|\{[^\n]*\[[^\S\n
 export const planJson = (head: string, isWhole: boolean, { bare = false, rows }: ImportOptions): JsonPlan => {
   const { lists, isOneObject, beginning } = listsIn(head.trim(), isWhole);
   if (rows !== undefined) {
-    // In `data.users.doc`, the array may be `data.users` or `data.users.doc`. The file's content decides.
+    // Given a path such as `data.users.doc`, the array may be at `data.users` or at `data.users.doc`, so check the
+    // file's content.
     const list = lists.find(({ path }) => `${rows}.`.startsWith(`${path}.`))?.path ?? rows.replace(/\..*/s, "");
     if (isOneObject && !lists.some(({ path }) => path === list)) {
       const path = rows.split(".");
@@ -44,7 +45,8 @@ export const planJson = (head: string, isWhole: boolean, { bare = false, rows }:
       "one property per column",
       'Write one object per row instead. In pandas, use to_json(orient="records").',
     );
-  // With --bare, a nested array may just be part of one entry, unless it makes up most of the file.
+  // With --bare, a nested array may just be an attribute of a single entry, so ignore it unless it makes up most of the
+  // file.
   const taken = lists.filter(({ path, length }) => !bare || !path.includes(".") || length > 0.8 * head.length);
   const [list, table] = ["{", "["].map((sign) => taken.find(({ first }) => first === sign)?.path);
   if (list) {
@@ -60,8 +62,8 @@ export const planJson = (head: string, isWhole: boolean, { bare = false, rows }:
 };
 
 /**
- * Throws `UnclearFile` if an object holds one record per property, so that the object is not imported as a single
- * entry.
+ * Throws `UnclearFile` if each property of an object is a separate record. This prevents the whole object from being
+ * imported as a single entry.
  */
 const expectNoKeyedRows = (json: Json | undefined, path = ""): void => {
   if (!isJsonObject(json) || keyedRows(json) === undefined) return;
@@ -73,8 +75,8 @@ const expectNoKeyedRows = (json: Json | undefined, path = ""): void => {
 };
 
 /**
- * Returns the last part of a remedy, which tells the user to convert the file with a jq filter and pass the result to a
- * command.
+ * Returns the end of a remedy message, which tells the user to convert the file with a jq filter and pass the result to
+ * a command.
  */
 const withJq = (option: string, filter: string, command: string): string =>
   forShell({
@@ -99,8 +101,9 @@ const keyedRows = (json: Json | undefined, path = ""): string | undefined => {
 };
 
 /**
- * Returns the properties of the first object that hold arrays, longest first, and whether the file contains only that
- * object. `beginning` is the object up to the end of its last complete nested object, closed so that it is valid JSON.
+ * Returns the array-valued properties of the file's first object, longest first, and whether the file contains only
+ * that object. `beginning` is a prefix of the object that ends after its last complete nested object, with closing
+ * brackets added to make it valid JSON.
  */
 const listsIn = (head: string, isWhole: boolean) => {
   const walk = new MemberWalk();

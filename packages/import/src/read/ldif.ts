@@ -9,10 +9,10 @@ import { ENTRY_BYTES_MAX, inLine, type Row, typedUuid } from "./row.js";
 export interface LdifPlan {
   readonly kind: "ldif";
   /**
-   * The attributes that are always imported as arrays, because they are sets or some entry has several values for them.
+   * The attributes that are always imported as arrays, because they are sets or are multi-valued in at least one entry.
    */
   readonly lists: readonly string[];
-  /** The database's spelling of each attribute name that the file writes in a different case. */
+  /** For attribute names whose case differs between the file and the database, the spelling that the database uses. */
   readonly spellings?: readonly string[];
 }
 
@@ -24,7 +24,9 @@ export const planLdif = (head: string, schema: Schema): LdifPlan | undefined => 
   return { kind: "ldif", lists: [...lists] };
 };
 
-/** Completes a plan from the whole file, because an attribute may get its second value only in the last entry. */
+/**
+ * Scans the whole file to finalise a plan, because an attribute may turn out to be multi-valued only in the last entry.
+ */
 export const planWholeLdif = async (text: AsyncIterable<string>, plan: LdifPlan): Promise<LdifPlan> => {
   const lists = new Set(plan.lists);
   const read = recordReader();
@@ -32,7 +34,7 @@ export const planWholeLdif = async (text: AsyncIterable<string>, plan: LdifPlan)
     for await (const lines of textLines(text, ENTRY_BYTES_MAX)) addLists(lists, lines.flatMap(read));
     addLists(lists, read(""));
   } catch (error) {
-    // Ignore a malformed record here. The error is reported later, when the rows are read up to that record.
+    // Ignore a malformed record here. The error is reported later, when the import reaches that record.
     if (!(error instanceof TextError)) throw error;
   }
   return { kind: "ldif", lists: [...lists] };

@@ -63,7 +63,7 @@ export async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerat
   const { first, all } = await headOf(chunks, 2);
   if (!isGzip(Buffer.concat(first, 2))) return yield* all;
   const gunzip = createGunzip();
-  // An input error also ends the loop below, so it can be ignored here.
+  // An input error is also thrown by the read below, so the error can be ignored here.
   pipeline(Readable.from(all, { objectMode: false }), gunzip).catch(() => undefined);
   try {
     // The data may be compressed more than once.

@@ -49,7 +49,8 @@ export interface OpenOptions extends ImportOptions {
   readonly encoding?: string | undefined;
   readonly key?: string | false | undefined;
   /**
-   * Returns the columns in `names` that already hold strings in the database. These columns are imported as strings.
+   * Returns the columns in `names` whose existing values in the database are strings. These columns are imported as
+   * strings.
    */
   readonly textsAmong?: (names: readonly string[]) => Promise<readonly string[]>;
 }
@@ -58,7 +59,10 @@ export interface OpenOptions extends ImportOptions {
 const HEAD_BYTES = 256 * 1024;
 /** The maximum number of bytes from a pipe that are buffered so that they can be read twice. */
 const HELD_BYTES_MAX = 64 * 1024 * 1024;
-/** The chunk size of a file stream. An upload is read in the same chunks, so that it gets the same plan as the file. */
+/**
+ * The chunk size of a file stream. Uploads use the same chunk size, so that a file produces the same plan whether it is
+ * uploaded or read from disk.
+ */
 const CHUNK_BYTES = 64 * 1024;
 
 /**
@@ -86,7 +90,7 @@ export const openImport = async (file: string, options: OpenOptions, schema: Sch
   return { ...planned, close, progress: () => ({ bytes: source.bytesRead, bytesTotal }) };
 };
 
-/** Plans the import of a file that is held in memory. It throws the same errors as `openImport`. */
+/** Plans the import of an in-memory file. Throws the same errors as `openImport`. */
 export const openUpload = async (
   name: string,
   bytes: Uint8Array,
@@ -103,7 +107,7 @@ export const openUpload = async (
   return { ...planned, close: () => undefined, progress: () => ({ bytes: undefined, bytesTotal: bytes.length }) };
 };
 
-/** Plans an import from `bytes`. The function `again` reads the same bytes once more, for previews. */
+/** Plans an import from `bytes`. The `again` callback rereads the same bytes for previews. */
 const planTwice = async (
   bytes: AsyncIterable<Uint8Array>,
   again: () => AsyncIterable<Uint8Array>,
@@ -117,7 +121,7 @@ const planTwice = async (
     ...planned,
     plan,
     rowsBefore(this: PlannedBytes) {
-      // `compareFile` may have replaced the plan in a copy of this object.
+      // Use `this.plan`, because `compareFile` may have copied this object and given the copy a different plan.
       return rowsOf(textAgain(), this.plan);
     },
   };

@@ -212,7 +212,7 @@ it("rejects a JSON object with one property per record, even if the object exten
 it("reads an LDIF group with a very large number of members", async () => {
   const members = Array.from({ length: 200_000 }, (_, index) => `member: uid=${index}\n`).join("");
   const text = `dn: cn=all\n${members}`;
-  // Copying the values for each member, which takes quadratic time, would exceed the test's timeout.
+  // If the values were copied once per group member, the quadratic running time would exceed the test's timeout.
   const [group] = await readRows(rowsOf(strictTexts(inPieces(text, 65_536), "utf-8"), planOf(text)));
   expect(Object(group).member).toHaveLength(200_000);
 });

@@ -22,7 +22,7 @@ export const planImport = (head: string, isWhole: boolean, options: ImportOption
   const isTable = options.separator !== undefined || options.columns !== undefined;
   if (options.rows !== undefined || (!isTable && /^\s*(?:\[\s*[[{\]]|\{|$)/.test(head)))
     return planJson(head, isWhole, options);
-  // The fallback is JSON lines, because that reader gives the most useful error for a malformed line.
+  // Fall back to JSON Lines, because the JSON Lines reader gives the most useful error for a malformed line.
   const lines: JsonPlan = { kind: "json", layout: "lines", isBare: options.bare ?? false, rows: [] };
   if (!isTable) {
     const ldif = planLdif(head, schema);

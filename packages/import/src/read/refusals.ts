@@ -8,7 +8,7 @@ import type { ImportPlan } from "./plan.js";
 import type { Doubt, SentRows } from "./sent-rows.js";
 
 /**
- * The options that decide how rows are matched to entries.
+ * Options that control how rows are matched to entries.
  *
  * @internal
  */
@@ -30,7 +30,7 @@ export interface MatchOptions extends OpenOptions {
  */
 export const expectDecided = (file: string, plan: ImportPlan, sent: SentRows, options: MatchOptions): void => {
   if (sent.isNodeOld && (options.kind || options.area))
-    throw refusal(file, "the node is running an older version, which has no --kind and --area", RESTART);
+    throw refusal(file, "the node is running an older version that does not support --kind and --area", RESTART);
   if (plan.kind === "table") expectFittingColumns(file, plan, sent, options);
   expectOneList(file, plan.kind === "table", sent, options.replace);
   expectScopes(file, sent, options);
@@ -57,8 +57,8 @@ const expectFittingColumns = (
   sent: SentRows,
   options: MatchOptions,
 ): void => {
-  // Column names that the user passed with `--columns` are used as given, even if their case differs from an
-  // attribute's.
+  // Column names that the user passed with `--columns` are used as given, even if they differ only in case from an
+  // attribute name.
   const misfits = [...sent.misfits.values()].filter((one) => "type" in one || options.columns === undefined);
   if (misfits.length === 0) return;
   const names = columns.map(({ name }) => name);
@@ -92,7 +92,7 @@ const TYPE_WORDS: Readonly<Record<string, string>> = {
   date: "dates of the form YYYY-MM-DD",
 };
 
-/** Throws if new entries would lack the kind or the area that all matched entries have. */
+/** Throws if all matched entries share a kind or an area, but new entries would be created without it. */
 const expectScopes = (file: string, { scopes }: SentRows, options: MatchOptions): void => {
   const open = (["kind", "area"] as const).flatMap((name) => {
     const { matched, lacking } = scopes[name];
@@ -157,7 +157,7 @@ export const doubtRefusal = (file: string, doubt: Doubt): CommandError => {
   const remedy = [
     `To update the existing entries:  ${keyOption(doubt.key)}`,
     "To insert the rows as new ones:  --no-key",
-    "To also insert rows that other files have already imported:  --restart",
+    "To also insert rows already imported from other files:  --restart",
   ].join("\n");
   return new CommandError(`${doubtWords(file, doubt)} Nothing was imported.`, { code: "other_import", remedy });
 };
@@ -183,7 +183,7 @@ const refusedLine = ({ batch, error }: NonNullable<SentRows["failure"]>): string
 };
 
 /**
- * Returns the error that explains at which line an import would stop, or `undefined` if it would complete.
+ * Returns an error that reports the line at which the import would stop, or `undefined` if the import would complete.
  *
  * @internal
  */
@@ -209,7 +209,8 @@ export const dryRunFailure = (file: string, { failure, badRow }: Pick<SentRows, 
  */
 export const importFailure = (file: string, sent: SentRows, isCancelled: boolean): CommandError | undefined => {
   const { written, lastLineSent, failure } = sent;
-  // Rows are parsed ahead of sending, so a cancelled import may have seen a bad row that it never reached.
+  // Rows are parsed before they are sent, so a cancelled import may have parsed an invalid row beyond the point where
+  // it stopped. Ignore that row.
   const badRow = isCancelled ? undefined : sent.badRow;
   const lines = failure?.batch.map(({ line }) => formatCount(line)) ?? [];
   const next = lines[0] ?? formatCount(badRow?.line ?? lastLineSent + 1);

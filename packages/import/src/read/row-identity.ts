@@ -18,7 +18,7 @@ export class RowIdentity {
 
   /**
    * @param file the file's path, which version 0.2.0 included in its derived UUIDs
-   * @param scope the kind and area that the rows receive. Equal rows of different kinds are different entries.
+   * @param scope the kind and area to assign to the rows. Identical rows of different kinds map to different entries.
    */
   constructor(
     private readonly file: string,

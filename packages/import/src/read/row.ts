@@ -9,9 +9,7 @@ export type Row = { readonly [Name in keyof ImportRow]?: ImportRow[Name] | undef
   readonly attributes: ImportRow["attributes"];
   /** Whether the row has attributes with custom merge types, which this node cannot write. */
   readonly hasUnread?: boolean | undefined;
-  /**
-   * A canonical form of the row that does not depend on how a spreadsheet saved it. Defaults to the attributes as JSON.
-   */
+  /** A canonical form of the row that is independent of spreadsheet formatting. Defaults to the attributes as JSON. */
   readonly identity?: string | undefined;
   /** The first non-empty value of a CSV row. */
   readonly name?: string | undefined;

@@ -31,7 +31,7 @@ export interface RunOptions extends MatchOptions {
 }
 
 export interface ImportRun {
-  /** The ID for undoing the import. It is `undefined` if nothing was written. */
+  /** The ID to use to undo the import. It is `undefined` if nothing was written. */
   readonly id: Uuid | undefined;
   readonly decision: Decision;
   readonly sent: SentRows;
@@ -41,7 +41,7 @@ export interface ImportRun {
 }
 
 /**
- * Compares an opened file with the database, and then imports it without asking questions.
+ * Compares an opened file with the database, and then imports it without prompting the user.
  *
  * @throws CommandError if the import is ambiguous with the given options, or if a row is rejected
  */
@@ -49,7 +49,7 @@ export const runImport = async (target: ImportTarget, first: OpenedImport, optio
   const { name, file, dryRun, restart, putsBack } = options;
   const imports = await target.imports();
   const last = imports.find((one) => one.file === file);
-  // An interrupted import continues under its old ID, so that an undo covers both parts.
+  // A resumed import reuses the ID of the interrupted import, so that a single undo reverts both runs.
   const isResumed = last && !last.isComplete && last.undoneAt === undefined && file !== "-" && !restart;
   const attempt = randomUUID() as Uuid;
   const id = isResumed ? last.id : attempt;

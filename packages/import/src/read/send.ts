@@ -6,7 +6,7 @@ import { RowIdentity } from "./row-identity.js";
 import { type ImportBatch, type RowText, SentRows } from "./sent-rows.js";
 
 /**
- * The options for `sendRows`.
+ * Options for `sendRows`.
  *
  * @internal
  */
@@ -97,8 +97,8 @@ async function* batchesOf(
 }
 
 /**
- * Groups rows into batches. A large row gets its own batch, so that other rows are not rejected with it if it exceeds
- * the size limit.
+ * Groups rows into batches. A large row is put in its own batch, so that if it exceeds the size limit, no other rows
+ * are rejected with it.
  */
 class Batches {
   readonly all: RowText[][] = [];

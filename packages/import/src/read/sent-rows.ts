@@ -35,7 +35,7 @@ export type Doubt = Pick<SimilarRow, "operation" | "key" | "differs">;
 export type RowExample = DifferentValue & { readonly uuid: Uuid };
 
 /**
- * The maximum number of examples of each kind in an import report.
+ * The maximum number of examples per category in an import report.
  *
  * @internal
  */
@@ -50,7 +50,7 @@ const SIMILAR_MAX = 10_000;
  */
 export class SentRows {
   readonly counts: Record<RowOutcome, number> = { created: 0, changed: 0, same: 0, kept: 0, deleted: 0 };
-  /** The first few examples of each kind. `operation` holds the line number. */
+  /** The first few examples in each category. `operation` is the line number. */
   readonly examples: Record<"contested" | "edits", RowExample[]> = { contested: [], edits: [] };
   /** The lines that refer to the same entry as an earlier line. */
   readonly doubled: { count: number; firstLine: number } = { count: 0, firstLine: 0 };
@@ -63,9 +63,9 @@ export class SentRows {
    * rows from an export.
    */
   readonly rows: Record<"listed" | "keyed" | "exported", number> = { listed: 0, keyed: 0, exported: 0 };
-  /** The kinds and areas of the matched entries. `lacking` holds a line number. */
+  /** The kinds and areas of the matched entries. Here, `lacking` is a line number rather than a row index. */
   readonly scopes: Record<ScopeName, ScopeUse> = { kind: { matched: [] }, area: { matched: [] } };
-  /** The columns that do not fit the existing attributes, by name. */
+  /** The columns that are incompatible with existing attributes, keyed by name. */
   readonly misfits = new Map<string, ColumnMisfit>();
   /** Whether the node is too old to apply a kind or an area to the rows. */
   isNodeOld = false;
@@ -133,10 +133,10 @@ export class SentRows {
   }
 
   /**
-   * Returns a new row that may instead be an update to an existing entry. The likely key is the column in which the
-   * largest number of new rows match a similar entry. The first column is more likely to be chosen if some rows already
-   * exist as entries, or if the same file was imported before. If none of the rows exists as an entry yet, a row that
-   * starts with a different date is treated as the next record in a time series rather than as an update.
+   * Returns a new row that may actually be an update to an existing entry. The column in which the most new rows match
+   * a similar entry is assumed to be the key. The first column is favoured if some rows already exist as entries, or if
+   * the same file was imported before. If none of the rows exists as an entry yet, a row that starts with a different
+   * date is treated as the next record in a time series rather than as an update.
    */
   doubt(isSameFile: boolean): Doubt | undefined {
     const known = this.imported - this.counts.created;

@@ -29,7 +29,8 @@ export const layoutsOf = (head: string, options: ImportOptions): readonly TableL
     const layout = layoutOf(head, one, options);
     const widest = columns ? Number.POSITIVE_INFINITY : layout.names.length;
     const fitting = layout.rows.filter(({ record }) => record.length > 1 && record.length <= widest).length;
-    // In prose, every comma is followed by a space. In a real header row, no name contains a separator.
+    // Guard against false matches. In prose, every comma is followed by a space, and in a real header row, no column
+    // name contains a separator.
     const isLoose = one !== "|" && head.split(one).every((after, index) => index === 0 || /^[ \n]/.test(after));
     const isClean = !layout.names.some((name) => /[;\t,|]/.test(name));
     const rank = fitting + (isLoose ? 0 : HEAD_ROWS_MAX) + (isClean ? 2 * HEAD_ROWS_MAX : 0);
@@ -83,8 +84,9 @@ const indexOfNames = (rows: readonly CsvRow[]): number => {
 };
 
 /**
- * Returns whether a header row and most rows below it are wider than all lines above. The header row must also follow
- * an empty line or a comment, or sit above a column of values.
+ * Returns whether a candidate header row starts a separate table. The header row and most rows below it must have more
+ * cells than any line above. The header row must also follow an empty line or a comment, or have a column of data
+ * values below it.
  */
 const standsApart = (above: readonly CsvRow[], [names, ...below]: readonly CsvRow[]): boolean => {
   const last = above.at(-1);
@@ -97,7 +99,7 @@ const standsApart = (above: readonly CsvRow[], [names, ...below]: readonly CsvRo
   return firstLine > last.line + 1 || last.record[0]?.startsWith("#") || names.record.some(hasValues);
 };
 
-/** Parses the first rows. If the head ends inside a quoted cell, the rows before that cell are enough. */
+/** Parses the first rows. If `head` ends inside a quoted cell, only the rows before that cell are returned. */
 const rowsOf = (head: string, reader: CsvReader): readonly CsvRow[] => {
   if (reader.feed(head) === undefined) reader.feed(undefined);
   return reader.rows.filter(({ record }) => record.some((cell) => cell !== "") && !isDrawn(record));
@@ -119,8 +121,9 @@ const filled = (record: readonly string[]): readonly string[] => record.filter((
 const isNames = (record: readonly string[]): boolean => filled(record).length > 1 && strangeName(record) === undefined;
 
 /**
- * Returns the first cell that rules out a line as the header row. That cell is either a data value or a label such as
- * "As of:". A label counts if a date follows it, or if the line has only one other cell.
+ * Returns the first cell that disqualifies a line from being the header row. Such a cell is either a data value or a
+ * label such as "As of:". A cell is treated as a label only if it is followed by a date, or if the line has only one
+ * other cell.
  */
 export const strangeName = (record: readonly string[]): string | undefined => {
   const isLabel = (name: string, next = ""): boolean =>
@@ -146,8 +149,8 @@ const isValue = (name: string, index = 0): boolean =>
   /^\d{1,4}[-./]\d{1,2}[-./]\d{1,4}\b|^\S+@\S+\.\S+$|^(?:NULL|\\N|true|false)$/i.test(name);
 
 /**
- * Returns whether a line is decoration: the rule under the header or the row count that database clients print, or a
- * DOS end-of-file marker.
+ * Returns whether a line is only decoration: the horizontal rule or row count that database clients print, or a DOS
+ * end-of-file marker.
  */
 export const isDrawn = (record: readonly string[]): boolean =>
   (record.every((cell) => /^[-+:=]*$/.test(cell)) && record.some((cell) => cell.length > 1)) ||

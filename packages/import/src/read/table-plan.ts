@@ -16,11 +16,11 @@ export interface TablePlan extends Pick<TableLayout, "separator" | "linesAbove" 
   readonly kind: "table";
   readonly columns: readonly ColumnPlan[];
   readonly decimal: DecimalSign | undefined;
-  /** The unquoted cells that mean "no value", if the user has replaced the default. */
+  /** The unquoted cell values that represent a missing value, if the user has overridden the defaults. */
   readonly nulls?: readonly string[] | undefined;
   /** Whether rows omit the separators of trailing empty cells. */
   readonly hasShortRows: boolean;
-  /** Whether rows have a UUID column. Such rows change only the attributes that the columns name. */
+  /** Whether the file has a UUID column. If so, each row updates only the attributes that have a column in the file. */
   readonly hasUuids: boolean;
   /** Warnings about content that the user may not have intended. */
   readonly notes: readonly string[];
@@ -128,8 +128,8 @@ const columnsOf = (layout: TableLayout, options: ImportOptions, schema: Schema):
 };
 
 /**
- * A date pattern with day and month swapped still matches many dates, so test the whole sample before any row is
- * imported.
+ * A date pattern with the day and month swapped still matches many dates, so check the whole sample before importing
+ * any row.
  */
 const expectDates = (cells: readonly string[], read: (cell: string) => unknown): void => {
   try {

@@ -19,8 +19,8 @@ export async function* tableRows(text: AsyncIterable<string>, plan: TablePlan): 
   let lineBefore = 0;
   const recordAt = (index: number): readonly string[] => csv.rows[index]?.record ?? [];
   /**
-   * Returns whether a concatenated file starts at this row, either with the header row or with a title like the first
-   * file's.
+   * Returns whether another concatenated file starts at this row. Such a file starts with the header row, or with a
+   * title that resembles the first file's title.
    */
   const isAgain = (index: number): boolean =>
     isSameRow(recordAt(index), names) ||

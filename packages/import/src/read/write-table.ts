@@ -74,12 +74,12 @@ async function* entriesIn(lines: AsyncIterable<Uint8Array>): AsyncGenerator<Expo
     for (const line of group) yield parseTypedJson(line) as unknown as ExportedEntry;
 }
 
-/** If a map needs more columns than this, it may have different keys, such as serial numbers, in every entry. */
+/** A map that needs more columns than this may have different keys in every entry, such as serial numbers. */
 const COLUMNS_MAX = 20;
 
 /**
- * Assigns the values of an attribute to CSV columns. Each property of an object gets its own column, unless most
- * entries lack most of the properties.
+ * Assigns the values of an attribute to CSV columns. Each property of an object has its own column, unless the
+ * resulting columns would be mostly empty.
  */
 class AttributeColumns {
   /** The value types found in each column. */
@@ -112,8 +112,8 @@ class AttributeColumns {
 }
 
 /**
- * Quotes a cell that contains any usual separator, because a spreadsheet may split at several of them. A number with a
- * decimal comma stays unquoted, so that it is not taken for text.
+ * Quotes a cell that contains any common separator, because a spreadsheet may split on more than one separator. A
+ * number with a decimal comma is left unquoted, so that it is not read as text.
  */
 const quotedCell = (cell: string, separator: string): string => {
   const isNumber = separator !== "," && /^-?\d+,\d+$/.test(cell);

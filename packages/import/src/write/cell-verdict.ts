@@ -3,14 +3,14 @@ import { type Base, type Cell, nameOfCell } from "./cells.js";
 import { otherReading } from "./typed-row.js";
 
 /**
- * The outcome for a cell whose value differs between the file and the database. It is `taken` if only the file changed
- * it, `kept` if only the database did, and `contested` if both did.
+ * The outcome for a cell whose value differs between the file and the database. The verdict is `taken` if the cell was
+ * changed only in the file, `kept` if it was changed only in the database, and `contested` if it was changed in both.
  */
 export type Verdict = "taken" | "kept" | "contested";
 
 /**
- * Decides whether the file or the database changed a cell, by comparing both values with the merge base (a three-way
- * merge).
+ * Determines whether a cell was changed in the file or in the database, by comparing both values with the merge base (a
+ * three-way merge).
  *
  * @param keepsEmpty whether an empty cell is ignored when there is no base
  */

@@ -17,7 +17,7 @@ import { isEqual, shortHashOf, textOf } from "./print.js";
 export interface Cell {
   readonly name: string;
   readonly place: string;
-  /** The cell's path within the value of an attribute or map key. That value is merged as a whole. */
+  /** The cell's path within the value of an attribute or map key. The enclosing value is merged as a single unit. */
   readonly path: readonly string[];
   readonly file: Json | undefined;
   readonly here: Json | undefined;
@@ -66,7 +66,7 @@ export const isAsRow = (schema: Schema, row: ImportRow, { attributes, hiddenValu
   try {
     return cellsOf(schema, row, attributesToJson(attributes)).every(({ file, here }) => isEqual(file, here));
   } catch {
-    // The full comparison will report this row with its error.
+    // Ignore the error here. The full comparison will report it for this row.
     return false;
   }
 };
@@ -93,8 +93,8 @@ export const exportedBase = ({ uuid, base }: ImportRow): Base | undefined => {
 };
 
 /**
- * Summarises a row that has no UUID, for use as the merge base in the next import. The summary has each attribute name,
- * a hash of each cell, and the value of each counter.
+ * Summarises a row that has no UUID, for use as the merge base in the next import. The summary contains each attribute
+ * name, a hash of each cell, and the value of each counter.
  */
 export const rowHashesOf = (schema: Schema, uuid: string, row: ImportRow): Record<string, string> => {
   const prints: Record<string, string> = {};
@@ -112,9 +112,9 @@ export const rowHashesOf = (schema: Schema, uuid: string, row: ImportRow): Recor
 };
 
 /**
- * Returns the hashes that `export --csv` writes for one column, recording both that the column has a value and what
- * that value is. The elements of arrays and objects are also hashed individually, because they may be sets or maps. An
- * integer may be a counter, so it is written in full.
+ * Returns the hashes that `export --csv` writes for one column. They record both the presence of a value and the value
+ * itself. The elements of arrays and objects are also hashed individually, because they may be sets or maps. An integer
+ * may be a counter, so it is written in full instead of being hashed.
  */
 export const printsOfColumn = (uuid: string, path: readonly string[], json: Json): readonly string[] => {
   const name = path.join(WITHIN);
@@ -153,6 +153,6 @@ export const isTree = (json: Json | undefined): json is JsonObject => isJsonObje
 export const memberOf = (tree: Json | undefined, name: string): Json | undefined =>
   isJsonObject(tree) && Object.hasOwn(tree, name) ? tree[name] : undefined;
 
-/** Normalises JSON to the form that reading the stored value would return. */
+/** Normalises JSON to the form that it would have after being stored and read back. */
 const canonical = (json: Json | undefined, name: string): Json | undefined =>
   json && typeof json === "object" ? valueToJson(valueFromJson(json, `/attributes/${name}`)) : (json ?? undefined);

@@ -25,11 +25,11 @@ import { typedRow } from "./typed-row.js";
 
 /** The cells in which a row differs from its entry, grouped by which side changed them. */
 export interface ComparedRow {
-  /** The cells that only the file changed. */
+  /** The cells that were changed only in the file. */
   readonly taken: Cell[];
-  /** The cells that only the database changed. */
+  /** The cells that were changed only in the database. */
   readonly kept: Cell[];
-  /** The cells that both sides changed. */
+  /** The cells that were changed in both the file and the database. */
   readonly contested: Cell[];
   /**
    * The values to write for the `taken` cells, keyed by attribute, set element or map key. For a counter, this is the
@@ -42,7 +42,7 @@ export interface ComparedRow {
   readonly edits: readonly CounterEdit[];
   /** Whether the entry seems to be unrelated to the row. */
   readonly isUnlike: boolean;
-  /** Whether the row rules out that its file is an unedited export. */
+  /** Whether the row proves that the file is not an unedited export. */
   readonly isEdited: boolean;
 }
 
@@ -122,7 +122,8 @@ class RowComparison {
       if (prints && isCounter(schema, name)) prints[name] ||= notes.lastPrints(note, name)?.[name] ?? "";
     const { since, isDerived = false } = row;
     const had = Object.keys(this.#last ?? life.attributes);
-    // A row with a kind can match only entries of that kind, so it needs no check for an unrelated entry.
+    // A row with a kind can only match entries of that kind, so there is no need to check whether the entry is
+    // unrelated.
     const mayBeUnlike = isDerived && request.key !== undefined && (row.attributes.kind ?? null) === null;
     const isUnlike = mayBeUnlike && isAboutOthers(cells, had, request.isKeyRemembered);
     const isEdited =
@@ -131,7 +132,7 @@ class RowComparison {
   }
 
   /**
-   * Decides whether the file or the database changed a cell.
+   * Determines whether a cell was changed in the file or in the database.
    *
    * @param added the increment, if the cell is a counter
    */
@@ -195,7 +196,7 @@ class RowComparison {
 const isUuidOf = ({ uuid: own, former = [] }: ImportRow, uuid: Uuid): boolean =>
   uuid === own || former.some((one) => one === uuid || derivedUuid(one, "deleted") === uuid);
 
-/** Adds an empty cell for each attribute that the row removes by omitting it. */
+/** Adds an empty cell for each attribute that must be removed because the row omits it. */
 const withLacking = (notes: ImportNotes, row: ImportRow, { life, note }: NotedEntry): ImportRow => {
   const had = isWhole(row) ? life.attributes : row.isComplete && notes.lastPrints(note, Object.keys(row.attributes)[0]);
   const lacking = had ? Object.keys(life.attributes).filter((name) => Object.hasOwn(had, name)) : [];

@@ -12,7 +12,10 @@ export interface CounterEdit {
   readonly to: number;
 }
 
-/** Returns the counters of an exported CSV row. Exports from 0.3.0 do not record counter values, so they yield none. */
+/**
+ * Returns the counters in an exported CSV row. The result is empty for exports from version 0.3.0, which do not record
+ * counter values.
+ */
 export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportRow): readonly CounterEdit[] =>
   Object.entries(base === undefined ? {} : attributes).flatMap(([name, to]) => {
     if (typeof to !== "number" || !isCounter(schema, name)) return [];
@@ -26,9 +29,9 @@ export const counterEdits = (schema: Schema, { uuid, base, attributes }: ImportR
   });
 
 /**
- * Returns the value from which the increment for an edited counter is calculated, so that the edit is applied only
- * once. This is the exported value if the cell or the counter still has that value, and otherwise the last imported
- * value.
+ * Returns the baseline for calculating the increment of an edited counter, so that the edit is applied only once. The
+ * baseline is the exported value if the cell or the counter still equals it. Otherwise, the baseline is the last
+ * imported value.
  */
 export const countedFrom = ({ from, to }: CounterEdit, here: number, last = from): number =>
   from === to || from === here ? from : last;

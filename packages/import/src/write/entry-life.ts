@@ -37,7 +37,7 @@ interface Count extends OfChange {
   isBack?: true;
 }
 
-/** The local record that a node keeps for each entry that imports have written. */
+/** A node-local record that is stored for each entry written by an import. */
 export interface EntryNote {
   /** The import that created the entry, keyed by the ID of the change that created it. */
   makers: Record<string, string>;
@@ -62,7 +62,10 @@ export interface EntryNote {
   isTakenBack?: true | undefined;
   /** Set if a user had deleted the entry before an import restored it. */
   wasDeleted?: true | undefined;
-  /** The entry that a row or key value most recently matched. It is set only in the note for that row or key value. */
+  /**
+   * The entry that a row or key value most recently matched. This field is set only in notes that are keyed by a row or
+   * key value.
+   */
   means?: Uuid;
 }
 

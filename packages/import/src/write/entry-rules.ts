@@ -3,12 +3,15 @@ import { valueFromJson } from "@concordat/json";
 import { type DeclaredKind, declaredKinds, type Entry, type Replica, type Schema, type Uuid } from "@concordat/replica";
 
 /**
- * The maximum number of values per query. The limit is needed because a query repeats the lookup of all its values
- * after every few hundred results.
+ * The maximum number of values per query. The limit is needed because a query looks up all of its values again after
+ * every few hundred results.
  */
 const QUERY_VALUES_MAX = 200;
 
-/** Resolves the schema for each entry, by combining the global attribute settings with those of the entry's kind. */
+/**
+ * Resolves the schema for each entry, by combining the global attribute settings with the settings for the entry's
+ * kind.
+ */
 export class EntryRules {
   readonly #schemas: ReadonlyMap<DeclaredKind, Schema>;
 

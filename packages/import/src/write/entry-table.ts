@@ -9,7 +9,10 @@ const ENTRIES_MAX = 2 ** 25;
 
 const firstRecordOf = (text: string): number => (hashOf(text) >>> 2) * ENTRIES_MAX;
 
-/** The result limit, which is enough to tell that several entries share a string even if hashes collide. */
+/**
+ * The maximum number of results. This is enough to detect that several entries share a string, even if there are hash
+ * collisions.
+ */
 const FOUND_MAX = 8;
 
 /**
@@ -39,7 +42,10 @@ export class EntryTable {
     return new EntryTable(uuids, Float64Array.from(records).sort());
   }
 
-  /** Returns all entries that have `text`. A hash collision can occasionally add an entry with a different string. */
+  /**
+   * Returns all entries that are indexed under `text`. A hash collision can occasionally add an entry with a different
+   * string.
+   */
   *all(text: string): Generator<Uuid> {
     for (let skipped = 0; ; skipped += FOUND_MAX) {
       const some = this.get(text, skipped);
@@ -49,8 +55,8 @@ export class EntryTable {
   }
 
   /**
-   * Returns a few entries that have `text`, in order, after skipping the first `skipped`. A hash collision can
-   * occasionally add an entry with a different string.
+   * Returns a few of the entries that are indexed under `text`, in order, skipping the first `skipped` entries. A hash
+   * collision can occasionally add an entry with a different string.
    */
   get(text: string, skipped = 0): readonly Uuid[] {
     const records = this.records;

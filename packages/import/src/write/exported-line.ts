@@ -10,15 +10,15 @@ export interface LastWrite {
   readonly isCreation: boolean;
   /** Whether an earlier import of the same file made the write. */
   readonly isOfFile: boolean;
-  /** The exported line from which an import took the value. `replaced` is the value that the import overwrote. */
+  /** The exported line from which the value was imported. `replaced` is the value that the import overwrote. */
   readonly line: ImportedLine | undefined;
   readonly replaced: Json | undefined;
 }
 
 /**
- * Uses timestamps to decide whether the file or the database changed a cell, when an exported line differs from its
- * entry. The timestamp of a value is normally the time of its write. For an imported value, the timestamp of the
- * exported line is used instead.
+ * When an exported line differs from its entry, uses timestamps to determine whether a cell was changed in the file or
+ * in the database. A value's timestamp is normally the time at which it was written. For an imported value, the
+ * timestamp of the exported line is used instead.
  */
 export const verdictByTime = (since: number, { file }: Cell, write: LastWrite): Verdict => {
   const { micros, isCreation, line, replaced, isOfFile } = write;
@@ -32,8 +32,8 @@ export const verdictByTime = (since: number, { file }: Cell, write: LastWrite): 
 };
 
 /**
- * Returns whether a cell shows that the export was edited. A cell counts as edited if it differs from a stored value
- * that predates the export, or that was imported from another edit of the export. A cell also counts as edited if it
+ * Returns whether a cell indicates that the export was edited. This is the case if the cell differs from a stored value
+ * that either predates the export or was imported from another edited copy of it. It is also the case if the cell
  * equals a value that was written after the export, unless a revert wrote that value.
  */
 export const showsEdit = (since: number, { file, here }: Cell, write: LastWrite): boolean => {

@@ -13,7 +13,8 @@ export const importActor = (id: Uuid, file?: string): string => {
 };
 
 /**
- * Returns the actor under which an import's undo is recorded. It has the same prefix as the import's actor, so that a
- * revert by actor covers both, and does not subtract an increment that the undo has already subtracted.
+ * Returns the actor under which an import's undo is recorded. This actor has the same prefix as the import's actor, so
+ * a revert by actor covers both the import and the undo. Otherwise, the revert would subtract increments that the undo
+ * has already subtracted.
  */
 export const undoActor = (id: Uuid): string => `${importActor(id)} (undo)`;

@@ -197,8 +197,8 @@ export class ImportNotes {
   }
 
   /**
-   * Returns the entry that the row or key value identified by `name` last matched. In 0.3.0, `name` was the entry's own
-   * UUID.
+   * Returns the entry that was last matched by the row or key value identified by `name`. In version 0.3.0, `name` was
+   * the entry's own UUID.
    */
   async meantBy(name: Uuid): Promise<Uuid | undefined> {
     const isNoted = this.#entries.get(name)?.note !== undefined || this.#entries.get(name)?.text !== "";
@@ -208,8 +208,8 @@ export class ImportNotes {
   /**
    * Returns the note for an entry. Changes that the caller makes to the note are saved.
    *
-   * @param recovery the ID of an import that is recovering the entry after a restore. The entry's recorded rows whose
-   * changes were rolled back are reassigned to this import.
+   * @param recovery the ID of an import that is recovering the entry after a restore. If the restore rolled back the
+   * changes of any rows recorded in the note, those rows are reassigned to this import.
    */
   async of(uuid: Uuid, recovery?: string): Promise<EntryNote> {
     if (!this.#entries.has(uuid)) await this.load([uuid]);
@@ -252,7 +252,7 @@ export class ImportNotes {
    * Returns the hashes of the last imported row that had the attribute `name`, or of the last row if `name` is omitted.
    */
   lastPrints({ listed, makers }: EntryNote, name?: string): Record<string, string> | undefined {
-    // An entry that survives an undo keeps the values from the import that created it.
+    // If an entry survives an undo, it keeps the values from the import that created it, so that import still applies.
     const counts = (run: string): boolean => !this.isUndone(run) || Object.values(makers).includes(run);
     return listed.findLast(({ run, prints }) => counts(run) && (!name || Object.hasOwn(prints, name)))?.prints;
   }

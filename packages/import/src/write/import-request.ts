@@ -9,7 +9,7 @@ export interface ImportRow {
   /** Whether this is an exported entry, which may be larger than a single write normally allows. */
   readonly exported?: boolean;
   /**
-   * Whether the row changes only the attributes and nested properties that it names. A null value removes the attribute
+   * Whether the row changes only the attributes and nested properties that it lists. A null value removes the attribute
    * or property.
    */
   readonly isPart?: boolean;
@@ -36,13 +36,13 @@ export interface ImportRow {
   readonly isComplete?: boolean;
   /** The UUIDs that earlier versions derived for this row. */
   readonly former?: readonly Uuid[];
-  /** The stored state of an entry that a refresh or restore discarded, for recovering it. */
+  /** The stored state of an entry that was discarded by a refresh or restore. It is used to recover the entry. */
   readonly state?: string;
   /** Whether `state` describes a live entry rather than a deletion. */
   readonly isLive?: boolean;
 }
 
-/** One batch of rows from a file, with the options of its import. */
+/** One batch of rows from a file, together with the import options. */
 export interface ImportRequest {
   readonly id: Uuid;
   readonly file: string;
@@ -54,11 +54,11 @@ export interface ImportRequest {
    * `attempt`.
    */
   readonly attempt?: string | undefined;
-  /** The column that matches rows without a UUID to entries. If omitted, the node chooses one. */
+  /** The column used to match rows without a UUID to entries. If omitted, the node chooses a column. */
   readonly key?: string | undefined;
-  /** The kind of every row. A row that names another kind is rejected. */
+  /** The kind of every row. A row that specifies a different kind is rejected. */
   readonly kind?: string | undefined;
-  /** The area of every row. A row that names another area is rejected. */
+  /** The area of every row. A row that specifies a different area is rejected. */
   readonly area?: string | undefined;
   /** Whether the file's values win even if the entry was changed or deleted in the meantime. */
   readonly replaces?: boolean | undefined;
@@ -73,7 +73,7 @@ export interface ImportRequest {
   readonly isPlan?: boolean | undefined;
   /** Whether a dry run also checks the constraints, by writing the rows in a transaction that it rolls back. */
   readonly isTrial?: boolean | undefined;
-  /** Whether this request ends a dry run, and asks for the `missing` count. */
+  /** Whether this is the last request of a dry run. If so, the response includes the `missing` count. */
   readonly isEnd?: boolean | undefined;
 }
 
@@ -92,7 +92,10 @@ export interface ImportedRows {
   readonly contested: DifferentValue[];
   /** The first few values that the file changes. */
   readonly edits: DifferentValue[];
-  /** In a dry run, a hash of the values that the file replaces, except counters. Nodes up to 0.5.0 omit it. */
+  /**
+   * In a dry run, a hash of the values that the import would overwrite, except counters. Versions up to 0.5.0 omit this
+   * field.
+   */
   replacedHash?: number;
   /** New rows that resemble existing entries. Reported only by a dry run without a key. */
   readonly similar: SimilarRow[];
@@ -105,11 +108,11 @@ export interface ImportedRows {
   keyed: number;
   /** The number of entries that matched by key but seem unrelated to their rows. */
   unlike: number;
-  /** In a dry run, whether any row rules out that the file is an unedited export. */
+  /** In a dry run, whether any row proves that the file is not an unedited export. */
   isEdited: boolean;
   /** The kinds and areas of the matched entries and the new rows. Nodes up to version 0.4.0 omit this. */
   readonly scopes?: Readonly<Record<ScopeName, ScopeUse>>;
-  /** In a dry run, the columns that do not fit the existing attributes. */
+  /** In a dry run, the columns that are incompatible with existing attributes. */
   readonly misfits?: ColumnMisfit[];
   /** The number of entries that were created by earlier imports of the same data set but are no longer in the file. */
   missing?: number;
@@ -120,13 +123,16 @@ export type ScopeName = "kind" | "area";
 
 /** A summary of either the kinds or the areas that occur in a batch of rows. */
 export interface ScopeUse {
-  /** Up to two distinct kinds or areas among the matched entries. Null stands for an entry without a kind or area. */
+  /** Up to two distinct kinds or areas among the matched entries. Null represents an entry without a kind or area. */
   readonly matched: (string | null)[];
   /** The index of the first new row that lacks the kind or area. */
   lacking?: number | undefined;
 }
 
-/** A CSV column that differs from an existing attribute in the case of its name, or in its type. */
+/**
+ * A CSV column whose name differs only in case from an existing attribute, or whose type differs from the attribute's
+ * type.
+ */
 export type ColumnMisfit =
   | { readonly column: string; readonly spelling: string }
   | { readonly column: string; readonly type: string; readonly value: Json };
@@ -139,7 +145,10 @@ export interface SimilarRow {
   readonly key: string;
   /** Whether this is the leftmost column that may be the key. */
   readonly isFirst: boolean;
-  /** Whether the row and the entry agree in more than half of their shared attributes, or differ only in numbers. */
+  /**
+   * Whether the row and the entry have equal values for more than half of their shared attributes, or differ only in
+   * numeric values.
+   */
   readonly isAlike: boolean;
   /** Whether the row starts with a different date or number, which suggests the next event in a series. */
   readonly isNext: boolean;
@@ -159,7 +168,7 @@ export interface DifferentValue {
   readonly isSpoilt?: boolean | undefined;
 }
 
-/** Validates the body of an import request. Throws the problem `invalid_body` if it is malformed. */
+/** Validates the body of an import request. Throws an `invalid_body` problem if the body is malformed. */
 export const readImportRequest = (body: Json): ImportRequest => {
   const { id, file, line, rows } = Object(body) as Partial<ImportRequest>;
   const isRow = (row: Partial<ImportRow> | null) => parseUuid(String(row?.uuid)) && isJsonObject(row?.attributes);

@@ -28,8 +28,9 @@ import { typedRow } from "./typed-row.js";
 const EXAMPLES_MAX = 10;
 
 /**
- * Matches the name of the file in which a rejoining node saves the entries that other nodes have deleted. Version 0.2.0
- * included a `state` in each line, so only the file name distinguishes such a file from a file of discarded changes.
+ * Matches the name of the file in which a rejoining node saves entries that were deleted on other nodes. Version 0.2.0
+ * included a `state` in each line, so the file name is the only way to distinguish this file from a file of discarded
+ * changes.
  */
 const REMOVED_FILE = /(?:^|[\\/])removed-[^\\/]*$/;
 
@@ -75,7 +76,7 @@ class ImportStep {
     scopes: { kind: { matched: [] }, area: { matched: [] } },
     misfits: [],
   };
-  /** The state of each entry before it was recovered. The recovered state is visible only after the commit. */
+  /** The state of each entry before recovery. The recovered state is not visible until the transaction commits. */
   readonly recovered = new Map<Uuid, EntryLife | undefined>();
   /** The index of the row that is being compared. */
   at: number | undefined;
@@ -105,7 +106,8 @@ class ImportStep {
     });
     this.at = undefined;
     if (isPlan) answer.misfits.push(...(await search.columns.misfitsOf(rows, texts)));
-    // Outside a dry run, rows with a UUID need no search, because their entries are read during the write anyway.
+    // Except in a dry run, skip the search for rows with a UUID, because their entries are read during the write
+    // anyway.
     const found = await search.entriesOf(isPlan ? rows : rows.filter(({ isDerived }) => isDerived));
     const open = new Map<number, RowUuid>();
     for (const [at, row] of rows.entries()) {
@@ -154,7 +156,7 @@ class ImportStep {
     });
   }
 
-  /** Records the kind and area of the entry that a row matches. Also records if a new row lacks a kind or an area. */
+  /** Records the kind and area of a row's matching entry. For a new row, records whether it lacks a kind or an area. */
   #noteScope(key: RowKey, at: number, row: ImportRow, entry: Entry | undefined): void {
     const { scopes, outcomes } = this.answer;
     const isNew = row.isDerived && outcomes[at] === "created";
@@ -176,7 +178,8 @@ class ImportStep {
    */
   #isUpToDate(rules: EntryRules, row: ImportRow, hasKey: boolean, entry: Entry): boolean {
     const { isPlan, restarts } = this.request;
-    // Outside a dry run, an earlier row may change the same entry, and rows that match by key have to be recorded.
+    // Except in a dry run, two types of row cannot be skipped. A row with a UUID may refer to an entry that an earlier
+    // row changes, and a row that matches by key has to be recorded in the notes.
     const needsNotes = row.isDerived && !hasKey ? row.uuid !== entry.uuid || restarts : !isPlan;
     if (needsNotes || entry.modifiedAt.ts > (row.since ?? Number.POSITIVE_INFINITY)) return false;
     return isAsRow(rules.of(row.attributes), row, entry);
@@ -307,7 +310,7 @@ class ImportStep {
     return "created";
   }
 
-  /** Returns whether a row with a `state` restores its entry even though the entry was deleted. */
+  /** Returns whether a row with a `state` should restore its entry even though the entry was deleted. */
   async #overridesDeletion(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
     if (this.request.replaces) return true;
     if (!REMOVED_FILE.test(this.request.file)) return false;
@@ -344,7 +347,7 @@ class ImportStep {
   #show(examples: DifferentValue[], cells: readonly Cell[]): void {
     for (const cell of cells.slice(0, EXAMPLES_MAX - examples.length)) {
       const { here = null, file = null } = cell;
-      // Omit a set element from the name, because the example already shows it as the value.
+      // Leave the set element out of the name, because the example already displays the element as its value.
       const name = nameOfCell(cell)
         .replace(`${WITHIN}${JSON.stringify(here ?? file)}`, "")
         .replaceAll(WITHIN, ".");

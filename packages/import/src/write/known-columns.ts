@@ -3,13 +3,16 @@ import type { Replica } from "@concordat/replica";
 import { EntryRules } from "./entry-rules.js";
 import type { ColumnMisfit, ImportRow } from "./import-request.js";
 
-/** The number of entries that are read to learn which attributes exist. It bounds the cost in a large database. */
+/**
+ * The number of entries to sample when discovering which attributes exist. The limit bounds the cost in a large
+ * database.
+ */
 const ENTRIES_MAX = 10_000;
 
-/** The types of the values that each attribute has, as `typeOfValue` names them. */
+/** The value types found in each attribute, as returned by `typeOfValue`. */
 type AttributeTypes = Map<string, Set<string>>;
 
-/** Compares the names in a file with the attributes that the schema declares and that existing entries have. */
+/** Compares a file's column names with the attributes that are declared in the schema or used by existing entries. */
 export class KnownColumns {
   /**
    * The attributes of the sampled entries of each kind. The key `undefined` maps to the attributes of all sampled
@@ -20,8 +23,8 @@ export class KnownColumns {
   constructor(private readonly replica: Replica) {}
 
   /**
-   * Returns the columns that do not fit the attributes of their row's kind. Types are compared only for CSV, because
-   * the other formats have explicit types.
+   * Returns the columns that are incompatible with the attributes of the row's kind. Types are compared only for CSV,
+   * because the other formats have explicit types.
    *
    * @param texts the attributes that the user wants to import as strings
    */
@@ -63,7 +66,7 @@ const ISO_DATE = /^\d{4}-\d\d-\d\d(?:[ T]\d|$)/;
 /** Matches the dates that `--date` can convert, such as 03/04/2026, 2026.04.03 and 20260403. */
 const OTHER_DATE = /^(?:\d\d?[-./]\d\d?[-./]\d{4}|\d{4}[./]\d\d?[./]\d\d?|\d{8})(?:[ T]\d|$)/;
 
-/** Returns the type of a stored value as `typeof` names it, or `date` for a string that starts with an ISO date. */
+/** Returns the `typeof` result for a stored value, or `date` for a string that starts with an ISO date. */
 export const typeOfValue = (value: Json | undefined): string =>
   typeof value === "string" && ISO_DATE.test(value) ? "date" : typeof value;
 

@@ -4,12 +4,12 @@ import { isEqual } from "./print.js";
 
 /**
  * Returns whether a row without a kind seems unrelated to the entry that has the same key. A row seems unrelated if
- * only its key matches and it replaces several text values. One replaced text value is enough if the row also has
- * different columns. Numbers and dates are ignored, because they can all change at once.
+ * only its key matches and it would overwrite several text values. If the row also has different columns, one
+ * overwritten text value is enough. Numbers and dates are ignored, because a legitimate update may change all of them.
  *
  * @param had the columns of the previous import, or else the entry's attributes
- * @param isGuess whether the key was guessed rather than given for this file, in which case one replaced text value is
- * enough
+ * @param isGuess whether the key was guessed rather than specified for this file, in which case one overwritten text
+ * value is enough
  */
 export const isAboutOthers = (cells: readonly Cell[], had: readonly string[], isGuess = false): boolean => {
   const said = cells.filter(({ file }) => file !== undefined);

@@ -20,7 +20,7 @@ export const placesOf = (merge: Merge, name: string, json: Json | undefined): (r
   return Object.entries(keys).map(([key, one]) => [name + WITHIN + key, one]);
 };
 
-/** Splits an entry's attributes into places, according to their merge types. */
+/** Splits an entry's attributes into independently merged units (places), according to their merge types. */
 export const allPlaces = (schema: Schema, attributes: JsonObject): Places =>
   new Map(Object.entries(attributes).flatMap(([name, json]) => placesOf(mergeKindOf(schema, name), name, json)));
 
@@ -34,8 +34,8 @@ export const placeOf = (schema: Schema, place: string): Place => {
 };
 
 /**
- * Builds the changes that write a value to each place, or remove it if the value is undefined. For a counter, the value
- * is an increment.
+ * Builds the changes that write a value to each attribute, set element or map key in `writes`. An undefined value means
+ * removal. For a counter, the value is an increment.
  */
 export const changesOf = (schema: Schema, writes: ReadonlyMap<string, Json | undefined>): AttributeChanges => {
   const changes = new Map<string, unknown>();

@@ -1,8 +1,8 @@
 import { isJsonObject, type Json } from "@concordat/json";
 
 /**
- * Returns a 30-bit hash of the concatenated pieces. That is enough to detect a change, but too little to reveal the
- * value.
+ * Returns a 30-bit hash of the concatenated pieces. The hash is long enough to detect a change, but too short to reveal
+ * the value.
  */
 export const hashOf = (...pieces: readonly string[]): number => {
   let one = 0x811c9dc5 | 0;

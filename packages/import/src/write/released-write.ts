@@ -19,7 +19,8 @@ export const noteReleasedWrite = (note: EntryNote, life: EntryLife, { run, atMic
   for (const place of new Set([...former.keys(), ...life.here.keys()])) {
     const was = former.get(place);
     if (isCounter(life.schema, place)) {
-      // The import's increment cannot be separated from increments that others have made since.
+      // Skip a counter that others have changed since the import, because their increments cannot be separated from the
+      // import's increment.
       const later = note.counted.filter(({ name }) => name === place);
       if (later.length === 0 && !life.changeAt(place).startsWith(`${atMicros} `)) continue;
       const after = later.reduce((rest, { by }) => rest - by, Number(life.here.get(place) ?? 0));

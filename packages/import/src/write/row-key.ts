@@ -13,7 +13,7 @@ export class RowKey {
   /** Whether the key is unique across all kinds and areas. */
   readonly isUnique: boolean;
   readonly #status: Pick<ReplicaStatus, "domainUuid" | "site">;
-  /** The attribute that holds the area, if the cluster has sites or the import names an area. */
+  /** The area attribute, if the cluster has sites or the import specifies an area. */
   readonly #area: string | undefined;
 
   /**
@@ -47,8 +47,8 @@ export class RowKey {
   }
 
   /**
-   * Applies the import's kind and area to a row. Throws the problem `invalid_body` if the row specifies a different
-   * kind or area.
+   * Applies the import's kind and area to a row. Throws an `invalid_body` problem if the row specifies a different kind
+   * or area.
    */
   scoped(row: ImportRow): ImportRow {
     const { kind, area } = this.scope;
@@ -123,8 +123,8 @@ export class RowKey {
   }
 
   /**
-   * Derives the UUID for a new entry. It is the same on all nodes, but differs by domain, area, kind and set of
-   * columns.
+   * Derives the UUID for a new entry. The UUID is the same on all nodes, but depends on the domain, area, kind and set
+   * of columns.
    *
    * @param times how many other entries have had this key value before
    */

@@ -32,7 +32,7 @@ export class RowSearch {
   #byKey: Promise<EntryTable> | undefined;
   #similar: Promise<SimilarEntries> | undefined;
 
-  /** @param isBlank true if the node has no record of ever having held an entry */
+  /** @param isBlank true if there is no record that this node has ever stored an entry */
   private constructor(
     private readonly replica: Replica,
     private readonly request: SearchRequest,
@@ -77,7 +77,7 @@ export class RowSearch {
     const key: RowKey = this.#key;
     const found: FoundEntries = new Map();
     const hasValue = (row: ImportRow): boolean => key.valueIn(row) !== undefined;
-    // Try the derived UUID first, because the UUIDs of most entries were derived from their unique key values.
+    // Try the derived UUID first, because most entries have a UUID that was derived from their unique key value.
     const guessed = rows.filter((row) => key.isUnique || !hasValue(row));
     const own = await this.replica.getMany(guessed.map((row) => key.uuidOf(row)));
     for (const [at, row] of guessed.entries())
@@ -152,7 +152,8 @@ export class RowSearch {
     if (schema === undefined || (kind && more.length > 0) || values.some((json) => typeof json === "object")) return;
     const others = schema[key]?.type === undefined ? values.flatMap((json) => otherReading(json) ?? []) : [];
     return rules.entriesWith(key, [...values, ...others], kind).catch((error: unknown) => {
-      // A value of the wrong type is rejected when its row is written, and a new index may still be incomplete.
+      // Two errors can be ignored. A value of the wrong type is rejected later, when its row is written, and a new
+      // index may not be fully built yet.
       if (!["invalid_argument", "not_indexed"].includes(Object(error).code)) throw error;
       return undefined;
     });

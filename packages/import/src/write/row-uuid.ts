@@ -44,7 +44,7 @@ export class RowUuid {
     return notes.load(uuids, names);
   }
 
-  /** Returns the UUID of the row's entry. Throws the problem `invalid_body` if several entries have the row's key. */
+  /** Returns the UUID of the row's entry. Throws an `invalid_body` problem if several entries have the row's key. */
   async uuid(notes: ImportNotes): Promise<Uuid> {
     const { row, key, name, found } = this;
     if (!row.isDerived) return renamed(notes, row.uuid);
@@ -75,7 +75,8 @@ export class RowUuid {
   }
 
   /**
-   * Returns the entries that keyless imports created from rows with the same first value. Their UUIDs share a prefix.
+   * Returns the entries that were created by imports without a key, from rows with the same first value as this row.
+   * The UUIDs of these entries share a prefix.
    */
   async #withoutKey(notes: ImportNotes): Promise<readonly Uuid[]> {
     const names = Object.keys(this.row.attributes);
@@ -84,9 +85,9 @@ export class RowUuid {
   }
 
   /**
-   * Returns whether an entry is the one that the row describes, given that key values can be reused. A deleted entry
-   * that does not resemble the row counts as a different entity. An entry that now has a different key also counts as
-   * different, unless it was imported from this exact row.
+   * Returns whether a row and an entry describe the same entity, taking into account that key values can be reused. A
+   * deleted entry that does not resemble the row is treated as a different entity. So is an entry whose key has
+   * changed, unless it was imported from this exact row.
    */
   async #isSame(notes: ImportNotes, uuid: Uuid): Promise<boolean> {
     const { row, key } = this;

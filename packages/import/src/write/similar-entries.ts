@@ -9,14 +9,14 @@ import type { RowKey } from "./row-key.js";
 
 /** The number of attribute names is limited, because JSON rows may each have different properties. */
 const NAMES_MAX = 100;
-/** The number of entries to sample when testing whether a column repeats its values. */
+/** The number of entries to sample when checking a column for duplicate values. */
 const SAMPLE_MAX = 1_000;
 /** The maximum fraction of accidental duplicates that a key column may contain. */
 const REPEATED_MAX = 0.25;
 
 /**
- * Finds entries for the rows of a file without a key column. It finds identical entries, and also similar entries that
- * the rows may be intended to update.
+ * Finds matching entries for the rows of a file that has no key column. Matches include identical entries, and similar
+ * entries that the rows may be intended to update.
  */
 export class SimilarEntries {
   /**

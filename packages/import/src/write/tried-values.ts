@@ -5,13 +5,13 @@ import type { ImportRow } from "./import-request.js";
 import { textOf } from "./print.js";
 
 /**
- * The values of unique attributes that a dry run has written and rolled back. The database cannot detect a duplicate
- * across two batches, because each batch is rolled back.
+ * Tracks the unique values that a dry run has written. The database cannot detect duplicates across batches, because
+ * each batch of a dry run is rolled back.
  */
 export class TriedValues {
   readonly #owners = new Map<string, Uuid>();
 
-  /** Records a row's unique values. Throws the problem `invalid_body` if an earlier row has one of these values. */
+  /** Records a row's unique values. Throws an `invalid_body` problem if an earlier row has any of these values. */
   add(rules: EntryRules, uuid: Uuid, { attributes }: ImportRow): void {
     const schema = rules.of(attributes);
     for (const [name, json] of Object.entries(attributes)) {

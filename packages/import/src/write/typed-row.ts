@@ -6,9 +6,9 @@ import type { ImportRow } from "./import-request.js";
 import { WITHIN } from "./places.js";
 
 /**
- * Converts a row's values to the types that the entry would store. A CSV cell has no type of its own. It takes the type
- * that it was exported with, or else the schema's type, or else the type of the value that it replaces. This function
- * is pure.
+ * Converts a row's values to the types that the entry would store. A CSV cell has no type of its own, so the first of
+ * these that is available is used: the type that the cell was exported with, the type in the schema, or the type of the
+ * value that the cell replaces. This function is pure.
  *
  * @param texts the attributes whose cells are kept as strings, unless they are unchanged since the export
  */
@@ -80,8 +80,8 @@ const ENTRIES_MAX = 10_000;
 const VALUES_MAX = 100;
 
 /**
- * Returns the columns that hold strings. If the schema declares no type for a column, the column counts if most of a
- * sample of its stored values are strings.
+ * Returns the columns whose values are strings. If the schema declares no type for a column, the column is included if
+ * most of its sampled values are strings.
  *
  * @param kind the only kind to consider
  */

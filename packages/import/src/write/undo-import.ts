@@ -10,7 +10,7 @@ import { isEqual } from "./print.js";
 
 /** The result of undoing an import. */
 export interface UndoAnswer {
-  /** The number of entries that the import had created and that were removed. */
+  /** The number of entries created by the import that the undo removed. */
   readonly removed: number;
   /** The number of entries whose previous values were restored. */
   readonly restored: number;
@@ -141,7 +141,8 @@ class Undo {
     }
     const maker = note.makers[life.created];
     const writes = new Map<string, Json | undefined>();
-    // Another node may have created the same entry earlier.
+    // The import may have created the entry even if it is not `maker`, because another node may have created the same
+    // entry earlier.
     let isLeft = Object.values(note.makers).some(this.isUndone);
     for (const [place, changes] of Object.entries(note.places)) {
       const { value, change } = standingAt(life, note, place, this.#undoneIn(life, note));
@@ -162,8 +163,8 @@ class Undo {
   }
 
   /**
-   * Returns a predicate for undone imports that excludes the import that created the entry. An entry that survives the
-   * undo keeps its initial values.
+   * Returns a predicate that matches undone imports, except the import that created the entry. That import is excluded
+   * because an entry that survives the undo keeps its initial values.
    */
   #undoneIn({ created }: EntryLife, { makers }: EntryNote): IsUndone {
     return (run) => this.isUndone(run) && run !== makers[created];
@@ -179,7 +180,7 @@ class Undo {
     return open.filter((one) => this.isUndone(one.run) && !corrected.includes(one));
   }
 
-  /** Returns whether somebody has removed an attribute with which the entry was created. */
+  /** Returns whether any of the entry's initial attributes has since been removed. */
   #hasLostAttribute(life: EntryLife, note: EntryNote): boolean {
     if (!note.made) return false;
     const isUndone = this.#undoneIn(life, note);

@@ -29,10 +29,12 @@ const MEMBERS: Readonly<Record<keyof EntryJson, true>> = {
   written: true,
 };
 
-/** The top-level properties of an entry, which are used to recognise an entry that a client has read and sent back. */
+/**
+ * The top-level properties of an entry. They are used to recognise an entry that a client has read and then sent back.
+ */
 export const ENTRY_MEMBERS: readonly string[] = Object.keys(MEMBERS);
 
-/** The attributes whose merge types this node does not know, by name. */
+/** The attributes whose merge types are not registered on this node, keyed by name. */
 export type UnreadJson = v.InferOutput<typeof unreadShape>;
 
 /** Converts an entry to its JSON representation. */
@@ -67,7 +69,7 @@ const unreadToJson = ({ merge, versions }: UnreadAttribute): UnreadJson[string] 
 export const attributesToJson = (attributes: Attributes): JsonObject =>
   mapMembers<Value, Json>(attributes, valueToJson);
 
-/** Converts JSON attributes to values. Throws `InvalidValue` with a JSON pointer below `pointer`. */
+/** Converts JSON attributes to values. Throws `InvalidValue` with a JSON pointer that starts with `pointer`. */
 export const attributesFromJson = (json: JsonObject, pointer: string): Attributes =>
   hasOnlyPlainValues(json)
     ? json
@@ -87,9 +89,10 @@ export const hasOnlyPlainValues = (json: JsonObject): json is Readonly<Record<st
 };
 
 /**
- * Converts JSON to changes for `modify`. Null removes an attribute, and the merge type determines what an object means.
+ * Converts JSON to changes for `modify`. Null removes an attribute, and the merge type determines how an object is
+ * interpreted.
  *
- * @throws InvalidValue with a JSON pointer below `pointer`
+ * @throws InvalidValue with a JSON pointer that starts with `pointer`
  * @internal
  */
 export const changesFromJson = (json: JsonObject, pointer: string): AttributeChanges =>

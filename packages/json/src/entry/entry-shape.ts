@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { attributesShape, listOf, shape, timeShape, uuidShape, valueShape } from "../value/shape.js";
 
 /**
- * The schema of the attributes whose merge types a node does not know.
+ * The schema for attributes whose merge types are not registered on the node.
  *
  * @internal
  */
@@ -46,7 +46,7 @@ export const entryShape = shape({
     v.pipe(
       listOf(v.string()),
       v.description(
-        "The attributes in which a schema constraint hides a value. The entry's conflicts give the details.",
+        "The attributes that have a value hidden by a schema constraint. See the entry's conflicts for details.",
       ),
     ),
   ),

@@ -36,7 +36,7 @@ const RENAMED: Readonly<Partial<Record<ReplicaErrorCode | StorageErrorCode, Prob
   store_corrupt: "database_corrupt",
 };
 
-/** The details that clients receive for server errors. The log has the original error. */
+/** The `detail` messages that clients receive for server errors. The original error is written to the log. */
 const OWN_FAILURES: Partial<Record<ProblemCode, { readonly detail: string; readonly retryAfterS?: number }>> = {
   internal_error: { detail: "An internal error occurred. Check the node's log for the cause." },
   database_corrupt: {

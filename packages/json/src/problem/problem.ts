@@ -53,9 +53,9 @@ export const PROBLEMS = {
 /** The stable code of a problem. */
 export type ProblemCode = keyof typeof PROBLEMS;
 
-/** The optional parts of a `Problem`. */
+/** Options for creating a `Problem`. */
 export interface ProblemOptions extends ErrorOptions {
-  /** Extension members beyond those of RFC 9457, such as the position of the error. */
+  /** Extension members in addition to the standard RFC 9457 members, such as the position of the error. */
   readonly members?: Readonly<Record<string, Json>>;
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -90,7 +90,7 @@ export class Problem extends Error {
 }
 
 /**
- * Returns the URN that goes into a problem's `type` field.
+ * Returns the URN for a problem's `type` field.
  *
  * @internal
  */

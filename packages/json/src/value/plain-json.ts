@@ -5,9 +5,9 @@ import type { Json, JsonObject } from "./json.js";
 export const JSON_DEPTH_MAX = 64;
 
 /**
- * The fast path of `parseJson`, which uses `JSON.parse` and takes half the time. It handles most input. It returns
- * `undefined` if the input is malformed or too deeply nested, has a number that may be rounded, has a duplicate name or
- * one with a backslash, or has an escape that may be an unpaired surrogate.
+ * The fast path for `parseJson`. It uses `JSON.parse`, is twice as fast, and handles most input. Returns `undefined` if
+ * the input is malformed or too deeply nested, or if it contains a number that may be rounded, a duplicate property
+ * name, a property name with a backslash, or an escape that may be an unpaired surrogate.
  */
 export const plainJson = (text: string): Json | undefined => {
   if (text.includes("\\u")) return undefined;

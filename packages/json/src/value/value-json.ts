@@ -97,7 +97,7 @@ const tagOf = (json: JsonObject): string | undefined => {
 const tagged = (tag: string, content: Json, pointer: string): Value => {
   if (tag === "$object") {
     if (isJsonObject(content)) return objectFromJson(content, pointer);
-    // The `Value` type does not include null.
+    // The cast is needed because the `Value` type does not include null.
     if (content === null) return content as unknown as Value;
     throw new InvalidValue(pointer, "$object must be an object or null.");
   }
@@ -129,7 +129,9 @@ const doubleOf = (text: string, pointer: string): number => {
 const objectFromJson = (json: JsonObject, pointer: string): Value =>
   mapMembers(json, (member, name) => itemFromJson(member, pointer, name));
 
-/** Converts a nested value. It builds a pointer only for objects, because most values are primitives. */
+/**
+ * Converts a nested value. To save time, the JSON pointer is built only for objects, since most values are primitives.
+ */
 const itemFromJson = (json: Json, parent: string, token: string | number): Value =>
   typeof json === "object" ? valueFromJson(json, pointerTo(parent, token)) : json;
 

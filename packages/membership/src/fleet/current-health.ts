@@ -1,10 +1,12 @@
 import { isOfConnection, isTransient, type ReportedCondition, type SiteHealth } from "./site-health.js";
 
-/** A site's latest health report, without the conditions that the full nodes know to be resolved. */
+/** A site's latest health report, excluding conditions that the full nodes have observed to be resolved. */
 export interface CurrentHealth extends SiteHealth {
   /** When a full node received the report, in milliseconds since the Unix epoch on that node's clock. */
   readonly atMs: number;
-  /** How far the site's clock was ahead of that node's clock. It is negative if the site's clock was behind. */
+  /**
+   * How far the site's clock was ahead of the full node's clock. The value is negative if the site's clock was behind.
+   */
   readonly clockAheadMs: number | undefined;
   /** False if the site runs a version up to 0.5.0, which reports only the code of its worst condition. */
   readonly isDetailed: boolean;
@@ -34,7 +36,7 @@ interface Judgement {
  * Checks a site's report against the site's state as observed by the full nodes. All status output about a site is
  * based on this result.
  *
- * A local problem, such as a full disk, remains listed until the site reports that the problem has ended.
+ * A local problem, such as a full disk, remains listed until the site reports that the problem is resolved.
  */
 export const currentHealth = (
   report: ReceivedReport,
@@ -44,7 +46,7 @@ export const currentHealth = (
   const stillHolds = ({ code }: ReportedCondition): boolean => {
     if (!isTransient(code)) return true;
     // A site on an older version reports a transient condition when it reconnects, but never reports that the condition
-    // has ended.
+    // has cleared.
     if (health === undefined) return false;
     return isOnline ? !isOfConnection(code) : nowMs - atMs < REPORT_FRESH_MS;
   };

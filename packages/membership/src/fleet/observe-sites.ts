@@ -9,19 +9,19 @@ import { type Heartbeat, type Sighting, type Sightings, VERSION_LENGTH_MAX } fro
  */
 export interface SiteLink {
   readonly isOnline: boolean;
-  /** When the node last heard from the site, if known. */
+  /** When the node was last in contact with the site, if known. */
   readonly heardAtMs?: number | undefined;
-  /** Whether the node has all of the site's writes, and would be notified of a new write immediately. */
+  /** Whether the node has received all of the site's writes, and would be notified of a new write immediately. */
   readonly isInSync: boolean;
-  /** When the node last had all of the site's writes, if known. */
+  /** When the node was last up to date with the site's writes, if known. */
   readonly inSyncAtMs?: number | undefined;
   readonly version?: string | undefined;
   readonly hasWaitingWrites: boolean;
 }
 
 /**
- * Records the state of a hub's links at the time of `heartbeat`. A new `Sighting` is recorded only for sites whose
- * state has changed.
+ * Records the state of a hub's links at the time of `heartbeat`. A new status record (`Sighting`) is created only for
+ * sites whose state has changed.
  */
 export const observeSites = (
   sightings: Sightings,

@@ -38,12 +38,14 @@ export interface TokenEnd {
   readonly sha256: string;
 }
 
-/** A statement in which an administrator says how often a site is expected to connect. */
+/** A statement in which an administrator specifies how often a site is expected to connect. */
 export interface Expectation {
   readonly kind: "expectation";
   readonly author: MemberKey;
   readonly subject: MemberKey;
-  /** When the interval was set, in milliseconds since the Unix epoch. The statement with the highest serial wins. */
+  /**
+   * When the interval was set, in milliseconds since the Unix epoch. The statement with the highest serial number wins.
+   */
   readonly serial: number;
   /** The longest expected time offline, or 0 if there is no limit. */
   readonly everyMs: number;

@@ -7,8 +7,8 @@ import { type Expectation, type Setting, type SettingContent, settingCodec, type
 
 /**
  * The maximum number of settings. The limit ensures that all of their IDs fit in one frame. A site needs at most one
- * setting, and a token needs one setting for each administrator that has signed it. A revoked token occupies one
- * setting permanently.
+ * setting, and a token needs one setting for each administrator that has signed it. A revoked token counts towards the
+ * limit permanently.
  */
 export const SETTINGS_MAX = 24_000;
 
@@ -24,7 +24,7 @@ export class Settings {
     this.#byPlace = byPlace;
   }
 
-  /** Returns a set of stored settings. Call `under` to find out which settings are still valid. */
+  /** Creates a set from stored settings. Call `under` to find out which settings are still valid. */
   static of(stored: readonly Setting[]): Settings {
     return new Settings(new Map(stored.map((setting) => [placeOf(setting.content), setting])));
   }
@@ -46,7 +46,7 @@ export class Settings {
     return this.#digest;
   }
 
-  /** The tokens that have not been revoked, by their hashes. Expired tokens are included. */
+  /** The tokens that have not been revoked, keyed by hash. Expired tokens are included. */
   get tokens(): ReadonlyMap<string, TokenGrant> {
     this.#tokens ??= new Map(
       this.all.flatMap(({ content }) => (content.kind === "token" ? [[content.sha256, content] as const] : [])),
@@ -137,8 +137,8 @@ const countsIn = (membership: Membership): ((content: SettingContent) => boolean
 };
 
 /**
- * Returns whether the node `self` should re-sign a token whose author was removed. A token is not kept if it was
- * created after another node had removed the token's author.
+ * Returns whether the node `self` should re-sign a token whose author was removed. The token is not re-signed if it was
+ * created after another node had removed its author.
  */
 const outlivesAuthor = ({ author, createdAtMs }: TokenGrant, { removed }: Members, self: MemberKey): boolean =>
   removed.get(author)?.some((removal) => removal.author === self || createdAtMs <= removal.removedAtMs) ?? false;

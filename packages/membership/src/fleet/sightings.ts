@@ -2,24 +2,30 @@ import { MEMBERS_MAX } from "../limits.js";
 import type { MemberKey } from "../member-key.js";
 
 /**
- * A record of one site's connection status, as observed by one full node (the hub). A sighting does not change while
- * the site stays online and in sync, or stays offline. Times are in milliseconds since the Unix epoch on the hub's
- * clock.
+ * A record of one site's connection status, as observed by one full node (the hub). The record does not change as long
+ * as the site remains either offline, or online and in sync. Times are in milliseconds since the Unix epoch on the
+ * hub's clock.
  *
  * @internal
  */
 export interface Sighting {
   readonly hub: MemberKey;
   readonly site: MemberKey;
-  /** When the sighting last changed. If two sightings come from the same hub, the later one wins. */
+  /** When this record last changed. Of two records from the same hub, the later one wins. */
   readonly atMs: number;
   /** Whether the site was connected at the hub's latest heartbeat. */
   readonly isOnline: boolean;
-  /** When the hub last heard from a site that is offline. It is 0 if the site is online, or was never heard from. */
+  /**
+   * For an offline site, when the hub was last in contact with it. The value is 0 if the site is online or has never
+   * connected.
+   */
   readonly seenAtMs: number;
-  /** Whether the hub had all of the site's writes at its latest heartbeat. */
+  /** Whether the hub had received all of the site's writes as of its latest heartbeat. */
   readonly isInSync: boolean;
-  /** When the hub last had all of the site's writes. It is 0 if `isInSync` is set, or if the time is unknown. */
+  /**
+   * When the hub was last up to date with the site's writes. The value is 0 if `isInSync` is set or the time is
+   * unknown.
+   */
   readonly inSyncAtMs: number;
   /** The site's version, or an empty string if it is unknown. */
   readonly version: string;
@@ -49,7 +55,10 @@ export interface SightingList {
   readonly heartbeats: readonly Heartbeat[];
 }
 
-/** The maximum number of sightings, which is enough for every site to have connected to sixteen hubs. */
+/**
+ * The maximum number of site status records (sightings). The limit is high enough for every site to have connected to
+ * sixteen hubs.
+ */
 export const SIGHTINGS_MAX = 16 * MEMBERS_MAX;
 
 /** The maximum length of a version string. The limit is needed because the site supplies the string. */
@@ -100,7 +109,7 @@ export class Sightings {
     return [...(this.#bySite.get(site)?.values() ?? [])].map(({ sighting }) => sighting);
   }
 
-  /** Returns the sightings that have changed since the given sequence number. */
+  /** Returns the site status records that have changed since the given sequence number. */
   since(sequence: number): readonly Sighting[] {
     const changed: Sighting[] = [];
     if (sequence === this.#sequence) return changed;
@@ -109,7 +118,7 @@ export class Sightings {
     return changed;
   }
 
-  /** Stores a sighting if it is newer than the stored sighting for the same site and hub. */
+  /** Stores a site status record if it is newer than the existing record for the same site and hub. */
   take(sighting: Sighting): void {
     const { hub, site, atMs } = sighting;
     const known = this.get(site, hub);

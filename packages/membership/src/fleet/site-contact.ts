@@ -8,19 +8,19 @@ import type { Heartbeat, Sighting, Sightings } from "./sightings.js";
 export interface SiteContact {
   /** Whether the site is connected to a full node. */
   readonly isOnline: boolean;
-  /** When a full node last heard from the site, or `undefined` if no contact has been recorded. */
+  /** When a full node was last in contact with the site, or `undefined` if no contact has been recorded. */
   readonly lastSeenAtMs: number | undefined;
   /**
-   * Every write that the site made before this time has arrived at a full node. It is `undefined` for a site that only
-   * reads, and if the time is unknown.
+   * All writes that the site made before this time have reached a full node. The value is `undefined` if the site is
+   * read-only or the time is unknown.
    */
   readonly writesArrivedUntilMs: number | undefined;
   /** The origin of the full node to which the site is or was last connected. */
   readonly follows: string | undefined;
   readonly version: string | undefined;
-  /** The origins of the full nodes that hold writes from the site which an operator has yet to accept or reject. */
+  /** The origins of the full nodes that are holding writes from the site until an operator accepts or rejects them. */
   readonly writesWaitingAt: readonly string[];
-  /** How often the site is expected to connect, if an administrator has set that. */
+  /** How often the site is expected to connect, if an administrator has set an interval. */
   readonly expectEveryMs: number | undefined;
   /** Whether the site has been offline for longer than `expectEveryMs`. */
   readonly isOverdue: boolean;
@@ -46,7 +46,7 @@ export interface ContactSources {
 
 /**
  * Combines the status that each hub has recorded for a site. The hub to which the site is connected takes precedence.
- * If the site is offline, the hub that last heard from the site takes precedence.
+ * If the site is offline, the hub that was most recently in contact with the site takes precedence.
  */
 export const siteContact = (
   site: Member,
@@ -68,7 +68,7 @@ export const siteContact = (
   return {
     isOnline,
     lastSeenAtMs: latest?.seenAtMs,
-    // A site that has just switched to another hub has not been in sync with that hub yet.
+    // Fall back to earlier hubs, because a site that has just switched hubs has not yet been in sync with its new hub.
     writesArrivedUntilMs: seen.find(({ inSyncAtMs }) => inSyncAtMs > 0)?.inSyncAtMs,
     follows: latest && hubOf(latest.hub).origin,
     version: seen.find(({ version }) => version !== "")?.version,
@@ -78,7 +78,10 @@ export const siteContact = (
   };
 };
 
-/** Returns a copy of a sighting whose online status and timestamps are updated from the hub's latest heartbeat. */
+/**
+ * Returns a copy of a site status record, with its online status and timestamps updated from the hub's latest
+ * heartbeat.
+ */
 const viewOf = (sighting: Sighting, heartbeat: Heartbeat | undefined, nowMs: number): Sighting => {
   const confirmedAtMs = heartbeat?.atMs ?? sighting.atMs;
   return {

@@ -56,7 +56,7 @@ export interface ReportedWarning {
   readonly message: string;
 }
 
-/** The conditions in which a site cannot connect to a full node. */
+/** The conditions that indicate that a site cannot connect to a full node. */
 const OF_CONNECTIONS = [
   "unreachable",
   "name-not-resolved",
@@ -80,5 +80,5 @@ const TRANSIENT: ReadonlySet<string> = new Set([
 
 export const isOfConnection = (code: string): boolean => OF_CONNECTIONS.includes(code);
 
-/** Returns whether a condition usually ends within seconds once the site reaches a full node. */
+/** Returns whether a condition usually clears within seconds after the site connects to a full node. */
 export const isTransient = (code: string): boolean => TRANSIENT.has(code);

@@ -91,8 +91,8 @@ export class AdministratorRecovery {
   async #recognize(key: MemberKey): Promise<void> {
     const { kept, meetings, promote } = this.#services;
     await kept.recognize(key);
-    // If this node is an administrator, it signs a promotion, so that the nodes that trust this node do not each have
-    // to approve the member.
+    // If this node is an administrator, sign a promotion. Nodes that trust this node then accept the member without a
+    // separate approval.
     const canPromote = key !== kept.key && kept.role === "administrator" && !kept.members.removed.has(key);
     if (canPromote) await promote(key);
     else await meetings.meetAll(kept.others);

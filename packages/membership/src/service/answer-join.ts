@@ -110,7 +110,8 @@ export const answerJoin = async (meeting: Meeting, request: JoinRequest, inviter
     }, site !== undefined);
   } catch (error) {
     redeemed.giveBack();
-    // If this fails too, the token stays reserved for this node after a restart, which is safe.
+    // Ignore a storage failure here. At worst, the token is still reserved for the joining node after a restart, which
+    // is safe.
     await inviter.storeInvitations().catch(() => undefined);
     if (error instanceof MembershipError) return refuse(meeting, error.code, error.message);
     throw error;
@@ -141,8 +142,8 @@ const outdated = (request: JoinRequest, membership: Membership, { site }: Invita
     "version_outdated",
     `The new node's version cannot ${what}. Upgrade the node and join again.`,
   ];
-  // An older version must not become a site. After being offline, it would mistake entries that moved out of its areas
-  // for deleted entries, and delete them on every node.
+  // A node running an older version must not become a site. After being offline, it would mistake entries that moved
+  // out of its areas for deleted entries, and delete them on every node.
   if (site !== undefined && request.knowsSites !== true) return cannot("act as a site, which this token requires");
   if (site === undefined && request.takesLargeClusters !== true && outgrowsReleased(membership, 1))
     return cannot(`be a full node in a cluster of more than ${RELEASED_MEMBERS_MAX} members`);

@@ -84,7 +84,7 @@ describe("cluster tokens", () => {
     await (by === "itself" ? a : nodes[1]).service.remove(a.origin);
     await exchangeAll(nodes);
     for (const node of staying) expect(node.start().tokens.all).toMatchObject([{ name: "prometheus" }]);
-    // A removed node would never learn of a revocation.
+    // A removed node accepts no cluster tokens, because it would never be notified of a revocation.
     expect(namesAt(a)).toEqual([]);
   });
 

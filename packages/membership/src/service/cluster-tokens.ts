@@ -10,7 +10,7 @@ export const CLUSTER_TOKENS_MAX = 1_000;
 interface ClusterTokensParts {
   readonly settings: KeptSettings;
   readonly exchange: FleetExchange;
-  /** Whether this node is a full node in the cluster, and would therefore learn of a revocation. */
+  /** Whether this node is a full node in the cluster, and would therefore be notified of a revocation. */
   readonly isInformed: () => boolean;
   /** Signs settings as an administrator, and sends them to the other full nodes. */
   readonly publish: (decide: Decision) => Promise<void>;

@@ -4,8 +4,8 @@ import { MembershipError } from "../membership-error.js";
 import { decodeMessage, encodeMessage, type Message } from "./message.js";
 
 /**
- * A connection between two nodes that may not know each other's certificates. It matches `Meeting` in
- * `@concordat/protocol/tls`.
+ * A connection between two nodes that may not have pinned each other's certificates. This interface matches `Meeting`
+ * in `@concordat/protocol/tls`.
  */
 export interface Meeting extends Channel {
   /** The DER certificate with which the peer authenticated. */

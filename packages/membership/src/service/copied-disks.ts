@@ -2,14 +2,15 @@ import { Buffer } from "node:buffer";
 import type { MemberKey } from "../member-key.js";
 
 /**
- * How long a process is remembered. This is longer than a restart, and longer than the time between two exchanges with
- * the same node.
+ * How long a process ID is remembered. The period is longer than a restart takes, and longer than the interval between
+ * two exchanges with the same node.
  */
 const FORGOTTEN_MS = 60_000;
 
 /**
- * Detects outbound-only nodes whose disk has been copied to several machines. After a restart, the old process never
- * reappears, whereas the processes on two copies of a disk keep connecting in turn.
+ * Detects outbound-only nodes whose disk has been cloned to several machines. A clone can be distinguished from a
+ * restart, because the old process ID never reappears after a restart, whereas the process IDs of two clones keep
+ * alternating.
  */
 export class CopiedDisks {
   /** When each process of an outbound-only node was last seen, with the most recent process last. */
@@ -36,7 +37,10 @@ export class CopiedDisks {
     return [...(this.#processes.get(key)?.keys() ?? [])].at(-1);
   }
 
-  /** Forgets a member's processes after one of the machines that shared its name has joined as a different member. */
+  /**
+   * Clears a member's recorded process IDs. This is called after one of the clones that shared the member's name has
+   * joined as a different member.
+   */
   forget(key: MemberKey): void {
     this.#processes.delete(key);
     this.#tookTurnsAtMs.delete(key);

@@ -34,8 +34,8 @@ export interface Notes {
 }
 
 /**
- * The additional state that the responding node needs. That node also stores the statements with which the connecting
- * node introduces itself.
+ * The additional state that the responding node needs. The responding node also stores the statements that the
+ * connecting node sends in its introduction.
  */
 export interface AskedNotes extends Notes {
   readonly takeMembership: (membership: Membership) => Promise<void>;
@@ -50,8 +50,8 @@ export interface HubTerms {
   /** Whether the full node sends each site only the data that is relevant to that site. */
   readonly letsSitesRest: boolean;
   /**
-   * Set if the cluster has so many sites that they should spread over the full nodes. The value is the time window over
-   * which the sites should stagger their reconnection attempts.
+   * Set if the cluster has so many sites that they should be distributed across the full nodes. The value is the time
+   * window over which the sites should stagger their reconnection attempts.
    */
   readonly spreadMs: number | undefined;
 }
@@ -84,13 +84,13 @@ export type MeetingOutcome =
   | { readonly kind: "refused"; readonly removedAtMs?: number | undefined };
 
 interface MeetingOptions extends Pick<Extract<Request, { readonly kind: "meet" }>, "asksForChange" | "process"> {
-  /** The member that this node expects to find at the origin that it has connected to. */
+  /** The member that is expected to respond at the origin that this node connected to. */
   readonly expected?: MemberKey | undefined;
 }
 
 /**
- * Exchanges statements and reports with the responding node, so that each node has everything that it is allowed to
- * receive.
+ * Exchanges statements and reports with the responding node. Afterwards, each node has all of the statements and
+ * reports that it is allowed to receive.
  */
 export const meetMember = async (
   meeting: Meeting,
@@ -145,7 +145,7 @@ export const meetMember = async (
 };
 
 /**
- * Returns the time at which `key` was removed. This node may not consider the removal valid, because it may not
+ * Returns the time at which `key` was removed. The removal is not necessarily valid on this node, which may not
  * recognise the signer as an administrator.
  */
 const removalIn = (statements: readonly Uint8Array[], key: MemberKey): number | undefined => {
@@ -213,12 +213,12 @@ export const answerMeeting = async (
 };
 
 /**
- * Returns a filter for the statements that a non-member may receive. A removed node learns of its removal, but only
- * members learn the origins of others.
+ * Returns a filter for the statements that a non-member may receive. A removed node receives its own removal, but the
+ * origins of other nodes are disclosed only to members.
  *
- * The peer also gets the newest profile of the `expected` member. The peer may be that member, restored from a backup
- * with an earlier certificate, and can then sign a profile that lists this certificate again. If the peer is a
- * different node, that profile reveals only public certificates and the peer's own address.
+ * The peer also receives the newest profile of the `expected` member. The peer may be that member, restored from a
+ * backup with an earlier certificate. In that case, the peer can sign a new profile that lists the earlier certificate.
+ * If the peer is a different node, the profile reveals only public certificates and the peer's own address.
  */
 const dueToOutsider = (
   { peerCertificate }: Meeting,

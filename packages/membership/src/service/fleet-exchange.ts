@@ -60,7 +60,8 @@ export class FleetExchange {
   }
 
   /**
-   * Returns the other full nodes that are not known to have a setting. `has` tests a node's last known settings for it.
+   * Returns the other full nodes that may not have received a setting. `has` checks whether a node's last known
+   * settings include that setting.
    */
   uninformed(has: (settings: Settings) => boolean): Uninformed {
     const { kept } = this.#parts;
@@ -77,7 +78,8 @@ export class FleetExchange {
   /** Returns whether a full node runs a version up to 0.4.0, or `undefined` if that is unknown. */
   isOutdated(key: MemberKey): boolean | undefined {
     const isOutdated = this.#isOutdated.get(key);
-    // A node that does not respond may have been upgraded since its last response.
+    // If an outdated node is not responding, treat its version as unknown, because it may have been upgraded since its
+    // last response.
     return isOutdated && this.#parts.hasAnswered(key) === false ? undefined : isOutdated;
   }
 
@@ -124,8 +126,8 @@ export class FleetExchange {
       () => this.#sendChanges(meeting, lacking, summary),
       () => this.#receiveChanges(meeting, peer),
     );
-    // Only the initiator knows that the peer has stored its settings, because the responder stores them before
-    // replying.
+    // The responder stores the received settings before it replies, so the initiator can be sure that they were stored.
+    // The responder receives no such confirmation, so it records success only if the peer lacked nothing.
     if (isInitiator || lacking.length === 0) this.#shared.set(peer, own);
     return true;
   }
@@ -135,8 +137,8 @@ export class FleetExchange {
     view.observe();
     this.#process ??= host.randomBytes(CURSOR_PROCESS_BYTES);
     const process = this.#process;
-    // Read the heartbeats and the sequence number together, because a heartbeat confirms only the sightings that exist
-    // at the moment when it is read.
+    // Read the heartbeats and the sequence number together, because a heartbeat confirms only the site status records
+    // that exist when the heartbeat is read.
     const { heartbeats: known, sequence } = view.shared;
     const changed = view.shared.since(sameBytes(cursor.process, process) ? cursor.sequence : 0);
     for (const batch of batchesOf(settings, BATCH_MAX))

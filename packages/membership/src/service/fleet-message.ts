@@ -4,7 +4,7 @@ import { type Sighting, VERSION_LENGTH_MAX } from "../fleet/sightings.js";
 import { MEMBERS_MAX, STATEMENT_BYTES_MAX } from "../limits.js";
 import type { MemberKey } from "../member-key.js";
 
-/** A cursor into one node's numbered updates to its sightings (records of each site's connection status). */
+/** A position in one node's sequence of updates to its site status records (sightings). */
 export interface SightingCursor {
   /**
    * The random ID of the process that assigned the sequence numbers, or an empty array if nothing has been received
@@ -26,7 +26,7 @@ export interface SentHeartbeat {
 
 /** The messages that two full nodes exchange after their reports. */
 export type FleetMessage =
-  /** The digest of the sender's settings, and the sender's cursor into the peer's sightings. */
+  /** The digest of the sender's settings, and the sender's cursor into the peer's site status records. */
   | ({ readonly kind: "summary"; readonly digest: Uint8Array } & SightingCursor)
   /** The concatenated IDs of the sender's settings. It is sent only if the digests differ. */
   | { readonly kind: "setting-ids"; readonly ids: Uint8Array }
@@ -61,7 +61,7 @@ type Fields<Kind> = Omit<Extract<FleetMessage, { readonly kind: Kind }>, "kind">
 
 export const FLEET_MESSAGE_FIELDS = {
   summary: record<Fields<"summary">>({ digest: bytes(32), ...cursor }),
-  // Allow twice `SETTINGS_MAX` IDs, because revocations can take the number of settings above that limit.
+  // Allow twice `SETTINGS_MAX` IDs, because revocations can push the number of settings above that limit.
   "setting-ids": record<Fields<"setting-ids">>({ ids: bytes(0, 2 * SETTINGS_MAX * 16) }),
   settings: record<Fields<"settings">>({ settings: list(BATCH_MAX, bytes(1, STATEMENT_BYTES_MAX)) }),
   sightings: record<Fields<"sightings">>({ sightings: list(BATCH_MAX, sighting) }),

@@ -88,7 +88,7 @@ export class FleetService {
         ({ secret }, settings) =>
           batch.flatMap(({ key }) => this.#expectation(secret, settings, key, everyMs)),
     );
-    await this.#publish("Run this on an administrator of the cluster that has the sites.", batches);
+    await this.#publish("Run this command on an administrator node in the sites' cluster.", batches);
   }
 
   /**
@@ -102,7 +102,7 @@ export class FleetService {
   #expectation(secret: MemberSecret, settings: Settings, subject: MemberKey, everyMs: number): readonly Setting[] {
     const before = settings.expectationOf(subject);
     if ((before?.everyMs ?? 0) === everyMs) return [];
-    // The highest serial wins, so the serial must increase even if this node's clock is behind.
+    // The highest serial number wins, so the serial number must increase even if this node's clock is behind.
     const serial = Math.max(this.#parts.host.nowMs(), (before?.serial ?? 0) + 1);
     return [settingCodec.sign(secret, { kind: "expectation", author: secret.key, subject, serial, everyMs })];
   }
@@ -118,7 +118,7 @@ export class FleetService {
     own.assertAdministrator();
     for (const decide of decisions)
       await this.#settings.sign((state, settings) => {
-        // This node may have been removed while the decision was queued.
+        // Check again, because this node may have been removed while the decision was queued.
         own.assertAdministrator();
         return decide(state, settings);
       });

@@ -10,16 +10,16 @@ import type { MembershipHost } from "./membership-host.js";
 import type { LinkReport, NodeReport } from "./node-report.js";
 
 /**
- * The sightings that a full node stores, so that it still knows after a restart when each site was last seen.
+ * The site status records (sightings) that a full node persists, so that each site's last-seen time survives a restart.
  *
  * @internal
  */
 export interface StoredSightings {
-  /** The sightings that full nodes have recorded directly. */
+  /** The site status records that full nodes have created from their own links. */
   readonly shared: SightingList;
   /**
-   * The sightings that this node has inferred from the reports of full nodes whose version is too old to record
-   * sightings.
+   * The site status records that this node has inferred from the reports of full nodes whose version is too old to
+   * create such records.
    */
   readonly inferred: SightingList;
 }
@@ -51,7 +51,7 @@ export class FleetView {
     this.#inferred = new Sightings(stored?.inferred);
   }
 
-  /** A counter that increases whenever a sighting changes. */
+  /** A counter that increases whenever a site status record changes. */
   get revision(): number {
     return this.shared.sequence + this.#inferred.sequence;
   }
@@ -62,8 +62,8 @@ export class FleetView {
   }
 
   /**
-   * Returns a function that describes a site's connection status. It returns `undefined` unless this node is a full
-   * node.
+   * Returns a function that describes a site's connection status. That function returns `undefined` unless this node is
+   * a full node.
    */
   contacts(): (member: Member) => SiteContact | undefined {
     const { host, kept, reportOf, settings } = this.#parts;
@@ -86,7 +86,7 @@ export class FleetView {
     };
   }
 
-  /** Updates the sightings from this node's links, and from the reports of hubs that run older versions. */
+  /** Updates the site status records from this node's links, and from the reports of hubs that run older versions. */
   observe(): void {
     const { host, kept, reportOf } = this.#parts;
     const nowMs = host.nowMs();
@@ -104,15 +104,15 @@ export class FleetView {
   }
 
   /**
-   * Merges the sightings and heartbeats from another full node. `heartbeats` must not be newer than the sightings that
-   * have been added.
+   * Merges the site status records and heartbeats from another full node. `heartbeats` must not be newer than the
+   * records that have been added.
    */
   take(sightings: readonly Sighting[], heartbeats: readonly Heartbeat[]): void {
     const { key: self, members } = this.#parts.kept;
     for (const one of sightings) {
       if (members.removed.has(one.site)) continue;
-      // A peer may return a sighting that this node recorded and then lost in a crash. The crash also ended that
-      // connection, so mark the site as offline.
+      // A peer may send back a status record that this node created and then lost in a crash. The crash also closed the
+      // site's connection, so mark the site as offline.
       const hasEnded = one.hub === self && one.isOnline && one.atMs > (this.shared.get(one.site, self)?.atMs ?? 0);
       this.shared.take(hasEnded ? ended(one) : one);
     }
@@ -129,15 +129,15 @@ export class FleetView {
   }
 
   /**
-   * Infers sightings for a hub that does not record any. The sources are the hub's report, which lists its links, and
-   * the sites' reports.
+   * Infers site status records for a hub that does not create its own. They are derived from the links in the hub's
+   * report, and from the sites' reports.
    */
   #infer(hub: Member, sites: readonly Member[], nowMs: number): void {
     const { reportOf } = this.#parts;
     const report = reportOf(hub.key);
     const known = this.#inferred.heartbeatOf(hub.key);
     if (isFresh(this.shared.heartbeatOf(hub.key), nowMs)) {
-      // The hub has been upgraded, and its own sightings replace the inferred ones.
+      // The hub has been upgraded, so its own status records replace the inferred records.
       if (known && isFresh(known, nowMs))
         observeSites(this.#inferred, { ...known, localAtMs: 0 }, sites, () => undefined);
       return;

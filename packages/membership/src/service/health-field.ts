@@ -10,7 +10,8 @@ import type {
 import { memoized } from "../memoized.js";
 
 /**
- * The maximum size of a site's encoded health report. An idle site sends it 144 times a day, which is 0.6 MB at most.
+ * The maximum size of a site's encoded health report. An idle site sends 144 reports a day, which adds up to at most
+ * 0.6 MB.
  */
 export const HEALTH_BYTES_MAX = 4_096;
 

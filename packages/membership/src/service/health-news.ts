@@ -1,6 +1,6 @@
 import type { SiteHealth } from "../fleet/site-health.js";
 
-/** The maximum number of consecutive exchanges that changes in a site's conditions can trigger. */
+/** The maximum number of consecutive exchanges that can be triggered by changes in a site's health conditions. */
 const MEETINGS_MAX = 12;
 
 /**

@@ -20,7 +20,7 @@ export class KeptMembership {
     this.#state = state;
   }
 
-  /** The stored state, or `undefined` if the node has neither invited nor joined. */
+  /** The stored state, or `undefined` if the node has never created an invitation or joined a cluster. */
   get state(): MembershipState | undefined {
     return this.#state;
   }
@@ -48,12 +48,12 @@ export class KeptMembership {
     return this.self?.role;
   }
 
-  /** Replaces the whole state, when the node joins or founds a different cluster. */
+  /** Replaces the whole state. This is used when the node joins or creates a different cluster. */
   replace(state: MembershipState): Promise<void> {
     return this.#enqueue(() => this.#keep(state));
   }
 
-  /** Founds a cluster, unless this node has become a member in the meantime. */
+  /** Creates a new cluster, unless this node has become a member of a cluster in the meantime. */
   async found(begin: () => MembershipState): Promise<void> {
     await this.#enqueue(async () => {
       if (this.role === undefined) await this.#keep(begin());
@@ -110,7 +110,10 @@ export class KeptMembership {
   }
 }
 
-/** The number of former origins to remember, because operators keep using an old name for a while. */
+/**
+ * The number of former origins to remember. They are retained because operators often keep using an old name for a
+ * while.
+ */
 const FORMER_ORIGINS_MAX = 256;
 
 /** Records the origins that members had before this change, and drops any former origin that is in use again. */

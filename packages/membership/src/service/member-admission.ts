@@ -74,7 +74,8 @@ export class MemberAdmission {
     const newcomers = [...this.#newcomers].map(([origin, { key }]) => [origin, key] as const);
     const admitted = kept.members.waiting.map((key) => [names.nameOf(key), key] as const);
     const { waiting } = this;
-    // If a newcomer and an admitted node have the same name, `approve` picks the newcomer, so add the newcomers last.
+    // If a joining node and a previously admitted node have the same name, `approve` picks the joining node. Add the
+    // joining nodes last, so that they take precedence here too.
     return new Map([...admitted, ...newcomers].filter(([name]) => waiting.includes(name)));
   }
 
@@ -101,7 +102,7 @@ export class MemberAdmission {
     if (site && role !== undefined && role !== (site.writes.length > 0 ? "writer" : "reader"))
       throw new MembershipError(
         "areas_invalid",
-        `This site cannot have the role "${role}". A site's role follows from the areas that it writes.`,
+        `This site cannot have the role "${role}". A site's role is determined by whether it has writable areas.`,
       );
     if (expectEveryMs !== undefined) {
       assertExpectedInterval(expectEveryMs);
@@ -151,7 +152,7 @@ export class MemberAdmission {
 
   revoke(id: string): boolean {
     const existed = this.#invitations.revoke(id);
-    // A change that cannot be stored stays pending, and the next call of `store` reports the error.
+    // The error can be ignored here, because the change stays pending and the next call to `store` reports the error.
     this.store().catch(() => undefined);
     return existed;
   }

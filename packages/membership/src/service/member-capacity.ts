@@ -16,8 +16,8 @@ interface CapacityParts {
 }
 
 /**
- * Decides whether the cluster can accept more members. Only the full nodes' versions limit the cluster size, because
- * sites do not know about each other.
+ * Decides whether the cluster can accept more members. Only the full nodes' versions limit the cluster size, because a
+ * site receives no information about other sites.
  */
 export class MemberCapacity {
   readonly #parts: CapacityParts;
@@ -37,11 +37,11 @@ export class MemberCapacity {
     if (membership === undefined) return;
     assertRoomFor(kept.members.members, additions);
     if (!outgrowsReleased(membership, additions.length)) return;
-    // All full nodes were checked when the cluster outgrew the member limit of older versions, so a full node that is
-    // offline now does not block the join.
+    // If the cluster already exceeds the member limit of older versions, all full nodes were checked when it passed
+    // that limit. A full node that is offline now therefore does not block the join.
     const isChecked = outgrowsReleased(membership, 0);
     const isInDoubt = ({ key }: Member): boolean => isOutdated(key) ?? !isChecked;
-    // A node may have been upgraded since the last exchange.
+    // Contact the nodes again, because they may have been upgraded since the last exchange.
     await meetings.meetAll(kept.others.filter(isInDoubt));
     const doubted = kept.members.members.filter((one) => !one.site && one.key !== kept.key && isInDoubt(one));
     if (doubted.length === 0) return;
@@ -50,9 +50,10 @@ export class MemberCapacity {
       return some.length === 0 ? [] : [text(some.map(({ key }) => names.nameOf(key)).join(", "))];
     };
     const sentences = [
-      `A full node of version 0.4 or older supports at most ${RELEASED_MEMBERS_MAX} members, and fewer if many have been removed. The cluster would outgrow that, counting open invitations.`,
+      `A full node of version 0.4 or older supports at most ${RELEASED_MEMBERS_MAX} members, ` +
+        "and fewer if many have been removed. Including open invitations, the cluster would exceed that limit.",
       ...sentence(true, (list) => `Upgrade ${list}.`),
-      ...sentence(false, (list) => `The version of ${list} is unknown. Bring each of these online, or remove it.`),
+      ...sentence(false, (list) => `The version of ${list} is unknown. Bring each listed node online, or remove it.`),
       "Sites do not have to be upgraded.",
     ];
     throw new MembershipError("too_many_members", sentences.join(" "));

@@ -41,8 +41,8 @@ export class MemberMeetings {
   readonly #answers = new Map<MemberKey, boolean>();
   readonly #hubTerms = new Map<MemberKey, HubTerms>();
   /**
-   * For each member that says this node was removed, the removed key and the time of the removal. This node does not
-   * recognise the signers of these removals as administrators.
+   * For each member that reports that this node was removed, the removed key and the time of the removal. This node
+   * does not recognise the signers of these removals as administrators.
    */
   readonly #removals = new Map<MemberKey, { readonly of: MemberKey; readonly atMs: number }>();
   readonly #copiedDisks = new CopiedDisks();
@@ -50,7 +50,7 @@ export class MemberMeetings {
   readonly #saidCopied = new Set<MemberKey>();
   /** A random ID for this process. Only outbound-only nodes have one. */
   #process: Uint8Array | undefined;
-  /** Called when a member has a newer profile of this node than the node itself. */
+  /** Called when another member has a newer version of this node's profile than this node does. */
   readonly #onOutdated: () => Promise<void>;
   readonly #continueWith: Notes["continueWith"];
 
@@ -90,14 +90,16 @@ export class MemberMeetings {
   }
 
   /**
-   * Clears the results of earlier exchanges after this node has joined with a new key. They applied only to the old
-   * key.
+   * Clears the results of earlier exchanges after this node has joined with a new key. Those results applied only to
+   * the old key.
    */
   forgetAnswers(): void {
     this.#answers.clear();
   }
 
-  /** Whether another machine is connecting under this node's name, because both run from copies of one disk. */
+  /**
+   * Whether another machine is connecting under this node's name, because one machine's disk was cloned from the other.
+   */
   get isCopied(): boolean {
     return this.#saidCopied.size > 0;
   }
@@ -108,8 +110,8 @@ export class MemberMeetings {
   }
 
   /**
-   * Records that a machine with this certificate has joined the cluster. The machine then no longer counts as a clone
-   * of the member that owns the certificate.
+   * Records that a machine with this certificate has joined the cluster. The machine is then no longer treated as a
+   * clone of the member that owns the certificate.
    */
   noteJoined(certificate: Uint8Array): void {
     const isShown = (der: Uint8Array): boolean => sameBytes(der, certificate);
@@ -118,8 +120,8 @@ export class MemberMeetings {
   }
 
   /**
-   * Set if the responding members say that this node was removed, although this node still considers itself a member.
-   * This happens if the administrators were replaced while the node was offline.
+   * Set if the responding members report that this node was removed, although this node still considers itself a
+   * member. This happens if the administrators were replaced while the node was offline.
    */
   get removalElsewhere(): { readonly key: MemberKey; readonly atMs: number } | undefined {
     if (this.#kept.others.some(({ key }) => this.#answers.get(key) === true)) return undefined;
@@ -160,8 +162,8 @@ export class MemberMeetings {
   }
 
   /**
-   * Responds to an exchange that another member has started. If that member has a newer profile of this node, this node
-   * then publishes a replacement.
+   * Responds to an exchange that another member has started. If that member has a newer version of this node's profile,
+   * this node publishes a new profile to replace it.
    */
   async answer(meeting: Meeting, request: Extract<Request, { readonly kind: "meet" }>): Promise<void> {
     const before = this.#ownProfile();
@@ -281,7 +283,7 @@ export class MemberMeetings {
     const before = reports.map(({ key }) => this.#reports.of(key));
     const foreign = reports.filter(({ key }) => key !== own);
     this.#reports.take(foreign, keys, this.#host.nowMs());
-    // A full node whose domain has changed may now be eligible as a supplier, or may no longer be.
+    // A change in a full node's domain can affect whether that node is eligible as a supplier.
     const isOther = ({ key }: NodeReport, at: number): boolean => {
       const [earlier, now] = [before[at], this.#reports.of(key)];
       if (this.#kept.members.sites?.has(key)) return false;

@@ -73,7 +73,7 @@ export class MemberNames {
   }
 }
 
-/** The maximum number of names that an error offers as choices. */
+/** The maximum number of valid names to suggest in an error message. */
 const CHOICES_MAX = 20;
 
 export const notAMember = (name: string, known: readonly string[]): MembershipError => {

@@ -71,7 +71,7 @@ export class MemberRenaming {
 
   async #begin(origin: string): Promise<Renaming> {
     const { rename, whereabouts } = this.#host;
-    // This node's origin has already been changed manually, but the requesting member does not know that yet.
+    // This node's origin has already been changed manually, but the change has not reached the requesting member yet.
     if (whereabouts().origin === origin) return NOTHING_TO_CHANGE;
     if (rename !== undefined) return rename(origin);
     throw new MembershipError(

@@ -12,10 +12,10 @@ import { latestBackups, type NodeBackup, type NodeReport } from "./node-report.j
 /** A member as this node sees it. */
 export interface SeenMember extends Member {
   readonly isSelf: boolean;
-  /** The member's former origins that this node knows of. Commands accept them too. */
+  /** The member's former origins, as recorded on this node. Commands also accept these origins. */
   readonly formerOrigins: readonly string[];
   readonly report: NodeReport | undefined;
-  /** Whether the member responded to this node's last attempt, or `undefined` before the first attempt. */
+  /** Whether the member responded to this node's last connection attempt, or `undefined` before the first attempt. */
   readonly answers: boolean | undefined;
   /** A site's connection status, as observed by the full nodes. It is set only for a site, and only on a full node. */
   readonly contact?: SiteContact | undefined;
@@ -39,7 +39,10 @@ export interface OwnRemoval {
   readonly by: string | undefined;
 }
 
-/** Combines the signed statements with what the members have reported, for status output. It changes nothing. */
+/**
+ * Combines the signed statements with the members' reports to produce status output. This class does not modify any
+ * state.
+ */
 export class MemberViews {
   readonly #kept: KeptMembership;
   readonly #names: MemberNames;
@@ -111,8 +114,8 @@ export class MemberViews {
 }
 
 /**
- * Removes the parts of a site's report that the full nodes know to be stale. This is needed because an idle site rarely
- * sends a new report.
+ * Removes the parts of a site's report that the full nodes have observed to be stale. This is needed because an idle
+ * site rarely sends a new report.
  */
 const asItHolds = (report: NodeReport, { health, isOnline }: SiteContact): NodeReport => ({
   ...report,

@@ -19,7 +19,10 @@ export interface MembershipState {
   readonly joinedWith?: string | undefined;
 }
 
-/** A rename in progress. The node also listens at the new origin, but has not adopted it yet. */
+/**
+ * A rename in progress. The node is listening at both the old and the new origin, but has not switched to the new
+ * origin yet.
+ */
 export interface Renaming {
   /** Adopts the new origin permanently. If the change cannot be saved, rejects with an error that suggests a fix. */
   readonly keep: () => Promise<void>;
@@ -81,13 +84,13 @@ export interface MembershipHost {
   /** Commits an empty change, so that a new member can check that changes reach it. */
   readonly announce?: () => Promise<ChangeId>;
   /**
-   * Makes this node listen at an additional origin, without adopting it yet. If that is not possible, rejects with an
-   * error that suggests a fix. It is omitted if an application sets the node's origin.
+   * Makes this node listen at an additional origin, without switching to it yet. If that is not possible, rejects with
+   * an error that suggests a fix. This function is absent if an application sets the node's origin.
    */
   readonly rename?: (origin: string) => Promise<Renaming>;
   /**
-   * Generates a new certificate and starts using it. A new member that was cloned from a disk may have another member's
-   * certificate.
+   * Generates a new certificate and starts using it. This is needed because a new member whose disk was cloned may have
+   * another member's certificate.
    */
   readonly renewCertificate?: () => Promise<void>;
   /** Reports a failed exchange with a member, for logging. */

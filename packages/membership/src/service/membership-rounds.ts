@@ -59,13 +59,13 @@ export class MembershipRounds {
     const { self } = this.#kept;
     await (self?.site ? this.#siteRounds.run(self.key) : this.#meetings.meetAll(this.#suppliers.met()));
     await this.#removeReplaced();
-    // The choice of suppliers depends on which members have responded.
+    // Notify the host, because the choice of suppliers depends on which members have responded.
     await this.#host.onChange();
   }
 
   /**
-   * Removes each member whose origin now belongs to a member that joined later. If a node repeats a join whose response
-   * was lost, two administrators may have admitted it under two keys.
+   * Removes each member whose origin now belongs to a member that joined later. This can happen when a node retries a
+   * join after the response was lost, and two administrators admit the node under different keys.
    */
   async #removeReplaced(): Promise<void> {
     const { state, role } = this.#kept;

@@ -12,7 +12,7 @@ it("all members learn of a removal immediately, even if the removed node is the 
   network.nodes.delete(a.origin);
   await b.service.remove(a.origin);
   expectEachOther([b, ...others]);
-  // The founder comes back online. It learns of its removal, and no member accepts it.
+  // The founder comes back online. It discovers that it was removed, and all members reject it.
   network.nodes.set(a.origin, a);
   await a.service.exchange();
   expect(a.service.isMember).toBe(false);

@@ -63,7 +63,7 @@ export type Request =
       readonly asksForChange?: boolean | undefined;
       /**
        * The random ID of an outbound-only node's process. If two IDs keep alternating, two machines are running from
-       * copies of one disk.
+       * clones of the same disk.
        */
       readonly process?: Uint8Array | undefined;
       readonly knowsSites?: boolean | undefined;
@@ -152,7 +152,7 @@ const recognized: Field<readonly MemberKey[] | undefined> = {
   read: list(FULL_NODES_MAX, memberKey).read,
 };
 
-/** Returns a field for an optional UUID, which is encoded as zero bytes if it is unknown. */
+/** Returns a field for an optional UUID. An unknown UUID is encoded as an empty byte string. */
 const uuid = <T extends Uuid>(): Field<T | undefined> => ({
   write: (known) => (known ? uuidToBytes(known) : new Uint8Array()),
   read: (value) => {

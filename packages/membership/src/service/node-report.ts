@@ -25,8 +25,8 @@ export interface NodeReport {
   /** The node's `Membership.recognized`, which is omitted if it is empty. */
   readonly recognized?: readonly MemberKey[] | undefined;
   /**
-   * The backups that the node knows of. It is absent if unknown, because versions up to 0.2.0 neither report nor relay
-   * backups.
+   * The backups recorded on the node. The field is absent if they are unknown, because versions up to 0.2.0 neither
+   * report nor relay backups.
    */
   readonly backups?: BackupReport | undefined;
   /** A site's description of its own state. Versions up to 0.5.0 neither report nor relay it. */
@@ -39,7 +39,7 @@ export interface NodeReport {
 export const BACKUPS_MAX = 16;
 
 export interface BackupReport {
-  /** The node's own last backup, plus the last backups of nodes that no longer report their own. */
+  /** The node's own latest backup, plus the latest backups of nodes that have stopped reporting them. */
   readonly last: readonly NodeBackup[];
 }
 
@@ -87,7 +87,10 @@ const timeOf = (report: NodeReport | undefined, nowMs: number): number =>
 /** Stores the newest report of each node. */
 export class NodeReports {
   readonly #byKey = new Map<MemberKey, NodeReport>();
-  /** The members at the last call of `take`. The reports are scanned for former members only when this set changes. */
+  /**
+   * The set of members when `take` was last called. The reports are scanned for former members only when this set
+   * changes.
+   */
   #members: ReadonlySet<MemberKey> | undefined;
 
   get all(): readonly NodeReport[] {
@@ -110,7 +113,7 @@ export class NodeReports {
   take(reports: readonly NodeReport[], members: ReadonlySet<MemberKey>, nowMs: number): void {
     for (const report of reports) {
       const before = this.#byKey.get(report.key);
-      // An older version may have relayed the same report first, without the site's health.
+      // A node running an older version may have relayed the same report earlier, without the site's health data.
       const isFuller = report.atMs === before?.atMs && report.health !== undefined && before.health === undefined;
       const isNewer = report.atMs > timeOf(before, nowMs) || isFuller;
       // Keep the known backups, because the report may have been relayed by an older version that omits them.

@@ -47,8 +47,8 @@ export class OwnOrigin {
   }
 
   /**
-   * Connects to this node's configured origin and to the origin that the members know, and checks whether a different
-   * machine responds with this node's certificate. Never rejects.
+   * Connects to this node's configured origin and to its published origin, and checks whether a different machine
+   * responds with this node's certificate. Never rejects.
    */
   async look(): Promise<void> {
     const { state } = this.#kept;
@@ -68,7 +68,7 @@ export class OwnOrigin {
   }
 
   /**
-   * Records that this node has just founded a cluster with a new key. No other machine can have a copy of that key yet.
+   * Records that this node has just created a cluster with a new key. No other machine can have a copy of that key yet.
    */
   noteFounded(): void {
     this.#roundsToLook = ROUNDS_PER_LOOK;

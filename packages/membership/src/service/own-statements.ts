@@ -70,7 +70,7 @@ export class OwnStatements {
   }
 
   /**
-   * Publishes a new profile when other members have a newer profile under this node's key. It does so only once,
+   * Publishes a new profile when other members have a newer profile under this node's key. This happens only once,
    * because this node and a clone would otherwise keep replacing each other's profiles.
    */
   async contradict(): Promise<void> {

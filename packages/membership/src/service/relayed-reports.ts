@@ -24,8 +24,8 @@ interface Relay {
 }
 
 /**
- * Chooses the reports to send in an exchange. Reports from full nodes are always sent. There are many site reports, so
- * a peer gets the new reports and only a few unchanged ones.
+ * Chooses the reports to send in an exchange. Reports from full nodes are always sent. Because there are many site
+ * reports, only the new site reports and a few unchanged ones are sent.
  */
 export class RelayedReports {
   readonly #relays = new Map<MemberKey, Relay>();

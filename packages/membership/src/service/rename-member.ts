@@ -54,7 +54,8 @@ export const assertLeadsTo = async (
 ): Promise<void> => {
   const there = await connect(origin).catch((error: unknown) => {
     throw refused(
-      `${origin} does not lead to ${known} (${textOf(error)}). Open the port on that node or correct the origin, and try again.`,
+      `Cannot reach ${known} at ${origin} (${textOf(error)}). ` +
+        "Open the port on that node or correct the origin, and try again.",
     );
   });
   await there.close();

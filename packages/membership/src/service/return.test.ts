@@ -78,7 +78,7 @@ it("a clone detects that it is a copy while the original still runs at the same 
   expect(await joinBy(copy, a)).toMatch(/^join_refused: This node is a copy .* responds at repl:..b:1 .* --origin/);
   copy.origin = "repl://copy:1";
   await copy.start().exchange();
-  // The original keeps its name.
+  // The original machine keeps its name.
   expect(b.service.isInUseElsewhere).toBe(false);
   expect(a.origins).toContain(b.origin);
   expect(await joinBy(copy, a)).toBe("done");

@@ -22,7 +22,7 @@ const healthWith = (...conditions: readonly ReportedCondition[]): SiteHealth => 
   unsentEntries: 3,
 });
 
-/** Creates two hubs, and an idle site that follows the first hub. */
+/** Creates two hubs, and an idle site that replicates from the first hub. */
 const chain = async () => {
   const network = new ServiceNetwork();
   const [a, b, site] = [network.node("a"), network.node("b"), network.caller("shop")];

@@ -28,7 +28,7 @@ const joinSite = async (hub: ServiceNode, name: string): Promise<ServiceNode> =>
   return site;
 };
 
-/** Creates two hubs that are in sync, and a site that follows the first. */
+/** Creates two hubs that are in sync, and a site that replicates from the first hub. */
 const chain = async (offlineSites = 0) => {
   const network = new ServiceNetwork();
   const [a, b] = [network.node("a"), network.node("b")];
@@ -145,7 +145,7 @@ test("preferred hubs are distributed roughly evenly across the full nodes", asyn
     expect(firsts.filter((origin) => origin === hub).length).toBeGreaterThan(160);
 });
 
-/** Joins sites through `a` until a site has `b` as its preferred hub. */
+/** Adds sites to the cluster through `a` until one of them has `b` as its preferred hub. */
 const siteThatPrefers = async (b: ServiceNode, a: ServiceNode): Promise<ServiceNode> => {
   for (let count = 0; ; count += 1) {
     const site = await joinSite(a, `joined-${count}`);

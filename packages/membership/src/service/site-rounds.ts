@@ -17,9 +17,9 @@ interface SiteRoundParts {
 }
 
 /**
- * The average number of rounds (ten minutes) between a site's visits, which are exchanges with a full node other than
- * its hub. A visit lets a site learn that its hub was removed, even if the hub is unaware of the removal or conceals
- * it.
+ * The average number of rounds (ten minutes) between a site's visits. A visit is an exchange with a full node other
+ * than the site's hub. Visits let a site discover that its hub was removed, even if the hub is unaware of the removal
+ * or conceals it.
  */
 export const ROUNDS_PER_VISIT = 60;
 
@@ -63,8 +63,8 @@ export class SiteRounds {
     const health = host.health?.();
     const regular = isResting ? (this.#news.isDue(health) ? [hub] : []) : suppliers.met();
     await meetings.meetAll([...new Set([...regular, ...(visited ? [visited] : [])])]);
-    // The health report counts as delivered only after a regular exchange, because a full node that the site merely
-    // visits may be partitioned from the cluster.
+    // Mark the health report as delivered only after a regular exchange. An occasional exchange with another full node
+    // is not enough, because that node may be partitioned from the cluster.
     if (regular.some(({ key }) => meetings.hasAnswered(key))) this.#news.noteTold(health);
     if (hub && visited && this.#isBetter(site, visited, hub)) this.#moveTo(visited);
   }
@@ -86,8 +86,8 @@ export class SiteRounds {
   }
 
   /**
-   * Returns the full node to visit in this round, if a visit is due. The site's own hub is visited if there is no other
-   * full node.
+   * Returns the full node for the site's periodic check (a visit), if one is due in this round. If there is no other
+   * full node, returns the site's own hub.
    */
   #nextVisit(site: MemberKey, hub: Member): Member | undefined {
     const { host, kept } = this.#parts;
@@ -102,8 +102,8 @@ export class SiteRounds {
   }
 
   /**
-   * Returns whether to leave `hub` for the full node that has just been visited. Switching hubs requires a new copy of
-   * the data.
+   * Returns whether to switch from `hub` to the full node that the site has just contacted. Switching hubs requires a
+   * new full copy of the data.
    */
   #isBetter(site: MemberKey, visited: Member, hub: Member): boolean {
     const { host, kept, meetings } = this.#parts;

@@ -106,14 +106,14 @@ test("a site keeps its current hub, and also connects to a second full node whil
 });
 
 test.each<[InviteOptions, RegExp]>([
-  [{ writes: ["x"] }, /no areas to read/],
-  [{ attribute: "shop" }, /no areas to read/],
+  [{ writes: ["x"] }, /No readable areas/],
+  [{ attribute: "shop" }, /No readable areas/],
   [{ reads: [] }, /at least one area/],
   [{ reads: [""] }, /Invalid area ""/],
   [{ reads: ["ä".repeat(65)] }, /Invalid area/],
   [{ reads: "all" as never }, /must be a list of areas/],
   [{ reads: Array.from({ length: 101 }, (_, at) => `${at}`) }, /at most 100/],
-  [{ reads: ["x"], writes: ["y"] }, /Add "y" to the areas that it reads/],
+  [{ reads: ["x"], writes: ["y"] }, /Add "y" to its readable areas/],
   [{ reads: ["x"], role: "administrator" }, /cannot have the role "administrator"/],
   [{ reads: ["x"], writes: ["x"], role: "reader" }, /cannot have the role "reader"/],
 ])("an invitation with %j is rejected and does not create a cluster", async (options, message) => {

@@ -11,8 +11,8 @@ import type { MembershipHost } from "./membership-host.js";
 /** The number of rounds between link changes, because changing a link costs more than an exchange with a member. */
 const ROUNDS_PER_LINK = 6;
 /**
- * How long a member counts as new. After this time, a member without a report is treated like any other, so that a
- * stuck first refresh becomes visible.
+ * How long a member is considered new. After this time, a member without a report is treated like any other member, so
+ * that a stalled first refresh is reported.
  */
 const FIRST_REFRESH_MS = 600_000;
 
@@ -49,8 +49,8 @@ export class SupplierChoice {
   }
 
   /**
-   * Records an admitted member. This node must pull from it, because a join completes only when each node has a change
-   * from the other.
+   * Records a newly admitted member. This node must pull from that member, because a join completes only when each node
+   * has received a change from the other.
    */
   noteAdmitted(key: MemberKey): void {
     this.#admittedAtMs.set(key, this.#host.nowMs());
@@ -78,7 +78,8 @@ export class SupplierChoice {
     const regular = this.#inRound(Math.floor(this.#round / ROUNDS_PER_LINK)).map(({ key }) => key);
     const { members } = this.#kept.members;
     const calls = isCaller(members.find(({ key }) => key === this.#kept.key)?.origin);
-    // Include every outbound-only member, because the link to such a member simply waits until it connects.
+    // Include every outbound-only member, because the link to such a member simply stays idle until the member
+    // connects.
     const callers = calls ? [] : members.filter(({ origin }) => isCaller(origin)).map(({ key }) => key);
     // An outbound-only node replaces an unresponsive inviter with another member.
     const isGone = calls && this.#inviterKey && this.#meetings.hasAnswered(this.#inviterKey) === false;
@@ -99,8 +100,8 @@ export class SupplierChoice {
   met(): readonly Member[] {
     const { others, self } = this.#kept;
     const regular = self?.site ? this.#metBySite() : this.#inRound(this.#round);
-    // Also visit one other member per round, because a read-only member may be the only one that this node can still
-    // reach.
+    // Also contact one additional member per round, because a read-only member may be the only member that this node
+    // can still reach.
     const next = others[this.#round % others.length];
     return [...new Set([...regular, ...(next ? [next] : [])])];
   }
@@ -116,9 +117,9 @@ export class SupplierChoice {
   }
 
   /**
-   * Returns the suppliers of a site. A site stays with the full node from which it copied its data, because switching
-   * requires a new copy. While that node is not responding or makes no progress, a second supplier is added. Only
-   * versions that support sites respond to a site.
+   * Returns a site's suppliers. A site stays with the full node from which it copied its data, because switching
+   * requires a new full copy. While that node is unresponsive or stalled, a second supplier is added. There is no need
+   * to check versions, because only versions that support sites respond to a site.
    */
   #ofSite(): readonly Member[] {
     const hubs = this.#hubs();
@@ -130,8 +131,8 @@ export class SupplierChoice {
     const isWell = own && answers(own) !== false && !this.isAvoided(own);
     const candidates = isWell ? [] : hubs.filter((one) => one !== own && answers(one));
     const best = inviter ?? candidates.find((one) => !this.isAvoided(one));
-    // If every candidate is stalled, link to all of them, because that is the only way to detect that one has
-    // recovered.
+    // If every candidate is stalled, link to all of them, because there is no other way to detect when a candidate
+    // recovers.
     const others = best ? [best] : candidates;
     const target = hubs.find(({ key }) => key === this.#targetKey);
     return [...new Set([own, ...others, target])].filter((one) => one !== undefined);
@@ -142,7 +143,10 @@ export class SupplierChoice {
     return this.#host.avoidsHub?.(origin) === true;
   }
 
-  /** Returns the full nodes that this site can follow, in its order of preference. Older versions come last. */
+  /**
+   * Returns the full nodes that this site can use as its hub, in order of preference. Nodes running older versions come
+   * last.
+   */
   #hubs(): readonly Member[] {
     const rank = ({ key }: Member): number => (this.#meetings.hubTermsOf(key)?.letsSitesRest === false ? 1 : 0);
     return hubsOf(this.#kept.members.members, this.#kept.key as MemberKey).toSorted((a, b) => rank(a) - rank(b));
@@ -169,8 +173,9 @@ export class SupplierChoice {
    * database.
    */
   #isInFirstRefresh({ key, joinedAtMs, origin, site }: Member, isOwnDomain: (domain: DomainUuid) => boolean): boolean {
-    // Sites are exempt, because the link to a site already waits for the site's initial copy. Otherwise, each new site
-    // would cause two more partner changes, and an idle site would not report its new domain for minutes.
+    // Sites are exempt, because the link to a site already waits for the site's initial copy of the data. Without this
+    // exemption, each new site would cause two more changes to the partner list, and an idle site would take minutes to
+    // report its new domain.
     if (site) return false;
     const report = this.#meetings.reportOf(key);
     if (report?.domainUuid !== undefined) {

@@ -70,8 +70,8 @@ export class TopologyJoin {
     await this.#assertNoCopy();
     this.#assertFits(read);
     const known = this.#isMember ? this.#inviterBy(read) : undefined;
-    // An interrupted join may already have made this node a member. Only the inviter knows whether this node is still a
-    // member.
+    // An interrupted join may already have made this node a member. Ask the inviter, which is the only node that can
+    // confirm that this node is still a member.
     if (known !== undefined && (await this.#isMemberFor(known))) {
       this.#assertSame(read);
       return this.#pullFromInviter(known);
@@ -194,7 +194,9 @@ export class TopologyJoin {
     return { inviter: inviter.origin, isWaiting: false };
   }
 
-  /** Rejects the join if this node is in a cluster with other members. It must leave that cluster first. */
+  /**
+   * Rejects the join if this node is already in a cluster with other members. The node must leave that cluster first.
+   */
   #assertFree(): void {
     const { members } = this.#kept.members;
     if (!this.#isMember || members.length === 1) return;

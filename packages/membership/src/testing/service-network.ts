@@ -101,7 +101,7 @@ export class ServiceNode {
   isDiskFull = false;
   /** If false, even storing the membership state fails. */
   keepsMembership = true;
-  /** Whether the node sends only what version 0.4.0 sends. */
+  /** Whether the node emulates version 0.4.0 by sending only the messages and fields that existed in that version. */
   isReleased = false;
   /** For a site, the origin of the hub that its replica would report. */
   follows: string | undefined;
@@ -124,7 +124,10 @@ export class ServiceNode {
     this.service = this.start();
   }
 
-  /** Starts a new service. Any work still running from the previous start fails as if the process had been killed. */
+  /**
+   * Starts a new service. Any work that the previous service still has in progress fails, as if its process had been
+   * killed.
+   */
   start(): MembershipService {
     this.#starts += 1;
     const start = this.#starts;
@@ -240,7 +243,7 @@ export interface FiveMembers {
   readonly nodes: readonly [ServiceNode, ServiceNode, ServiceNode, ServiceNode, ServiceNode];
 }
 
-/** Expects each node to know exactly the given nodes as members. */
+/** Asserts that each node lists exactly the given nodes as members. */
 export const expectEachOther = (nodes: readonly ServiceNode[]): void => {
   const origins = new Set(nodes.map(({ origin }) => origin));
   for (const node of nodes) expect(new Set(node.origins), `members at ${node.origin}`).toEqual(origins);

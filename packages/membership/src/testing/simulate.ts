@@ -92,7 +92,8 @@ export const problemsAtTheEnd = (topology: SimulatedTopology): readonly string[]
     if (round < ROUNDS_TO_CALM / 2) settle(topology);
     const known = new Set(topology.up.filter(({ knowsMembership }) => knowsMembership).map(idsOf));
     const [all = ""] = known;
-    // Stop once all nodes have the same statements, and the last round of pulls and repairs has added none.
+    // Stop once all nodes have the same statements, and the last round of pulls and repairs has added no new
+    // statements.
     if (known.size === 1 && all === before) break;
     before = all;
   }

@@ -131,7 +131,7 @@ export class SimulatedNode {
     this.#keep(withStatements(this.disk.membership, statements.map(read)));
   }
 
-  /** Recognises an administrator, as this node's operator would. */
+  /** Simulates this node's operator approving an administrator. */
   recognize(key: MemberKey): void {
     const { membership } = this.disk;
     if (membership.recognized.includes(key) || !mayRecognize(membership, key)) return;
@@ -192,8 +192,8 @@ export class SimulatedNode {
   }
 
   /**
-   * Exchanges statements in both directions, because no member pulls from a reader or from a node whose new origin it
-   * does not know.
+   * Exchanges statements in both directions. Pulling alone is not enough, because no member pulls from a reader or from
+   * a node whose new origin is still unknown.
    */
   #exchangeStatements(supplier: SimulatedNode): void {
     const ours = this.disk.membership;
@@ -210,7 +210,7 @@ export class SimulatedNode {
     if (answer.kind === "member" || answer.kind === "removed") this.take(answer.statements);
     if (answer.kind !== "outdated") return;
     this.take([answer.profile]);
-    // Replace the profile only once, because two copies of a disk would otherwise do so forever.
+    // Replace the profile only once, because two clones would otherwise keep replacing each other's profiles forever.
     if (!this.#hasContradicted) this.describeItself(nowMs);
     this.#hasContradicted = true;
   }

@@ -5,8 +5,8 @@ import type { SimulatedNode } from "./simulated-node.js";
 import type { SimulatedTopology } from "./simulated-topology.js";
 
 /**
- * Performs the operators' repairs once the network is healthy. They admit waiting nodes, approve recoveries, rejoin
- * cloned and rejected nodes, and correct the configuration of nodes without membership support.
+ * Simulates the repairs that operators make once the network is healthy. The operators admit waiting nodes, approve
+ * recoveries, rejoin cloned and rejected nodes, and correct the configuration of nodes without membership support.
  */
 export const settle = (topology: SimulatedTopology): void => {
   for (const administrator of topology.members.filter((node) => node.isAdministrator)) {
@@ -23,8 +23,8 @@ export const settle = (topology: SimulatedTopology): void => {
   if (!topology.members.some((node) => node.isAdministrator)) foundNewCluster(topology);
   const whole = largestPart(topology);
   for (const node of topology.up.filter(({ knowsMembership }) => knowsMembership)) {
-    // A node must also rejoin if it is isolated without knowing it: it was removed, or it was admitted by a
-    // self-promoted administrator that the cluster no longer accepts.
+    // A node must also rejoin if it still considers itself a member but is isolated. Either it was removed, or it was
+    // admitted by a self-promoted administrator that the cluster no longer accepts.
     const isCutOff = node.isMember ? !whole.has(node) || isUnknown(node, topology) : !topology.removed.has(node.key);
     if (node.isInUseElsewhere || isCutOff) topology.join("administrator", node, [...whole]);
   }
@@ -32,7 +32,9 @@ export const settle = (topology: SimulatedTopology): void => {
   for (const node of topology.up) if (!node.knowsMembership) topology.connectByTables(node);
 };
 
-/** Simulates running `members approve` on each node, for every self-promoted administrator that the node knows. */
+/**
+ * Simulates running `members approve` on each node, for every self-promoted administrator that is known to the node.
+ */
 const approveRecoveries = (topology: SimulatedTopology): void => {
   const recognized = new Set(topology.up.flatMap(({ disk }) => disk.membership.recognized));
   for (const node of topology.up) for (const key of recognized) if (node.knowsMembership) node.recognize(key);
@@ -48,7 +50,10 @@ const isUnknown = (node: SimulatedNode, topology: SimulatedTopology): boolean =>
   return knowing.length < others.length / 2;
 };
 
-/** Founds a new cluster on one node when no member can become an administrator. The other nodes join it afterwards. */
+/**
+ * Creates a new cluster on one node when no member can become an administrator. The other nodes then join the new
+ * cluster.
+ */
 const foundNewCluster = (topology: SimulatedTopology): void => {
   const node = topology.up.find(({ knowsMembership }) => knowsMembership);
   if (node === undefined) return;

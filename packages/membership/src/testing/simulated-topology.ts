@@ -35,7 +35,8 @@ export class SimulatedTopology {
   }
 
   /**
-   * The keys whose removal is still known. A removal is lost if it was stored only on a lost disk or on a removed node.
+   * The keys whose removal is still on record. A removal is lost if it was stored only on a failed disk or on a removed
+   * node.
    */
   get removed(): ReadonlySet<MemberKey> {
     const heard = this.nodes.filter(({ key, view }) => !view.removed.has(key));
@@ -98,7 +99,7 @@ export class SimulatedTopology {
     administrator.take(bytesOf(admitMember(membership, secret, { key, role: "administrator" }, this.nowMs)));
   }
 
-  /** Makes one administrator remove a random member that it knows. */
+  /** Makes one administrator remove a random member from its member list. */
   remove(isWanted: (key: MemberKey) => boolean): void {
     const administrator = this.chance.pick(this.members.filter((node) => node.isAdministrator));
     const wanted = administrator?.view.members.filter(({ key }) => key !== administrator.key && isWanted(key));
