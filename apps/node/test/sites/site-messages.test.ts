@@ -41,7 +41,7 @@ it("a site logs the reason for its refresh, and reports that its lost writes wer
   await shop.start();
   expect((await shop.daemon.logged("refresh_started")).msg).toContain("the areas of this site have changed");
   await eventually(() => shop.has(sale), Boolean);
-  expect((await shop.status()).rollback?.message).toMatch(/The lost writes have returned\.$/);
+  expect((await shop.status()).rollback?.message).toMatch(/The lost writes have been recovered\.$/);
   expect((await shop.run("members", "areas", "shop-2", "--reads", "all")).stderr).toContain("Only an administrator");
 });
 

@@ -1,8 +1,9 @@
 import type { ChangeId } from "@concordat/crdt";
 
 /**
- * Identifies one creation among the creations of a UUID. It consists of the time of the creation, and of the last
- * digits of its server's UUID, because two nodes can create a UUID in the same microsecond. Keys sort by time.
+ * Identifies one creation of an entry whose UUID may have been created several times. The key is the creation time plus
+ * the last digits of the server's UUID, because two nodes can create the same UUID in the same microsecond. Keys sort
+ * by time.
  */
 export type CreationKey = string;
 
@@ -14,7 +15,7 @@ export const creationKeyFrom = (micros: number, server: number): CreationKey =>
 export const creationKeyOf = ({ ts, server }: ChangeId): CreationKey =>
   creationKeyFrom(ts, Number.parseInt(server.slice(-SERVER_DIGITS), 16));
 
-/** Returns the two numbers that a record stores for a key. */
+/** Returns the two numbers that represent a creation key in a history record. */
 export const numbersOfKey = (key: CreationKey): [micros: number, server: number] => [
   Number(key.slice(0, TIME_DIGITS)),
   Number.parseInt(key.slice(TIME_DIGITS), 16),

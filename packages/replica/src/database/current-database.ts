@@ -7,8 +7,8 @@ import { storedEntryLimits } from "./rows.js";
 import { lastEntryOf } from "./snapshot-reads.js";
 
 /**
- * Opens the database `name`. Returns the reason as a string if it is unreadable, and `undefined` if it was never
- * written to.
+ * Opens the database `name`. Returns an error description if the database is unreadable, and `undefined` if it was
+ * never written to.
  */
 export const openedOrReason = async (
   storage: Storage,
@@ -52,8 +52,8 @@ export const UNREADABLE = "unreadable";
 /**
  * Finds the replica's database, which is normally the one that the storage has marked as current.
  *
- * If there is no name, the storage is either new or has lost the name, for example because a directory was copied
- * incompletely. The only database that has data is then used.
+ * If no database is marked as current, the storage is either new or has lost that information, for example because a
+ * directory was copied incompletely. In that case, the only database that contains data is used.
  *
  * @returns the name, or `undefined` for a new storage.
  * @throws ReplicaError `current_unknown` if several databases have data.

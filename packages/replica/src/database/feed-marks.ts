@@ -6,12 +6,12 @@ export type FeedMark = readonly [atMicros: number, sequence: number];
 
 export const FEED_MARKS = jsonRow<readonly FeedMark[]>("marks");
 
-/** The approximate number of marks within one `changelogMaxAgeMs`. */
+/** The approximate number of time marks that are recorded per `changelogMaxAgeMs`. */
 const MARKS_PER_AGE = 16;
 
 /**
- * Maps times to feed numbers, because commit rows have no timestamps. Marks are stored with other commits, and a lost
- * mark is set again later.
+ * Maps times to feed numbers, because commit rows have no timestamps. Each time mark is stored as part of another
+ * commit. If a time mark is lost, a new one is added later.
  */
 export class FeedMarks {
   #marks: readonly FeedMark[];
@@ -30,14 +30,17 @@ export class FeedMarks {
     return Math.abs(nowMicros - lastMicros) >= (ageMs * 1_000) / MARKS_PER_AGE;
   }
 
-  /** Adds a mark if one is due. A mark is also due after the clock was set back. */
+  /** Adds a time mark if one is due. A time mark is also due after the clock has been set back. */
   observe(mark: FeedMark, ageMs: number): void {
     if (!this.isDue(mark[0], ageMs)) return;
     this.#marks = [...this.#marks, mark];
     this.#isWritten = false;
   }
 
-  /** Returns a feed number such that all earlier feed rows are older than `micros`. It also drops the earlier marks. */
+  /**
+   * Returns a feed number such that all earlier feed rows are older than `micros`. Also discards the earlier time
+   * marks.
+   */
   sequenceBefore(micros: number): number {
     const at = this.#marks.findLastIndex(([atMicros]) => atMicros <= micros);
     if (at > 0) {

@@ -10,8 +10,8 @@ export interface FeedPosition {
   readonly server: ServerUuid;
   readonly sequence: number;
   /**
-   * The newest commit when the position was taken. A rolled-back database does not have it. Positions from version 0.1
-   * lack this field.
+   * The newest commit at the time the position was issued. If the database lacks this commit, it has been rolled back.
+   * Positions from version 0.1 do not have this field.
    */
   readonly newest: Head | undefined;
 }

@@ -37,8 +37,8 @@ const [PIECE_FORMAT, RECORD_FORMAT, NOTICE_FORMAT] = [0, 1, 2];
 const [IS_LAST, RESOLVES_CONFLICT] = [1, 2];
 
 /**
- * The highest turn (undo and redo count) that a site can assign to a transaction. The limit ensures that a full node
- * can always assign a higher turn.
+ * The highest `turn` (undo and redo count) that a site can assign to a transaction. The limit ensures that a full node
+ * can always assign a higher number.
  */
 const SITE_TURN_MAX = 2 ** 32;
 
@@ -51,7 +51,7 @@ export interface RevertMark {
   readonly turn: number;
 }
 
-/** The area in which a site wrote a record, and the attribute that holds an entry's area. */
+/** The area in which a site wrote a record, and the name of the attribute that stores an entry's area. */
 export interface RecordArea {
   readonly attribute: string;
   readonly name: string;
@@ -94,8 +94,8 @@ export interface HistoryRecord extends RecordContent {
 }
 
 /**
- * Returns whether `state` is a history record, an overflow piece of a record, or a gap notice. No reader can have seen
- * such an entry, because it was never live.
+ * Returns whether `state` is a history record, an overflow piece of a record, or a gap notice. These entries are never
+ * live, so no reader can have seen them.
  */
 export const isHistoryRecord = (state: EntryState): boolean => {
   const uuid = state.conflictOf ?? state.uuid;
@@ -188,7 +188,10 @@ export const parsePiece = (state: EntryState, record: HistoryRecord): Uint8Array
   return format === PIECE_FORMAT && bytes instanceof Uint8Array && area?.name === record.area?.name ? bytes : undefined;
 };
 
-/** Returns the content and the area of a record or piece. A record that was changed after its creation has neither. */
+/**
+ * Returns the content and the area of a record or overflow piece. Returns `undefined` for a record that was modified
+ * after its creation.
+ */
 const envelopeOf = (state: EntryState): { cells: readonly Value[]; area: RecordArea | undefined } | undefined => {
   if (!isHistoryRecord(state) || state.conflictOf || isElsewhere(state)) return undefined;
   const originalOf = (register: RegisterState | undefined): Value | undefined =>
@@ -228,8 +231,8 @@ const marksIn = (cells: unknown, turnMax: number): RevertMark[] | undefined => {
 };
 
 /**
- * Gives new UUIDs to the records of transactions whose timestamps are being corrected. It must see the records in the
- * order in which they were written, because a revert names earlier transactions by their IDs.
+ * Assigns new UUIDs to the records of transactions whose timestamps are being corrected. Pass the records in the order
+ * in which they were written, because a revert refers to earlier transactions by their IDs.
  */
 export class RecordRestamping {
   readonly #newIds = new Map<Uuid, Uuid>();

@@ -8,7 +8,7 @@ import { isInRecordRange, RECORD_RANGE } from "./record-uuid.js";
 import type { Head } from "./rows.js";
 import { firstRowOf } from "./snapshot-reads.js";
 
-/** Counts what is stored in `RECORD_RANGE`. */
+/** Totals for the rows in `RECORD_RANGE`. */
 export interface HistoryTotals {
   readonly records: number;
   readonly bytes: number;
@@ -72,8 +72,8 @@ export const readHistoryTotals = async (
 };
 
 /**
- * Wraps `snapshot` so that entry scans skip the history records. It returns `snapshot` itself if there are no
- * records, or if ordinary entries lie among them.
+ * Wraps `snapshot` so that entry scans skip the history records. Returns `snapshot` itself if there are no records, or
+ * if the records' key range also contains ordinary entries.
  */
 export const withoutRecords = (history: HistoryTotals | undefined, snapshot: Snapshot): Snapshot => {
   if (history === undefined || history.records === 0 || history.others > 0) return snapshot;

@@ -35,11 +35,13 @@ export const parseHistoryChange = (change: HistorySettingsChange): Declared[stri
   if (enabled !== undefined && typeof enabled !== "boolean") throw invalid("enabled", "true or false", enabled);
   if (bytesMax !== undefined && !isBytesMax(bytesMax)) throw invalid("bytesMax", "a positive integer", bytesMax);
   if (excludedKinds !== undefined && !isKindList(excludedKinds))
-    throw invalid("excludedKinds", "a list of the names of kinds", excludedKinds);
+    throw invalid("excludedKinds", "a list of kind names", excludedKinds);
   return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined)) as Declared[string];
 };
 
-/** Converts the `history` option of `openReplica` to a change of the settings. It throws like `parseHistoryChange`. */
+/**
+ * Converts the `history` option for `openReplica` to a settings change. Throws the same errors as `parseHistoryChange`.
+ */
 export const parseHistoryOption = (option: boolean | HistorySettingsChange): Declared[string] =>
   typeof option === "boolean" ? { enabled: option } : { enabled: true, ...parseHistoryChange(option) };
 

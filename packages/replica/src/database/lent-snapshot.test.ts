@@ -29,7 +29,7 @@ const openFilled = async () => {
 
 test("a snapshot stays open for a slow reader, but expires with an error for an idle reader", async () => {
   const { clock, replica } = await openFilled();
-  // The timer that watches commits stops after a period without commits.
+  // The timer that monitors commits stops when there have been no commits for a while.
   await pass(clock, IDLE_MS);
   const pauses = fc.array(fc.constantFrom(0, 0.5, 0.9, 2.5), { minLength: ENTRIES, maxLength: ENTRIES });
   await fc.assert(

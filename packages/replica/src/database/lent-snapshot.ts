@@ -4,8 +4,8 @@ import { ReplicaError } from "../api/replica-error.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 
 /**
- * A snapshot that is held by a reader outside the replica. It is closed if the reader pauses for too long, because the
- * store has to keep all overwritten rows while it is open.
+ * A snapshot held by a reader outside the replica. The snapshot is closed if the reader pauses for too long, because
+ * the store has to retain all overwritten rows while a snapshot is open.
  */
 export class LentSnapshot {
   readonly #returned = new AbortController();
@@ -20,7 +20,7 @@ export class LentSnapshot {
   }
 
   /**
-   * Keeps the snapshot open. It must be called for each read.
+   * Keeps the snapshot open. Call this method for each read.
    *
    * @throws ReplicaError `read_expired` if the snapshot has already been closed.
    */

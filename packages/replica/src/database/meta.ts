@@ -53,9 +53,9 @@ export interface Meta extends Identity {
 }
 
 /**
- * The version of the storage format. Increase it when stored rows change their meaning, and migrate databases of
- * released formats before reading them. Derived rows need no new version, because they are rebuilt when the schema
- * `description` changes.
+ * The version of the storage format. Increase it when the meaning of stored rows changes, and migrate databases in
+ * released formats before reading them. Changes to derived rows do not need a new version, because those rows are
+ * rebuilt when the schema `description` changes.
  */
 export const FORMAT_VERSION = 3;
 
@@ -90,10 +90,13 @@ const DOMAIN = uuidRow<DomainUuid>("domain");
 const SERVER = uuidRow<ServerUuid>("server");
 const CLOCK = numberRow("clock");
 const TOTALS = metaKey("totals");
-/** Marks an unfinished copy, and names its supplier. */
+/** Marks the database as an unfinished copy, and identifies the supplier that is being copied. */
 export const REFRESH_FROM = uuidRow<ServerUuid>("refresh-from");
 
-/** The description of the schema that the index rows were built for. It is absent while they are incomplete. */
+/**
+ * The description of the schema that the index rows were built for. This row is absent while the index rows are
+ * incomplete.
+ */
 export const ROWS_DESCRIPTION = bytesRow("constraints");
 
 /**

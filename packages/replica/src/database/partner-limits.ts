@@ -6,7 +6,7 @@ import { jsonRow } from "./meta.js";
 const LOWER_LIMITS = jsonRow<readonly (readonly [origin: string, serversMax: number])[]>("partner-limits");
 
 /**
- * The partners that are not in `LOWER_LIMITS`. If one of them has reported a node with a lower limit, that report is
+ * The partners that are not in `LOWER_LIMITS`. If such a partner has reported a node with a lower limit, the report is
  * stored too.
  */
 const PARTNER_REPORTS = jsonRow<readonly (readonly [origin: string, report?: LimitingNode])[]>("partner-reports");
@@ -19,9 +19,9 @@ export interface PartnerLimit {
 }
 
 /**
- * Remembers the maximum number of servers in a version vector that each partner supports. It also covers the nodes that
- * are reachable through partners. The limits are stored, because a node chooses its writer UUID at startup, before any
- * partner has connected.
+ * Tracks the maximum number of servers that each partner supports in a version vector. The limits of nodes that are
+ * reachable through partners are tracked too. The limits are persisted, because a node chooses its writer UUID at
+ * startup, before any partner has connected.
  */
 export class PartnerLimits {
   readonly #byOrigin = new Map<string, PartnerLimit>();
@@ -52,7 +52,7 @@ export class PartnerLimits {
     return this.#byOrigin.has(origin);
   }
 
-  /** Records a partner's hello. `undefined` forgets the partner. */
+  /** Records the limit from a partner's hello message. Pass `undefined` to remove the partner. */
   observe(origin: string, limit: PartnerLimit | undefined): void {
     if (JSON.stringify(this.#byOrigin.get(origin)) === JSON.stringify(limit)) return;
     if (limit === undefined) this.#byOrigin.delete(origin);
@@ -61,7 +61,7 @@ export class PartnerLimits {
     this.#isStored = false;
   }
 
-  /** Forgets the limit of every origin for which `isKept` returns false. */
+  /** Removes the stored limit of every origin for which `isKept` returns false. */
   forget(isKept: (origin: string) => boolean): void {
     for (const origin of this.#byOrigin.keys()) if (!isKept(origin)) this.observe(origin, undefined);
   }

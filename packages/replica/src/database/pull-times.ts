@@ -5,7 +5,7 @@ import { jsonRow } from "./meta.js";
 export interface PullTimes {
   /** The time of the last completed pull. */
   readonly lastPullAtMicros: number;
-  /** When this node last had everything that the partner had. */
+  /** The last time that this node was fully in sync with the partner. */
   readonly wholeAtMicros: number;
 }
 
@@ -18,16 +18,16 @@ export const PULL_TIMES = jsonRow<readonly (readonly [origin: string, times: Pul
 const WRITTEN_EVERY_MICROS = 60_000_000;
 
 /**
- * Holds the pull times of all partners, by origin. They are stored with other commits about once a minute, or sooner if
- * the number of partners has changed, and when the replica closes. They belong to the database, so a restored database
- * has the times of its backup.
+ * Tracks the pull times of all partners, by origin. The times are stored as part of other commits about once a minute,
+ * or sooner if the number of partners has changed. They are also stored when the replica closes. They are part of the
+ * database, so restoring a backup restores the times too.
  */
 export class PartnerPullTimes {
   readonly #times: Map<string, PullTimes>;
   #written: ReadonlyMap<string, PullTimes>;
   /**
-   * The largest difference between any partner's current and stored pull times. A hub has too many partners to
-   * recompute this at each commit.
+   * The largest difference between any partner's current and stored pull times. The value is cached because a hub has
+   * too many partners to recompute it on each commit.
    */
   #unwrittenMicrosMax = 0;
 

@@ -2,16 +2,17 @@ import type { EntryState } from "@concordat/crdt";
 import { isHistoryRecord } from "./history-record.js";
 
 /*
- * A receipt records that an offline client's transaction has been applied. Like a history record, it is a tombstone
- * that the transaction both creates and deletes. It therefore replicates with the transaction's writes, no node of any
- * version lists or exports it, and the purge removes it.
+ * A receipt records that an offline client's transaction has been applied. Like a history record, a receipt is a
+ * tombstone that the transaction both creates and deletes. As a result, the receipt replicates with the transaction's
+ * writes, is never listed or exported by any version, and is eventually purged.
  */
 
-/** The only attribute of a receipt. It holds the random number that the client gave to the transaction. */
+/** The only attribute of a receipt. It contains the random number that the client assigned to the transaction. */
 export const RECEIPT = "x.concordat/receipt";
 
 /**
- * Returns whether `state` is a history record or a receipt. No reader can have seen either, as they were never live.
+ * Returns whether `state` is a history record or a receipt. These entries are never live, so no reader can have seen
+ * them.
  */
 export const isBookkeeping = (state: EntryState): boolean =>
   state.kind === "tombstone" && (state.attributes.has(RECEIPT) || isHistoryRecord(state));

@@ -36,7 +36,10 @@ export const transactionIdOf = ({ ts, server }: ChangeId): Uuid =>
 export const recordUuidFrom = (uuid: Uuid, distance: number): Uuid =>
   distance === 0 ? uuid : uuidAt(microsOfRecord(uuid), (numberOf(uuid) + distance) >>> 0);
 
-/** This number and all higher ones are reserved for gap notices. No transaction has enough records to reach them. */
+/**
+ * This number and all higher numbers are reserved for gap notices. No transaction has enough records to reach this
+ * range.
+ */
 const FIRST_NOTICE_NUMBER = 0xc000_0000;
 
 /** Returns the UUID of the nth gap notice that a change writes, where n is `position`. */

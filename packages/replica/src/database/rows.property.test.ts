@@ -8,7 +8,7 @@ const number = fc.maxSafeNat();
 const server = fc.uuid().map((text) => parseUuid<ServerUuid>(text) as ServerUuid);
 const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
 
-/** Copies `value` into the middle of a larger buffer, as stores return it. */
+/** Copies `value` into the middle of a larger buffer, which is how stores return values. */
 const moved = (value: Uint8Array): Uint8Array => {
   const buffer = new Uint8Array(value.length + 20).fill(0xee);
   buffer.set(value, 7);

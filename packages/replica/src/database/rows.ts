@@ -42,7 +42,8 @@ export interface StoredEntry {
 }
 
 /**
- * Returns the limits for stored entries. They have no size limit, because merging can make them larger than any write.
+ * Returns the limits for stored entries. Stored entries have no size limit, because merging can make an entry larger
+ * than any single write.
  */
 export const storedEntryLimits = (limits: ProtocolLimits = DEFAULT_LIMITS): EntryLimits => ({
   ...limits,
@@ -61,7 +62,7 @@ export const storedEntryOf = (bytes: Uint8Array): StoredEntry => ({
 export const ruvRowBytes = (server: ServerUuid, { seen, purged, lineage }: RuvRow): Uint8Array =>
   joinedBytes([uuidToBytes(server), numberBytes(seen, purged, lineage.at), hashBytes(lineage.hash)]);
 
-/** Splits a value into views of `bytes` bytes each. */
+/** Splits a value into views that are each `bytes` bytes long. */
 export const partsOf = (value: Uint8Array, bytes: number): Uint8Array[] =>
   Array.from({ length: value.length / bytes }, (_, at) => value.subarray(at * bytes, (at + 1) * bytes));
 

@@ -5,7 +5,7 @@ import { isRecord } from "../api/is-record.js";
 import { MetaRow } from "./meta.js";
 
 /**
- * The rules for each attribute, keyed by `nameOfRule`. Rules that only later versions know are kept, but ignored.
+ * The rules for each attribute, keyed by `nameOfRule`. Rules introduced by later versions are preserved, but ignored.
  */
 export type Declared = Readonly<Record<string, Readonly<Record<string, Value>>>>;
 
@@ -18,7 +18,7 @@ export type Statement = readonly [atMicros: number, server: string, rules: Decla
 /** The rules of a domain, which its nodes replicate. For each attribute, the latest statement wins. */
 export type RuleList = Readonly<Record<string, Statement>>;
 
-/** Returns an attribute's key in the rule list. The `kind` "" stands for entries of every kind. */
+/** Returns an attribute's key in the rule list. An empty `kind` means entries of every kind. */
 export const nameOfRule = (kind: string, attribute: string): string => `${kind}\0${attribute}`;
 
 /**
@@ -41,8 +41,8 @@ const valueRow = <T>(name: string): MetaRow<T> =>
 export const RULES = valueRow<RuleList>("rules");
 
 /**
- * The rules that this node declared at its last start on this disk. A restore removes them, so that the restored node
- * does not retract newer rules.
+ * The rules that this node declared at its last start on this disk. A restore removes these rows, to prevent the
+ * restored node from retracting newer rules.
  */
 export const DECLARED = { attributes: valueRow<Declared>("declared"), kinds: valueRow<Declared>("declared-kinds") };
 
@@ -53,8 +53,8 @@ export const isSameRules = <T extends Declared | Declared[string]>(one: T | unde
   one === other || (one !== undefined && other !== undefined && sameBytes(encodeValue(one), encodeValue(other)));
 
 /**
- * Encodes the rule list for a partner. Returns `undefined` if the list is empty, unless the partner is a site, which
- * replaces its own list.
+ * Encodes the rule list for a partner. Returns `undefined` if the list is empty. A site is sent even an empty list,
+ * because a site replaces its own list with the one that it receives.
  */
 export const rulesToSend = (rules: RuleList, isForSite = false): Uint8Array | undefined =>
   Object.keys(rules).length === 0 && !isForSite ? undefined : RULES.encode(rules);
@@ -78,7 +78,10 @@ export const receivedRules = (bytes: Uint8Array): RuleList => {
   }
 };
 
-/** The upper limit for the time of a statement. It leaves enough safe integers for later statements to supersede it. */
+/**
+ * The upper limit for a statement's timestamp. The limit leaves enough safe integers for later statements to supersede
+ * any statement.
+ */
 const LATEST_MICROS = 2 ** 52;
 
 const isStatement = ([name, value]: readonly [string, unknown]): boolean => {

@@ -3,30 +3,31 @@ import type { Cursor } from "@concordat/protocol";
 import type { Database } from "./database.js";
 
 /**
- * The end position of a site's stream. The full node has received the stream, but its version vector does not cover it,
- * because some of the writes are waiting.
+ * The end position of a site's stream. The full node has received the stream, but its version vector does not cover the
+ * stream, because some of the writes are still pending.
  */
 export interface SiteOffer {
   readonly cursor: Cursor | undefined;
   /** The rows for the site's own servers in the site's version vector. */
   readonly rows: Ruv;
-  /** The servers that made the waiting changes. */
+  /** The servers that made the pending changes. */
   readonly uncovered: ReadonlySet<ServerUuid>;
-  /** When the site last offered all its waiting writes. */
+  /** When the site last offered all its pending writes. */
   readonly sinceMicros: number;
 }
 
 /**
- * After this time a site offers its waiting writes again, because a move or new rights may have made them acceptable.
+ * The interval after which a site offers its pending writes again. An area move or a change in the site's rights may
+ * have made the writes acceptable in the meantime.
  */
 const OFFER_AGAIN_MICROS = 60_000_000;
 
 const OFFERS = new WeakMap<Database, SiteOffers>();
 
 /**
- * Remembers what sites have offered. A full node's version vector does not cover waiting writes, so the node would
- * otherwise pull them again in a tight loop. It is kept in memory only: forgetting an offer merely makes the site
- * repeat it.
+ * Tracks the writes that sites have offered. A full node's version vector does not cover pending writes, so the node
+ * would otherwise pull them again in a tight loop. Offers are kept only in memory, because losing an offer merely makes
+ * the site repeat it.
  */
 export class SiteOffers {
   readonly #byTag = new Map<string, SiteOffer>();
@@ -38,7 +39,7 @@ export class SiteOffers {
   }
 
   /**
-   * Makes all sites offer their waiting writes again. A stream that is still running cannot bring back the forgotten
+   * Makes all sites offer their pending writes again. A stream that is still running cannot restore the discarded
    * offers.
    */
   static forget(database: Database): void {
@@ -46,15 +47,15 @@ export class SiteOffers {
   }
 
   /**
-   * Returns the last offer of a site; `undefined` if no writes are waiting, or if it is time to request all of them
-   * again.
+   * Returns a site's last offer. Returns `undefined` if no writes are pending, or if it is time to request all pending
+   * writes again.
    */
   recent(tag: string, nowMicros: number): SiteOffer | undefined {
     const offer = this.#byTag.get(tag);
     return offer && Math.abs(nowMicros - offer.sinceMicros) < OFFER_AGAIN_MICROS ? offer : undefined;
   }
 
-  /** Returns whether a site has waiting writes, regardless of how long ago it offered them. */
+  /** Returns whether a site has pending writes, regardless of how long ago it offered them. */
   has(tag: string): boolean {
     return this.#byTag.has(tag);
   }

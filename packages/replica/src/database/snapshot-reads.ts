@@ -33,7 +33,7 @@ export async function* pagesOf(snapshot: Pick<Snapshot, "scan">, range: KeyRange
 }
 
 /**
- * Passes the first rows of `range` to `use`, without copying them if the store allows it. `use` must not keep the
+ * Passes the first rows of `range` to `use`, without copying them if the store allows it. `use` must not retain the
  * arrays or read from the store.
  *
  * @returns the key of the last row that `use` received, or `undefined` if the range has no more rows.
@@ -58,7 +58,7 @@ export const visitKeys = async (snapshot: Snapshot, range: KeyRange, use: (key: 
   while (last !== undefined);
 };
 
-/** This is larger than a page of entries, because index rows are short and each read has a fixed cost. */
+/** Index rows are read in larger pages than entries, because they are short and each read has a fixed cost. */
 const INDEX_ROWS_TOGETHER = 2_048;
 
 /** Reads all rows of a range, which must fit into memory. */
@@ -94,8 +94,8 @@ export async function* pagesIn(store: Pick<Store, "snapshot">, range: KeyRange):
 }
 
 /**
- * Yields all rows of `range` with a new snapshot for each page, for callers that write in between. An embedded store
- * cannot reuse space while an older snapshot is open.
+ * Yields all rows of `range`, using a new snapshot for each page. This is for callers that write between pages, because
+ * an embedded store cannot reuse space while an older snapshot is open.
  */
 export const freshPagesIn = (store: Pick<Store, "snapshot">, range: KeyRange, rowsMax?: number): Pages =>
   pagesOf({ scan: (rest, limits) => withSnapshot(store, (snapshot) => snapshot.scan(rest, limits)) }, range, rowsMax);
@@ -173,7 +173,8 @@ export const readTimes = async (snapshot: Snapshot, range: KeyRange): Promise<Ma
   new Map((await allRowsIn(snapshot, range)).map(({ key, value }) => [uuidAtEnd(key), readNumber(value, 0)]));
 
 /**
- * Returns the name of the commit that contains the feed number `sequence`, or `undefined` if no commit has reached it.
+ * Returns the ID of the commit that contains the feed number `sequence`, or `undefined` if no commit has reached that
+ * number.
  */
 export const commitAt = async (snapshot: Snapshot, sequence: number): Promise<Uint8Array | undefined> => {
   // Try a point read first, because most cursors are at the end of a commit.

@@ -57,7 +57,7 @@ const open = async () => {
   return { database, store, commitAt };
 };
 
-/** Expects the version vector and head that come with a snapshot to equal the stored ones. */
+/** Asserts that the version vector and head returned with a snapshot match the stored values. */
 const expectTrue = async (database: Database, seen: number): Promise<void> => {
   const { snapshot, ruv, head } = await takeStatedSnapshot(database);
   const stored = await readStoredRuv(snapshot);

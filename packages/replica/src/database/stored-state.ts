@@ -8,7 +8,7 @@ import { combinedKey, entryKey } from "./key-space.js";
 import { storedEntryOf } from "./rows.js";
 
 /**
- * Decodes the row of an entry, without validating it again. Only `verify` does that.
+ * Decodes the row of an entry without validating it again. Only `verify` validates stored entries.
  *
  * @param names if given, and the other attributes are plain, only these attributes are decoded.
  * @throws ReplicaError `database_corrupt`.

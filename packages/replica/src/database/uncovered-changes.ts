@@ -13,7 +13,7 @@ export type UncoveredChanges = ReadonlyMap<ServerUuid, number>;
 export const UNCOVERED = jsonRow<readonly (readonly [server: ServerUuid, ts: number])[]>("uncovered");
 
 /**
- * Merges the `noted` times into the `stored` ones, and drops those that `ruv` covers. Returns `stored` itself if
+ * Merges the `noted` times into the `stored` times, and drops the times that `ruv` covers. Returns `stored` itself if
  * nothing changes.
  */
 export const uncoveredBy = (ruv: Ruv, stored: UncoveredChanges, noted: UncoveredChanges): UncoveredChanges => {

@@ -12,10 +12,10 @@ import { valueNamed } from "./named-values.js";
 export type FilterPredicate = (attributes: Attributes, entry?: Entry) => boolean;
 
 /**
- * Compiles a condition to a predicate. An unresolved reference matches nothing, and so does a condition on metadata if
- * the predicate is called without an entry.
+ * Compiles a condition to a predicate. An unresolved reference matches nothing. A condition on metadata also matches
+ * nothing if the predicate is called without an entry.
  *
- * @param isDate returns whether a name stands for a declared date.
+ * @param isDate returns whether a name refers to an attribute that is declared as a date.
  * @throws ReplicaError `invalid_argument` for an invalid UUID, time or search.
  * @internal
  */
@@ -52,7 +52,7 @@ export const conditionPredicate = (condition: FilterCondition, isDate: (name: st
 
 type ValueTest = (value: Value) => boolean;
 
-/** Tests arrays element by element. A typed schema returns `Date` objects, but a filter compares their strings. */
+/** Tests arrays element by element. A typed schema returns `Date` objects, but a filter compares dates as strings. */
 const someValue =
   (name: string, test: ValueTest): FilterPredicate =>
   (attributes) => {

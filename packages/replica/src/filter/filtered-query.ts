@@ -74,7 +74,7 @@ export class FilteredQuery {
     this.#query = { ...EVERYTHING, ...where, of, filter, countsAllRejected: true, mayScan: true };
   }
 
-  /** Returns a page of results as typed views. `untypedEntry` returns the entry behind a view. */
+  /** Returns a page of results as typed views. Use `untypedEntry` to get the underlying entry of a view. */
   async page(paging: Paging): Promise<MatchPage> {
     const query = { ...this.#query, ...paging, mayEndEarly: true };
     const { fitting, misfits } = await this.#split(query, attributesOfWhere(query));
@@ -183,12 +183,12 @@ export class FilteredQuery {
     };
   }
 
-  /** Returns a context whose views remember the untyped entry from which they were made. */
+  /** Returns a context whose views keep a reference to their underlying untyped entry. */
   #withUntyped(context: QueryContext, isCounted = false): QueryContext {
     const viewsOf: QueryContext["viewsOf"] = async (rows, of) =>
       (await context.viewsOf(rows)).map((entry, at) => {
         const view = listedView(entry, of);
-        // An `undefined` row is one that the query engine has already examined and ruled out.
+        // A row is `undefined` if the query engine has already examined it and ruled it out.
         if (isCounted && (view || rows[at] === undefined)) this.searched += 1;
         return view && of ? Object.assign(view, { untyped: entry }) : view;
       });
@@ -202,7 +202,7 @@ const NO_REQUIREMENTS: Requirements = { tests: [], filter: undefined };
 
 const EVERYTHING = parseQuery({}, {});
 
-/** Returns the untyped entry behind a view that a `FilteredQuery` has read. */
+/** Returns the underlying untyped entry of a view that a `FilteredQuery` has read. */
 export const untypedEntry = (view: Entry & { readonly untyped?: Entry }): Entry => view.untyped ?? view;
 
 /** Returns the values of `view` as a filter sees them. The view must come from a `FilteredQuery` on the kind `of`. */

@@ -58,7 +58,7 @@ const comparisonOperands = (
 ): Operands | undefined => {
   const kinds = of ? [of] : [undefined, ...kindsOf(constraints)];
   const instants = kinds.map((kind) => instantOperand(comparison, (name) => isDateName(constraints, kind, name)));
-  // Across all kinds, the same name may be a date in some entries and a string in others.
+  // In a query across all kinds, the same attribute may be a date in some entries and a string in others.
   if (new Set(instants).size > 1) return undefined;
   const { operator } = comparison;
   const operand = instants[0] ?? comparison.operand;

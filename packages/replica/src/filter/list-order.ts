@@ -8,9 +8,12 @@ import { missingOf, unknownAttribute } from "../query/parsed-query.js";
 import { filterViewOf, type Paging } from "./filtered-query.js";
 import { attributeNamed, attributesOfName, queriedAttribute, valueNamed } from "./named-values.js";
 
-/** The sort order and the limits of a page that a tool requests. Names mean the same as in a `FilterCondition`. */
+/**
+ * The sort order and the limits for a page that a tool requests. Attribute names are interpreted as in a
+ * `FilterCondition`.
+ */
 export interface ListOrder {
-  /** Without keys, the entries are sorted by UUID. */
+  /** If there are no sort keys, the entries are sorted by UUID. */
   readonly orderBy?: readonly SortKey[] | undefined;
   readonly missing?: "omit" | "last" | undefined;
   readonly limit?: number | undefined;

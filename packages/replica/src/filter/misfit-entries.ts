@@ -27,8 +27,9 @@ export const misfitEntries = async (
 };
 
 /**
- * All misfits are on the list of invalid entries. That list can be as long as the database, for example after a new
- * attribute has been declared as required. It is therefore read once, and later queries read only the changed entries.
+ * All entries with wrongly typed values (misfits) are on the list of invalid entries. That list can include every entry
+ * in the database, for example after a new attribute has been declared as required. The list is therefore read only
+ * once, and later queries read only the entries that have changed.
  */
 interface Misfits {
   readonly index: ConstraintIndex;
@@ -44,7 +45,8 @@ const misfitsAt = async (context: QueryContext): Promise<Misfits> => {
   const { database, snapshot } = context;
   const { index } = database;
   const { sequence } = await readHead(snapshot);
-  // The feed does not reflect a schema change in progress, and lists the creations of a combined entry separately.
+  // The cache cannot always be updated from the feed. The feed does not reflect a schema change in progress, and it
+  // lists the creations of a combined entry separately.
   const isFollowed = index.constraints.former === undefined && !database.hasCombined;
   const known = KNOWN.get(database);
   if (isFollowed && known?.index === index && known.sequence <= sequence) {

@@ -18,10 +18,10 @@ export const kindOfView = (entry: Entry, kinds: readonly EntryKind[]): EntryKind
 
 /**
  * Returns the values of an untyped entry as filters see them. Each attribute that the entry's kind declares appears
- * under both its declared name and its stored name. Its value is the one that a typed read returns, which may be a
- * default. All other stored values stay visible.
+ * under both its declared name and its stored name. The attribute has the value that a typed read would return, which
+ * may be a default. All other stored values stay visible.
  *
- * @param typed the entry as its kind reads it, if the caller already has that view.
+ * @param typed the typed view of the entry, if the caller already has it.
  */
 export const filterView = (entry: Entry, kind: EntryKind | undefined, typed?: Entry): Attributes => {
   if (kind === undefined) return entry.attributes;
@@ -38,8 +38,9 @@ export const filterView = (entry: Entry, kind: EntryKind | undefined, typed?: En
 };
 
 /**
- * Returns the value that a name stands for in filters, sort orders and totals. A dotted name is a path into maps and
- * objects, unless an attribute or a key has that exact name. If the path matches several values, they form an array.
+ * Returns the value that a name refers to in filters, sort orders and totals. A dotted name is a path into maps and
+ * objects, unless an attribute or a key has that exact name. If the path matches several values, they are returned as
+ * an array.
  */
 export const valueNamed = (container: Attributes, name: string): Value | undefined => {
   if (Object.hasOwn(container, name)) return container[name];
@@ -83,6 +84,6 @@ export const queriedAttribute = (
   return kindsOf(constraints).every(isAsStored) ? name : undefined;
 };
 
-/** Returns whether `name` stands for a declared date in the entries of `kind`, or for a value in a map of dates. */
+/** Returns whether `name` refers to a declared date, or to a value in a map of dates, in the entries of `kind`. */
 export const isDateName = ({ schema }: Constraints, kind: EntryKind | undefined, name: string): boolean =>
   attributesOfName(name).some((own) => (attributeNamed(kind, own)?.rules.type ?? schema[own]?.type) === "date");

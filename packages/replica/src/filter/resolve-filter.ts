@@ -9,7 +9,7 @@ import { conditionPredicate, type FilterPredicate } from "./filter-predicate.js"
 import { attributeNamed, filterView, isDateName, kindOfView, kindsOf } from "./named-values.js";
 
 /**
- * Returns the kinds of the entries that a name refers to. `undefined` stands for all entries.
+ * Returns the kinds of the entries that a name refers to. `undefined` means all entries.
  *
  * @throws ReplicaError `invalid_argument` if the name is not a declared reference.
  */
@@ -67,9 +67,10 @@ export const withResolved = async (
 };
 
 /**
- * Compiles a resolved condition to a test of untyped entries. Each entry's kind determines which attributes are dates.
+ * Compiles a resolved condition to a predicate on untyped entries. Each entry's kind determines which attributes are
+ * dates.
  *
- * @param of the kind of all entries, if it is known. The test then also takes the entry as that kind reads it.
+ * @param of the kind of all entries, if it is known. The predicate then also accepts the typed view of the entry.
  */
 export const entryTest = (
   condition: FilterCondition,

@@ -28,7 +28,7 @@ export const runFilter = async <T>(
     if (condition) checkCondition(condition, constraints, of);
     return read(await FilteredQuery.open(context, of, condition, hasIndexes), constraints, of);
   };
-  // A list of all entries needs no index, so it stays available while the indexes are rebuilt or broken.
+  // Listing all entries needs no index, so it still works while the indexes are broken or being rebuilt.
   const needsIndexes =
     kind !== undefined || orderBy.length > 0 || leavesOf(condition).some((leaf) => leaf.kind === "reference");
   if (needsIndexes || queries.database.index.rows === "whole") return queries.byIndex((context) => run(context, true));

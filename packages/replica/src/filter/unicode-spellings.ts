@@ -20,14 +20,16 @@ export const prefixesOf = (text: string, most: number): readonly string[] | unde
   const last = segments.pop() as string;
   const [base = ""] = last;
   if (MARK.test(base)) return undefined;
-  // The last letter may carry further marks, in any order, so only its first character is certain.
+  // The last letter may be followed by more combining marks, in any order, so only its first character is certain.
   const mayStart = ({ character, parts }: Composite): boolean =>
     MARK.test(last) || last.startsWith(parts) || character.normalize().startsWith(last.normalize());
   const composites = (decompositions().byFirst.get(base) ?? []).filter(mayStart);
   return joined(segments, [base, ...composites.map(({ character }) => character)], most);
 };
 
-/** Matches ASCII strings without the three characters that have a canonical equivalent. */
+/**
+ * Matches ASCII strings, except those containing one of the three ASCII characters that have a canonical equivalent.
+ */
 const HAS_ONE_SPELLING = /^[^K;`\x80-\uffff]*$/;
 
 const MARK = /\p{M}/u;
@@ -46,7 +48,7 @@ const joined = (segments: readonly string[], ends: readonly string[], most: numb
     const spellings = [...new Set(arrangements(characters))].filter((one) => one.normalize("NFD") === segment);
     count *= spellings.length;
     if (count > most) return undefined;
-    // Joining the letters that have one spelling keeps the number of lists small.
+    // Concatenate the letters that have only one spelling, to keep the number of lists small.
     const previous = spellings.length === 1 ? lists.pop() : undefined;
     lists.push(previous?.map((start) => start + segment) ?? spellings);
   }
@@ -54,7 +56,7 @@ const joined = (segments: readonly string[], ends: readonly string[], most: numb
   return combinationCount(lists) > most ? undefined : combinationsOf(lists).map((parts) => parts.join(""));
 };
 
-/** Splits the decomposed text into letters with their marks. Normalization never crosses these boundaries. */
+/** Splits the decomposed text into letters with their combining marks. Normalization never crosses these boundaries. */
 const segmentsOf = (text: string): string[] => {
   const { trailing } = decompositions();
   const segments: string[] = [];

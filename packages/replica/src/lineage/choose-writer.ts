@@ -18,11 +18,11 @@ export interface WriterChoice {
 /**
  * Chooses the writer UUID for a database that has just been opened.
  *
- * The node continues with its previous writer if the marker proves that the database contains that writer's last
- * commit. Otherwise the disk may have been rolled back or copied, and the node takes a new writer. If the version
- * vector is nearly full, or the node has exhausted its writer budget, the node may keep its writer anyway. It then
- * relies on detecting and healing forks. A new writer adds a row to the version vector with its first change, so a node
- * that only reads adds none.
+ * The node continues with its previous writer UUID if the marker proves that the database contains that writer's last
+ * commit. Otherwise the disk may have been rolled back or copied, and the node generates a new writer UUID. If the
+ * version vector is nearly full, or the node has exhausted its writer budget, the node may keep its writer UUID anyway.
+ * It then relies on detecting and healing forks. A new writer adds a row to the version vector with its first change,
+ * so a node that only reads adds no rows.
  */
 export const chooseWriter = async (database: Database, choice: WriterChoice): Promise<ServerUuid> => {
   const { clock, limits, storage, writerBudget } = choice;

@@ -7,17 +7,22 @@ import { writerCountOf } from "../read/neutral-record.js";
 /** An entry with this many writers is about 150 kB in size, and takes tens of milliseconds to read or write. */
 export const CROWDED_ENTRY_WRITERS = 10_000;
 
-/** Each writer takes at least an index and a timestamp in a record. */
+/** Each writer adds at least an index and a timestamp to the record. */
 const WRITER_BYTES_MIN = 10;
 
-/** The number of large entries that are remembered. Any further large entries are decoded again at their next write. */
+/**
+ * The maximum number of large entries that are tracked. Any other large entries are decoded again at their next write.
+ */
 const REMEMBERED_MAX = 1_000;
 
-const REMEDY = "Give each site an entry of its own, and add them up with a query.";
+const REMEDY = "Give each site its own entry, and use a query to add up the values.";
 
-/** Warns about an entry that very many nodes write to. Such an entry grows with each writer and never shrinks. */
+/**
+ * Warns about an entry that a very large number of nodes write to. Such an entry grows with each writer and never
+ * shrinks.
+ */
 export class CrowdedEntries {
-  /** For each large entry, the record size below which it need not be decoded again. */
+  /** For each large entry, the record size below which the entry does not have to be decoded again. */
   readonly #nextCheckBytes = new Map<Uuid, number>();
 
   constructor(private readonly log: Log) {}

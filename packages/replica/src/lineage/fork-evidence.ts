@@ -18,7 +18,7 @@ import { ownHistoryOf } from "./own-history.js";
 export interface HistoryComparison {
   /** The rows in the partner's version vector that reveal a fork in one of this node's writers, oldest first. */
   readonly forked: readonly (readonly [writer: ServerUuid, row: RuvRow])[];
-  /** The time of the newest local commit that the partner has, in microseconds. It is 0 if none is known. */
+  /** The time of the newest local commit that the partner has, in microseconds, or 0 if no such commit is known. */
   readonly agreedMicros: number;
 }
 
@@ -64,8 +64,8 @@ export const forkEvidence = async (
 };
 
 /**
- * Returns evidence if the partner has this node's server UUID, which means that one of the two nodes runs on a copy of
- * the other's database.
+ * Returns evidence of a cloned database if the partner has the same server UUID as this node. In that case, one of the
+ * two nodes runs on a copy of the other's database.
  */
 export const evidenceOfCopy = (database: Database, partner: ServerUuid): ForkEvidence | undefined => {
   if (partner !== database.serverUuid) return undefined;

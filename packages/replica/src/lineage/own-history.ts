@@ -33,8 +33,8 @@ export const ownHistoryOf = async (
 ): Promise<HistoryAnswer> => {
   const ours = database.state.ruv.get(writer);
   const isCurrent = writer === database.writerUuid;
-  // If the partner has newer changes by a former writer, that is not a fork. The disk was rolled back, and this node
-  // merely has to catch up.
+  // If the partner has newer changes by a former writer, there is no fork. The disk was rolled back, and this node only
+  // has to catch up.
   if (Math.max(seen, lineage.at) > (ours?.seen ?? 0)) return isCurrent ? "elsewhere" : "unknown";
   // A lineage at time 0 means that the row carries no lineage information.
   if (ours === undefined || lineage.at === 0) return "unknown";
@@ -61,7 +61,8 @@ export const lastCommitMicros = async (database: Database, writer: ServerUuid): 
  * dropped.
  */
 export const historySince = async ({ state, store, table }: Database, writer: ServerUuid): Promise<number> => {
-  // Asking for the index of a writer that has not written yet would add a row to the version vector.
+  // Return early, because looking up the index of a writer that has not written yet would add a row to the version
+  // vector.
   if (!state.ruv.has(writer)) return 0;
   const [bytes] = await store.getMany([historySinceKey(table.indexOf(writer))]);
   return bytes ? readNumber(bytes, 0) : 0;
@@ -82,13 +83,13 @@ const isFounding = ({ sequence }: OwnCommit): boolean => sequence === 0;
 export interface ForgetScope {
   /** Only commits up to this time are dropped, in microseconds. */
   readonly throughMicros: number;
-  /** Commits with a later feed number are kept, however old the clock says they are. */
+  /** Commits with a higher feed number are kept, regardless of their age. */
   readonly sequenceMax: number;
 }
 
 /**
- * Returns the operations that drop one page of old local commits. A partner whose position is still at one of those
- * commits can then no longer be checked for a fork.
+ * Returns the operations that drop one page of old local commits. Afterwards, this node can no longer check for a fork
+ * against a partner whose position is still at one of those commits.
  */
 export const forgetHistoryOperations = async (
   database: Database,
@@ -171,8 +172,8 @@ export const countCommitsAfter = async (database: Database, writer: ServerUuid, 
 
 /**
  * Scans `someTimes` in ascending order, stops at the first time that is not in a local commit, and returns the previous
- * time. A time that is not in a local commit comes from another history. Times before the recorded commits count as
- * local.
+ * time. A time that is not in a local commit comes from another history. Times before the recorded commits are treated
+ * as local.
  */
 export const lastOwnTime = async (
   database: Database,
@@ -193,7 +194,7 @@ export const lastOwnTime = async (
 
 /**
  * Returns a predicate that matches the times after `micros` at which `writer` committed nothing on this disk. A change
- * of `writer` with such a time comes from another history. Times before the recorded commits count as local.
+ * by `writer` with such a time comes from another history. Times before the recorded commits are treated as local.
  */
 export const otherHistoryTimes = async (
   database: Database,

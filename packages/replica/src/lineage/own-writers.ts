@@ -4,14 +4,17 @@ import type { InheritedWriters } from "../database/inherited-writers.js";
 import { isWriterOf } from "../database/writer-uuid.js";
 import { writersAfter } from "./own-history.js";
 
-/** Returns whether `writer` wrote on this node, under its current server UUID or under one that it has inherited. */
+/**
+ * Returns whether `writer` wrote on this node, either under the node's current server UUID or under an inherited server
+ * UUID.
+ */
 export const isOwnWriter = ({ inherited, serverUuid }: Database, writer: ServerUuid): boolean =>
   isWriterOf(serverUuid, writer) || inherited?.writers.includes(writer) === true;
 
 /**
  * Returns the time of the newest change by one of this node's writers, in microseconds. For an inherited writer,
- * uncovered changes count too. After a site is refreshed, its version vector does not cover that writer if the site has
- * erased changes that the full node lacks.
+ * changes that the version vector does not cover are included too. After a site is refreshed, its version vector does
+ * not cover that writer if the site has erased changes that the full node lacks.
  */
 export const newestChangeBy = ({ inherited, state }: Database, writer: ServerUuid): number => {
   const uncoveredMicros = inherited?.writers.includes(writer) ? state.uncovered.get(writer) : undefined;

@@ -5,7 +5,7 @@ export interface ClocksContext extends ReplicaContext {
   readonly partnerClocks: PartnerClocks;
 }
 
-/** Estimates each partner's current clock from its last hello and the time that has passed since. */
+/** Estimates each partner's current time from its last hello message and the time that has elapsed since then. */
 export class PartnerClocks {
   /** For each origin, the partner's wall clock minus this process's monotonic clock, in microseconds. */
   readonly #offsets = new Map<string, number>();
@@ -24,7 +24,10 @@ export class PartnerClocks {
     for (const origin of this.#offsets.keys()) if (!origins.has(origin)) this.#offsets.delete(origin);
   }
 
-  /** Returns a partner's current time in microseconds since the Unix epoch, or `undefined` before its first hello. */
+  /**
+   * Returns a partner's current time in microseconds since the Unix epoch, or `undefined` if the partner has not sent a
+   * hello message yet.
+   */
   of(origin: string): number | undefined {
     const offset = this.#offsets.get(origin);
     return offset === undefined ? undefined : offset + this.#monotonicMicros();

@@ -187,11 +187,11 @@ const baseUntil = (base: CounterBase | undefined, after: number): CounterBase | 
   base && base.total.ts <= after ? base : undefined;
 
 /**
- * Returns the counter base to use when correcting timestamps. Other nodes may hold any of the former UUID's earlier
- * totals, so a final total with the time `after` supersedes those totals. The amounts that stay with the former UUID
- * count once, even if a copy of this disk also corrects its timestamps.
+ * Returns the counter base to use when correcting timestamps. Other nodes may have any of the former UUID's earlier
+ * totals, so a final total with the time `after` is written to supersede those totals. The amounts that stay with the
+ * former UUID are counted only once, even if a copy of this disk also corrects its timestamps.
  *
- * @param kept the amounts that stay with the former UUID. By default, the new UUID takes the whole count.
+ * @param kept the amounts that stay with the former UUID. By default, the whole count moves to the new UUID.
  */
 const endedBase = ({ createdAt }: EntryState, after: number, kept?: CounterTotal): CounterBase | undefined => {
   const { increments = 0, decrements = 0 } = kept ?? {};

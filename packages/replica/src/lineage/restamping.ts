@@ -42,7 +42,8 @@ export class Restamping {
   constructor(private readonly context: RestampingContext) {}
 
   /**
-   * Whether this node has changes with future timestamps, and what can be done about them. It does not read the store.
+   * Whether this node has changes with future timestamps, and how they can be corrected. This getter does not read from
+   * the store.
    */
   get ahead(): StampsAhead {
     const { clock, hasWriters, live, partnerClocks, served } = this.context;
@@ -68,14 +69,14 @@ export class Restamping {
     return kind === "unconfirmed" && ahead.isConfirmed ? ahead : { kind, untilMicros: ahead.untilMicros };
   }
 
-  /** Whether this node may change its server UUID as soon as it learns a partner's clock. */
+  /** Whether this node may change its server UUID as soon as a partner reports its current time. */
   get awaitsClock(): boolean {
     return !["none", "shared"].includes(this.ahead.kind);
   }
 
   /**
-   * The latest timestamp that is accepted from partners. A node that already shares future timestamps with other nodes
-   * accepts slightly later ones too, until the clock catches up with those timestamps.
+   * The latest timestamp that is accepted from partners. If this node and other nodes already have future timestamps,
+   * slightly later timestamps are accepted too, until the clock catches up.
    */
   get allowedMicros(): number {
     const { ahead } = this;
@@ -85,8 +86,8 @@ export class Restamping {
   }
 
   /**
-   * Records that local changes are being sent to a partner. If the partner's clock or version vector would accept them,
-   * they count as shared even if the partner never confirms them.
+   * Records that local changes are being sent to a partner. If the partner's clock or version vector would accept the
+   * changes, they are treated as shared even if the partner never confirms them.
    */
   observeSupplied(origin: string, database: Database, latestMicros: number, ruv: Ruv): void {
     const ownMicros = Math.max(latestMicros, newestInherited(database));
@@ -176,7 +177,7 @@ export class Restamping {
     const last = await ownCommitBefore(current, from, limitMicros + 1);
     const lastMicros = await ownTimeUntil(current, from, limitMicros);
     const othersMicros = newestSeen(current.state.ruv, (server) => !writers.includes(server));
-    // A clock that is earlier than every stored change is probably wrong itself, for example because the clock's
+    // If the clock is earlier than every stored change, the clock itself is probably wrong, for example because its
     // battery has died.
     const isDoubted = !ahead.isConfirmed && last === undefined && othersMicros === 0;
     const changes = isDoubted ? undefined : await changesAhead(current, writers, limitMicros);
@@ -236,7 +237,7 @@ const changesAhead = async (
   const times: number[] = [];
   let newestOtherMicros = 0;
   let countedSinceMicros = 0;
-  // Scan all entries, because the feed lacks the entries that a refresh copied.
+  // Scan all entries, because the feed does not include entries that were copied by a refresh.
   for await (const rows of pagesIn(database.store, ALL_ENTRIES)) {
     const states = rows.map(({ value }) => stateOf(database, value));
     for (const state of states)

@@ -19,7 +19,10 @@ export interface LostChanges {
   readonly throughMicros: number;
 }
 
-/** A partner can invent any number of writers. A real rollback loses one writer for each reboot since the snapshot. */
+/**
+ * This limit is needed because a partner can invent any number of writers. A real rollback loses only one writer for
+ * each reboot since the snapshot.
+ */
 const LOST_WRITERS_MAX = 1_000;
 
 /**
@@ -53,7 +56,7 @@ export class Rollbacks {
       if (isFormerWriter && seen > ours(writer))
         this.observeLost(origin, writer, { afterMicros: ours(writer), throughMicros: seen });
     }
-    // A node that is known to have been rolled back takes a new writer UUID at its next start, even if its writer
+    // A node that is known to have been rolled back generates a new writer UUID at its next start, even if its writer
     // budget is used up.
     if (isFirst && this.#noticed) database.writeWithNext(KEEPABLE_WRITER.write(undefined));
     if (!isFirst || this.#noticed === undefined) return;
@@ -78,8 +81,8 @@ export class Rollbacks {
   }
 
   /**
-   * Counts the entries in `received` for which a lost change is being recovered for the first time. Call it before they
-   * are merged.
+   * Counts the entries in `received` for which a lost change is being recovered for the first time. Call this method
+   * before the entries are merged.
    */
   async countReturned(batch: WriteBatch, received: readonly EntryState[]): Promise<number> {
     const returned = received.filter((state) => this.#hasLostChange(state));
@@ -98,13 +101,13 @@ export class Rollbacks {
   }
 
   /**
-   * Recovered entries are counted only during a pull. If lost writes arrive in a new copy of the database, as on a
-   * site, only the version vector shows that they are back.
+   * Recovered entries are counted only during a pull. If lost writes arrive in a full copy of the database, as they do
+   * on a site, only the version vector indicates that they have been recovered.
    */
   #progress(database: Database): string {
     const isRecovering = this.isRecovering(database);
     if (this.#recoveredEntries === 0)
-      return isRecovering ? "The lost writes have not returned yet." : "The lost writes have returned.";
+      return isRecovering ? "The lost writes have not been recovered yet." : "The lost writes have been recovered.";
     return `Partners have returned lost writes to ${entriesText(this.#recoveredEntries)}${isRecovering ? " so far" : ""}.`;
   }
 

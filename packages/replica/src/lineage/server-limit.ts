@@ -23,9 +23,9 @@ const WARNING_FRACTION = 0.25;
 const SITE_FRACTION = 0.5;
 const FULL_NODE_FRACTION = 0.8;
 
-/** A report is not forwarded after this many hops, so that it always fits into a hello. */
+/** A limit report is not forwarded after this many hops, so that it always fits into a hello message. */
 const REPORT_HOPS_MAX = 64;
-/** The number of nodes that an error lists by name. */
+/** The maximum number of nodes that an error message lists by name. */
 const NODES_NAMED_MAX = 5;
 
 /** Whether a suggested fix refers to a CLI command or to a library method. */
@@ -38,7 +38,10 @@ type RemedyStyle = "commands" | "calls";
 export const adoptedServersMax = (rules: RuleList, limits: ProtocolLimits, features: readonly string[]): number =>
   isServerLimitRaised(rules) ? vectorRowsMaxFor(limits, features) : serversMaxFor(limits, features);
 
-/** Returns how close the version vector is to its size limit, or `undefined` while the limit is far away. */
+/**
+ * Returns how close the version vector is to its size limit, or `undefined` if the vector is still well below the
+ * limit.
+ */
 export const serverLimitOf = (
   database: Database,
   limits: ProtocolLimits,
@@ -47,8 +50,8 @@ export const serverLimitOf = (
   const servers = database.state.ruv.size;
   const isRaised = isServerLimitRaised(database.rules);
   const ownMax = adoptedServersMax(database.rules, limits, FEATURES);
-  // Once the limit is raised and the vector exceeds what a node supports, that node is rejected until it is upgraded.
-  // There is then no reason to respect its lower limit.
+  // Once the limit has been raised and the version vector exceeds the size that a node supports, that node is rejected
+  // until it is upgraded. There is then no reason to respect that node's lower limit.
   const limiting = database.partnerLimits.limiting.find(({ serversMax }) => !isRaised || serversMax >= servers);
   const serversMax = Math.min(limiting?.serversMax ?? ownMax, ownMax);
   if (servers < serversMax * WARNING_FRACTION) return undefined;
@@ -57,8 +60,8 @@ export const serverLimitOf = (
   const supporter = limiting ? `${limiting.origin} supports` : isRaised ? "Concordat supports" : "this cluster allows";
   const size = `The version vector has ${servers} of the ${serversMax} rows that ${supporter}.`;
   const consequence = isReached
-    ? "This node no longer takes a new writer UUID after a reboot, so a rollback of its disk can lose writes."
-    : `At ${protectedUntil} rows, this node stops taking a new writer UUID after a reboot, and a rollback of its disk can then lose writes.`;
+    ? "This node no longer generates a new writer UUID after a reboot, so a rollback of its disk can lose writes."
+    : `At ${protectedUntil} rows, this node stops generating a new writer UUID after a reboot, and a rollback of its disk can then lose writes.`;
   const raise = `${style === "commands" ? "run `concordat raise-server-limit`" : "call raiseServerLimit()"} on a full node`;
   const upgrade = limiting && `Upgrade Concordat on ${limiting.origin}.`;
   const remedy = isRaised
@@ -74,10 +77,11 @@ const RESTART_LESS =
   "Each node adds a row when it writes after a reboot, and in some deployments after every restart. Restart the nodes less often.";
 
 /**
- * Records what a partner's hello says about the partner's own limit, and about the limits of the nodes that are
- * reachable through it. Returns whether that changes what this node reports in its own hellos.
+ * Records the limits from a partner's hello message: the partner's own limit, and the limits of the nodes that are
+ * reachable through the partner. Returns whether the limit that this node reports in its own hello messages has
+ * changed.
  *
- * @param isSite whether the partner is a site. A site only repeats what its full nodes have told it.
+ * @param isSite whether the partner is a site. A site only repeats the limits that its full nodes have reported.
  */
 export const observePartnerLimit = (
   database: Database,

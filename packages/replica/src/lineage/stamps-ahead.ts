@@ -37,8 +37,8 @@ export type StampsAhead =
  * Classifies the future timestamps of a node. See section 1 of the data model.
  *
  * One partner with a matching clock confirms this node's clock, unless another partner is ahead. A partner whose clock
- * is behind, for example because of a dead battery, is ignored. A partner whose clock is ahead may be right. A node
- * that never pulls has no partner to ask, and trusts its own clock.
+ * is behind, for example because of a dead battery, is ignored. A partner whose clock is ahead is not ignored, because
+ * its clock may be the correct one. A node that never pulls has no partner to compare with, and trusts its own clock.
  */
 export const stampsAhead = (view: StampsView): StampsAhead => {
   const { nowMicros, skewMicros, ownMicros, sharedMicros, othersMicros, partnerClocksMicros, hasWriters } = view;
@@ -82,7 +82,7 @@ export const describeStampsAhead = (ahead: Exclude<StampsAhead, { kind: "none" }
         untilMicros,
         mendedBy: "clocks",
         message: `${stamped} A partner's clock shows ${localTimeText(ahead.partnerMicros)}.`,
-        remedy: "Correct the clock that is wrong. No timestamps are changed until the clocks agree.",
+        remedy: "Correct whichever clock is wrong. No timestamps are changed until the clocks agree.",
       };
     case "shared": {
       const days = Math.ceil((untilMicros - nowMicros) / DAY_MICROS);

@@ -29,11 +29,12 @@ const WARNING_FRACTION = 0.5;
 const WEEK_MICROS = 7 * 86_400_000_000;
 
 /**
- * The writer that a node may keep at its next start, and the storage's `incarnation` when the node took that writer.
+ * The writer UUID that a node may keep at its next start, and the storage's `incarnation` when the node generated that
+ * UUID.
  */
 export const KEEPABLE_WRITER = jsonRow<{ readonly writer: ServerUuid; readonly incarnation: string }>("keepable");
 
-/** Returns this node's writers that have made a change since one week before `nowMicros`. */
+/** Returns this node's writers that have made a change in the week before `nowMicros`, or later. */
 export const recentWriters = (database: Database, nowMicros: number): ServerUuid[] =>
   writersAfter(database, nowMicros - WEEK_MICROS);
 
@@ -51,10 +52,11 @@ interface Suspect {
 }
 
 /**
- * Warns when this node is close to exhausting its writer budget, and reports the partners that have exhausted theirs.
+ * Warns when this node is close to exhausting its writer budget, and reports partners that have already exhausted their
+ * budgets.
  */
 export class WriterWarnings {
-  /** The origin of each partner that has sent a hello, by node key. */
+  /** The origin of each partner that has sent a hello message, by node key. */
   readonly #origins = new Map<string, string>();
   readonly #keysByOrigin = new Map<string, string>();
   readonly #suspects = new Map<string, Suspect>();
@@ -69,14 +71,15 @@ export class WriterWarnings {
   observeHello(database: Database, origin: string, server: ServerUuid): void {
     const key = nodeKeyOf(server);
     if (key === nodeKeyOf(database.serverUuid) || this.#origins.get(key) === origin) return;
-    // A partner has one server UUID at a time, and must not be able to exhaust memory by inventing more.
+    // Remove the previous key. A partner has one server UUID at a time, and must not be able to exhaust memory by
+    // inventing more.
     this.#origins.delete(this.#keysByOrigin.get(origin) ?? "");
     this.#keysByOrigin.set(origin, key);
     this.#origins.set(key, origin);
     this.#count(database, server, origin);
   }
 
-  /** Recounts the writers of each node that has added a writer. It must be called at startup, and after each commit. */
+  /** Recounts the writers of each node that has added a writer. Call this method at startup and after each commit. */
   check(database: Database): void {
     const { ruv } = database.state;
     const before = this.#checked;
@@ -123,7 +126,7 @@ export class WriterWarnings {
     const sinceMicros = this.context.clock.wallMicros() - WEEK_MICROS;
     const writers = timesMicros.filter((micros) => micros > sinceMicros).length;
     if (writers < this.#thresholdFor(origin)) return undefined;
-    const fact = `has taken ${writers} new writer UUIDs in the last week, because it restarts often without a boot marker.`;
+    const fact = `has generated ${writers} new writer UUIDs in the last week, because it restarts often without a boot marker.`;
     if (origin !== undefined) {
       const message = `${origin} ${fact} Each one adds a permanent row to the version vector of every node.`;
       return { origin, writers, isReached: true, message, remedy: MARKER_REMEDY };

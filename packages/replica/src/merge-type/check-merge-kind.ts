@@ -4,7 +4,8 @@ import type { DefinedKind } from "../api/merge-kind.js";
 import { messageOf } from "../api/replica-error.js";
 
 /**
- * The laws that a merge type must satisfy. If it breaks one, replicas with the same writes can return different values.
+ * The laws that a merge type must satisfy. If a merge type violates one of them, replicas with the same writes can
+ * return different values.
  */
 export type MergeKindLaw =
   /** `join` accepts any two values without throwing. */
@@ -41,7 +42,7 @@ export class MergeKindLawError extends Error {
   }
 }
 
-/** The options of `checkMergeKind`. */
+/** Options for `checkMergeKind`. */
 export interface CheckMergeKindOptions {
   /** The seed for all generated values. The default is 1. */
   readonly seed?: number | undefined;

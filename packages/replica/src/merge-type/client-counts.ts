@@ -5,8 +5,8 @@ import { newestCopyIn } from "./copy-rows.js";
 import { rememberedByContent } from "./remembered-by-content.js";
 
 /**
- * The rows of a `COUNTED` note. `+client` holds that client's total, and `-server` holds the negated sum that the
- * server has added for clients.
+ * The rows of a `COUNTED` note. `+client` contains that client's total, and `-server` contains the negated sum that the
+ * server has added on behalf of clients.
  */
 export type Rows = Map<string, readonly [step: number, amount: number]>;
 
@@ -27,7 +27,7 @@ export const sumOfRows = (rows: Rows): number => [...rows.values()].reduce((sum,
 
 export const encodeRows = (rows: Rows) => encodeValue([...rows].map(([key, row]) => [key, ...row]));
 
-/** Returns a counter's value. If a client has sent the same running total twice, that total counts only once. */
+/** Returns a counter's value. If a client has sent the same running total twice, that total is counted only once. */
 export const countedIn = (state: AttributeState): number =>
   (state.counter ? counterValue(state.counter) : 0) + sumOfNote(valuesIn(state.named?.get(COUNTED)));
 

@@ -38,7 +38,7 @@ export const clientCountNameOf = (by: string, step: number): string => `revert $
 
 export const isSeenRow = (key: string): boolean => key.startsWith(SEEN);
 
-/** Returns the rows in which a counter assignment records the changes that it has seen in `state`. */
+/** Returns the rows that record which changes in `state` a counter assignment has seen. */
 export const seenRowsOf = (state: AttributeState, { ts }: ChangeId): Rows => {
   const counted = countedRowsOf(state);
   const changes = [...causalChangesOfAttribute(state)].map(({ changeId }) => changeId);
@@ -62,8 +62,8 @@ export const missedCompensations = ({ named }: AttributeState, assignment: Value
   missedIn([assignment, ...valuesIn(named?.get(COUNTED))]);
 
 /**
- * `notes` holds the `ASSIGNED` note, followed by the `COUNTED` notes. The result is cached, because every write to the
- * counter needs it.
+ * `notes` contains the `ASSIGNED` note, followed by the `COUNTED` notes. The result is cached, because every write to
+ * the counter needs it.
  */
 const missedIn = rememberedByContent((notes): number => {
   const assignment = mergedRows(notes.slice(0, 1));

@@ -14,9 +14,9 @@ import { encodeRows, mergedRows, type Rows, sumOfRows } from "./client-counts.js
 import { isSeenRow, missedCompensations, seenRowsOf } from "./compensations.js";
 
 /*
- * This file reads and writes the hidden note `ASSIGNED`. The note has a row for each server, with the total by which
- * that server's assignments have changed the counter. The row "" holds the difference caused by writing plain numbers.
- * Only the latest plain number applies.
+ * This file reads and writes the hidden note `ASSIGNED`. The note has a row for each server, which contains the net
+ * amount by which that server's assignments have changed the counter. The row "" contains the difference caused by
+ * writing plain numbers. Only the latest plain number applies.
  */
 
 const notesOf = ({ named }: AttributeState): readonly Version[] => {
@@ -32,7 +32,8 @@ export interface Assignment {
   /** Whether the write stores a plain number instead of changing the writer's total. */
   readonly isPlain: boolean;
   /**
-   * Whether the note records the changes that the writer has seen. They are needed only to detect a concurrent revert.
+   * Whether the note records the changes that the writer has seen. This information is needed only to detect a
+   * concurrent revert.
    */
   readonly tracksReverts: boolean;
 }

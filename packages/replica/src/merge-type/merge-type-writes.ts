@@ -60,7 +60,7 @@ export const withElements = (state: AttributeState, keys: readonly ElementKey[],
   return { ...state, set: { elements } };
 };
 
-/** Removes and then adds elements of a set, so an element that is in both lists stays. */
+/** Removes and then adds set elements. An element that is in both lists remains in the set. */
 export const changeElements = (
   state: AttributeState | undefined,
   remove: readonly ElementKey[],
@@ -74,8 +74,8 @@ export const changeElements = (
   const isPresent = (key: ElementKey): boolean => stored.get(key)?.present === true;
   for (const key of remove)
     if (!adding.has(key) && (visible.get(key)?.present || isPresent(key))) after.set(key, { changeId, present: false });
-  // An element that is visible only as part of a plain value is written too, because another node may replace that
-  // value.
+  // Also write an element that is currently visible only as part of a plain value, because another node may replace
+  // that value.
   for (const key of adding)
     if (!visible.get(key)?.present || !isPresent(key)) after.set(key, { changeId, present: true });
   const changed = after.size !== stored.size || [...after].some(([key, element]) => stored.get(key) !== element);
@@ -140,7 +140,7 @@ export const writeCounts = (
   changeId: ChangeId,
 ): AttributeState | undefined => {
   const added = newInCounts(state ?? {}, counts, changeId);
-  // The counter itself changes too, because older versions ignore the note and read only the counter.
+  // Update the counter itself too, because older versions ignore the note and read only the counter.
   return added ? writeNamed(withCounted(state, added.amount, changeId), COUNTED, added.value, changeId) : state;
 };
 

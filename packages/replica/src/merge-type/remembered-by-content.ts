@@ -9,7 +9,7 @@ const CACHED_COUNT_MAX = 64;
 /**
  * Memoizes a pure function of encoded values. Only the latest results for large values are cached.
  *
- * A counter keeps one row for each increment that was reverted. Those rows rarely change, but every read and write of
+ * A counter stores one row for each increment that was reverted. Those rows rarely change, but every read and write of
  * the counter needs their sum. The values are compared by content, because each read of an entry has its own copy.
  */
 export const rememberedByContent = <T>(compute: (values: readonly ValueBytes[]) => T): typeof compute => {

@@ -55,7 +55,7 @@ import { countedIn } from "./client-counts.js";
 
 /**
  * One row of a `STANDING` note, which stores the original change ID of a rewritten value. `isAccepted` marks a
- * reference that is kept although its target is gone.
+ * reference that is kept even though its target no longer exists.
  */
 export type Standing = readonly [value: Value, writtenAt: number, since: number, by: string, isAccepted: boolean];
 
@@ -77,8 +77,8 @@ export const hasOtherTypes = (state: AttributeState, type: MergeKind): boolean =
   PARTED_TYPES.some((other) => other !== type && state[other] !== undefined);
 
 /**
- * Returns whether readers see `state` exactly as it is stored. That is the case if it has one merge type, and the
- * schema declares no other.
+ * Returns whether readers see `state` exactly as it is stored. This is the case if `state` has only one merge type, and
+ * the schema does not declare a different type.
  */
 export const isAlone = (state: AttributeState, declared: DeclaredMerge): boolean => {
   const { register, set, map, counter, named } = state;
@@ -158,8 +158,8 @@ const withStandings = (combined: LiveEntry, creations: readonly LiveEntry[]): Li
 };
 
 /**
- * Returns a counter with its starting number kept in a separate register. Among several creations, only the newest
- * starting number counts.
+ * Returns a counter whose initial value is stored in a separate register. If there are several creations, only the
+ * newest initial value is used.
  */
 const withStart = (parts: AttributeParts): AttributeState | undefined => {
   const [number, ...others] = fittingIn(parts, "counter");
@@ -252,7 +252,7 @@ export const takesValue = (type: MergeKind, value: Value): boolean => {
   return type !== "counter" || Number.isSafeInteger(value);
 };
 
-/** Returns the merge type that readers see. It is the declared one, or else the one with the newest change. */
+/** Returns the merge type that readers see. This is the declared type, or else the type with the newest change. */
 export const visibleType = (parts: AttributeParts, declared: DeclaredMerge): MergeKind => {
   const parted = partedType(declared);
   if (parted) return parted;

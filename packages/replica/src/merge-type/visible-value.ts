@@ -42,9 +42,9 @@ export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Va
 };
 
 /**
- * Splits an attribute into the part that this version of the application can read, and the part that does not match its
- * rules. A write keeps the second part, as if another node had written it concurrently. Returns `undefined` if
- * everything is readable.
+ * Splits an attribute into the part that this version of the application can read, and the part that does not match the
+ * application's schema. A write preserves the second part, as if another node had written it concurrently. Returns
+ * `undefined` if everything is readable.
  */
 export const partedFor = (
   state: AttributeState,
@@ -69,8 +69,9 @@ export const partedFor = (
 };
 
 /**
- * Returns an attribute as a kind with these rules reads it: all values that the declared merge type can hold, or else
- * the newest value that has the declared type. Returns `undefined` if nothing matches.
+ * Returns an attribute as it is read through a kind with these rules. The result contains all values that the declared
+ * merge type can represent, or else the newest value that has the declared type. Returns `undefined` if nothing
+ * matches.
  */
 export const stateFor = (state: AttributeState, rules: AttributeSchema): AttributeState | undefined => {
   const merge = isDefinedKind(rules.merge) ? undefined : rules.merge;
@@ -133,7 +134,7 @@ export const unreadView = (state: AttributeState, kind: DeclaredMerge): UnreadAt
 
 /**
  * Reads a value of a custom merge type, or returns `undefined` if the attribute has another type. Errors are returned
- * instead of thrown, so that the entry stays readable whatever a partner has sent.
+ * instead of thrown, so that the entry stays readable regardless of what a partner has sent.
  */
 const readingOf = (
   visible: ShownNamed | undefined,
@@ -158,7 +159,7 @@ const keysView = (state: AttributeState): Record<string, Value> | undefined => {
   return Object.keys(view).length === 0 ? undefined : view;
 };
 
-/** Decodes and joins all versions. It throws whatever the merge type's `decode` and `join` throw. */
+/** Decodes and joins all versions. Errors from the merge type's `decode` and `join` functions are propagated. */
 export const joinedValue = <T>(kind: DefinedKind<T>, values: ShownNamed["values"]): T =>
   values.map((bytes) => kind.decode(readValue(bytes))).reduce((left, right) => kind.join(left, right));
 

@@ -11,21 +11,22 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { PurgeContext } from "./purge.js";
 
 /**
- * Removes the old bookkeeping rows that only help partners to resume. A partner that returns later is served by a full
- * scan, which is always correct. Each page is a separate commit, so other writers can run in between. See section 7 of
- * the data model.
+ * Removes old bookkeeping rows whose only purpose is to let partners resume. A partner that reconnects later is served
+ * by a full scan, which is always correct. Each page is a separate commit, so other writers can run in between. See
+ * section 7 of the data model.
  */
 export const forgetRows = async (context: PurgeContext, scope: ForgetScope, signal: AbortSignal): Promise<void> => {
-  // Store the agreements now, because an idle node makes no other commit, and a copy of its disk needs them.
+  // Store the agreements now. An idle node makes no other commit that would store them, and they are needed if its disk
+  // is copied.
   await inPages(context, signal, async ({ agreements }) => agreements.takeOperations());
-  // The history of local commits is removed last, because it is used to date the other rows.
+  // Remove the history of local commits last, because it is used to determine the age of the other rows.
   await inPages(context, signal, (database) => forgetCommits(database, scope));
   await inPages(context, signal, (database) => forgetHistoryOperations(database, database.writerUuid, scope));
   await inPages(context, signal, (database) => forgetHistoryOperations(database, database.serverUuid, scope));
   await inPages(context, signal, (database) => forgetFormerHistory(database, scope));
 };
 
-/** Commits the operations from `page` under the write lock, repeatedly, until it returns none. */
+/** Repeatedly calls `page` under the write lock and commits its operations, until it returns no more operations. */
 const inPages = async (
   { database, writeLock }: PurgeContext,
   signal: AbortSignal,
@@ -42,7 +43,7 @@ const inPages = async (
 };
 
 /**
- * Returns the operations that remove the stored names (random IDs) of old commits. The newest old commit is kept for
+ * Returns the operations that remove the stored random IDs of old commits. The newest of the old commits is kept for
  * partners that were in sync at that time.
  */
 const forgetCommits = async (

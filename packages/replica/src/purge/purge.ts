@@ -122,7 +122,8 @@ const purgeEntries = async (
   for (const uuid of uuids) {
     const entry = batch.current(uuid);
     if (entry === undefined) continue;
-    // A history record is never live, so no partner can miss its deletion. Receiving the record again is harmless.
+    // A history record is never live, so no partner can miss its deletion. Receiving the record again after the purge
+    // is harmless.
     if (isHistoryRecord(entry)) {
       batch.remove(uuid);
       floorMicros = Math.max(floorMicros, entry.createdAt.ts);

@@ -16,7 +16,7 @@ import { excessOfHistory, trimHistory } from "./trim-history.js";
 /** The fraction by which the history may exceed its size limit between two purges. */
 const TRIM_MARGIN = 1 / 16;
 
-/** What the purge needs to know about this node's partners. `PartnerLinks` implements it. */
+/** The information about this node's partners that the purge needs. `PartnerLinks` implements this interface. */
 interface PurgePartners {
   readonly partners: readonly PartnerOptions[];
   readonly hasWriters: boolean;
@@ -42,7 +42,7 @@ export class Purging {
     this.#waiting?.abort();
   }
 
-  /** Builds the index of the history if it is outdated, and starts the regular purges. */
+  /** Rebuilds the history index if it is outdated, and starts the periodic purges. */
   async start(): Promise<void> {
     // If the disk is too full, the next purge tries again.
     await this.#indexHistory().catch((error: unknown) => {
@@ -61,7 +61,7 @@ export class Purging {
     if (bytes === 0 || this.#trimming || closing.aborted) return;
     const margin = bytes * TRIM_MARGIN;
     if (excessOfHistory(database()) <= margin || Math.abs(bytes - this.#trimmedBytes) <= margin / 2) return;
-    // The next purge reports any failure.
+    // Ignore failures here, because the next purge reports them.
     this.#trimming = this.#trimHistory()
       .catch(() => undefined)
       .finally(() => {
@@ -79,7 +79,7 @@ export class Purging {
     if (database().state.history === undefined) await writeLock.run(() => buildHistoryRows(database()));
   }
 
-  /** After the replica closes, resolves once the last purge has ended. It never rejects. */
+  /** Resolves once the last purge has finished after the replica has closed. Never rejects. */
   async settled(): Promise<void> {
     await Promise.all([this.#running, this.#trimming]);
   }
@@ -125,10 +125,10 @@ export class Purging {
   /**
    * Returns a predicate that decides whether an old tombstone may be purged. See section 7 of the data model.
    *
-   * The version vector must cover the tombstone and everything that it removed, and a partner must have it too.
-   * Otherwise removed data could arrive again when no tombstone is left to reject it. The node that has that data may
-   * be gone permanently, so after twice the retention period, it is enough that the version vector covers the
-   * tombstone.
+   * The version vector must cover the tombstone and everything that the tombstone removed, and a partner must have the
+   * tombstone too. Otherwise removed data could arrive again when no tombstone is left to reject it. However, the node
+   * that has that data may be gone permanently. After twice the retention period, it is therefore enough that the
+   * version vector covers the tombstone.
    */
   #dueIn({ ruv, uncovered }: DatabaseState, throughMicros: number): IsDue {
     const { database, links, live } = this.context;
@@ -184,7 +184,7 @@ export class Purging {
     for (let waitMs = firstWaitMs; !closing.aborted; waitMs = this.#intervalMs()) {
       const waiting = new AbortScope([closing]);
       this.#waiting = waiting;
-      // This timer need not keep the process alive, because the next start purges whatever is overdue.
+      // This timer does not have to keep the process alive, because any overdue purge runs at the next startup.
       await clock.sleep(waitMs, waiting.signal, true);
       waiting.release();
       if (waiting.signal.aborted) continue;

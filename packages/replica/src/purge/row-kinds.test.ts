@@ -18,8 +18,8 @@ import {
 const DAY_MS = 86_400_000;
 
 /**
- * For each key space (see `database/key-space.ts`): what removes its rows, and how many may remain two months after a
- * busy replica has lost its partners.
+ * For each key space (see `database/key-space.ts`), the mechanism that removes its rows, and the number of rows that
+ * may remain two months after a busy replica has lost its partners.
  */
 const ROW_KINDS: Readonly<Record<string, { readonly goesWith: string; readonly leftMax: number }>> = {
   a: {

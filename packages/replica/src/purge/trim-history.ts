@@ -48,7 +48,8 @@ export const trimHistory = async (context: TrimContext, signal: AbortSignal): Pr
       const state = stateOfRecord(database, record);
       reached = key;
       if (!isHistoryRecord(state)) continue;
-      // Remove the transaction's remaining records too, because a revert of half a transaction would look complete.
+      // Remove the transaction's remaining records too. Otherwise a revert could undo half of the transaction and
+      // appear to be complete.
       if (excess <= 0 && state.createdAt.ts !== removedMicros) {
         hasMore = false;
         break;

@@ -16,7 +16,7 @@ export const expectPeriod = (given: unknown): void => {
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
-/** The length of "2026-01-31T23", the part of a stored date that names its hour. */
+/** The length of "2026-01-31T23", which is the prefix of a stored date up to and including the hour. */
 const HOUR_LENGTH = 13;
 
 /**
@@ -51,7 +51,7 @@ export const periodNamer = (period: Period, timeZone: string): ((value: Value) =
     const [, day, time, hours, minutes = "00"] = (typeof value === "string" && TIMESTAMP.exec(value)) || [];
     const local = instantText(`${day}T${time ?? "00:00"}Z`);
     const instant = hours && instantText(`${day}T${time}${hours === "Z" ? hours : `${hours}:${minutes}`}`);
-    // JavaScript would read 30 February as a day in March.
+    // Validate the day explicitly, because JavaScript would interpret 30 February as a day in March.
     if (!local || !isDayText(day) || (hours && !instant))
       throw cannotGroup(period, value, 'is not a day or a timestamp, such as "2026-01-31" or "2026-01-31T09:00Z"');
     if (time === undefined && period === "hour") throw cannotGroup(period, value, "is a day without a time");
@@ -59,7 +59,7 @@ export const periodNamer = (period: Period, timeZone: string): ((value: Value) =
   };
 };
 
-/** Matches a day, or a timestamp as ISO 8601 and SQL databases write it. Captures the day, the time and the offset. */
+/** Matches a day, or a timestamp in ISO 8601 or SQL format. Captures the day, the time and the offset. */
 const TIMESTAMP =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?)(?: ?(Z|[+-]\d\d)(?:(?<!Z):?(\d\d))?)?)?$/;
 

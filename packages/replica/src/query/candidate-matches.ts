@@ -14,12 +14,12 @@ import { rowProjection } from "./row-projection.js";
 import { rowRejectionOf } from "./row-rejection.js";
 import type { Candidate } from "./sorted-source.js";
 
-/** The maximum number of entries that are read at once. The first read is sized to the page. */
+/** The maximum number of entries that are read at once. The size of the first read depends on the page size. */
 export const READ_TOGETHER = 256;
 
 /**
- * Loads the candidates in a single read, and returns the matching ones in the same order. `rejected` is the number of
- * rejected entries that count towards the limit at which a page ends early.
+ * Loads the candidates in a single read, and returns the matching candidates in the same order. `rejected` is the
+ * number of non-matching entries that count towards the limit for ending a page early.
  */
 export const matchesAmong = async (
   context: QueryContext,

@@ -52,7 +52,7 @@ export interface Way {
   /** The attributes whose conditions narrow down the candidates. */
   readonly answered: readonly string[];
   readonly source: CandidateSource;
-  /** Returns the number of candidates, for an index that stores it. */
+  /** Returns the number of candidates. Available only if the index stores that number. */
   readonly size?: ((snapshot: Snapshot) => Promise<number>) | undefined;
   /** Whether `source` may return an entry once for each of its values. */
   readonly mayRepeat?: boolean;
@@ -70,7 +70,7 @@ export interface CompoundRows {
   readonly offset: number;
   /** Reads the rows in the order of the index, which is cheaper than `Way.source`. */
   readonly source: CandidateSource;
-  /** The entries whose values the index cannot represent exactly. Any of them may match. */
+  /** The entries whose values the index cannot represent exactly. Any of these entries may match the query. */
   readonly irregular: CandidateSource;
 }
 
@@ -223,21 +223,24 @@ export const membersKey = ({ constraints, createHash }: RowRules, of: EntryKind)
   return constraints.former?.changed.has(column) ? undefined : indexKeyOf(column, encodeIndexed(true), createHash);
 };
 
-/** Returns a source of the entries of the query's kind, or of all kinds, sorted by UUID. It needs no other index. */
+/**
+ * Returns a source for all entries of the query's kind, or of all kinds, sorted by UUID. No other index is required.
+ */
 export const sourceOfAll = async (
   database: Database,
   snapshot: Snapshot,
   query: ParsedQuery,
 ): Promise<CandidateSource> => {
   const key = query.of && membersKey(database.index, query.of);
-  // A full scan reads an entry in half the time of an index lookup, so the index pays off only for smaller kinds.
+  // A full scan reads an entry in half the time of an index lookup, so the index is faster only if the kind has at most
+  // half of all entries.
   if (key && 2 * (await countIn(snapshot, [key])) <= database.scannedEntries) return indexedSource(key);
   const rejectsRow = rowRejectionOf(query);
   return rejectsRow ? searchedSource(rejectsRow) : entrySource;
 };
 
 /**
- * Returns the name of the index that serves `use` for an attribute, or `undefined` if there is none or it is
+ * Returns the name of the index that serves `use` for an attribute, or `undefined` if there is no such index or it is
  * incomplete.
  */
 export const rowsNamed = (
@@ -246,7 +249,7 @@ export const rowsNamed = (
   of: EntryKind | undefined,
   attribute: string,
 ): string | undefined => {
-  // The unique rows of a composite key hold whole keys. Only `keyWay` can use them.
+  // The unique rows of a composite key contain the whole key, so only `keyWay` can use them.
   if (use === "unique" && (of?.schema ?? schema)[attribute]?.uniqueWith) return undefined;
   const names = { index: indexed, ordered, unique: claimed, reference: referring }[use];
   const name = !of && names.includes(attribute) ? attribute : columnName(use, of?.name ?? "", attribute);
@@ -360,7 +363,7 @@ const searchedSource =
 
 /** Uses the unique rows to find all entries that have `value`. */
 const uniqueSource = (attribute: string, value: Value, createHash: CreateHash): CandidateSource => {
-  // A register stores a number as it was written, so both encodings have to be looked up.
+  // A register stores a number in its original encoding, so both encodings have to be looked up.
   const encodings = [encodeValue(value), encodeIndexed(value)];
   if (typeof value === "bigint") encodings.push(encodeValue(Number(value)));
   return claimantSource([...new Set(encodings.map((bytes) => valueKeyOf({ attribute, bytes }, createHash)))]);

@@ -155,8 +155,8 @@ class PlannedWay implements CompoundWay {
 const PAGE_ROWS_MAX = 1_024;
 
 /**
- * Query results break ties by UUID, whereas the index breaks them by its remaining attributes. This source therefore
- * reads each run of equal values completely, and sorts it.
+ * Query results break ties by UUID, whereas the index breaks ties by its remaining attributes. This source therefore
+ * reads each run of equal values completely, and then sorts the run.
  *
  * @param isInOrder whether the result is sorted by the value that follows `prefix`. Otherwise the whole range is one
  * run.

@@ -6,7 +6,7 @@ import { storedValue } from "../api/given-value.js";
 import type { MetaWhere } from "../api/query.js";
 import { ReplicaError } from "../api/replica-error.js";
 
-/** The metadata of an entry by which a query can select and sort. */
+/** The entry metadata fields that a query can filter and sort by. */
 export type MetaField = keyof MetaWhere;
 
 export const META_FIELDS: readonly MetaField[] = ["uuid", "createdAt", "modifiedAt"];

@@ -20,9 +20,9 @@ type RunQuery = (query: ParsedQuery) => Promise<MatchPage>;
  * Reads a page that is sorted by several keys, using an index that is sorted by the first key.
  *
  * Short runs of equal values are read and sorted in memory. A run that continues beyond one read may be very long, so
- * it becomes a query of its own, which can use a compound index for the next key.
+ * it is read with a separate query, which can use a compound index for the next key.
  *
- * @returns `undefined` if such a run has a value that the index does not hold exactly, such as a long string.
+ * @returns `undefined` if such a run has a value that the index does not store exactly, such as a long string.
  */
 export const followTies = async (
   context: QueryContext,
@@ -74,7 +74,7 @@ const FIRST_ROWS = 2;
 /**
  * Returns a page of the matches whose first sort key equals `value`, which is an encoded value or `MISSING`.
  *
- * @param wanted the size of the page. With 0, one match is still read, to reveal whether there are more.
+ * @param wanted the page size. If it is 0, one match is still read, to determine whether there are more.
  */
 export const pageOfTies = async (
   query: ParsedQuery,
@@ -103,7 +103,9 @@ export const pageOfTies = async (
   };
 };
 
-/** Returns the conditions for the matches without a value, or `undefined` if there cannot be any. */
+/**
+ * Returns the conditions that select the matches without a value, or `undefined` if there cannot be any such matches.
+ */
 const whereMissing = ({ conditions, tests, keys, of }: ParsedQuery): ParsedWhere | undefined => {
   const { name } = keys[0] as OrderKey;
   const attribute = of?.attributes.get(name);
@@ -113,7 +115,10 @@ const whereMissing = ({ conditions, tests, keys, of }: ParsedQuery): ParsedWhere
   return { conditions, tests: [...tests, { ...sortableTest(name, false), isViolation }] };
 };
 
-/** Returns the conditions for the matches that sort by `value`, or `undefined` if there cannot be any. */
+/**
+ * Returns the conditions that select the matches whose sort value is `value`, or `undefined` if there cannot be any
+ * such matches.
+ */
 const whereEqual = ({ conditions, tests, keys, of }: ParsedQuery, value: Uint8Array): ParsedWhere | undefined => {
   const key = keys[0] as OrderKey;
   const own = conditionOn(key, conditions);

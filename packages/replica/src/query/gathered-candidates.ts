@@ -16,15 +16,17 @@ interface Progress {
 }
 
 /**
- * Collects the candidates from a query's access paths. An attempt with a higher limit continues where the last one
- * stopped.
+ * Collects the candidates from a query's access paths. An attempt with a higher limit continues where the previous
+ * attempt stopped.
  */
 export class Gatherer {
   readonly #progress = new Map<CandidateSource, Progress>();
 
   constructor(private readonly snapshot: Snapshot) {}
 
-  /** Returns the access path with the fewest candidates, or `undefined` if each has more than `most`. */
+  /**
+   * Returns the access path with the fewest candidates, or `undefined` if every path has more than `most` candidates.
+   */
   async fewestOf(ways: readonly Way[], most: number): Promise<Gathered | undefined> {
     let best: Gathered | undefined;
     for (const way of ways) {

@@ -45,7 +45,7 @@ interface GroupNode {
 
 /**
  * Accumulates the totals of an attribute for each combination of values in `by`. If a grouping attribute is a set, the
- * entry counts in one group per element.
+ * entry is counted in one group for each element.
  *
  * @example
  * ```ts
@@ -102,7 +102,7 @@ export class GroupTotals {
     };
   }
 
-  /** Returns what one entry contributes to each of its groups. */
+  /** Returns one entry's contribution to each of its groups. */
   totalOf(attributes: Attributes): Total {
     const visible = this.attribute === undefined ? undefined : actualValue(attributes, this.attribute);
     if (typeof visible === "number" && Number.isSafeInteger(visible))
@@ -145,7 +145,7 @@ export class GroupTotals {
       if (nodes.length > 1 && values.length > 1 && nodes.length * values.length > REPLICA_LIMITS.groupsOfEntryMax)
         throw new ReplicaError(
           "invalid_argument",
-          `One entry belongs to more than ${REPLICA_LIMITS.groupsOfEntryMax} groups. Group by at most one attribute that holds a large set.`,
+          `One entry belongs to more than ${REPLICA_LIMITS.groupsOfEntryMax} groups. Group by at most one attribute that contains a large set.`,
         );
       nodes = [...new Set(nodes.flatMap((node) => values.map((value) => childOf(node, value, periodOf))))];
     }
@@ -180,7 +180,8 @@ const childOf = (node: GroupNode, given: Value | undefined, periodOf: Grouping["
 };
 
 /**
- * Returns a map key for a value. Equal values get the same key. No stored string starts with half of a surrogate pair.
+ * Returns a map key for a value. Equal values get the same key. The keys cannot collide with stored strings, because no
+ * stored string starts with an unpaired surrogate.
  */
 const nameOf = (value: Value | undefined): unknown => {
   const stored = typeof value === "object" ? storedValue(value) : value;
@@ -199,7 +200,10 @@ const addValue = (total: Total, value: Value): void => {
   if (total.max === undefined || isBefore(total.max, value)) total.max = value;
 };
 
-/** Adds an integer. Large sums continue as a bigint, so that the result does not depend on the order of the values. */
+/**
+ * Adds an integer. Large sums are accumulated as a bigint, so that the result does not depend on the order of the
+ * values.
+ */
 const addSum = (total: Total, sum: number, exact: bigint | undefined): void => {
   const next = total.sum + sum;
   const isSafe = exact === undefined && total.exact === undefined && Math.abs(next) <= Number.MAX_SAFE_INTEGER;
@@ -220,7 +224,7 @@ export const expectExactSum = ({ exact, isApproximate, sum }: Total, attribute: 
   if (isApproximate || type === "number" || Number.isSafeInteger(sum)) return;
   throw new ReplicaError(
     "invalid_argument",
-    `The sum of ${JSON.stringify(attribute)} is ${exact}, which a number cannot hold exactly. Select fewer entries, or group them.`,
+    `The sum of ${JSON.stringify(attribute)} is ${exact}, which a JavaScript number cannot represent exactly. Select fewer entries, or group them.`,
   );
 };
 

@@ -45,7 +45,7 @@ export const onlyMatch = (
   if (!store.readNow || !isAsStored || !isOne) return undefined;
   const key = onlyKey(database, of, condition);
   if (key === NOBODY) return { matches: [], reached: undefined };
-  // If the store has yielded to the event loop, the key may be stale.
+  // If the store has yielded to the event loop, the key may be stale, so do not use it.
   if (!(key instanceof Uint8Array)) return key?.then(() => undefined);
   const found = store.readNow(key, (buffer, length) => unmaskedView(database, buffer, length, undefined, of));
   return found instanceof Promise ? found.then((entry) => pageOfOne(entry, query)) : pageOfOne(found, query);
@@ -134,14 +134,14 @@ export const countsInIndex = async (
       uncounted -= count;
     }
   if (uncounted === 0) return groups;
-  // The other entries have no value, unless their values are so long that the index holds only hashes.
+  // The remaining entries have no value, unless their values are so long that the index stores only hashes.
   if (await firstRowOf(snapshot, HASHED_INDEX_ROWS)) return undefined;
   return [...groups, { values: [undefined], total: { count: uncounted, sum: 0 } }];
 };
 
 /**
- * Returns whether any entry may violate the schema. Only such entries have placeholders or values of the wrong type,
- * and all of them are listed once the indexes are complete.
+ * Returns whether any entry may violate the schema. Only invalid entries have placeholders or values of the wrong type,
+ * and all invalid entries are listed once the indexes are complete.
  */
 export const mayHaveInvalid = async ({ former }: Constraints, snapshot: Snapshot): Promise<boolean> =>
   former !== undefined || (await firstRowOf(snapshot, SPACES.invalid)) !== undefined;

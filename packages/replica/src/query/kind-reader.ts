@@ -12,7 +12,7 @@ import type { KindQueryOptions, ParsedQuery } from "./parsed-query.js";
 import type { IncludingEntry, QuerySource } from "./query-source.js";
 import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
 
-/** The options of `sum`, `min` and `max`. */
+/** Options for `sum`, `min` and `max`. */
 export interface TotalOptions extends Pick<KindQueryOptions, "where" | "search"> {
   /** Groups the result by this attribute. */
   readonly by?: string | undefined;
@@ -118,7 +118,7 @@ export class KindReader<S extends QuerySource = QuerySource> {
     const [entry] = (await this.source.page({ ...query, mayEndEarly: false })).entries;
     if (entry === undefined) return undefined;
     const value = actualValue(entry.attributes, attribute);
-    // The index does not order long values that share a prefix.
+    // The index does not order long values that share a prefix, so fall back to reading all matches for such values.
     return value !== undefined && isDecodable(storedValue(value)) ? value : fromAll();
   }
 
@@ -132,7 +132,9 @@ export class KindReader<S extends QuerySource = QuerySource> {
     expectKnownOptions(options, TOTAL_OPTIONS);
     const { by } = options;
     if (by !== undefined && typeof by !== "string")
-      throw invalid('"by" must be the name of one attribute. To group by several, or by a period, call totals().');
+      throw invalid(
+        '"by" must be the name of one attribute. To group by several attributes or by a period, call totals().',
+      );
     const rows = await this.#totals({ ...options, of: attribute }, readsSum);
     if (by === undefined) return figureOf(rows[0] as TotalsRow);
     const figures = rows.map((row) => [row.group[by], figureOf(row)] as const);

@@ -34,7 +34,7 @@ test("identical live queries share one result, and each reader receives every ch
   expect(namesOf((await third.next()).value)).toEqual(["a", "b", "c", "d"]);
   await first.return?.();
   await replica.delete(id);
-  // The slow reader gets both changes at once, and its previous result is not modified.
+  // The slow reader receives both changes at once, and its previous result is not modified.
   const late = (await second.next()).value as LiveResult;
   expect(namesOf(two)).toEqual(["a", "b"]);
   expect(late.added.map(({ attributes }) => attributes.name)).toContain("c");

@@ -38,7 +38,10 @@ export class LiveQuery {
     void this.#run(new LiveWindow(query, source), closing);
   }
 
-  /** Yields the current result, and then each changed result. A slow reader gets several changes in one result. */
+  /**
+   * Yields the current result, and then a new result after each change. A slow reader receives several changes in one
+   * result.
+   */
   async *follow(signals: readonly (AbortSignal | undefined)[]): AsyncGenerator<LiveResult> {
     const scope = new AbortScope(signals);
     const start = newestPosition(this.source.database);
@@ -84,7 +87,7 @@ export class LiveQuery {
     this.#news.notify();
   }
 
-  /** Waits until `isSo` is true. It resolves to false if the query ends first, and rejects if the query failed. */
+  /** Waits until `isSo` returns true. Resolves to false if the query ends first, and rejects if the query fails. */
   async #becomes(isSo: () => boolean, signal: AbortSignal): Promise<boolean> {
     while (!signal.aborted) {
       if (this.#end?.error !== undefined) throw this.#end.error;
@@ -134,7 +137,7 @@ export const resultAfter = (before: readonly Match[], now: readonly Match[]): Li
   };
 };
 
-/** Returns a string that changes whenever the entry or one of its included entries does. */
+/** Returns a string that changes whenever the entry or one of its included entries changes. */
 const versionsOf = (entry: Entry): string =>
   [entry, ...includedIn(entry)].map(({ uuid, version }) => `${uuid} ${version}`).join();
 
@@ -182,7 +185,10 @@ export class LiveWindow {
     }
   }
 
-  /** Reloads the included entries of every match that is new, refers to a changed entry, or is referred to by one. */
+  /**
+   * Reloads the included entries of every match that is new, refers to a changed entry, or is referenced by a changed
+   * entry.
+   */
   async #include(changed: readonly Change[]): Promise<void> {
     const { query, source } = this;
     if (query.include.length === 0 || !query.of) return;

@@ -53,13 +53,16 @@ export async function* followTotals(
   }
 }
 
-/** Totals that remember each entry's contribution, so that a change only affects the groups of that entry. */
+/** Totals that track each entry's contribution, so that a change affects only that entry's groups. */
 class TrackedTotals implements MatchSink {
   /** Whether any group may have changed since the last call of `groups`. */
   hasChanged = true;
   readonly #entries = new Map<Uuid, { readonly groups: readonly Group[]; readonly total: Total }>();
   readonly #parts = new Map<Group, Set<Total>>();
-  /** Groups that have lost an entry. A minimum cannot be updated by subtraction, so their totals are recomputed. */
+  /**
+   * Groups from which an entry has been removed. A minimum cannot be updated by subtraction, so the totals of these
+   * groups are recomputed.
+   */
   readonly #stale = new Set<Group>();
 
   constructor(private readonly totals: GroupTotals) {}
@@ -104,7 +107,7 @@ class TrackedTotals implements MatchSink {
   }
 }
 
-/** Compares totals, or rows of them. A date equals its stored string. */
+/** Compares totals, or rows of totals. A `Date` is considered equal to its stored string. */
 export const isSame = (one: unknown, other: unknown): boolean => textOf(one) === textOf(other);
 
 const textOf = (totals: unknown): string =>

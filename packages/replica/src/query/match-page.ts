@@ -43,7 +43,7 @@ export const mergePages = (one: MatchPage, other: MatchPage, query: ParsedQuery)
   return { matches, reached: reached ?? end };
 };
 
-/** Collects one page from matches that arrive in any order. It holds at most about two pages of matches. */
+/** Collects one page from matches that arrive in any order. At most about two pages of matches are kept in memory. */
 export class BestPositions<T extends Positioned> {
   #kept: T[] = [];
   /** Set once there are enough matches. A match after this position cannot be on the page. */
@@ -61,7 +61,7 @@ export class BestPositions<T extends Positioned> {
 
   /** Returns the position after which no match is needed, or `undefined` if there are not enough matches yet. */
   end(): OrderPosition | undefined {
-    // One extra match reveals whether there is another page.
+    // Request one extra match to determine whether there is another page.
     const { matches } = pageOfMatches(this.#kept, this.query, this.#limit + 1);
     this.#kept = [...matches];
     this.#last = matches[this.#limit]?.position;

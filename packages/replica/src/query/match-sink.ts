@@ -1,7 +1,9 @@
 import type { Value } from "@concordat/crdt";
 import type { Attributes, Entry } from "../api/entry.js";
 
-/** Receives the entries that match a query, each once and in no particular order. It must not read from the store. */
+/**
+ * Receives each entry that matches a query exactly once, in no particular order. A sink must not read from the store.
+ */
 export interface MatchSink {
   /**
    * @param attributes has at least the requested attributes. A date is either a `Date` or its stored string.
@@ -12,7 +14,7 @@ export interface MatchSink {
 
   /**
    * Returns a faster replacement for `add`, for entries that are read from an index. The replacement receives a list of
-   * values in the order of `names`, and must not keep that list. None of the values is an array.
+   * values in the order of `names`, and must not retain that list. None of the values is an array.
    */
   valuesAdder?(names: readonly string[]): (values: readonly (Value | undefined)[]) => void;
 }

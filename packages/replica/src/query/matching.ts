@@ -13,7 +13,7 @@ import type { OrderKey } from "./parsed-order.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import type { ParsedCondition, ParsedTest, ParsedWhere, PredicateTest } from "./parsed-where.js";
 
-/** Returns the `entries` that match a query. Each must come from `listedView`. */
+/** Returns the `entries` that match a query. Each entry must come from `listedView`. */
 export const matchesIn = (entries: readonly (Entry | undefined)[], query: ParsedQuery): readonly Match[] => {
   const all = entries.map((entry) => ({ entry, position: entry && positionInResult(entry, query) }));
   const met = all.filter((one): one is Match => one.position !== undefined);
@@ -60,8 +60,8 @@ const keyValue = (entry: Pick<Entry, "attributes">, { name, read }: OrderKey): V
   read ? read(entry as Entry) : actualValue(entry.attributes, name);
 
 /**
- * Encodes the value by which an entry sorts. If several values match, it uses the first one in the key's sort
- * direction.
+ * Encodes the value by which an entry is sorted. If several values match, the first value in the key's sort direction
+ * is used.
  */
 export const sortValue = (visible: Value | undefined, key: OrderKey, condition?: ParsedCondition): Uint8Array => {
   const values = matchingValues(visible, condition ?? { attribute: key.name }).map(orderedValue);
@@ -69,10 +69,13 @@ export const sortValue = (visible: Value | undefined, key: OrderKey, condition?:
   return values.reduce((best, one) => (compareKeys(one, best) < 0 !== key.reverse ? one : best));
 };
 
-/** Returns whether an attribute has a value to sort by. Unlike `present`, that includes an empty string. */
+/**
+ * Returns whether an attribute has a value to sort by. Unlike `present`, this function treats an empty string as a
+ * value.
+ */
 export const isSortable = (value: Value | undefined): boolean => value !== undefined && elementsOf(value).length > 0;
 
-/** Creates a test for the entries that have a value to sort by, or for those that have none. */
+/** Creates a test that selects either the entries that have a value to sort by, or the entries that do not. */
 export const sortableTest = (name: string, isWanted: boolean): PredicateTest => ({
   kind: "predicate",
   names: [name],
@@ -119,7 +122,7 @@ export const isMetByNone = (of: EntryKind | undefined, condition: ParsedConditio
   return instead !== undefined && meets(instead, condition);
 };
 
-/** Whether `condition` would match the placeholder for a missing value, under which indexes list such entries. */
+/** Returns whether `condition` would match the placeholder that indexes store for a missing value. */
 export const isMetByPlaceholder = (of: EntryKind | undefined, condition: ParsedCondition): boolean => {
   const { absent, default: instead } = of?.attributes.get(condition.attribute) ?? {};
   return instead === undefined && absent !== undefined && meets(absent, condition);

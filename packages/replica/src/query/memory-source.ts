@@ -18,7 +18,7 @@ import type { KindQueryOptions, ParsedQuery } from "./parsed-query.js";
 import { QuerySource } from "./query-source.js";
 import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
 
-/** Entries that are held in memory, under the stored names of their attributes. A changed entry is a new object. */
+/** In-memory entries, whose attributes use their stored names. Each change to an entry creates a new object. */
 export interface MemoryEntries {
   get(uuid: Uuid): Entry | undefined;
   ofKind(kind: string): readonly Entry[];

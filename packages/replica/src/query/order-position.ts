@@ -14,7 +14,10 @@ export interface OrderPosition {
   readonly uuid: Uuid;
 }
 
-/** Stands for an entry without a value, which comes last in both directions. No encoded value starts with this byte. */
+/**
+ * The sort value of an entry that has no value. Such entries come last in both directions. No encoded value starts with
+ * this byte.
+ */
 export const MISSING: Uint8Array = Uint8Array.of(0xff);
 
 export const isMissing = (value: Uint8Array | undefined): boolean => value?.[0] === MISSING[0];
@@ -71,12 +74,12 @@ export class InvalidCursor extends ReplicaError {
   constructor() {
     super(
       "invalid_argument",
-      "after must be the `next` value of a page of the same query. Omit it to start from the first page.",
+      "after must be the `next` cursor returned by the same query. Omit it to start from the first page.",
     );
   }
 }
 
-/** Decodes base64url without `Buffer`, which browsers lack. Returns no bytes if `cursor` is malformed. */
+/** Decodes base64url without `Buffer`, which browsers lack. Returns an empty array if `cursor` is malformed. */
 const cursorBytes = (cursor: string): Uint8Array => {
   try {
     return Uint8Array.from(atob(cursor.replaceAll("-", "+").replaceAll("_", "/")), (one) => one.charCodeAt(0));

@@ -12,7 +12,7 @@ export interface OrderKey {
   /** The name of an attribute, unless `read` is set. */
   readonly name: string;
   readonly reverse: boolean;
-  /** Reads a value that no index holds, such as the creation time. It needs the whole entry. */
+  /** Reads a value that is not in any index, such as the creation time. This requires the whole entry. */
   readonly read?: ((entry: Entry) => Value | undefined) | undefined;
 }
 

@@ -28,7 +28,7 @@ export interface ParsedQuery extends ParsedWhere, ParsedOrder {
   readonly of: EntryKind | undefined;
   /** The references whose related entries are loaded with the result. */
   readonly include: readonly string[];
-  /** What happens to the entries that have no value for the first sort key. */
+  /** How to handle entries that have no value for the first sort key. */
   readonly missing: "omit" | "last";
   /** Whether the result includes the total number of matches. */
   readonly hasTotal: boolean;
@@ -37,7 +37,7 @@ export interface ParsedQuery extends ParsedWhere, ParsedOrder {
   readonly filter: AnyQueryOptions["filter"];
   /** The words that `filter` looks for, if it includes a search. */
   readonly search: string | undefined;
-  /** Whether a page may end before it is full if `filter` rejects very many entries. */
+  /** Whether a page may end before it is full if `filter` rejects a large number of entries. */
   readonly mayEndEarly: boolean;
   /** Whether entries that fail a condition also count as rejected, like those that fail `filter`. */
   readonly countsAllRejected?: boolean;
@@ -108,7 +108,7 @@ export const parseQuery = (options: KindQueryOptions = {}, schema: Schema, of?: 
 };
 
 /**
- * Returns what happens to entries without a value. An application expects a list that is sorted by a required attribute
+ * Returns how to handle entries without a value. An application expects a list that is sorted by a required attribute
  * to be complete, even if a node with an older schema has written entries that lack the attribute.
  *
  * @throws ReplicaError `invalid_argument`.
@@ -119,7 +119,7 @@ export const missingOf = (given: unknown, { keys: [first] }: ParsedOrder, of?: E
   throw new ReplicaError("invalid_argument", `missing must be "omit" or "last", but got ${JSON.stringify(given)}.`);
 };
 
-/** Returns whether a query can be evaluated only on whole entries, and not on some of their attributes. */
+/** Returns whether evaluating a query requires whole entries, rather than a subset of their attributes. */
 export const needsEntries = (query: ParsedQuery): boolean =>
   query.filter !== undefined || query.keys.some(({ read }) => read) || hasTest(query, "meta");
 

@@ -21,7 +21,10 @@ import { kindOf } from "./order-position.js";
  */
 export interface ParsedCondition extends Omit<ValueComparison<Value>, "ne" | "present"> {
   readonly attribute: string;
-  /** Matches strings that start with any of these prefixes. No prefix in the list starts with another one. */
+  /**
+   * Matches strings that start with any of these prefixes. No prefix in the list starts with another prefix in the
+   * list.
+   */
   readonly prefixes?: readonly string[];
 }
 
@@ -47,7 +50,7 @@ export interface PredicateTest {
   /** The attributes that `accepts` reads. */
   readonly names: readonly string[];
   readonly accepts: (attributes: Attributes) => boolean;
-  /** Whether every accepted entry violates the schema, so that the list of invalid entries has them all. */
+  /** Whether every accepted entry violates the schema, and is therefore on the list of invalid entries. */
   readonly isViolation?: boolean;
 }
 
@@ -211,7 +214,7 @@ const withNormalForms = (condition: ParsedCondition, rules: AttributeSchema): Pa
 
 const COMPARISONS: readonly string[] = ["eq", "ne", "in", ...RANGES, "contains", "present"];
 
-/** Rejects `undefined`, which would otherwise match everything when a variable is missing. */
+/** Rejects `undefined` as an operand. Otherwise a condition built from an unset variable would match everything. */
 const parseOperands = (attribute: string, condition: unknown, rules: AttributeSchema): ValueComparison<Value> => {
   if (condition === undefined) throw missing(attribute, "the condition");
   const given = storedValue(condition as GivenValue);

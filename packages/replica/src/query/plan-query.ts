@@ -75,8 +75,8 @@ export const planQuery = async (database: Database, snapshot: Snapshot, query: P
 };
 
 /**
- * Plans a query that is sorted by UUID and has a range condition on an indexed attribute. The keys of a narrow range
- * are read and sorted. The matches of a wide range are so frequent that a walk in UUID order soon fills the page.
+ * Plans a query that is sorted by UUID and has a range condition on an indexed attribute. For a narrow range, the keys
+ * are read and sorted. For a wide range, matches are so frequent that a scan in UUID order soon fills the page.
  */
 const planRangesByUuid = async (
   database: Database,

@@ -6,11 +6,11 @@ import { needsEntries, type ParsedQuery } from "./parsed-query.js";
 import { attributesOfWhere } from "./parsed-where.js";
 import { candidatePages } from "./sorted-source.js";
 
-/** How to read all matches of a query. */
+/** A plan for reading all matches of a query. */
 export interface ScanPlan {
   /** `undefined` for a scan of all entries. */
   readonly way: Way | undefined;
-  /** Whether the index holds every attribute that is needed, so that no entry is read. */
+  /** Whether the index contains every attribute that is needed, so that no entries have to be read. */
   readonly isCovered: boolean;
 }
 
@@ -55,8 +55,8 @@ const FIRST_BUDGET = 64 * COST.fetched;
 const ROWS_TOGETHER = 128;
 
 /**
- * Counts the rows of all plans side by side, always continuing the one that has cost the least so far. The first plan
- * to finish is the cheapest. Returns `undefined` if every plan costs more than `costMax`.
+ * Counts the rows of all plans in turn, always advancing the plan with the lowest cost so far. The first plan to finish
+ * is the cheapest. Returns `undefined` if every plan costs more than `costMax`.
  */
 const cheapestOf = async (
   snapshot: Snapshot,

@@ -45,8 +45,8 @@ export class Queries extends QuerySource {
   }
 
   /**
-   * Runs a read on the current database, and signals long tasks to pause for it. The read is retried if the database is
-   * replaced and closed meanwhile. It rejects with `closed` if the replica closes.
+   * Runs a read on the current database, and signals long-running tasks to pause for the read. The read is retried if
+   * the database is replaced and closed in the meantime. Rejects with `closed` if the replica closes.
    */
   async current<T>(work: (database: Database) => Promise<T>): Promise<T> {
     const { closing, readers } = this.context;
@@ -62,7 +62,7 @@ export class Queries extends QuerySource {
     }
   }
 
-  /** Reads one entry. This is the most common read, so it avoids the extra promise of `current`. */
+  /** Reads one entry. This is the most common read, so it avoids the extra promise that `current` creates. */
   get(uuid: Uuid): Promise<Entry | undefined> {
     if (this.context.closing.aborted) return Promise.reject(closedError());
     this.context.readers.reads += 1;

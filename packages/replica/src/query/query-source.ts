@@ -45,7 +45,7 @@ export abstract class QuerySource implements TargetFinder {
     return undefined;
   }
 
-  /** Returns the entry that had a unique value first, or `undefined` if the source does not know. */
+  /** Returns the first entry that claimed a unique value, or `undefined` if the source cannot determine that entry. */
   async holderOf(_of: EntryKind, _condition: ParsedCondition): Promise<Uuid | undefined> {
     return undefined;
   }
@@ -139,8 +139,8 @@ export abstract class QuerySource implements TargetFinder {
   }
 
   /**
-   * Loads the related entries that a query includes. All outgoing references take one read, and incoming references
-   * take one query per entry.
+   * Loads the related entries that a query includes. All outgoing references are loaded in one read. Incoming
+   * references require one query per entry.
    */
   async including(entries: readonly Entry[], { include, of }: ParsedQuery): Promise<readonly IncludingEntry[]> {
     const uuids = [...new Set(entries.flatMap((entry) => includedOf(entry, include)))];

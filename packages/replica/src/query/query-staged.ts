@@ -34,7 +34,7 @@ export const queryStaged = async (
   return mergePages(stored, { matches: staged, reached: undefined }, query);
 };
 
-/** Like `scanMatches`, with `written` in place of the stored states, and nothing hidden. */
+/** Like `scanMatches`, but the uncommitted states in `written` replace the stored states, and no values are hidden. */
 export const scanStaged = async (
   database: Database,
   written: WrittenEntries,
@@ -61,7 +61,7 @@ export const countStaged = (database: Database, written: WrittenEntries, query: 
     return (await countEntries(context, query)) - before.length + after.length;
   });
 
-/** Runs `read` on the stored entries, with nothing hidden. */
+/** Runs `read` on the stored entries, without hiding any values. */
 const reading = <T>(
   database: Database,
   read: (context: QueryContext) => Promise<T>,
@@ -102,7 +102,7 @@ export class WrittenEntries extends Map<Uuid, EntryState> {
     return super.set(uuid, state);
   }
 
-  /** The entries that earlier transactions in the same batch have written, which are not committed yet either. */
+  /** The entries written by earlier transactions in the same batch. These entries are also uncommitted. */
   get earlier(): States {
     this.#earlier ??= this.stagedBefore();
     return this.#earlier;

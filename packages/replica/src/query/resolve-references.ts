@@ -71,6 +71,6 @@ export const countReference = (counted: { references: number }): void => {
   if (counted.references > whereReferencesMax)
     throw new ReplicaError(
       "invalid_argument",
-      `The query has more than ${whereReferencesMax} conditions through references. Combine those on the same reference.`,
+      `The query has more than ${whereReferencesMax} conditions through references. Combine the conditions that use the same reference.`,
     );
 };

@@ -13,10 +13,10 @@ import { scanMatches } from "./scan-matches.js";
 import { type CandidateSource, candidatePages, isEmpty } from "./sorted-source.js";
 
 /**
- * Returns one page of matches. The page is full unless there are no more matches, or `query.filter` rejects very many
- * entries.
+ * Returns one page of matches. The page is full unless there are no more matches, or `query.filter` rejects a large
+ * number of entries.
  *
- * @param merged the irregular entries of a compound index, if the caller adds those to the page itself.
+ * @param merged the irregular entries of a compound index, if the caller adds those entries to the page itself.
  */
 export const runQuery = async (
   context: QueryContext,
@@ -72,7 +72,7 @@ const followSource = async (
   // Read some extra candidates, because not all will match and a second read costs more than a few rows.
   const first = query.conditions.length === (way?.compound ? way.answered.length : 0) ? limit : 1.5 * limit;
   for (let rowsMax = Math.min(Math.ceil(first), READ_TOGETHER); ; ) {
-    // One extra candidate reveals whether there is another page.
+    // Read one extra candidate to determine whether there is another page.
     const page = await source(context.snapshot, reached, query.reverse, rowsMax + 1);
     const { candidates, more } = page;
     const taken = candidates.slice(0, rowsMax);
@@ -101,7 +101,7 @@ const followSource = async (
   }
 };
 
-/** Sorts without an index. Scans only the values that decide the order, and then reads the entries of the page. */
+/** Sorts without an index. Scans only the values that determine the order, and then reads the entries on the page. */
 const bestMatches = async (context: QueryContext, query: ParsedQuery): Promise<MatchPage> => {
   const best = new BestPositions<{ readonly position: OrderPosition }>(query);
   const names = attributesOfOrder(query);

@@ -8,7 +8,7 @@ import type { OrderPosition } from "./order-position.js";
 export interface Candidate {
   /** The candidate's value in an ordered index. */
   readonly value: Uint8Array | undefined;
-  /** Ends with the UUID of the entry. */
+  /** A key that ends with the entry's UUID. */
   readonly key: Uint8Array;
   /** The entry's row, if it was read as well. */
   readonly stored?: Uint8Array;
@@ -31,7 +31,7 @@ export type CandidateSource = (
 
 export const positionOf = ({ value, key }: Candidate): OrderPosition => ({ value, uuid: uuidAtEnd(key) });
 
-/** Returns whether `source` has no candidates. This costs less than preparing to read them. */
+/** Returns whether `source` has no candidates. This check is cheaper than preparing to read the candidates. */
 export const isEmpty = async (source: CandidateSource, snapshot: Snapshot): Promise<boolean> =>
   (await source(snapshot, undefined, false, 1)).candidates.length === 0;
 
@@ -65,7 +65,10 @@ const compareCandidates = (left: Candidate, right: Candidate): number =>
 /** Yields sorted candidates in batches of any size. It may also yield candidates at or before the start position. */
 export type CandidateStream = (...start: Parameters<CandidateSource>) => AsyncGenerator<readonly Candidate[]>;
 
-/** Turns a stream that is expensive to start into a source. The source continues the stream from page to page. */
+/**
+ * Wraps a stream that is expensive to start as a candidate source. The source reuses the same stream for consecutive
+ * pages.
+ */
 export const resumingSource = (open: CandidateStream): CandidateSource => {
   let stream: ReturnType<CandidateStream> | undefined;
   let streamDirection = 0;

@@ -3,8 +3,8 @@ import type { ParsedQuery } from "./parsed-query.js";
 import { hasRange, soughtValues } from "./parsed-where.js";
 
 /**
- * Returns the index that would let a query on a kind read only its matches, in order. Returns `undefined` if the kind
- * has that index, or if no index would help.
+ * Returns the index that would let a query on a kind read only the matching entries, in order. Returns `undefined` if
+ * the kind already has that index, or if no index would help.
  */
 export const suggestedIndex = ({ conditions, of, keys }: ParsedQuery, plan: QueryPlan): QueryPlan["suggestedIndex"] => {
   if (of === undefined) return undefined;

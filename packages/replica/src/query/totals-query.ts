@@ -10,7 +10,7 @@ import { expectAttributes, type KindQueryOptions, type ParsedQuery, parseQuery }
 
 type GivenGrouping = string | { readonly attribute: string; readonly per: Period; readonly timeZone?: string };
 
-/** The options of `totals`: the attribute to aggregate and what to group by. */
+/** Options for `totals`, which specify the attribute to aggregate and the attributes to group by. */
 export interface TotalsOptions extends Pick<KindQueryOptions, "where" | "search"> {
   readonly of?: string | undefined;
   readonly by?: GivenGrouping | readonly GivenGrouping[] | undefined;
@@ -97,7 +97,7 @@ const parseGrouping = (given: GivenGrouping, kind: EntryKind): Grouping => {
   const { type, merge } = kind.schema[attribute] ?? {};
   if (merge === "map" || merge === "counter" || UNDATED.includes(type))
     throw invalid(
-      `Cannot group by the ${per} of ${JSON.stringify(attribute)}. Only dates, and strings that hold a day or a timestamp, have a calendar period.`,
+      `Cannot group by the ${per} of ${JSON.stringify(attribute)}. Grouping by a period requires dates, or strings that contain a day or a timestamp.`,
     );
   return groupingOf(given);
 };

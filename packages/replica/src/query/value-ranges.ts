@@ -6,7 +6,7 @@ import type { ParsedCondition } from "./parsed-where.js";
 
 /**
  * Returns disjoint ranges of sort keys that contain all matches of a condition. Each value of `in` and each prefix gets
- * a range of its own, unless that would make more than `most` ranges.
+ * a separate range, unless that would produce more than `most` ranges.
  */
 export const rangesOf = (condition: ParsedCondition, most: number = REPLICA_LIMITS.indexRangesMax): ValueRange[] => {
   const { eq, in: some, prefixes } = condition;

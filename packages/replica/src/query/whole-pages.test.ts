@@ -9,7 +9,10 @@ const attributes = {
   place: { type: "string" },
 } as const;
 
-/** There are more products than a filter may reject for one page, and more orders than are sorted in memory. */
+/**
+ * The number of products exceeds the limit on rejected entries per page, and the number of orders exceeds the limit for
+ * sorting in memory.
+ */
 const [PRODUCTS, ORDERS] = [300, 40];
 const LIMITS = { refusedEntriesMax: 100, gatheredEntriesMax: 16 };
 

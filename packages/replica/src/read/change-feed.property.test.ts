@@ -81,7 +81,7 @@ const AWAY_FOR_A_PURGE: Step[] = [
   follow,
 ];
 
-/** After a purge, a copy that is up to date must get the entry's new version instead of a reset. */
+/** After a purge, a reader that is up to date must receive the entry's new version instead of a reset. */
 const PURGED_MARK: Step[] = [
   { kind: "write", at: 0, entry: 0, changes: { email: "x" } },
   { kind: "write", at: 0, entry: 0, changes: { email: undefined } },
@@ -92,7 +92,7 @@ const PURGED_MARK: Step[] = [
   follow,
 ];
 
-/** After a rollback, different changes make the feed grow past the copy's position. */
+/** After a rollback, new changes make the feed grow past the reader's position again. */
 const WRITTEN_AGAIN: Step[] = [
   { kind: "photograph" },
   { kind: "write", at: 0, entry: 0, changes: {} },
@@ -155,7 +155,7 @@ class Followed {
   readonly #copy = new FollowingCopy();
   #backup: Uint8Array | undefined;
   #photograph: Storage | undefined;
-  /** Whether a purge has removed deletions that the copy had not seen, or the database was replaced. */
+  /** Whether a purge has removed deletions that the reader had not seen, or the database was replaced. */
   #mayBeReset = false;
   #isWhole = false;
   /** Whether the disk was rolled back, which is only detected later. */
@@ -232,7 +232,7 @@ class Followed {
     this.#mayBeReset ||= !this.#isWhole;
     for (const { clock } of this.nodes) clock.advance(8 * DAY_MS);
     for (const { replica } of this.nodes) await replica.purge();
-    // The next purge also forgets the commit that the copy's position refers to.
+    // The next purge also removes the commit that the reader's position refers to.
     this.#isWhole = false;
   }
 }

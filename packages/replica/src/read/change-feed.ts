@@ -81,7 +81,10 @@ const resetOf = (database: Database): FeedPage => {
   return { changes: [{ kind: "reset", position: feedPositionText(position) }], position };
 };
 
-/** Reads the next page of changes after `position`. Returns `undefined` if the feed no longer has all of them. */
+/**
+ * Reads the next page of changes after `position`. Returns `undefined` if the feed no longer contains all changes since
+ * `position`.
+ */
 const pageAfter = (database: Database, position: FeedPosition): Promise<FeedPage | undefined> => {
   const newest = newestPosition(database);
   return withVisible(database, async (snapshot) => {

@@ -103,8 +103,8 @@ async function* lentPages(database: Database, clock: Clock) {
 /** Receives entries one at a time, as raw records where possible. */
 export interface EntryVisitor {
   /**
-   * Receives the validated record that lies in `bytes` from `start` to `end`, and must not keep the bytes. It is called
-   * only if nothing in the record is hidden. If it returns false, `entry` is called instead.
+   * Receives the validated record in `bytes` from `start` to `end`, and must not retain the bytes. This method is
+   * called only if nothing in the record is hidden. If it returns false, `entry` is called instead.
    */
   record(bytes: Uint8Array, start: number, end: number): boolean;
   entry(entry: Entry): void;
@@ -134,8 +134,8 @@ export async function* visitEntries(database: Database, clock: Clock, visitor: E
 }
 
 /**
- * Creates a test for rows that readers see exactly as stored. That excludes rows with an attribute that the schema
- * declares as a set, map or counter.
+ * Creates a test for rows that readers see exactly as stored. A row fails the test if it has an attribute that the
+ * schema declares as a set, map or counter.
  */
 const visibleAsStored = (merges: DeclaredMerges): ((row: Uint8Array) => boolean) => {
   const merged = new PlainValues([

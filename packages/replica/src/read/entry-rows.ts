@@ -15,7 +15,7 @@ export interface EntryRow {
   readonly entry: Entry | undefined;
 }
 
-/** Extracts the written entries from the operations of one commit. It must be called in commit order. */
+/** Extracts the written entries from the operations of one commit. Commits must be passed in order. */
 export type EntryRowReader = (operations: readonly Operation[]) => EntryRow[];
 
 /**
@@ -26,7 +26,8 @@ export type EntryRowReader = (operations: readonly Operation[]) => EntryRow[];
 export const entryRowReader = async (store: Pick<Store, "snapshot">): Promise<EntryRowReader> => {
   const servers = new ServerTable();
   /**
-   * The UUIDs that were created more than once. For these, the row of a single creation does not describe the entry.
+   * The UUIDs that were created more than once. For such a UUID, the row of a single creation does not describe the
+   * whole entry.
    */
   const combined = new Set<Uuid>();
   const observe = (rows: readonly Operation[]): void => {

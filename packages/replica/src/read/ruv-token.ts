@@ -33,7 +33,7 @@ const EXACT_ROWS_MAX = 64;
 /** A token with this many rows has 3,927 characters. Proxies commonly limit a header to 4 or 8 kB. */
 const WRITE_TOKEN_ROWS_MAX = 128;
 
-/** Stands for the changes of one server up to a time in microseconds. */
+/** Represents the changes of one server up to a time in microseconds. */
 export interface TokenRow {
   readonly server: ServerUuid;
   readonly seen: number;
@@ -62,8 +62,8 @@ export const isTokenLong = (database: Database): boolean =>
 type Row = readonly [ServerUuid, RuvRow];
 
 /**
- * Caches the token's rows until the next commit. Before a node's first write, computing them means examining the whole
- * version vector.
+ * Caches the token's rows until the next commit. Before a node's first write, computing the rows requires a scan of the
+ * whole version vector.
  */
 const ROWS = new WeakMap<DatabaseState, readonly Row[]>();
 
@@ -81,14 +81,14 @@ const unimpliedRows = ({ writerUuid, state: { ruv, writtenRuv } }: Database): Ro
 };
 
 /**
- * Returns the version vector rows that have advanced since `known`. If there are many, it keeps only the latest writer
- * of each node, so that a token does not grow with the number of reboots.
+ * Returns the version vector rows that have advanced since `known`. If there are many such rows, only the latest writer
+ * of each node is kept, so that a token does not grow with the number of reboots.
  *
- * A writer's changes imply those of the node's earlier writers. The exception is an earlier change that the node had
- * lost in a rollback at the time of the write. That is why small tokens list every writer.
+ * A writer's changes imply the changes of the node's earlier writers. The exception is an earlier change that the node
+ * had lost in a rollback at the time of the write. To cover that case, small tokens list every writer.
  */
 const risenRows = (ruv: PartedRuv, known: PartedRuv | undefined): Row[] => {
-  // Before the first write, every row counts as advanced, and there may be millions of rows.
+  // Before the first write, every row is considered to have advanced, and there may be millions of rows.
   if (known === undefined && ruv.size > EXACT_ROWS_MAX) return latestWriterRows(ruv);
   const risen = [...claimedRows(known ?? PartedRuv.EMPTY, ruv)];
   return risen.length > EXACT_ROWS_MAX ? latestWriterRows(PartedRuv.EMPTY.with(risen)) : risen;

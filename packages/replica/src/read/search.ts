@@ -31,9 +31,9 @@ export const searchTest = (search: string): ((attributes: Attributes) => boolean
 };
 
 /**
- * Returns a predicate that is true if an entry's stored row definitely does not match `search`. It compares bytes
- * without decoding them, which is several times faster than building the entry, and returns false whenever it is in
- * doubt.
+ * Returns a predicate that is true if an entry's stored row definitely does not match `search`. The predicate compares
+ * bytes without decoding them, which is several times faster than building the entry. It returns false whenever the row
+ * might match.
  */
 export const searchRejection = (search: string, { attributes }: EntryKind): ((row: Uint8Array) => boolean) => {
   const defaults = searchedText([...attributes.values()].map((attribute) => attribute.default));
@@ -42,8 +42,9 @@ export const searchRejection = (search: string, { attributes }: EntryKind): ((ro
     spellings.map((one) => ({ bytes: encodeText(one), isNumeric: /^[-+.\de]+$/.test(one) })),
   );
   const mayBeDate = sought.flat().some((one) => /^[-:.\dtz]*$/.test(one));
-  // Skip UUID attributes, and date attributes unless a word could match a date. They make up much of a typical entry,
-  // and reads return only values of the declared type. Maps are never skipped, because their keys are searched.
+  // Skip UUID attributes, and skip date attributes unless a word could match a date. These attributes make up much of a
+  // typical entry. Skipping them is safe, because reads return only values of the declared type. Maps are never
+  // skipped, because their keys are searched.
   const searched = [...attributes.values()].filter(
     ({ rules: { merge, type } }) => merge !== undefined || !(type === "uuid" || (type === "date" && !mayBeDate)),
   );
@@ -125,7 +126,10 @@ const addTexts = (value: unknown, texts: string[]): void => {
 /** Letters that do not decompose into a base letter and an accent, and the Greek final sigma. */
 const LETTERS: Readonly<Record<string, string>> = { ø: "o", ł: "l", đ: "d", æ: "ae", œ: "oe", þ: "th", ı: "i", ς: "σ" };
 
-/** In other scripts, such as Devanagari, marks are vowels and distinguish words. */
+/**
+ * Strip accents only from Latin and Greek letters. In other scripts, such as Devanagari, combining marks are vowels and
+ * distinguish words.
+ */
 const ACCENTED = /([\p{Script=Latin}\p{Script=Greek}])\p{M}+/gu;
 
 /** The apostrophe variants that keyboards and word processors produce. */

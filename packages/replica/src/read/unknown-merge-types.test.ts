@@ -35,8 +35,8 @@ const uuid = "22222222-2222-4222-8222-222222222222" as Uuid;
 const DAY_MS = 86_400_000;
 
 /**
- * Two nodes in one domain that do not know the merge type. A simulated third node knows the type, and sends its changes
- * to `near`.
+ * Two nodes in one domain that do not support the merge type. A simulated third node supports the type, and sends its
+ * changes to `near`.
  */
 let near: TestNode;
 let far: TestNode;

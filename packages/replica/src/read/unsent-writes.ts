@@ -14,7 +14,10 @@ import { withStatedSnapshot } from "../database/stated-snapshot.js";
 import { AbortScope } from "../runtime/abort-scope.js";
 import { decodeToken, TIMEOUT_DEFAULT_MS, type TokenRow } from "./ruv-token.js";
 
-/** Counts the entries with unsent writes. It reads only the entries that changed since everything was last sent. */
+/**
+ * Counts the entries with unsent writes. Reads only the entries that have changed since the last time that all writes
+ * had been sent.
+ */
 export const countUnsent = async (database: Database): Promise<UnsentWrites> => {
   const { sent } = database.acknowledgements;
   const own = ownChangesOf(database);

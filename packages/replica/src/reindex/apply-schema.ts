@@ -18,9 +18,9 @@ import { BulkRows } from "./bulk-rows.js";
 import { appliedOperations, reinterpretedAttributes, VIEWS, viewSchemaOf } from "./view-schema.js";
 
 /**
- * Builds the index and constraint rows for the database's schema, unless they already exist. Entries that may now look
- * different are moved to the end of the change feed. This reads every entry if the schema has changed or has
- * validators.
+ * Builds the index and constraint rows for the database's schema, unless they already exist. Entries whose visible
+ * values may have changed are moved to the end of the change feed. This function reads every entry if the schema has
+ * changed or has validators.
  *
  * The caller must hold the write lock, unless the database is not in use yet. Rejects with the abort reason if `signal`
  * is aborted.

@@ -49,8 +49,8 @@ export class BulkRows {
   }
 
   /**
-   * Starts committing the current run if it is full. Call it after adding entries. It waits only for the previous
-   * commit.
+   * Starts committing the current run if it is full. Call this method after adding entries. It waits only for the
+   * previous commit.
    */
   async flushIfFull(store: Store): Promise<void> {
     if (this.#run.byteLength < this.#runBytesMax) return;

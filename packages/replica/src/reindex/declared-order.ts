@@ -1,4 +1,4 @@
-// The rule list is a map with sorted keys, so it does not keep the order of the declarations. That order is only for
+// The rule list is a map with sorted keys, so it does not preserve the declaration order. That order is used only for
 // display. The order is replicated in the fourth element of a rule statement, which older versions store and forward
 // without reading.
 import { KIND, type StoredSchema } from "../api/entry-kinds.js";
@@ -7,7 +7,7 @@ import { nameOfRule, type RuleList, type Statement } from "../database/rule-list
 
 /**
  * Sorts the stored names of a kind's attributes. If an application has published an attribute order, those attributes
- * come first. The remaining attributes follow in the order in which they were first declared. The `kind` "" stands for
+ * come first. The remaining attributes follow in the order in which they were first declared. An empty `kind` means
  * entries of every kind.
  *
  * @param own the attributes that this node declares itself. They are used instead of the application's list.
@@ -56,12 +56,13 @@ export const withOrderOf = (schema: StoredSchema, list: RuleList, published: Rul
     const ruleName = nameOfRule(kind, KIND);
     const statement = list[ruleName];
     const order = Object.entries(own).map(([name, { stored = name }]) => stored);
-    // An older version of the application declares fewer attributes. That alone must not count as a change of order.
+    // An older version of the application declares fewer attributes. Missing attributes alone must not be treated as a
+    // change of order.
     const listed = listedIn(statement).filter((name) => order.includes(name));
     if (statement === undefined || order.every((name, position) => name === listed[position])) return [];
     const [atMicros, , rules] = statement;
-    // Add only one microsecond. That supersedes the published statement, but not a rule change that has yet to reach
-    // this node.
+    // Add only one microsecond. The new statement then supersedes the published statement, but not a rule change that
+    // has yet to reach this node.
     return [[ruleName, [statement === published[ruleName] ? atMicros + 1 : atMicros, server, rules, { order }]]];
   });
   const changed = [...ofEvery, ...ofKinds];

@@ -151,8 +151,8 @@ export const changeNextRows = async (database: Database): Promise<boolean> => {
   const reached = last && uuidAtEnd(last.key);
   for (const operation of await changes.operations(store)) operations.push(operation);
   for (const key of claims.changed) operations.push(...claims.operationsFor(key));
-  // A schema change that needs no index rows, such as adding `required`, has also stored a progress marker, which must
-  // be removed.
+  // Even a schema change that needs no index rows, such as adding `required`, stores a progress marker, which must be
+  // removed at the end.
   if (operations.length > 0 || former.changed.size > 0 || (!more && (await FORMER_ROWS.read(store)))) {
     operations.push(ROWS_REACHED.write(more ? reached : undefined), ...(more ? [] : [FORMER_ROWS.write(undefined)]));
     // Use a regular commit, so that writes prepared under the previous kinds are prepared again.

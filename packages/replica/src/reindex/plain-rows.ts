@@ -37,8 +37,8 @@ export class PlainRows {
   readonly #number = new Uint8Array(NUMBER_BYTES);
 
   /**
-   * Returns `undefined` for a schema with references, composite keys, validators or kinds, because these need the fully
-   * decoded entry.
+   * Returns `undefined` for a schema with references, composite keys, validators or kinds, because those features need
+   * the fully decoded entry.
    */
   static of(index: RowRules): PlainRows | undefined {
     const { entryKinds, referring, schema } = index.constraints;

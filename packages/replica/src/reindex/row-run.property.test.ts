@@ -38,7 +38,7 @@ const committed = async (values: readonly number[], cuts: ReadonlySet<number>): 
 };
 
 test("indexing in several batches produces the same rows as a single batch, even for frequently repeated values", async () => {
-  // The entries with the first value overflow one index row, whereas the entries with any other value fit.
+  // The entries with the first value overflow a single index row. The entries with any other value fit into one row.
   const value = fc.nat({ max: 9 }).map((number) => Math.max(0, number - 6));
   await fc.assert(
     fc.asyncProperty(

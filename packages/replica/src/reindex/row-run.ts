@@ -33,7 +33,7 @@ export class RowRun {
   write(bytes: Uint8Array, start = 0, end = bytes.length): void {
     const at = this.#end - start;
     this.#reserve(end - start);
-    // A loop is faster than creating a view for so few bytes.
+    // For so few bytes, a loop is faster than creating a view.
     for (let index = start; index < end; index += 1) this.#bytes[at + index] = bytes[index] as number;
   }
 
@@ -105,7 +105,10 @@ const isSameKey = (bytes: Uint8Array, row: AddedRow, start: number, keyEnd: numb
 
 /** Merges runs into the stored rows. Runs are committed one at a time, because they may share rows. */
 export class RunWriter {
-  /** A Bloom filter of the keys that earlier runs have stored, so that other keys need not be read. */
+  /**
+   * A Bloom filter of the keys that earlier runs have stored. Keys that are not in the filter do not have to be read
+   * from the store.
+   */
   #stored: Uint8Array | undefined;
 
   /**

@@ -60,7 +60,7 @@ export class SchemaInForce {
   /** Whether the rules with which this node was opened have been published. */
   #isDeclared = false;
 
-  /** The reason why the indexes could not be built. It is set only while they are missing. */
+  /** The reason why the indexes could not be built. It is set only while the indexes are missing. */
   #problem: string | undefined;
 
   constructor(
@@ -115,7 +115,7 @@ export class SchemaInForce {
 
   /**
    * Adopts the newer rules that a supplier in the same domain has sent. A site adopts the whole rule list, so the
-   * supplier must be the site's hub. It never rejects.
+   * supplier must be the site's hub. This method never rejects.
    */
   async hear({ domainRules, domainUuid }: Pick<Hello, "domainRules" | "domainUuid">): Promise<void> {
     const { database: served, log } = this.context;
@@ -137,7 +137,7 @@ export class SchemaInForce {
 
   /**
    * The attributes for which this node's own schema differs from the shared schema, if this node uses the shared
-   * schema. Indexes do not count, because they do not affect which writes are accepted.
+   * schema. Indexes are ignored, because they do not affect which writes are accepted.
    */
   get ownAttributes(): readonly string[] {
     const { database, rules } = this.context;
@@ -279,8 +279,8 @@ export class SchemaInForce {
   }
 
   /**
-   * Publishes the rules that this node has changed since its last start on this disk, and those that the domain does
-   * not have yet.
+   * Publishes the rules that this node has changed since its last start on this disk, and any rules that the domain
+   * does not have yet.
    */
   async #declare(database: Database): Promise<void> {
     const { clock, entryKinds, live, rules } = this.context;
@@ -318,7 +318,10 @@ export class SchemaInForce {
       );
     await this.#declareAll(database).catch((error: unknown) => {
       if (!isDiskFull(error)) throw error;
-      log.warn("schema_rows_missing", `This node publishes its schema once there is disk space: ${error.message}`);
+      log.warn(
+        "schema_rows_missing",
+        `This node will publish its schema once disk space is available: ${error.message}`,
+      );
     });
     await this.holdTo(database).catch((error: unknown) => {
       if (!isDiskFull(error)) throw error;
@@ -335,8 +338,8 @@ export class SchemaInForce {
     const index = { constraints: this.#constraintsOf(database), createHash: this.context.createHash };
     if (database.index.constraints === index.constraints && database.index.rows === "whole") return;
     const served = this.context.database();
-    // An empty database stores its schema with the next commit, which would overwrite the stored state of an online
-    // index change.
+    // Do not use an online index change for an empty database. Such a database stores its schema with the next commit,
+    // which would overwrite the stored state of the index change.
     const isGradual = database === served && database.storedEntries > 0;
     const former = isGradual ? await formerKindsOf(database, index.constraints) : undefined;
     if (former) {
@@ -358,8 +361,8 @@ export class SchemaInForce {
   }
 
   /**
-   * Returns a builder for the index rows of a copy in progress. It is `undefined` if the schema has validators, because
-   * their rows are always recomputed. Call `holdTo` when the copy is complete.
+   * Returns a builder for the index rows of a database copy in progress. Returns `undefined` if the schema has
+   * validators, because the rows for validators are always recomputed. Call `holdTo` when the copy is complete.
    */
   rowsOfCopy(): BulkRows | undefined {
     const { createHash, database } = this.context;

@@ -69,8 +69,8 @@ export const withStatements = (
 };
 
 /**
- * Removes the constraints from the rules of an attribute that an application has dropped. In a kind, the type is kept,
- * because the values remain.
+ * Removes the constraints from the rules of an attribute that an application no longer declares. For an attribute of a
+ * kind, the type is kept, because the stored values remain.
  */
 const withoutDemands = (name: string, rules: Declared[string] = {}): Declared[string] => {
   const kept = Object.entries(rules).filter(([rule]) => !DEMANDS.includes(rule));
@@ -82,8 +82,8 @@ const DEMANDS = ["required", "unique", "uniqueWith", "indexWith", "belongs", "in
 type KeyLists = Readonly<Partial<Record<KeyRule, unknown>>>;
 
 /**
- * Maps the names in `uniqueWith` and `indexWith`. The domain's list holds the stored names, on which all versions of an
- * application agree, while schemas and operators use the declared names.
+ * Maps the names in `uniqueWith` and `indexWith`. The domain's rule list uses the stored names, which are the same in
+ * all versions of an application. Schemas and operators use the declared names.
  */
 const withKeyRenamed = <R extends KeyLists>(rules: R, rename: (part: string) => string): R => ({
   ...rules,
@@ -122,8 +122,8 @@ const reconciled = (stated: Readonly<Record<string, KindAttribute>>): Record<str
 };
 
 /**
- * Converts a rule list to a schema, ignoring rules that this version does not know. It never gives two attributes of a
- * kind the same name.
+ * Converts a rule list to a schema, ignoring rules that this version does not support. No two attributes of a kind are
+ * given the same name.
  */
 export const schemaOfRules = (list: RuleList): StoredSchema => {
   const attributes: Record<string, AttributeSchema> = Object.create(null);
@@ -168,7 +168,7 @@ export type KindDefaults = Readonly<Record<string, Value>>;
 
 /**
  * Returns the defaults of each kind after a commit, for storage adapters that also keep a readable copy of the entries.
- * The key "" stands for entries without a kind. Returns `undefined` if the commit did not change the rules.
+ * The key "" is used for entries without a kind. Returns `undefined` if the commit did not change the rules.
  */
 export const statedDefaults = (
   operations: readonly Operation[],

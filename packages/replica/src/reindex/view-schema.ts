@@ -32,7 +32,7 @@ export const viewSchemaOf = ({ unique, reference, uniquePolicy, merges }: Constr
   kinds: [...merges].map(([attribute, kind]) => [attribute, isDefinedKind(kind) ? kind.name : kind]),
 });
 
-/** Returns the attributes that may look different to readers after a schema change. */
+/** Returns the attributes whose visible values may differ after a schema change. */
 export const reinterpretedAttributes = (before: ViewSchema, after: ViewSchema): ReadonlySet<string> => {
   const ruleOf = ({ unique, reference, uniquePolicy, kinds }: ViewSchema, name: string): string =>
     JSON.stringify([unique.includes(name) && uniquePolicy, reference.includes(name), new Map(kinds).get(name)]);

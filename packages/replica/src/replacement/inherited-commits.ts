@@ -22,8 +22,8 @@ import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 export const inheritCommits = async (from: Database, into: Database, theirs: Seen): Promise<Operation> => {
   const own = ownWritersAfter(from, 0);
   const kept = new Set<ServerUuid>();
-  // Changes that were recovered from a partner after a rollback count as already replicated, even though this node
-  // wrote them.
+  // Changes that were recovered from a partner after a rollback are treated as already replicated, even though this
+  // node wrote them.
   for (const writer of own)
     if (!from.withdrawnServers.has(writer) && (await endsWithOwnCommit(from, writer))) kept.add(writer);
   const inherited = writersToInherit(from, (writer) => kept.has(writer), Math.max(0, ...own.map(theirs)));

@@ -8,9 +8,9 @@ import { commitsAfter, withdrawnClaims } from "../lineage/own-history.js";
 const COMMITS_KEPT_MAX = 10_000;
 
 /**
- * Returns the operations that carry withdrawn histories over into a refreshed database. Without them, the replica could
- * pull withdrawn changes again from its next partner, and would need one refresh after another. See section 6 of the
- * data model.
+ * Returns the operations that carry withdrawn histories over into a refreshed database. Without those histories, the
+ * replica could pull withdrawn changes again from its next partner, and would need to be refreshed repeatedly. See
+ * section 6 of the data model.
  *
  * @param claimed the version vector of the copy.
  */

@@ -31,8 +31,8 @@ export const withLaterUniqueValues = async (
   const claims = states.map((state) => uniqueValuesOf(state, into.index, constraints.unique));
   const held = await readUniqueRows(into.store, [...new Set(claims.flatMap((one) => [...one.keys()]))]);
   return states.map((state, index) => {
-    // Leave a value alone if this entry already claims it in `into`, because rewriting it would hand it to the next
-    // claimant.
+    // Do not rewrite a value that this entry already claims in `into`, because the next claimant would then win the
+    // value.
     const isContested = (claimants: ReadonlyMap<Uuid, unknown> = new Map()): boolean =>
       claimants.size > 0 && !claimants.has(state.uuid);
     const contested = [...(claims[index] ?? [])].filter(([key]) => isContested(held.get(key)));

@@ -24,7 +24,7 @@ export interface Replacing {
   readonly into: Database;
   /** The version vector of the partner or backup that `into` was copied from. */
   readonly theirs: Ruv;
-  /** Whether `into` holds only the areas of a site. */
+  /** Whether `into` contains only a site's areas. */
   readonly isPartial: boolean;
 }
 
@@ -41,12 +41,12 @@ export const findMissingChanges = async (
 ): Promise<Set<Uuid>> => {
   const missing = new Set<Uuid>();
   if (from.domainUuid !== into.domainUuid) return missing;
-  // An older change may have been removed on purpose, by a deletion that has been purged since.
+  // An older change may have been removed intentionally, by a deletion that has since been purged.
   const purgedMicros = ruvSummary(theirs).newestPurged;
   const seen = seenIn(theirs);
   const isExpected = (change: ChangeId): boolean => change.ts > purgedMicros && !isUnseen(change, seen);
-  // A site's copy also lacks the entries that have left its areas. An absent entry therefore counts as missing only if
-  // the server that created it is known to have forked.
+  // A site's copy also lacks the entries that have left its areas. An absent entry is therefore considered missing only
+  // if the server that created it is known to have forked.
   const isEntryExpected = ({ createdAt, kind }: EntryState): boolean =>
     kind === "live" && isExpected(createdAt) && (!isPartial || from.withdrawnServers.has(createdAt.server));
   for await (const rows of pagesIn(from.store, ALL_ENTRIES)) {

@@ -22,9 +22,9 @@ export class ReadAhead {
   }
 
   /**
-   * Reads ahead in proportion to the time that has passed since the last read.
+   * Reads ahead by an amount proportional to the time since the last read.
    *
-   * @throws ProtocolError the errors of the stream.
+   * @throws ProtocolError if the stream fails.
    */
   async keepReading(): Promise<void> {
     const pauseMs = this.clock.monotonicMs() - this.#readAtMs;

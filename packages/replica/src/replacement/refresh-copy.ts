@@ -66,7 +66,7 @@ export interface RefreshCopyContext extends ReplacingContext, LinkedContext {
  */
 export class RefreshCopy {
   database: Database;
-  /** The bytes that were written since the database was last opened. */
+  /** The number of bytes written since the database was last opened. */
   #bytes = 0;
   /** The greatest UUID that has been stored. */
   #last: Uint8Array;
@@ -76,7 +76,7 @@ export class RefreshCopy {
   #next: CommitBuilder | undefined;
   #chunks = 0;
   #committing: Promise<void> | undefined;
-  /** Builds the index rows during the copy. It is `undefined` if they have to be built afterwards. */
+  /** Builds the index rows during the copy. It is `undefined` if the index rows have to be built afterwards. */
   #index: BulkRows | undefined;
   readonly #pause: PauseForReaders;
 
@@ -156,7 +156,7 @@ export class RefreshCopy {
       cursor = end?.cursor;
       if (end === undefined) await this.#pause.take(this.context.clock, this.context.signal);
     }
-    // Finish the indexes before the write lock is taken, so that it is held only briefly.
+    // Finish the indexes before acquiring the write lock, so that the lock is held only briefly.
     await Promise.all([this.#settled(), this.#index?.finishCopy(this.database.store, signal)])
       .then(() => schema.holdTo(this.database, signal))
       .catch((error: unknown) => Promise.reject(signal.aborted ? cancelled() : error));
@@ -164,8 +164,8 @@ export class RefreshCopy {
   }
 
   /**
-   * Validates a chunk and stages it. It resolves while the commit is still running, so that further chunks can be
-   * received and share the next commit.
+   * Validates a chunk and stages it. This method resolves while the commit is still running, so that further chunks can
+   * be received and added to the next commit.
    *
    * @throws ProtocolError if the chunk is invalid, in which case none of it is stored.
    * @throws StorageError if an earlier commit has failed.
@@ -210,7 +210,7 @@ export class RefreshCopy {
     await this.#index?.flushIfFull(this.database.store);
   }
 
-  /** Encodes validated records again, with the indexes of the copy's own server table. */
+  /** Re-encodes validated records so that they refer to the copy's own server table. */
   #translate(records: PackedRecords): PackedRecords {
     const { indexOf } = this.database.table;
     return PackedRecords.of(
@@ -277,7 +277,8 @@ export class RefreshCopy {
     const builder = new CommitBuilder(this.database);
     stageFinalRows(builder, rows);
     builder.raiseClock(newestSeen(rows));
-    // An empty copy keeps an empty feed, so that it looks like a new node and cannot replace another node's data.
+    // Leave the feed of an empty copy empty, so that this node looks like a new node and cannot replace another node's
+    // data.
     if (this.database.storedEntries > 0) builder.beginFeed();
     if (this.#hasEarly) builder.setUnclaimed(new Set([cursor.server]));
     builder.setCursor(cursor);

@@ -24,8 +24,8 @@ export class RefreshService {
   constructor(private readonly context: RefreshServiceContext) {}
 
   /**
-   * Whether an automatic refresh is running but has not requested a copy yet. Until it does, partners can still refresh
-   * from this node.
+   * Whether an automatic refresh is running but has not requested a full copy yet. Until that request is made, partners
+   * can still refresh from this node.
    */
   get isIdle(): boolean {
     return this.#attempt?.hasAsked === false;

@@ -21,22 +21,24 @@ import { CONFIRMATION, type EntryDiff } from "../record/entry-diff.js";
 import type { HeldContent } from "../record/fields.js";
 import { lifetimesOf } from "./lifetimes.js";
 
-/** What one record says about one entry. */
+/** The change to one entry, as described by one history record. */
 export interface LoggedChange extends EntryDiff {
   readonly record: HistoryRecord;
   /**
-   * The `creations` in which this change was lost, because they were deleted and the recreated entry does not include
-   * the change.
+   * The `creations` in which this change was lost, because those creations were deleted and the recreated entry does
+   * not include the change.
    */
   readonly lostIn?: readonly CreationKey[];
   /**
-   * For a restored entry, the individual creations that the record lists. `creations` then identifies their lines. A
-   * line is an original creation together with its restored copies.
+   * For a restored entry, the individual creations that the record lists. `creations` then identifies the `Line` of
+   * each creation. A `Line` is an original creation together with its restored copies.
    */
   readonly members?: readonly CreationKey[];
   /** Whether the change restored the entry as a copy, which keeps the entry's values instead of replacing them. */
   readonly isRestore?: boolean;
-  /** Whether a site's record contains an area move that is ignored because nothing confirms it. */
+  /**
+   * Whether a site's record contains an area move that is ignored because there is no evidence that the move happened.
+   */
   readonly isMoveOmitted?: boolean;
 }
 
@@ -59,7 +61,7 @@ interface Held {
  * data model.
  *
  * @param changes all recorded changes of the entry, oldest first.
- * @param seen what the version vector of this node covers.
+ * @param seen the changes that this node's version vector covers.
  */
 export const countedChanges = (
   changes: readonly LoggedChange[],
@@ -68,7 +70,8 @@ export const countedChanges = (
   siteSinceMicros: SiteSince,
 ): LoggedChange[] => {
   const known = knownIn(entry.creations);
-  // A record can arrive before its changes, and a site's changes may be waiting or may never be applied.
+  // A history record can arrive before its changes. A site's changes may also still be pending, or may never be
+  // applied.
   const inForce = changes.filter(({ record }) => !isUnseen(record.changeId, seen) || !isUnseen(record.changeId, known));
   // Any change that is older than the remaining creations belongs to an earlier entry with this UUID, which has been
   // purged.
@@ -78,7 +81,8 @@ export const countedChanges = (
   );
   const ofFullNodes = arrived.filter(({ record }) => record.area === undefined);
   const { content } = entry;
-  // Creations in different areas are different entries, and a full node's record does not say which one it refers to.
+  // Creations in different areas are different entries, and a full node's record does not specify which of those
+  // entries it refers to.
   const isAmbiguous = entry.creations.some(apartBy);
   const counted = arrived.flatMap((change): LoggedChange | [] => {
     const { record, fields } = change;
@@ -131,7 +135,10 @@ const wasInArea = (
   );
 };
 
-/** Rewrites the changes to refer to lines (a creation and its restored copies) instead of individual creations. */
+/**
+ * Rewrites the changes so that they refer to a `Line` (a creation and its restored copies) instead of an individual
+ * creation.
+ */
 const inLines = (changes: LoggedChange[], { lines }: Held): LoggedChange[] => {
   if (!lines?.size) return changes;
   const members = new Map<CreationKey, { readonly root: CreationKey; readonly isCopy: boolean }>();
@@ -149,7 +156,7 @@ const inLines = (changes: LoggedChange[], { lines }: Held): LoggedChange[] => {
 
 /**
  * Clears the changes that were applied to a deleted creation and were not carried over when the entry was recreated.
- * Their writers had not received the deletion yet.
+ * The nodes that made those changes had not received the deletion yet.
  */
 const withoutLostWrites = (changes: LoggedChange[], { creations, content }: Held): LoggedChange[] => {
   if (creations.length < 2) return changes;

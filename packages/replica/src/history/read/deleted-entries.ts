@@ -52,7 +52,7 @@ const CURSOR = /^([^.]+)\.(\d+)\.(\d+)$/;
 
 /**
  * Maps each entry that was examined for a page to the record of the entry's latest deletion, or to `undefined` if the
- * entry is not listed. An entry that was deleted many times is therefore read only once.
+ * entry is not listed. With this map, an entry that was deleted many times is read only once.
  */
 type LatestDeletions = Map<Uuid, Uuid | undefined>;
 

@@ -11,12 +11,12 @@ import type { EntryRules } from "../record/record-rules.js";
 import { countedChanges, type LoggedChange } from "./counted-changes.js";
 import type { HistoryLog, RecordCache, TimeSpan } from "./history-log.js";
 
-/** One entry as this node holds it. */
+/** An entry as it is stored on this node. */
 export interface HeldEntry {
   readonly uuid: Uuid;
   /**
    * All creations of the UUID that have ever been visible, whether live or deleted. A creation and its restored copies
-   * (a line) count as one creation.
+   * (a `Line`) are treated as one creation.
    */
   readonly creations: readonly EntryState[];
   /**
@@ -25,13 +25,13 @@ export interface HeldEntry {
   readonly content: HeldContent | undefined;
   readonly rules: EntryRules;
   /**
-   * For each of `creations` that has been restored, the original creation and its copies, keyed by the original
-   * creation.
+   * Maps each creation in `creations` that has been restored to its `Line`, which consists of the original creation and
+   * its copies.
    */
   readonly lines?: ReadonlyMap<CreationKey, Line>;
 }
 
-/** An entry, with everything that the records say about it. */
+/** An entry, together with all of its recorded changes. */
 export interface EntryLog<C extends LoggedChange = LoggedChange> extends HeldEntry {
   /** The recorded changes that apply to the entry, oldest first. */
   readonly changes: readonly C[];
@@ -100,7 +100,7 @@ export const readEntryLog = async (
 };
 
 /**
- * Returns the creations that had the given role in the restores of an entry, including creations that have been purged.
+ * Returns the creations that had the given role when an entry was restored, including creations that have been purged.
  */
 export const membersIn = ({ lines }: { readonly lines?: HeldEntry["lines"] }, role: MemberRole): ChangeId[] =>
   [...(lines?.values() ?? [])].flatMap(({ names }) =>
@@ -133,8 +133,8 @@ export const originalsOf = (entry: HeldEntry): ChangeId[] => [
 ];
 
 /**
- * Leaves out the attributes with the rule `history: false`, because the writing node may not have received that rule
- * yet.
+ * Omits the attributes with the rule `history: false`. A record can contain them, because the writing node may not have
+ * received that rule yet.
  */
 export const recordedPart = ({ fields, counts, ...others }: EntryDiff, rules: EntryRules): EntryDiff => ({
   ...others,

@@ -43,7 +43,7 @@ export const creationsOfChange = async (
 };
 
 /**
- * Reads enough of an entry to know its kind and when it was created. If the latest copy of a restored entry lists all
+ * Reads enough of an entry to determine its kind and creation time. If the latest copy of a restored entry lists all
  * other creations, only that copy is read.
  */
 export const readEntryOutline = async (log: HistoryLog, uuid: Uuid): Promise<HeldEntry> => {
@@ -69,7 +69,8 @@ const changeIdOf = async (log: HistoryLog, key: CreationKey, row: Uint8Array): P
   const [micros] = numbersOfKey(key);
   for await (const { records } of log.transactionsIn({ sinceMicros: micros, untilMicros: micros }))
     if (creationKeyOf(records[0].changeId) === key) return records[0].changeId;
-  // The history record may have expired, and no record is written for a copy that only merges late writes.
+  // Fall back to the stored entry. The history record may have expired, and no record is written for a copy that only
+  // merges late writes.
   const members = membersNamedBy(stateOf(log.database, combinedRowOf(row).visible));
   return members.find((createdAt) => creationKeyOf(createdAt) === key);
 };

@@ -24,7 +24,7 @@ import {
 export interface FollowContext {
   /** Returns the current database, which a refresh can replace. */
   readonly database: () => Database;
-  /** Runs a read on the current database, and repeats it if that database is closed meanwhile. */
+  /** Runs a read on the current database, and retries the read if that database is closed in the meantime. */
   readonly read: <T>(work: (database: Database) => Promise<T>) => Promise<T>;
   readonly closing: AbortSignal;
 }
@@ -63,8 +63,8 @@ export const followHistory = (
 };
 
 /**
- * How many yielded IDs are remembered to avoid duplicates. A site's transaction has one final record per area, so it
- * can be found more than once.
+ * The number of yielded IDs that are kept to detect duplicates. A site's transaction has one final record per area, so
+ * the same transaction can be found more than once.
  */
 const REMEMBERED_MAX = 1_000;
 
@@ -83,8 +83,8 @@ class Follower {
    */
   #backlog: HistoryQuery | undefined;
   /**
-   * The time of the newest yielded transaction. Initially, it is the time up to which this node had stored changes when
-   * the follower started.
+   * The time of the newest yielded transaction. The initial value is the time of the newest stored change when the
+   * follower started.
    */
   #reachedMicros: number;
   readonly #yielded = new Set<Uuid>();

@@ -34,7 +34,7 @@ export const parseFilter = ({ transactions, by, since, until }: HistoryFilter): 
   };
 };
 
-/** A `Date` stands for a whole millisecond, so an inclusive end is its last microsecond. */
+/** A `Date` covers a whole millisecond, so an inclusive end time is the last microsecond of that millisecond. */
 export const LAST_MICROSECOND = 999;
 
 /**
@@ -103,7 +103,7 @@ const findTransaction = async (log: HistoryLog, name: string): Promise<LoggedTra
     throw new ReplicaError(
       "transaction_not_found",
       log.database.site
-        ? `The history of this site has no transaction ${name}. A site never receives the records of full nodes, and has only those that sites wrote in its areas. Run the command on a full node.`
+        ? `The history of this site has no transaction ${name}. A site only has the history records that sites wrote in its areas, not those written by full nodes. Run the command on a full node.`
         : `The history has no transaction ${name}. Its record may have expired, or may not have reached this node yet.`,
     );
   const ids = [found, ...others].map((one) => one?.id).join(", ");

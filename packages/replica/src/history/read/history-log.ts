@@ -56,11 +56,11 @@ export const withHistoryLog = <T>(
     if (database.state.history) return read(new HistoryLog(database, snapshot, ruv, head, cacheBytesMax));
     throw new ReplicaError(
       "not_indexed",
-      "The index of the history could not be built. Free up disk space, and the next purge builds it.",
+      "The history index could not be built. Free up disk space. The index will be built during the next purge.",
     );
   });
 
-/** The records that a log has decoded since it last emptied its cache. */
+/** The records that a `HistoryLog` has decoded since its cache was last cleared. */
 export class RecordCache {
   readonly records = new Map<Uuid, HistoryRecord | undefined>();
   readonly transactions = new Map<Uuid, LoggedTransaction | undefined>();
@@ -128,8 +128,8 @@ export class HistoryLog {
       for (const { key, value } of rows) {
         const record = this.#cache.records.get(uuidAtEnd(key)) ?? parseHistoryRecord(stateOf(this.database, value));
         if (record === undefined) continue;
-        // Cache a revert's marks, because they are needed for each of its steps and for each transaction that it
-        // selected.
+        // Cache a record that has revert marks, because the marks are needed for each step of the revert and for each
+        // transaction that the revert selected.
         if (record.marks.length > 0) this.#cache.records.set(record.uuid, record);
         if (simultaneous[0] && simultaneous[0].record.changeId.ts !== record.changeId.ts) {
           yield* transactionsOf(simultaneous, isNewestFirst);
@@ -178,14 +178,15 @@ export class HistoryLog {
   async #readFirstRecords(changeId: ChangeId): Promise<readonly HistoryRecord[]> {
     const id = transactionIdOf(changeId);
     let records = await this.recordsAt(Array.from({ length: CREATION_RECORDS_MAX }, (_, at) => recordUuidFrom(id, at)));
-    // After a fork was healed, the transaction's writer differs from the one that its ID was derived from.
+    // After a fork has been healed, the transaction's writer differs from the writer that the transaction ID was
+    // derived from.
     if (records.length === 0)
       for await (const one of this.transactionsIn({ sinceMicros: changeId.ts, untilMicros: changeId.ts }))
         records = records.concat(one.records);
     return records;
   }
 
-  /** Returns what `record` says about one entry. */
+  /** Returns the change that `record` describes for one entry. */
   async changeIn(record: HistoryRecord, uuid: Uuid): Promise<EntryDiff | undefined> {
     const index = indexIn(record.written, uuid);
     if (index === undefined) return indexIn(record.created, uuid) === undefined ? undefined : CREATION;
@@ -193,7 +194,7 @@ export class HistoryLog {
     return item && parseItem(item, this.database.limits);
   }
 
-  /** Yields what `record` says about each of its entries. */
+  /** Yields the change that `record` describes for each of its entries. */
   async *changesIn(record: HistoryRecord): AsyncGenerator<readonly [Uuid, EntryDiff]> {
     for (const uuid of uuidsIn(record.created)) yield [uuid, CREATION];
     const { items } = await this.detailsOf(record);
@@ -222,8 +223,8 @@ export class HistoryLog {
   }
 
   /**
-   * Returns how often the transaction of `record` has been undone or reapplied. The transaction is currently undone if
-   * this number is odd. A site's revert applies only to records in the same area.
+   * Returns how many times the transaction of `record` has been undone or reapplied. The transaction is currently
+   * undone if this number is odd. A site's revert applies only to records in the same area.
    */
   async turnOf({ id, area }: Pick<HistoryRecord, "id" | "area">): Promise<number> {
     const marks = this.#marks.get(id) ?? (await this.#readMarks(id));
@@ -285,7 +286,7 @@ const transactionsOf = (stored: readonly StoredRecord[], isNewestFirst: boolean)
 const haveSameAuthor = (one: HistoryRecord, other: HistoryRecord): boolean =>
   one.actor === other.actor && one.revert === other.revert && (one.area === undefined) === (other.area === undefined);
 
-/** Returns the position of `uuid` in a list of UUIDs with 16 bytes each. */
+/** Returns the position of `uuid` in a packed list of 16-byte UUIDs. */
 const indexIn = (list: Uint8Array, uuid: Uuid): number | undefined => {
   const [buffer, sought] = [bufferOf(list), uuidToBytes(uuid)];
   for (let at = buffer.indexOf(sought); at >= 0; at = buffer.indexOf(sought, at + 1))

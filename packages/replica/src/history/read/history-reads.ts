@@ -26,8 +26,8 @@ import { listHistory, parseHistoryQuery } from "./list-history.js";
 import { readPastEntry } from "./past-entry.js";
 
 /**
- * Returns whether the second argument of a read asks for an earlier time. `Array.prototype.map` passes an index as that
- * argument.
+ * Returns whether the second argument of a read requests an earlier time. The check is needed because
+ * `Array.prototype.map` passes an index as the second argument.
  */
 export const asksForPast = (options: unknown): options is PastOptions =>
   options !== undefined && isRecord(options) && Object.keys(options).length > 0;
@@ -91,7 +91,7 @@ export class HistoryReads {
   }
 }
 
-/** Keeps the values that `kind` declares and accepts, under their declared names. */
+/** Returns only the values that `kind` declares and accepts, under their declared names. */
 const partOfKind = (stored: Partial<Attributes>, kind: EntryKind): Attributes => {
   const attributes: Record<string, Value> = {};
   for (const [name, value] of Object.entries(stored)) {

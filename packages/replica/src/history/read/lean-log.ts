@@ -11,8 +11,8 @@ import { type EntryLog, type HeldEntry, readEntryLog, recordedPart } from "./ent
 import type { HistoryLog, TimeSpan } from "./history-log.js";
 
 /*
- * The records of one entry can be far larger than the memory of a node, but a read returns only one value for each
- * field. The functions in this file therefore keep only what the timeline needs to choose that value.
+ * The history records of one entry can be far larger than a node's memory, but a read returns only one value for each
+ * field. The functions in this file therefore keep only the data that the timeline needs to choose that value.
  */
 
 /** The log of an entry, in which each large value is replaced with a short placeholder. */
@@ -28,10 +28,15 @@ interface ValueLocation {
   readonly side: "before" | "after";
 }
 
-/** Values up to this size are kept. That includes the name of every area, which `counted-changes.ts` compares. */
+/**
+ * Values up to this size are kept in memory. The limit is large enough for any area name, because `counted-changes.ts`
+ * compares area names.
+ */
 const KEPT_VALUE_BYTES_MAX = 256;
 
-/** The approximate memory for one change or one of its rows, including what the timeline derives from it. */
+/**
+ * The approximate memory usage of one change or one of its rows, including the data that the timeline derives from it.
+ */
 const ROW_BYTES = 1_024;
 
 /**
@@ -113,7 +118,7 @@ const readKeeping = async (
 
 /**
  * Returns the sets and maps that were also written as plain values. The timeline splits such a value into its elements
- * or keys, so a placeholder cannot stand for it.
+ * or keys, so the value cannot be replaced with a placeholder.
  */
 const splitAttributes = ({ changes, rules }: EntryLog, { attributes }: HeldContent): Set<string> => {
   const [plain, parted] = [new Set<string>(), new Set<string>()];
@@ -141,5 +146,5 @@ const withoutContent = (record: HistoryRecord): HistoryRecord => ({
 const tooLarge = (uuid: Uuid): ReplicaError =>
   new ReplicaError(
     "entry_too_large",
-    `Cannot read entry ${uuid} as of an earlier time, because its recorded changes need more than ${REPLICA_LIMITS.entryLogBytesMax / 2 ** 20} MiB of memory. List the history of the entry instead, which comes in pages.`,
+    `Cannot read entry ${uuid} as of an earlier time, because its recorded changes need more than ${REPLICA_LIMITS.entryLogBytesMax / 2 ** 20} MiB of memory. Page through the entry's history instead.`,
   );

@@ -39,8 +39,8 @@ export const lifetimesOf = (creations: readonly EntryState[], changes: readonly 
 };
 
 /**
- * Returns whether several creations were live at once. The newest recorded value of such an entry is not always the
- * one that readers saw.
+ * Returns whether several creations were live at the same time. For such an entry, the newest recorded value is not
+ * always the value that readers saw.
  */
 export const haveOverlapped = (lifetimes: readonly Lifetime[]): boolean =>
   lifetimes.some((one, at) => lifetimes.slice(0, at).some((earlier) => earlier.untilMicros > one.sinceMicros));

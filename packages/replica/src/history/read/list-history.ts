@@ -56,7 +56,9 @@ export const parseHistoryQuery = (options: HistoryOptions): HistoryQuery => {
   };
 };
 
-/** A transaction that matches a query. Converting it is the expensive part, so that is left to the caller. */
+/**
+ * A transaction that matches a query. Converting the transaction is expensive, so the conversion is left to the caller.
+ */
 export interface MatchingTransaction {
   readonly transaction: LoggedTransaction;
   /** Converts the transaction, and counts the result against `budget`. */
@@ -70,7 +72,7 @@ export const listHistory = async (log: HistoryLog, query: HistoryQuery): Promise
     const next = transactions.at(-1)?.id;
     if (transactions.length >= query.limit || budget.isSpent) return { transactions, next };
     const transaction = await match.view(budget);
-    // The transaction may fit completely on a page of its own.
+    // Defer the truncated transaction to the next page, where it may fit completely.
     if (transaction.entriesNext !== undefined && next !== undefined) return { transactions, next };
     transactions.push(transaction);
   }

@@ -13,9 +13,11 @@ import { type LeanLog, readLeanLog } from "./lean-log.js";
 import { currentValues, isUnchangedSince, readValuesAt, type TypedValues } from "./past-entry.js";
 
 /**
- * Converts what `record` says about an entry. The values of a creation or deletion come from the entry's timeline.
+ * Converts the change that `record` describes for an entry. The values of a creation or deletion come from the entry's
+ * timeline.
  *
- * If the entry has many creations, only those that the change affects are read, with the records from their lifetime.
+ * If the entry has many creations, only the creations that the change affects are read, together with the records from
+ * their lifetime.
  */
 export const listedChange = async (
   log: HistoryLog,
@@ -47,7 +49,10 @@ const wholeValues = async (
   return readValuesAt(log, lean, content, micros);
 };
 
-/** An entry with very many changes must not keep the rest of a page from being listed. */
+/**
+ * Ignores `entry_too_large`, so that an entry with too many changes does not prevent the rest of a page from being
+ * listed.
+ */
 const unlessTooLarge = (error: unknown): undefined => {
   if (error instanceof ReplicaError && error.code === "entry_too_large") return undefined;
   throw error;

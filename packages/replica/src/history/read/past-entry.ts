@@ -115,7 +115,7 @@ const fieldsAt = (entry: EntryLog, content: HeldContent, micros: number) => {
   return { types, chosen, numbers };
 };
 
-/** Assembles the values of fields and counters into attributes as reads return them. */
+/** Assembles the values of fields and counters into attributes, in the form that reads return. */
 export const attributesOf = (
   fields: readonly (readonly [Field, ValueBytes | undefined])[],
   counters: Iterable<readonly [attribute: string, value: number]>,
@@ -137,7 +137,7 @@ export const attributesOf = (
 
 /**
  * Returns whether the time `micros` lies between a recorded deletion of the entry and its restore. A restored entry has
- * a single lifetime, which does not show such gaps.
+ * a single lifetime, which does not reflect such gaps.
  */
 const isAwaitingRestore = ({ changes }: EntryLog, micros: number): boolean => {
   const events = changes.filter(({ action }) => action !== "changed");
@@ -180,7 +180,8 @@ const isRecordedAfter = (entry: EntryLog, micros: number, ruv: Ruv): boolean => 
   if (later.some((change) => omittedBy(change, entry).some(rules.isRecorded) || hasMissedCounts(change, entry)))
     return false;
   if (changes[0]?.action === "created") return true;
-  // The entry is older than its records. An increment leaves no trace in the entry, and neither does a purged removal.
+  // The entry is older than its records. Unrecorded increments and purged removals cannot be detected, because they
+  // leave no trace in the entry.
   if (micros < oldestMicros - 1 && changes.some(({ counts }) => counts.length > 0)) return false;
   return ruvSummary(ruv).newestPurged <= micros;
 };

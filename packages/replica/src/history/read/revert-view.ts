@@ -22,7 +22,7 @@ export const revertView = async (log: HistoryLog, id: Uuid, namesMax: number): P
 
 const readRevertView = async (log: HistoryLog, id: Uuid, namesMax: number): Promise<RevertView> => {
   const records = (await log.transaction(id))?.records ?? [];
-  // A site marks a transaction once for each of its areas.
+  // A site writes one revert mark for each area that a transaction affected, so remove the duplicates.
   const [undone, redone] = [new Set<Uuid>(), new Set<Uuid>()];
   const named: { readonly mark: RevertMark; readonly area: HistoryRecord["area"] }[] = [];
   let isComplete = true;
@@ -40,7 +40,8 @@ const readRevertView = async (log: HistoryLog, id: Uuid, namesMax: number): Prom
     redone: namesWhere(false),
     ...(!isComplete && { undoneCount: undone.size, redoneCount: redone.size }),
   };
-  // A revert counts as reverted once every transaction that it marked has switched back to the opposite state.
+  // A revert is itself considered reverted once every transaction that it undid or reapplied has switched back to the
+  // opposite state.
   for (const { mark, area } of named)
     if (isUndoneAt(await log.turnOf({ id: mark.id, area })) === isUndoneAt(mark.turn))
       return { isReverted: false, revert };

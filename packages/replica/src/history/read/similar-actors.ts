@@ -5,7 +5,9 @@ import type { HistoryLog } from "./history-log.js";
 
 const SUGGESTIONS_MAX = 5;
 
-/** The number of transactions whose actors are compared, starting with the newest one in the selected period. */
+/**
+ * The number of transactions whose actors are compared, starting with the newest transaction in the selected period.
+ */
 const COMPARED_MAX = 10_000;
 
 /**

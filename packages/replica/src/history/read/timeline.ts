@@ -23,8 +23,8 @@ export interface KnownValue<C> {
   readonly server?: ServerUuid;
   readonly value: ValueBytes | undefined;
   /**
-   * The change that wrote the value. If it is absent, the value is older than the records, was set when the entry was
-   * created, or was written by a node that keeps no records.
+   * The change that wrote the value. It is absent if the value is older than the records, was set when the entry was
+   * created, or was written by a node that does not record history.
    */
   readonly change?: C;
   /** Set if a revert has undone the value, and the record of the transaction that wrote it has since expired. */
@@ -123,15 +123,15 @@ const append = <K, V>(lists: Map<K, V[]>, key: K, value: V): void => {
 };
 
 /**
- * Attributes a removal to the transaction that made it. A record has no row for a value that its transaction has both
- * written and removed, but the entry keeps that removal.
+ * Attributes a removal to the transaction that made it. A record has no row for a value that its transaction both wrote
+ * and removed, but the removal is still stored in the entry.
  */
 const withWriter = <C>(known: KnownValue<C>, changesByTime: ReadonlyMap<number, C>): KnownValue<C> => {
   const change = known.change || known.value ? undefined : changesByTime.get(known.micros);
   return change ? { ...known, change } : known;
 };
 
-/** Collects the values of one field from the entry, and from the records before and after each write. */
+/** Collects the values of one field from the entry itself, and from the recorded values before and after each write. */
 const knownValues = <C extends LoggedChange>(
   held: readonly FieldVersion[],
   writes: readonly Write<C, FieldChange>[],
@@ -146,7 +146,7 @@ const knownValues = <C extends LoggedChange>(
     add({ micros: microsOf(change), server: change.record.changeId.server, value: row.after, change });
   for (const { changeId, value } of held) add({ micros: changeId.ts, server: changeId.server, value });
   const last = writes.at(-1);
-  // The value has been removed without a record, and the purge has dropped the trace of that removal.
+  // The value was removed without a history record, and the tombstone of that removal has since been purged.
   if (held.length === 0 && last?.row.after) add({ micros: microsOf(last.change) + 1, value: undefined });
   const isExpiredUndone = expiredUndoneIn(writes, oldestMicros);
   const addEarlier = (micros: number, value: ValueBytes | undefined): void =>
@@ -157,8 +157,9 @@ const knownValues = <C extends LoggedChange>(
 };
 
 /**
- * Returns a predicate that tells, from a value's timestamp, whether the value was undone and its record has since
- * expired. These values are identified by the last revert that restored a value from before the oldest record.
+ * Returns a predicate that determines, from a value's timestamp, whether the value was undone and its record has since
+ * expired. The predicate is based on the last revert that restored a value from before the oldest record. Values
+ * between the restored value and the oldest record must have been undone.
  */
 export const expiredUndoneIn = (writes: readonly Write<LoggedChange, FieldChange>[], oldestMicros: number) => {
   const last = writes.findLast(({ change, row }) => isRevert(change) && row.originMicros < oldestMicros);
@@ -166,9 +167,10 @@ export const expiredUndoneIn = (writes: readonly Write<LoggedChange, FieldChange
 };
 
 /**
- * If a value stayed visible after a removal, adds it to the timeline again just after that removal. A removal in one
- * creation does not hide the value of another creation. Removing a plain value does not hide a concurrent set element
- * or map key either. The evidence is the current value, and the value that each writer saw.
+ * If a value stayed visible after a removal, adds the value to the timeline again just after that removal. A removal in
+ * one creation does not hide the value of another creation. Similarly, removing a plain value does not hide a
+ * concurrent set element or map key. Such values are detected from the current value, and from the value that each
+ * writer saw.
  */
 const unhiddenValues = <C extends LoggedChange>(
   known: readonly KnownValue<C>[],
@@ -187,7 +189,10 @@ const unhiddenValues = <C extends LoggedChange>(
   });
 };
 
-/** Sorts like change IDs. If two values have the same timestamp, a value whose server is unknown counts as older. */
+/**
+ * Sorts values in change ID order. If two values have the same timestamp, a value whose server is unknown is treated as
+ * older.
+ */
 export const newestFirst = (left: KnownValue<unknown>, right: KnownValue<unknown>): number => {
   const [leftServer, rightServer] = [left.server ?? "", right.server ?? ""];
   return right.micros - left.micros || (leftServer === rightServer ? 0 : leftServer < rightServer ? 1 : -1);
@@ -223,7 +228,8 @@ const partsOf = (bytes: ValueBytes | undefined, type: Field["type"]): Map<string
 };
 
 /**
- * Lists the amounts that were added to a counter. Each step from a client is counted once, whichever nodes recorded it.
+ * Lists the amounts that were added to a counter. Each step from a client is counted only once, even if several nodes
+ * recorded it.
  */
 const distinctCounts = <C extends LoggedChange>(writes: readonly Write<C>[]): KnownCount<C>[] => {
   const counts: KnownCount<C>[] = [];

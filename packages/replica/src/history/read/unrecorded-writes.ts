@@ -18,7 +18,7 @@ import type { EntryLog } from "./entry-log.js";
 /** Returns whether `change` moved the entry out of a site's area, in which case the site has recorded only the move. */
 export const isHandover = (change: LoggedChange): boolean => change.isMoveOmitted === true || isMove(change);
 
-/** Returns the attributes that the transaction of `change` has written, but that its record leaves out. */
+/** Returns the attributes that the transaction of `change` wrote, but that are omitted from its record. */
 export const omittedBy = (change: LoggedChange, { changes, creations, rules }: EntryLog): string[] => {
   if (change.action !== "changed") return [];
   const micros = microsOf(change);

@@ -23,13 +23,13 @@ export const parseActor = (given: unknown): string => {
   );
 };
 
-/** Appends a caller's `by` to an actor. It throws like `parseActor`. */
+/** Appends a caller's `by` to an actor. Throws the same errors as `parseActor`. */
 export const actorWith = (actor: string, by: unknown): string =>
   by === undefined ? actor : `${actor} ${parseActor(by)}`;
 
-/** Returns whether `actor` starts with the whole words `by`. */
+/** Returns whether `actor` starts with `by`, matching whole words only. */
 export const isActedBy = (actor: string, by: string): boolean => actor === by || actor.startsWith(`${by} `);
 
-/** Returns an actor from a record in a form that is safe to print, because a site may have written anything. */
+/** Sanitizes an actor from a record for printing, because a site may have written an arbitrary string. */
 export const printableActor = (actor: string): string =>
   actor.slice(0, 4 * CHARACTERS_MAX).replace(new RegExp(UNPRINTABLE, "gu"), "\uFFFD");

@@ -22,7 +22,7 @@ import type { EntryRules } from "./record-rules.js";
  */
 export type EntryAction = "changed" | "created" | "returned" | "deleted";
 
-/** What one transaction did to one entry. */
+/** The changes that one transaction made to one entry. */
 export interface EntryDiff {
   readonly action: EntryAction;
   /**
@@ -32,7 +32,7 @@ export interface EntryDiff {
   readonly creations: readonly CreationKey[];
   readonly fields: readonly FieldChange[];
   readonly counts: readonly CountChange[];
-  /** Set for a deletion that has also deleted children of a kind without history. */
+  /** Set if the deletion also deleted children whose kind is excluded from the history. */
   readonly hasUnrecordedChildren?: boolean | undefined;
 }
 
@@ -61,7 +61,7 @@ export interface CountChange {
   /** The value of the counter before the transaction. */
   readonly before: number;
   readonly amount: number;
-  /** Whether the counter was set to a number, and not incremented. */
+  /** Whether the counter was set to a number, rather than incremented. */
   readonly isAssignment: boolean;
   /** Set if the amount is the new part of a client's running total. */
   readonly client: ClientStep | undefined;
@@ -77,13 +77,13 @@ export interface ClientStep {
 
 export const CREATION: EntryDiff = { action: "created", creations: [], fields: [], counts: [] };
 
-/** A write that changed no value, such as the confirmation of a conflict's winner. */
+/** A write that changed no value, such as confirming the winner of a conflict. */
 export const CONFIRMATION: EntryDiff = { action: "changed", creations: [], fields: [], counts: [] };
 
 /**
  * Compares an entry before and after the transaction `changeId`. Returns `undefined` if the transaction wrote nothing
- * that is recorded. Changes by others that the transaction only merged are left out, because they have their own
- * records.
+ * that needs to be recorded. Changes from other transactions that were only merged in are omitted, because they have
+ * their own records.
  */
 export const entryDiffOf = (
   before: HeldContent | undefined,
@@ -97,7 +97,7 @@ export const entryDiffOf = (
   if (action === undefined || before === undefined) return action && CREATION;
   const isCopied = isNewCopy(after, changeId);
   const isReplaced = !sameCreation(before.visible, after) && isOwn(after.createdAt) && !isCopied;
-  // No reader has seen the values of a creation that this transaction has also deleted.
+  // No reader has seen the values of a creation that was also deleted in this transaction.
   const names = isReplaced
     ? new Set(action === "deleted" ? [] : [...before.attributes.keys(), ...after.attributes.keys()])
     : after.attributes.keys();

@@ -40,7 +40,7 @@ export const PRESENT: ValueBytes = encodeValue(true);
 
 export type FieldVersion = Pick<Version, "changeId" | "value">;
 
-/** What an entry holds, or held when it was deleted. */
+/** The current content of an entry, or its content at the time it was deleted. */
 export interface HeldContent {
   /** The entry as readers see it, which may be a tombstone. */
   readonly visible: EntryState;
@@ -53,8 +53,8 @@ export interface HeldContent {
 }
 
 /**
- * Filters out the creations that were created and deleted in the same transaction. No reader has seen them, and they
- * have no record.
+ * Filters out the creations that were created and deleted in the same transaction. No reader has seen such a creation,
+ * and it has no history record.
  */
 export const everVisible = (creations: readonly EntryState[]): readonly EntryState[] => {
   const wasVisible = (one: EntryState): boolean =>
@@ -127,7 +127,7 @@ export const heldVersions = (
   return parts;
 };
 
-/** Returns the value of a counter, or `undefined` if the attribute holds no number. */
+/** Returns the value of a counter, or `undefined` if the attribute does not contain a number. */
 export const counterIn = (state: AttributeState | undefined): number | undefined => {
   const value = state && visibleValue(state, "counter");
   return typeof value === "number" ? value : undefined;
@@ -138,7 +138,8 @@ const customValueOf = (state: AttributeState, declared: DeclaredMerge): ValueByt
   try {
     return value === undefined ? undefined : encodeValue(value);
   } catch {
-    // A custom merge type may produce a value that cannot be stored, which must not make the write fail.
+    // A custom merge type may produce a value that cannot be stored. Ignore the error, so that the write still
+    // succeeds.
     return undefined;
   }
 };

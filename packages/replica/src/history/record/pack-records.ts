@@ -5,7 +5,7 @@ import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
 import type { EntryDiff } from "./entry-diff.js";
 import { encodeDetails, encodeItem } from "./record-details.js";
 
-/** What all records of one transaction have in common. */
+/** The fields that all records of one transaction share. */
 export interface TransactionFacts {
   readonly changeId: ChangeId;
   readonly actor: string;
@@ -14,7 +14,7 @@ export interface TransactionFacts {
   readonly revert: Uuid | undefined;
 }
 
-/** What a transaction did in one area of a site, or everything that it did on a full node. */
+/** A transaction's changes in one area of a site, or all of its changes if it ran on a full node. */
 export interface AreaChanges {
   readonly area: RecordArea | undefined;
   readonly changes: (readonly [Uuid, EntryDiff])[];
@@ -22,12 +22,15 @@ export interface AreaChanges {
 }
 
 /**
- * New entries in the first few records of a transaction get no mention rows, which makes inserts cheaper. This is the
- * number of such records. It must stay small, because a lookup of a new entry has to read them.
+ * The number of records at the start of a transaction whose new entries get no mention rows. Omitting those rows makes
+ * inserts cheaper. The number must stay small, because looking up a new entry has to read all of these records.
  */
 export const CREATION_RECORDS_MAX = 8;
 
-/** Builds the records of a transaction. Each of them is smaller than `entryBytesMax`, however large the values are. */
+/**
+ * Builds the records of a transaction. Each record is smaller than `entryBytesMax`, regardless of the size of the
+ * values.
+ */
 export const packRecords = (
   { changeId, actor, resolvesConflict, revert }: TransactionFacts,
   areas: Iterable<AreaChanges>,
@@ -71,8 +74,8 @@ export const packRecords = (
 };
 
 /**
- * Packs as many of the leading `changes` as belong in one record. Their details fit into `bytesMax`, unless a single
- * change is larger than that.
+ * Packs as many changes from the start of `changes` as fit into one record. Their details fit into `bytesMax`, unless a
+ * single change is larger than that.
  */
 const packEntries = (changes: AreaChanges["changes"], mayOmitCreations: boolean, bytesMax: number) => {
   const [created, written]: [Uuid[], Uuid[]] = [[], []];

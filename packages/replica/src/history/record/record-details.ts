@@ -42,7 +42,7 @@ export const NO_DETAILS: RecordDetails = { created: 0, deleted: 0, attributes: [
 export const encodeDetails = ({ created, deleted, attributes, items }: RecordDetails): Uint8Array =>
   items.length === 0 ? new Uint8Array(0) : encodeValue([created, deleted, attributes, items]);
 
-/** Decodes the details of a record. Malformed details count as empty. */
+/** Decodes the details of a record. Malformed details are treated as empty. */
 export const parseDetails = (bytes: Uint8Array): RecordDetails => {
   const [created, deleted, attributes, items] = bytes.length === 0 ? [] : cellsOf(bytes);
   const hasAttributes = Array.isArray(attributes) && attributes.every((name) => typeof name === "string");
@@ -72,8 +72,8 @@ export const encodeItem = ({ action, creations, fields, counts, hasUnrecordedChi
 };
 
 /**
- * Decodes an item, or returns `undefined` if it is malformed. A revert writes the names and values of an item, so they
- * are validated like those of an entry from a partner.
+ * Decodes an item, or returns `undefined` if it is malformed. An item's names and values are validated as strictly as
+ * an entry from a partner, because a revert writes them to the database.
  */
 export const parseItem = (bytes: Uint8Array, limits: EntryLimits): EntryDiff | undefined => {
   const cells = cellsOf(bytes);

@@ -8,7 +8,7 @@ import { historySettingsOf } from "../../database/history-settings.js";
 import { nameOfRule, type RuleList } from "../../database/rule-list.js";
 import { visibleValue } from "../../merge-type/visible-value.js";
 
-/** What the schema and the settings say about the history of one entry. */
+/** The schema rules and history settings that apply to the history of one entry. */
 export interface EntryRules {
   readonly kind: string | undefined;
   /** Whether the whole entry is left out of the history. */
@@ -76,5 +76,8 @@ export class RecordRules {
   }
 }
 
-/** Without declared kinds, the attribute `kind` can have any number of values. */
+/**
+ * The cache needs a limit, because the attribute `kind` can have any number of distinct values if no kinds are
+ * declared.
+ */
 const CACHED_KINDS_MAX = 1_000;

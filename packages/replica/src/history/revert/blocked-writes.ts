@@ -17,8 +17,8 @@ export interface EntryWrite {
 }
 
 /**
- * Puts `writes` into `transaction`, except those that cannot be written. The blocked writes are removed from `writes`
- * and returned. The cost is linear in the number of writes, even if each one blocks the next.
+ * Adds `writes` to `transaction`, except for writes that are blocked. The blocked writes are removed from `writes` and
+ * returned. The cost is linear in the number of writes, even if each write blocks the next.
  */
 export const putUnblockedWrites = async (
   transaction: EntryTransaction,
@@ -40,8 +40,8 @@ export const putUnblockedWrites = async (
 };
 
 /**
- * Returns a function that lists the writes which become impossible once the write to an entry is left out. That entry
- * keeps its unique values and its references, and its children have to stay as they are too.
+ * Returns a function that lists the writes that become impossible if the write to an entry is skipped. The skipped
+ * entry keeps its unique values and its references, and its children must remain unchanged too.
  */
 const dependenciesOf = (transaction: EntryTransaction, writes: ReadonlyMap<Uuid, EntryWrite>) => {
   const { batch, constraints, database } = transaction;
@@ -72,7 +72,7 @@ const append = <K>(lists: Map<K, Uuid[]>, key: K, uuid: Uuid): void => {
   if (!lists.get(key)?.push(uuid)) lists.set(key, [uuid]);
 };
 
-/** Puts `writes` into the transaction in place of its earlier writes, and returns those that cannot be written. */
+/** Replaces the transaction's earlier writes with `writes`, and returns the writes that are blocked. */
 const obstaclesTo = async (
   transaction: EntryTransaction,
   writes: ReadonlyMap<Uuid, EntryWrite>,
@@ -82,7 +82,7 @@ const obstaclesTo = async (
   // Check references afterwards, because a reference from a rejected entry must not prevent its target from being
   // deleted.
   if (rejected.length > 0) return rejected.map(([uuid, error]) => rejectedEntry(uuid, error));
-  // Validation has added cascading deletions, which would hide the children's references.
+  // Reset the writes, because validation has added cascading deletions that would hide the children's references.
   putWrites(transaction, writes);
   const referenced = await referencedDeletions(transaction);
   return referenced.length > 0 ? referenced : separatedChildren(transaction, writes);

@@ -18,9 +18,7 @@ type Known = KnownValue<JudgedChange>;
 
 const NEVER_WRITTEN: Known = { micros: 0, value: undefined };
 
-/**
- * Returns the field's target value, or `undefined` if the records do not explain its current value.
- */
+/** Returns the field's target value, or `undefined` if the records do not account for its current value. */
 export const branchedValueOf = (
   field: FieldTimeline<JudgedChange>,
   { oldestMicros, rules }: EntryLog<JudgedChange>,
@@ -69,7 +67,7 @@ const combined = (values: readonly Known[]): Known => {
 /**
  * Collects the values that a field has had in one creation.
  *
- * @param held the versions that the creation holds, if it is a current one.
+ * @param held the versions stored in the creation, if it is one of the entry's current creations.
  */
 const valuesIn = (
   creation: CreationKey,
@@ -90,7 +88,7 @@ const valuesIn = (
     return [{ change, before, isWritten, value: isTarget ? row.after : undefined }];
   });
   const values: Known[] = [];
-  // The next value that a later writer saw in the creation, or else the value that the creation still holds.
+  // The next value that a later writer saw in the creation, or else the creation's current value.
   let survivor: FormerValue | undefined = held?.[0]?.value && held[0];
   for (const { change, before, isWritten, value } of own.toReversed()) {
     const micros = microsOf(change);
@@ -100,7 +98,7 @@ const valuesIn = (
     if (isWritten && !isMissed) values.push({ micros, server: change.record.changeId.server, value, change });
     if (before?.value) survivor = before;
   }
-  // The value has been removed without a record, and the purge has dropped the trace of that removal.
+  // The value was removed without a history record, and the tombstone of that removal has since been purged.
   if (held?.length === 0 && values[0]?.value) values.push({ micros: values[0].micros + 1, value: undefined });
   const byTime = new Map(values.map((one) => [one.micros, one]));
   const others = [...(held ?? []), ...own.flatMap(({ before }) => (before?.micros ? before : []))];

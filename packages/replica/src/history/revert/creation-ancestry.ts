@@ -44,8 +44,8 @@ export class CreationAncestry {
   }
 
   /**
-   * Returns whether a change created or recreated the entry. Deleting and creating an entry in one transaction counts
-   * as `changed`.
+   * Returns whether a change created or recreated the entry. Deleting and creating an entry in one transaction is
+   * recorded as `changed`.
    */
   isBirth(change: LoggedChange): boolean {
     if (change.isRestore) return false;
@@ -56,7 +56,7 @@ export class CreationAncestry {
     );
   }
 
-  /** Returns the change ID of a creation that this node holds. */
+  /** Returns the change ID of a creation that is stored on this node. */
   createdAtOf(creation: CreationKey): ChangeId | undefined {
     return this.#held.get(creation);
   }

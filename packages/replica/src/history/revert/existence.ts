@@ -20,7 +20,7 @@ export interface JudgedChange extends LoggedChange {
 export const isValueInForce = ({ change, isPermanentlyUndone }: KnownValue<JudgedChange>): boolean =>
   !isPermanentlyUndone && !(change && (change.isUndone || isRevert(change)));
 
-/** Whether a revert deletes an entry, restores it, or leaves it live or deleted. */
+/** The effect of a revert on an entry's existence: the entry is deleted, is restored, stays live or stays deleted. */
 export type Existence =
   | "stays live"
   | "stays deleted"
@@ -32,8 +32,8 @@ export type Existence =
   | "is kept deleted";
 
 /**
- * Decides whether an entry exists after a revert. The revert deletes or restores the entry only if that follows from
- * undoing or reapplying a selected creation or deletion. The function is pure.
+ * Decides whether an entry exists after a revert. The revert deletes or restores the entry only as a result of undoing
+ * or reapplying a selected creation or deletion. The function is pure.
  */
 export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent): Existence => {
   const { visible } = content;
@@ -73,7 +73,7 @@ export const existenceOf = (entry: EntryLog<JudgedChange>, content: HeldContent)
   const revival = entry.changes.find((change) => microsOf(change) > lastMicros && isCreation(change));
   const isNeeded = existsInForce || (revival !== undefined && isWrittenSince(entry, microsOf(revival), recorded));
   if (visible.kind === "live") {
-    // An earlier run has restored the entry without knowing that somebody else had deleted it too.
+    // An earlier revert may have restored the entry before this node received somebody else's deletion of it.
     const end = ending ?? (isBrought && !existsInForce && isRestored(visible) ? last : undefined);
     if (end === undefined || (isBrought && existsInForce)) return "stays live";
     const restore = entry.changes.find((change) => change.isRestore && microsOf(change) > microsOf(end));
@@ -126,14 +126,14 @@ const isInForceAt = (changes: readonly JudgedChange[], micros: number): boolean 
   changes.every((change) => microsOf(change) !== micros || isInForce(change));
 
 /**
- * Returns whether a change makes the entry exist. That is true of a creation that is in effect, and of a deletion that
- * is undone.
+ * Returns whether a change makes the entry exist. This is true for a creation that is in effect, and for a deletion
+ * that has been undone.
  */
 const bringsEntry = ({ action, isUndone }: JudgedChange): boolean => (action === "deleted") === isUndone;
 
 const isCreation = ({ action }: LoggedChange): boolean => action === "created" || action === "returned";
 
-/** The notes that a full node adds when it sets an area automatically. Such writes do not count as user changes. */
+/** The notes that a full node adds when it sets an area automatically. Such writes are not treated as user changes. */
 const AREA_NOTES: readonly NamedKind[] = [FOLLOWS, APART];
 
 /** Returns whether the entry has a write after `sinceMicros` that is still in effect, with or without a record. */
@@ -152,7 +152,7 @@ const isWrittenSince = (
     for (const { changeId } of causalChangesOfAttribute(state))
       if (isUnrecorded(changeId.ts) && !notes.some((note) => note.changeId.ts === changeId.ts)) return true;
   }
-  // A write without a record may since have been overwritten by one that is undone.
+  // A write without a record may since have been overwritten by a write that has been undone.
   return changes.some(({ fields }) =>
     fields.some(({ attribute, beforeMicros }) => isUnrecorded(beforeMicros) && !moved.has(attribute)),
   );

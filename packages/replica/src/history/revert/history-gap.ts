@@ -24,8 +24,8 @@ export interface HistoryGap {
   /** The time up to which a write without a record may belong to the selection. */
   readonly unrecordedUntilMicros: number;
   /**
-   * For each area, the time up to which its records may be missing. The key `undefined` stands for all areas. Times
-   * before the period are left out.
+   * For each area, the time up to which its records may be missing. The key `undefined` means all areas. Times before
+   * the period are omitted.
    */
   readonly floors: ReadonlyMap<string | undefined, number>;
 }

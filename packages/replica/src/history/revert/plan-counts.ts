@@ -19,8 +19,8 @@ export interface PlannedCounts {
 
 /**
  * Undoes or reapplies counter increments. Each such step is sent as the running total of a synthetic client, which is
- * named after the increment and the step number. The step therefore counts once, however many nodes send it. The
- * function is pure.
+ * named after the increment and the step number. The step is therefore counted only once, even if several nodes send
+ * it. The function is pure.
  *
  * @param recreatedMicros when the entry was last recreated, which set all of its counters.
  */
@@ -56,8 +56,8 @@ export const plannedCounts = (
     const isInForce = count.changes.every(({ isUndone }) => !isUndone);
     const isSelected = count.changes.some((change) => change.isSelected);
     const lastSentMicros = sentMicros.get(`${name} ${turn}`);
-    // The counter was later set to an absolute value, as after a stock count, and that value already accounts for the
-    // increment.
+    // The counter was later set to an absolute value (after a stocktake, for example), and that value already accounts
+    // for the increment.
     const isAssignedSince = assignedMicros > micros;
     if (isInForce === (turn % 2 === 0)) {
       // The increment was cancelled twice: once by the assignment, and once by a revert on a node that had not received

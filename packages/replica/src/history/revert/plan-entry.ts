@@ -13,8 +13,9 @@ import { plannedCounts } from "./plan-counts.js";
 import type { Skip, SkipCause } from "./skipped-entry.js";
 
 /*
- * This file decides what a revert does to one entry. It is pure. A revert marks transactions as undone, and resets each
- * field that they wrote to the newest value that has not been undone. See section 11 of the data model.
+ * This file plans the effect of a revert on one entry. All of its functions are pure. A revert marks transactions as
+ * undone, and resets each field that they wrote to the newest value that has not been undone. See section 11 of the
+ * data model.
  */
 
 /** A field's target value, and when that value was originally written. */
@@ -133,8 +134,8 @@ const newestInForce = ({ values }: FieldTimeline<JudgedChange>, floorMicros: num
   values.find((one) => one.micros >= floorMicros && isValueInForce(one)) ?? { micros: floorMicros, value: undefined };
 
 /**
- * Returns whether a recorded write has also stored `known` in a creation other than the write's target. An area move
- * does that, for example.
+ * Returns whether a recorded write also stored `known` in a creation other than the write's target. This happens in an
+ * area move, for example.
  */
 const isWrittenToAll = (
   { writes }: FieldTimeline<JudgedChange>,
@@ -167,7 +168,7 @@ const plannedFields = (timeline: Timeline<JudgedChange>, { inForce, returns, ign
   return { fields, superseded };
 };
 
-/** Finds the attributes that the selected transactions wrote with a custom merge type, or with an incompatible one. */
+/** Finds the attributes that the selected transactions wrote with a custom or incompatible merge type. */
 const unrevertible = ({ types }: Timeline<JudgedChange>, selected: readonly JudgedChange[]): Skip | undefined => {
   const rows = selected
     .filter(({ action }) => action === "changed")

@@ -12,7 +12,7 @@ import { findGap, type HistoryGap } from "./history-gap.js";
 export interface RevertSelection {
   /** The transactions that the filter matched, oldest first. */
   readonly matched: readonly Uuid[];
-  /** The new turn (undo and redo count) of each transaction that the revert undoes or reapplies. */
+  /** The new `turn` (undo and redo count) of each transaction that the revert undoes or reapplies. */
   readonly turns: ReadonlyMap<Uuid, number>;
   readonly marks: RevertStep["marks"];
   /**
@@ -80,7 +80,7 @@ const targetsOfRevert = async (log: HistoryLog, revert: Uuid): Promise<Map<Uuid,
   const targets = new Map<Uuid, Target>();
   for (const { area, marks } of await recordsOf(log, revert, revert))
     for (const { id, turn } of marks) {
-      // A site can forge marks, so its marks apply only to the records in its own area.
+      // A site could forge revert marks, so its marks apply only to the records in its own area.
       const records = (await recordsOf(log, id, revert)).filter((one) => !area || one.area?.name === area.name);
       const all = [...(targets.get(id)?.records ?? []), ...records.filter((one) => one.revert === undefined)];
       if (all.length > 0) targets.set(id, { records: all, undoes: !isUndoneAt(turn) });

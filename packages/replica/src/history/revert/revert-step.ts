@@ -18,7 +18,7 @@ import type { RevertSelection } from "./revert-selection.js";
 import { rejectedEntry, skippedEntry } from "./skipped-entry.js";
 
 export interface StepOutcome {
-  /** The entries that were skipped, completely or in part, because of writes by others. */
+  /** The entries that were skipped, completely or in part, because of other transactions' writes. */
   readonly skipped: readonly SkippedEntry[];
   /** The entries that were skipped, but that may be reverted once the other steps have run. */
   readonly blocked: readonly SkippedEntry[];
@@ -69,7 +69,7 @@ export const revertEntries = async (
   return { skipped, blocked, origins };
 };
 
-/** Turns the plans of one step into writes. */
+/** Converts the entry plans for one step into writes. */
 class StepPlanner {
   readonly #isEnded = new Map<Uuid, boolean>();
 
@@ -86,7 +86,7 @@ class StepPlanner {
     const parent = parentOf(database, first.write?.state.kind === "live" ? first.write.state : entry.content?.visible);
     if (parent === undefined) return first;
     await batch.load([parent.uuid]);
-    // A child is always in the area of its parent, whatever area it had before.
+    // A child is always in its parent's area, regardless of the area that it was in before.
     const followsParent = area !== undefined && batch.visible(parent.uuid)?.kind === "live";
     const { plan, write } = followsParent ? this.#planned(entry, area) : first;
     const sharesFate =

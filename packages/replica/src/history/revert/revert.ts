@@ -26,9 +26,9 @@ import { revertEntries } from "./revert-step.js";
 
 export interface RevertContext {
   readonly writing: WriterContext;
-  /** Returns the writer. It throws if the replica is closed or read-only. */
+  /** Returns the writer. Throws if the replica is closed or read-only. */
   readonly writable: () => Writer;
-  /** Runs a read on the current database, and repeats it if that database is closed meanwhile. */
+  /** Runs a read on the current database, and retries the read if that database is closed in the meantime. */
   readonly read: <T>(work: (database: Database) => Promise<T>) => Promise<T>;
   readonly actor: string;
 }

@@ -30,10 +30,13 @@ export const skippedEntry = (uuid: Uuid, { cause, attributes }: Skip): SkippedEn
     case "deleted-unseen":
       return skipped(
         "changed-since",
-        `${subject} was kept although another transaction has deleted it too, because somebody has written to it since.`,
+        `${subject} was kept although another transaction also deleted it, because somebody has written to it since.`,
       );
     case "not-revertible":
-      return skipped(cause, `${subject} was left alone, because its merge type cannot return to an earlier value.`);
+      return skipped(
+        cause,
+        `${subject} was left alone, because its merge type does not support restoring an earlier value.`,
+      );
     case "ambiguous":
       return skipped(
         cause,
@@ -47,7 +50,7 @@ export const skippedEntry = (uuid: Uuid, { cause, attributes }: Skip): SkippedEn
     case "unrecorded-period":
       return skipped(
         "unrecorded",
-        `${subject} was left alone, because records are missing from the selected period, so its earlier values may be part of the mistake. Recover it from a backup, or select a later start.`,
+        `${subject} was left alone, because records are missing from the selected period, so its earlier values may also be wrong. Recover it from a backup, or select a later start time.`,
       );
     case "unrecorded-children":
       return skipped(

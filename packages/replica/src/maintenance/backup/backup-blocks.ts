@@ -22,7 +22,10 @@ export const CHECKSUM_BYTES = 32;
 export const LENGTH_BYTES = 4;
 const ROW_HEADER_BYTES = 6;
 
-/** The maximum size of a block. It is far above a page of rows, and above any entry that merging can produce. */
+/**
+ * The maximum size of a block. The limit is far larger than a page of rows, and larger than any entry that merging can
+ * produce.
+ */
 export const BLOCK_BYTES_MAX = 256 * 1024 * 1024;
 
 export const BLOCK_KINDS = { header: 0x48, rows: 0x52, end: 0x45 } as const;

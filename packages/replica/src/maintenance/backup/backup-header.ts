@@ -16,7 +16,7 @@ export interface BackupHeader {
    * The origin of the node that made the backup, if it has one. Versions up to 0.2.0 neither write nor read this field.
    */
   readonly origin?: string;
-  /** The files of `BackupOptions.identity`. They contain private keys. */
+  /** The files from `BackupOptions.identity`. They contain private keys. */
   readonly identity?: Readonly<Record<string, string>>;
   readonly totals: Totals;
   /**
@@ -42,12 +42,16 @@ interface HeaderJson extends Omit<BackupHeader, "seen"> {
 }
 
 /**
- * Version 2 has `vector` instead of `seen`. A smaller backup keeps version 1, so that earlier releases can restore it.
+ * Format version 2 has `vector` instead of `seen`. Smaller backups still use version 1, so that earlier releases can
+ * restore them.
  */
 const LISTING_VERSION = 1;
 const SUMMARY_VERSION = 2;
 
-/** Describes a version vector for a header, by listing its rows if it has at most `listedMax` of them. */
+/**
+ * Describes a version vector for a backup header. The rows are listed individually if there are at most `listedMax` of
+ * them.
+ */
 export const describeVector = (ruv: Ruv, listedMax: number): Pick<BackupHeader, "seen" | "vector"> => {
   if (ruv.size <= listedMax) return { seen: new Map([...ruv].map(([server, row]) => [server, row.seen])) };
   const { digest, newestSeen } = ruvSummary(ruv);

@@ -11,7 +11,7 @@ import { bytesOfRows } from "./backup-blocks.js";
 import type { BackupHeader } from "./backup-header.js";
 import { readBackup } from "./read-backup.js";
 
-/** The options of `checkBackup`. */
+/** Options for `checkBackup`. */
 export interface CheckBackupOptions {
   readonly onProgress?: (progress: BackupProgress) => void;
   readonly createHash?: CreateHash;

@@ -331,8 +331,8 @@ test("a schema without constraints leaves no constraint rows", async () => {
 
 test("index rows are complete when building them takes several commits", async () => {
   const big = await testNode("big", { storage: lateStorage(), attributes: {} });
-  // Every value spans several batches of the index build. This covers rare values, common values and duplicated unique
-  // values.
+  // Every value spans several batches of the index build. The data includes rare values, common values and duplicated
+  // unique values.
   const wordsOf = (at: number) => Array.from({ length: 100 }, (_, word) => `${at % 20}-${word}`);
   for (let at = 0; at < 180; at += 1) {
     await big.replica.create({ words: [`third ${at % 3}`, ...wordsOf(at)], email: `${at % 90}` });

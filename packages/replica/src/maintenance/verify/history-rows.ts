@@ -30,7 +30,7 @@ export class HistoryRows {
     this.#mentions += found;
   }
 
-  /** Checks for surplus rows, and checks the totals. It must be called after all entries have been checked. */
+  /** Checks for extra rows, and checks the totals. Call this method after all entries have been checked. */
   async checkRows(meta: Meta): Promise<void> {
     const { report, snapshot } = this.context;
     let rows = 0;
