@@ -11,7 +11,9 @@ const DAY_MS = 86_400_000;
 const taskPollIntervalSecondsDefault = 15;
 /** A shorter poll interval would be a busy loop, and a longer one would be useless as a fallback. */
 const taskPollIntervalSeconds = { min: 0.1, max: 86_400 };
-/** Certificates are valid for four years, and must not be renewed as soon as they are created. */
+/**
+ * Certificates are valid for four years, so a larger value would renew a certificate almost as soon as it is created.
+ */
 const certificateRenewBeforeMsMax = 3 * 365 * DAY_MS;
 
 /**
@@ -73,7 +75,8 @@ export const readBindAddress = (table: TableReader): BindAddress | undefined => 
 };
 
 /**
- * Returns whether a key of `[replication]` declares a partner: it is not a setting, and is a table or looks like a URL.
+ * Returns whether a key in `[replication]` declares a partner. A partner's key is not a known setting, and either has a
+ * table as its value or looks like a URL.
  */
 const isPartner = (table: TableReader, key: string): boolean =>
   !(knownKeys.replication as readonly string[]).includes(key) && (isTable(table.any(key)) || key.includes("://"));

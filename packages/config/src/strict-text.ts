@@ -67,7 +67,10 @@ const codePageOf = (encoding: string): string | undefined => {
 
 const WINDOWS_1252 = "€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ";
 
-/** Regroups chunks so that each ends with an ASCII byte, which ensures that no UTF-8 character is split. */
+/**
+ * Regroups the input so that each chunk ends with an ASCII byte. This ensures that no UTF-8 character is split across
+ * chunks.
+ */
 async function* endingInAscii(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let rest: Uint8Array = new Uint8Array(0);
   for await (const chunk of chunks) {
@@ -80,7 +83,8 @@ async function* endingInAscii(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
 
 /**
  * Decodes a line as UTF-8 if the result contains only characters from the code page. Otherwise decodes the line with
- * the code page. The condition matters for text such as "NESTLÉ®", whose last two bytes also happen to be valid UTF-8.
+ * the code page. Checking the characters is necessary for text such as "NESTLÉ®", whose last two bytes also happen to
+ * be valid UTF-8.
  */
 const joinedText = (bytes: Uint8Array, page: string): string =>
   latin1Of(bytes).replace(/[^\r\n]+/g, (line) => {
@@ -124,14 +128,15 @@ const foreignText = (bytes: Uint8Array, encoding: string, linesBefore: number): 
   if (first === undefined) {
     return new TextError(`is not valid ${name}`, linesBefore + 1, "Save the text as UTF-8.");
   }
-  // Use the line that best distinguishes the encodings. Many code pages agree on é, but few agree on ř.
+  // Use the line that best distinguishes the encodings. Many code pages use the same byte for é, but few use the same
+  // byte for ř.
   const [readings] = lines.map((line) => possibleReadings(line.bytes)).sort((one, other) => other.length - one.length);
   return new TextError("is not valid UTF-8", linesBefore + first.number, "Save the text as UTF-8.", readings);
 };
 
 const zeroByte = (line: number, bytes: Uint8Array): TextError => {
   const zeros = [0, 1].map((from) => bytes.filter((byte, index) => index % 2 === from && byte === 0).length);
-  // In most languages every other byte of UTF-16 is zero.
+  // For most languages, every other byte of UTF-16 text is zero.
   const encoding = ["UTF-16BE", "UTF-16LE"][zeros.findIndex((count) => count > bytes.length / 4)];
   return encoding
     ? new TextError(`is probably ${encoding} without a byte order mark`, line, "Save the text as UTF-8.", [
@@ -196,7 +201,10 @@ const possibleReadings = (line: Uint8Array): readonly (readonly [encoding: strin
   return [...words].map(([word, encoding]) => [encoding, word]);
 };
 
-/** Returns whether a word is plausible: its letters are from one script, with no symbol such as ¼ between them. */
+/**
+ * Returns whether a decoded word is plausible. Its letters must all be from one script, with no symbol such as ¼
+ * between them.
+ */
 const isWord = (word: string): boolean =>
   !/\p{L}[^\p{L}\p{M}\p{ASCII}’‘–·]+\p{L}|[\p{C}\ufffd]/u.test(word) &&
   [/\p{Script=Latin}/u, /\p{Script=Cyrillic}/u, /\p{Script=Greek}/u, /[\u3000-\uffef]/].filter((script) =>

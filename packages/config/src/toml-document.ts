@@ -15,7 +15,9 @@ export interface TomlDocument {
   readonly attempted: readonly SettingPath[];
 }
 
-/** Limits the number of conflicting statements to report, because each one requires parsing the whole file again. */
+/**
+ * The maximum number of conflicting statements to report. Finding each conflict requires parsing the whole file again.
+ */
 const CONFLICTS_MAX = 100;
 
 /**
@@ -79,7 +81,7 @@ const readStatements = (text: string) => {
     if (section === undefined || names.length === 0) continue;
     const path = isHeader(source) ? names : [...section, ...names];
     const name = JSON.stringify([isHeader(source), ...path]);
-    // Each item of an array of tables may have the same keys.
+    // Keys may be repeated in each item of an array of tables, so reset the list of keys seen so far.
     if (source.startsWith("[[")) written.clear();
     (written.has(name) ? repeated : statements).push({ outline, source, path });
     if (written.has(name) && isHeader(source)) section = undefined;
@@ -94,8 +96,8 @@ const attemptedNames = (text: string, { keys }: Outline): string[] =>
   keys.map(({ start, end }) => text.slice(start, end).replace(/^(["'])(.*)\1$/, "$2"));
 
 /**
- * The position of a parser error, starting at 1. Syntax errors carry it in `location`, and other errors carry it
- * directly.
+ * The 1-based position of a parser error. Syntax errors store the position in `location`, and other errors store it
+ * directly on the error object.
  */
 interface Position {
   readonly line?: number;
@@ -111,7 +113,7 @@ type Parsed =
   | { readonly root: TomlDocument["root"]; readonly complaint?: undefined }
   | { readonly root?: undefined; readonly complaint: Complaint };
 
-/** Parses `source`. `offset` is its position in the whole file, and is added to the position of an error. */
+/** Parses `source`. `offset` is the position of `source` in the whole file, and is added to any error position. */
 const tryToParse = (source: string, offset: number): Parsed => {
   try {
     return { root: parse(source, { maxDepth: DEPTH_MAX }) };
@@ -127,7 +129,8 @@ const tryToParse = (source: string, offset: number): Parsed => {
 const NEXT_STATEMENT = /\n(?=[ \t]*(?:\[[^\]\n]*\]{1,2}[ \t]*(?:#[^\n]*)?\r?$|[A-Za-z0-9_."'-]+[ \t]*=))/gm;
 
 /**
- * Returns the end of an invalid statement. A multi-line value ends before the next line that looks like a statement.
+ * Returns the end offset of an invalid statement. A multi-line value is assumed to end before the next line that looks
+ * like a statement.
  */
 const endOfBroken = (text: string, start: number, at: number): number => {
   const end = lineEnd(text, start);

@@ -1,7 +1,7 @@
 import { parse } from "toml";
 import type { Outline, Span } from "./toml-outline.js";
 
-/** The path of a setting: names of tables and keys, and indexes in arrays. */
+/** The path to a setting, made up of table names, key names and array indexes. */
 export type SettingPath = readonly (string | number)[];
 
 export interface Statement {

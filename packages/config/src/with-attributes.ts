@@ -5,7 +5,7 @@ import { formatDuration } from "./duration.js";
  * Returns the text of a `server.toml` with its `[attributes.…]` tables replaced by another node's schema. All other
  * lines are kept. The added text is ASCII, so it does not depend on the file's encoding.
  *
- * @param rules The options of each attribute by name, such as `unique` or `merge=set`.
+ * @param rules Maps each attribute name to its options, such as `unique` or `merge=set`.
  */
 export const withAttributes = (text: string, rules: Readonly<Record<string, readonly string[]>>): string => {
   let isOwn = false;
@@ -26,7 +26,7 @@ const lineOf = (rule: string): string => {
   return `${key} = ${value === undefined ? true : quoted(value)}\n`;
 };
 
-/** Appends a `[backup]` table to the text of a `server.toml` that has none. The added text is ASCII. */
+/** Appends a `[backup]` table to the text of a `server.toml` that does not have one yet. The added text is ASCII. */
 export const withBackup = (text: string, { everyMs, directory, keepCount }: Partial<BackupConfig>): string => {
   const lines = [
     ...(everyMs === undefined ? [] : [`every = "${formatDuration(everyMs)}"`]),

@@ -4,7 +4,7 @@ import type { Trial } from "./trial.js";
 
 /** The outcome of deleting the runner's test entries from the peer. */
 export interface CleanUp {
-  /** The number of test entries that are deleted, either by the cleanup or earlier by a requirement. */
+  /** The number of test entries that were deleted, either during cleanup or by an earlier test. */
   readonly deleted: number;
   /** The number of test entries that are still live, or whose state is unknown because the peer did not reply. */
   readonly left: number;
@@ -39,7 +39,7 @@ export const cleanUp = async (trial: Trial): Promise<CleanUp> => {
   }
 };
 
-/** Returns the newest change to the entry by each server other than `own`. */
+/** Returns the newest change that each server other than `own` made to the entry. */
 const othersIn = (record: DescribedRecord, own: string): string[] => {
   const newest = new Map<string, number>();
   for (const change of changesOf(record))

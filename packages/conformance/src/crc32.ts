@@ -8,7 +8,10 @@ const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   return value;
 });
 
-/** Computes the CRC-32 of gzip and PNG (RFC 1952, section 8) incrementally, with the interface of `@noble/hashes`. */
+/**
+ * Incrementally computes the CRC-32 used by gzip and PNG (RFC 1952, section 8). It has the same interface as
+ * `@noble/hashes`.
+ */
 export class Crc32 {
   readonly outputLen = 4;
   #value = 0xffff_ffff;

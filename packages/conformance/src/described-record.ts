@@ -22,7 +22,10 @@ interface VersionText {
   readonly context: readonly ChangeText[];
 }
 
-/** The state of a register or custom merge type, of a map, or of a set or counter. */
+/**
+ * An attribute's state, in one of three forms: a list of versions (register or custom merge type), versions by key
+ * (map), or a list of parts (set or counter).
+ */
 type State = readonly VersionText[] | Readonly<Record<string, readonly VersionText[]>> | readonly Part[];
 
 /** An element of a set, or a row of a counter. */

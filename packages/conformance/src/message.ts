@@ -3,7 +3,8 @@ import { booleanOf, decoded, elementsOf, encoded, hexOfLength, type Item, intege
 import { must, violation } from "./violation.js";
 
 /*
- * Encodes the runner's messages and parses the peer's. UUIDs, commit IDs, hashes and digests are hexadecimal strings.
+ * Encodes the runner's messages and parses the peer's messages. UUIDs, commit IDs, hashes and digests are hexadecimal
+ * strings.
  */
 
 /** The message type numbers from section 6 of the protocol. */
@@ -77,7 +78,7 @@ export interface ReceivedHello {
   readonly server: string;
   readonly features: readonly string[];
   readonly requestFrameBytesMax: number;
-  /** The rights that the peer announces to a site (a partial replica). It is nil for any other node. */
+  /** The access rights that the peer grants to a site (a partial replica). The field is nil for any other node. */
   readonly site: Item;
   /** The encoded schema of the domain, from section 13.7 of the protocol. It is nil if the peer sends none. */
   readonly domainRules: Item;
@@ -152,7 +153,8 @@ export const vectorItem = (vector: Vector): Item =>
   [...vector].map(([server, { seen, purged, at, hash }]) => [hexToBytes(server), seen, purged, [at, hexToBytes(hash)]]);
 
 /**
- * Builds the row of a server that has purged nothing. The lineage hash is random, because peers do not interpret it.
+ * Builds the version vector row for a server that has never purged anything. The lineage hash is random, because peers
+ * do not interpret it.
  */
 export const rowAt = (ts: number, randomBytes: (length: number) => Uint8Array): VectorRow => ({
   seen: ts,
@@ -199,7 +201,7 @@ export interface OwnPull {
   readonly rows: Vector;
   readonly cursor?: Cursor;
   /**
-   * Makes a `Follow` request ask for a reply only if something changes in the site's areas. See section 13.9 of the
+   * If true, a `Follow` request is answered only when something changes in the site's areas. See section 13.9 of the
    * protocol.
    */
   readonly isQuiet?: boolean;

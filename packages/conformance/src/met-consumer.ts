@@ -88,9 +88,12 @@ export class MetConsumer {
   /** Rows of the runner's version vector that the peer has accepted. */
   readonly #seen = new Map<string, VectorRow>();
   #features: readonly string[] = [];
-  /** The `Error` with which the peer closed its last connection. */
+  /** The `Error` message that the peer sent when it closed its last connection. */
   lastError: ReceivedError | undefined;
-  /** Whether the peer sent its first `Hello` before it received one. It is `undefined` until the peer connects. */
+  /**
+   * Whether the peer sent its first `Hello` without waiting for the runner's `Hello`. It is `undefined` until the peer
+   * connects.
+   */
   saidHelloFirst: boolean | undefined;
 
   constructor(runner: Runner) {
@@ -106,8 +109,8 @@ export class MetConsumer {
   }
 
   /**
-   * Waits for the peer's next pull, and replies to its other messages meanwhile. Throws `NotTested` if the peer never
-   * connects.
+   * Waits for the peer's next pull request, replying to any other messages in the meantime. Throws `NotTested` if the
+   * peer never connects.
    */
   async request(): Promise<PullRequest> {
     for (;;) {

@@ -10,8 +10,8 @@ export interface Requirement {
   /** The section of `docs/internals/protocol.md` that states the requirement. */
   readonly section: string;
   /**
-   * Tests the requirement, using the trial that `runConformance` creates. Throws a `Violation` if the peer breaks the
-   * requirement, and `NotTested` if the test cannot run.
+   * Tests the requirement, using the `Trial` that `runConformance` creates. Throws a `Violation` if the peer violates
+   * the requirement, and `NotTested` if the test cannot run.
    */
   readonly run: (trial: object) => Promise<void>;
 }
@@ -29,7 +29,7 @@ export const requirementsOf =
     run: (trial) => run(trial as Trial),
   });
 
-/** The outcome of testing a requirement, with the reason unless it passed. */
+/** The outcome of testing a requirement. It includes a reason unless the test passed. */
 export type Verdict =
   | { readonly outcome: "ok" }
   | { readonly outcome: "failed"; readonly reason: string }

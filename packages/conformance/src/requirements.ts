@@ -12,7 +12,10 @@ import { streamRequirements } from "./supplier/stream-requirements.js";
 import { transportRequirements } from "./supplier/transport-requirements.js";
 import { vectorRequirements } from "./supplier/vector-requirements.js";
 
-/** All requirements in test order. Those that inspect the peer's entries come after those that supply entries to it. */
+/**
+ * All requirements, in test order. Tests that inspect the peer's entries run after the tests that supply entries to the
+ * peer.
+ */
 export const requirements: readonly Requirement[] = [
   ...transportRequirements,
   ...callRequirements,

@@ -13,7 +13,7 @@ const BLOCK_ROTATIONS: Lanes = [15, 16, 17, 18];
 const STATE_ROTATIONS: Lanes = [19, 17, 15, 13];
 const OFFSETS: Lanes = [0x561ccd1b, 0x0bcaa747, 0x96cd1c35, 0x32ac3b17];
 
-/** Returns the 16-byte sum of the hashes of rows, each of which has 48 bytes. */
+/** Returns the 16-byte sum of the row hashes. Each row is 48 bytes long. */
 export const sumOfRows = (rows: readonly Uint8Array[]): Uint8Array => {
   const sum = new DataView(new ArrayBuffer(16));
   for (const row of rows) {

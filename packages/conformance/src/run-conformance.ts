@@ -6,7 +6,7 @@ import { siteRequirements } from "./site/site-requirements.js";
 import { Trial } from "./trial.js";
 import { NotTested } from "./violation.js";
 
-/** The options of `runConformance`. */
+/** Options for `runConformance`. */
 export interface ConformanceOptions extends RunnerOptions {
   /**
    * The requirements to test, as IDs or ID prefixes such as `merge`. By default, all are tested except those under
@@ -31,8 +31,8 @@ export interface ConformanceReport {
  * `not tested`, and the runner still deletes its entries.
  *
  * The run does not damage the peer's data. The peer receives entries with new UUIDs, which the runner deletes at the
- * end, and keeps about four new rows in its version vector. The runner never sends rows that would make the peer
- * suspect a rollback of its own history.
+ * end. About four new rows remain in the peer's version vector. The runner never sends rows that the peer would
+ * interpret as a rollback of its own history.
  *
  * @example
  * ```ts

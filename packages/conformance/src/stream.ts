@@ -16,8 +16,8 @@ import { elementsOf, encoded, hexOfLength, integerOf, textOf } from "./message-p
 import { must, Violation, violation } from "./violation.js";
 
 /**
- * A stream received from the peer. `problems` holds the first problem of each type, because each type is checked by a
- * separate requirement.
+ * A stream received from the peer. `problems` contains the first problem of each type, because each type is checked by
+ * a separate requirement.
  */
 export interface Stream {
   readonly kind: string;
@@ -116,7 +116,10 @@ const beginOf = (said: ReceivedMessage) => {
   };
 };
 
-/** Returns a cursor's sort key: its sequence number, then its scan UUID. A cursor without a scan sorts last. */
+/**
+ * Returns a cursor's sort key, which is its sequence number followed by its scan UUID. A cursor without a scan position
+ * sorts last.
+ */
 const placeOf = ({ sequence, scan }: Cursor) =>
   scan ? { sequence: scan.sequence, scanned: scan.uuid } : { sequence, scanned: "g" };
 

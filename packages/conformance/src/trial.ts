@@ -9,7 +9,7 @@ import { type Connection, type ConnectOptions, Unreachable } from "./wire.js";
 export class Trial {
   readonly runner: Runner;
   readonly consumer: MetConsumer;
-  /** An entry with changes from several servers, in which the change by `server` is not the newest. */
+  /** An entry with changes from several servers, where the change from `server` is not the newest. */
   olderChange: { readonly uuid: string; readonly server: string } | undefined;
   #refreshed: Promise<Stream> | undefined;
 
@@ -29,8 +29,8 @@ export class Trial {
   }
 
   /**
-   * Returns all of the peer's data as one stream, which is cached until `forget`. Throws `NotTested` if the stream
-   * fails.
+   * Returns all of the peer's data as one stream, which is cached until `forget` is called. Throws `NotTested` if the
+   * stream fails.
    */
   refreshed(): Promise<Stream> {
     this.#refreshed ??= withAsking(this, (asking) =>
@@ -61,7 +61,8 @@ export const withConnection = async <T>(
 };
 
 /**
- * Runs `use` with a connection to the peer as supplier, after `Hello`. Throws `NotTested` if the peer is unreachable.
+ * Connects to the peer as its consumer, exchanges `Hello` messages, and runs `use` with the connection. Throws
+ * `NotTested` if the peer is unreachable.
  */
 export const withAsking = async <T>(
   trial: Trial,

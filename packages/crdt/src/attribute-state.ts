@@ -14,11 +14,11 @@ export type MergeKind = "register" | "set" | "map" | "counter";
 export const MERGE_KINDS: readonly MergeKind[] = ["counter", "map", "register", "set"];
 
 /**
- * The states of one attribute, by merge type. Each state carries its own type, so that nodes with different schemas
- * merge it identically.
+ * The states of one attribute, by merge type. Each state records its own merge type, so that nodes with different
+ * schemas merge it identically.
  *
- * States of different types are all kept, because replacing the older one would not be associative. The type with the
- * latest change is the visible one. See section 2 of the data model.
+ * States of different types are all kept, because a merge that discarded the older state would not be associative.
+ * Readers see the type that has the latest change. See section 2 of the data model.
  */
 export interface AttributeState {
   readonly register?: RegisterState | undefined;
@@ -57,7 +57,7 @@ export function* causalChangesOfAttribute(state: AttributeState): Generator<Caus
 export const kindsOf = ({ register, set, map, counter, named }: AttributeState): number =>
   (register ? 1 : 0) + (set ? 1 : 0) + (map ? 1 : 0) + (counter ? 1 : 0) + (named?.size ?? 0);
 
-/** Returns the built-in merge types and the state's custom ones, sorted by name. */
+/** Returns the built-in merge types and any custom merge types in the state, sorted by name. */
 export const kindsByName = ({ named }: AttributeState): readonly (MergeKind | NamedKind)[] =>
   named ? [...MERGE_KINDS, ...named.keys()].sort() : MERGE_KINDS;
 
@@ -78,7 +78,7 @@ export const visibleKind = (state: AttributeState): MergeKind | NamedKind | unde
   return kind;
 };
 
-/** Returns whether the state consists of only a register, as most attributes do. */
+/** Returns whether the state contains only a register, which is true for most attributes. */
 const isRegisterAlone = ({ register, set, map, counter, named }: AttributeState): boolean =>
   register !== undefined && set === undefined && map === undefined && counter === undefined && named === undefined;
 

@@ -7,7 +7,8 @@ import type { ServerUuid } from "./uuid.js";
  * timestamp per server, in microseconds. The writer's own server is omitted, because a server has always seen its own
  * earlier changes.
  *
- * See section 2 of the data model, and the dotted version vectors of Preguiça, Baquero, Almeida and others (2010).
+ * See section 2 of the data model, and the paper on dotted version vectors by Preguiça, Baquero, Almeida and others
+ * (2010).
  */
 export type CausalContext = ReadonlyMap<ServerUuid, number>;
 
@@ -21,8 +22,8 @@ export interface CausalChange {
 }
 
 /**
- * Returns a function that gives, for each server, the latest timestamp that a change's writer had seen, including the
- * change itself.
+ * Returns a function that maps each server to the latest of its timestamps that the writer of a change had seen. The
+ * change itself is included.
  *
  * @internal
  */
@@ -32,8 +33,8 @@ export const knownTo =
     server === changeId.server ? changeId.ts : (context.get(server) ?? 0);
 
 /**
- * Returns whether the writer of `later` had seen `earlier`, and therefore replaced it. A change counts as having seen
- * itself.
+ * Returns whether the writer of `later` had seen `earlier`, and therefore replaced it. Also returns true if both are
+ * the same change.
  */
 export const isKnownTo = (later: CausalChange, earlier: ChangeId): boolean =>
   earlier.ts <=

@@ -28,7 +28,8 @@ export const laterChangeId = (left: ChangeId, right: ChangeId): ChangeId =>
 export const nextTimestamp = (wallMicros: number, seenMicros: number): number => Math.max(wallMicros, seenMicros + 1);
 
 /**
- * The timestamp for default values. It is so early that any other write to the same location wins. Each time an entry
- * is created, all its defaults come from one server, which writes nothing else with this timestamp.
+ * The timestamp used for default values. It is so early that any other write to the same location wins. The change ID
+ * is still unambiguous: when an entry is created, one server writes all of its defaults, and that server uses this
+ * timestamp for nothing else.
  */
 export const DEFAULT_MICROS = 1;

@@ -9,12 +9,12 @@ import { isUnseen, type Seen } from "./ruv.js";
  * Returns the individual changes in `entry` that the other replica's version vector `seenThere` does not cover, or
  * `undefined` if there are none. The result is a tombstone only if one of those changes is a deletion.
  *
- * Unlike `unseenPart`, this adds no states that the other replica may have purged, because they must not reappear in
- * its copy. See section 6 of the data model.
+ * Unlike `unseenPart`, this function never includes states that the other replica may have purged, because purged
+ * states must not reappear on that replica. See section 6 of the data model.
  */
 export const changesBeyond = (entry: EntryState, seenThere: Seen): EntryState | undefined => {
-  // Default values have an earlier timestamp than the change that created the entry, so include them whenever the other
-  // replica has not seen that change.
+  // Default values have an earlier timestamp than the change that created the entry, so the version vector may wrongly
+  // appear to cover them. Include them whenever the other replica has not seen the entry's creation.
   const { server: creator } = isUnseen(entry.createdAt, seenThere) ? entry.createdAt : {};
   const seen: Seen = (server) => (server === creator ? 0 : seenThere(server));
   return keptChanges(entry, (change) => isUnseen(change, seen));
@@ -30,11 +30,12 @@ export const withoutWithdrawn = (
   seen: Seen,
 ): EntryState | undefined => {
   if (!isWithdrawn(entry.createdAt)) return keptChanges(entry, (change) => !isWithdrawn(change));
-  // The entry's creation was reissued under another server UUID. The reissued entry already has the defaults, and every
-  // change to the original entry that the replica has seen.
+  // The change that created the entry was reissued under another server UUID. The reissued entry already contains the
+  // default values, and every change to the original entry that the replica has seen.
   const isNew = (change: ChangeId): boolean => change.ts !== DEFAULT_MICROS && isUnseen(change, seen);
   const left = keptChanges(entry, (change) => isNew(change) && !isWithdrawn(change));
-  // Keep the whole entry if its deletion was filtered out, because the remainder would otherwise become live again.
+  // If the deletion was filtered out, keep the whole entry. Otherwise the remaining changes would bring the deleted
+  // entry back to life.
   return left && left.kind !== entry.kind ? entry : left;
 };
 

@@ -4,9 +4,9 @@ import type { Ruv, RuvRow } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * Returns the updated rows for the version vector `ours`, to be stored once a complete snapshot with the vector
- * `theirs` has been applied. Storing the rows any earlier would lose data (data model, section 5). `purged` is specific
- * to each replica, and does not change.
+ * Returns the updated rows for the local version vector `ours`. Store them only after a complete snapshot with the
+ * vector `theirs` has been applied, because storing them earlier would lose data (data model, section 5). The `purged`
+ * field is local to each replica, and is left unchanged.
  */
 export const claimedRows = (ours: Ruv, theirs: Ruv): Map<ServerUuid, RuvRow> => {
   const risen = new Map<ServerUuid, RuvRow>();

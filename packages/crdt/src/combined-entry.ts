@@ -14,13 +14,13 @@ import type { ServerUuid } from "./uuid.js";
 export type ShownAttribute = (name: string, state: AttributeState) => AttributeState;
 
 /**
- * Builds the single entry that readers see when a UUID was created more than once. All live creations of the UUID are
- * combined, except those that an `APART` note keeps in a separate area. If no creation is live, this returns the
- * creation that was deleted last, or `undefined` if there are no creations.
+ * Builds the single entry that readers see when several entries ("creations") were created with the same UUID. All live
+ * creations are combined, except those that an `APART` note keeps in a separate area. If no creation is live, returns
+ * the most recently deleted creation, or `undefined` if there are no creations.
  *
- * The newest register value wins, sets and maps are combined by union, and counters are summed. A removal hides only
- * the values in the same creation of the UUID, because those are the values that its writer had seen. The result does
- * not depend on anything that a purge removes. See section 3 of the data model.
+ * The newest register value wins, sets and maps are combined by union, and counters are summed. A removal hides values
+ * only within its own creation, because its writer had seen only those values. The result does not depend on any data
+ * that a purge can remove. See section 3 of the data model.
  */
 export const combinedEntry = (creations: readonly EntryState[], visibleOf: ShownAttribute): EntryState | undefined => {
   const [first, ...others] = liveCreations(creations);
@@ -47,8 +47,8 @@ export const apartBy = ({ attributes }: EntryState): string | undefined =>
   [...attributes].find(([, { named }]) => named?.has(APART))?.[0];
 
 /**
- * Returns the live creations of a UUID that are combined into the visible entry, earliest first. New writes are stored
- * in the earliest one.
+ * Returns the live entries with the same UUID that are combined into the visible entry, oldest first. New writes are
+ * stored in the oldest entry.
  */
 export const liveCreations = (creations: readonly EntryState[]): LiveEntry[] => {
   const live = creations
@@ -64,8 +64,8 @@ export const liveCreations = (creations: readonly EntryState[]): LiveEntry[] => 
 };
 
 /**
- * Returns the live creations of a UUID that are left out of the visible entry, because they have an `APART` note and a
- * different area.
+ * Returns the live entries with the same UUID that are excluded from the visible entry, because they have an `APART`
+ * note and a different area.
  *
  * @internal
  */
@@ -75,22 +75,25 @@ export const creationsApart = (creations: readonly EntryState[]): EntryState[] =
 };
 
 /**
- * Returns the creations of a UUID that are stored under the wrong UUID. The earliest creation must have the original
- * UUID, and every later one must have a derived UUID.
+ * Given entries that were created with the same UUID, returns the entries that are stored under the wrong UUID. The
+ * oldest entry must have the original UUID, and every later entry must have a derived UUID.
  */
 export const misplacedAmong = (creations: readonly EntryState[]): EntryState[] =>
   [...creations]
     .sort((left, right) => compareChangeIds(left.createdAt, right.createdAt))
     .filter(({ conflictOf }, at) => (at === 0) !== (conflictOf === undefined));
 
-/** Returns the most recently deleted creation of a UUID. */
+/** Given entries that were created with the same UUID, returns the most recently deleted entry. */
 const deletedCreation = (creations: readonly EntryState[]): EntryState | undefined => {
   const deletions = creations.filter((creation): creation is Tombstone => creation.kind === "tombstone");
   const [last] = deletions.sort((left, right) => compareChangeIds(deletedAtOf(right), deletedAtOf(left)));
   return last && { ...last, uuid: last.conflictOf ?? last.uuid, conflictOf: undefined };
 };
 
-/** Returns the visible attributes of one creation of a UUID, including the removals that can never be purged. */
+/**
+ * Returns the visible attributes of one of the entries that share a UUID, including the removals that can never be
+ * purged.
+ */
 const visibleAttributes = (creation: LiveEntry, visibleOf: ShownAttribute): LiveEntry["attributes"] => {
   const { attributes } = withoutMarks({ ...creation, conflictOf: undefined }) as LiveEntry;
   return new Map([...attributes].map(([name, state]) => [name, visibleOf(name, state)]));
@@ -98,7 +101,7 @@ const visibleAttributes = (creation: LiveEntry, visibleOf: ShownAttribute): Live
 
 /**
  * Drops each default value in `state` that `other` overrides with an explicit value, a removal or a later default.
- * `other` is the same attribute in another creation of the UUID.
+ * `other` is the same attribute in another entry that was created with the same UUID.
  */
 const yielding = (state: AttributeState, other: AttributeState): AttributeState => {
   const left = <P extends { readonly changeId: ChangeId }>(one: P, there: P | undefined): P | undefined =>
@@ -129,7 +132,7 @@ const combinedRegister = (registers: readonly RegisterState[]): RegisterState | 
     .flatMap(versionsOf)
     .filter(({ value }) => value !== undefined)
     .sort(newestFirst);
-  // After a fork, two creations of the UUID may contain the same change.
+  // After a fork, two entries that share a UUID may contain the same change.
   const isOther = (version: Version, at: number): boolean =>
     [newest, ...losers.slice(0, at)].every(({ changeId }) => compareChangeIds(changeId, version.changeId) !== 0);
   return registerOf([newest, ...losers.filter(isOther)]);

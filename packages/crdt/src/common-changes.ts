@@ -5,8 +5,8 @@ import { type RegisterState, sameValue, versionsOf } from "./register-state.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * Returns the timestamps of the changes by `server` that both states have at the same location, in microseconds. See
- * section 6 of the data model.
+ * Returns the timestamps, in microseconds, of the changes from `server` that appear at the same location in both
+ * states. See section 6 of the data model.
  */
 export const commonChanges = (left: EntryState, right: EntryState, server: ServerUuid): ReadonlySet<number> => {
   const common = new CommonChanges(server);

@@ -3,8 +3,8 @@ import type { ChangeId } from "./change-id.js";
 import { hashedUuid, UUID_BYTES, type Uuid, writeUuid } from "./uuid.js";
 
 /**
- * Returns the UUID that an entry gets when it loses `uuid` to an entry created earlier. It is a version 5 UUID (RFC
- * 9562) in the namespace `uuid`. Every node derives the same value, so it needs no replication.
+ * Returns the UUID assigned to an entry when an earlier entry already uses `uuid`. The result is a version 5 UUID (RFC
+ * 9562) in the namespace `uuid`. Every node derives the same UUID, so the assignment does not have to be replicated.
  */
 export const conflictUuid = (uuid: Uuid, createdAt: ChangeId): Uuid => {
   const name = new Uint8Array(UUID_BYTES + 8 + UUID_BYTES);

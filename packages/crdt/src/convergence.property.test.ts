@@ -135,12 +135,15 @@ const shownIn = (state: AttributeState): unknown => {
   return (kind === "register" ? state.register : state.named?.get(kind as NamedKind))?.value;
 };
 
-/** Returns a key for one creation of an entry. The key is the same under the original UUID and the derived UUID. */
+/**
+ * Returns a key that identifies an entry by its UUID and the change that created it. The key is the same whether the
+ * entry is stored under its original UUID or its derived UUID.
+ */
 const identityText = ({ uuid, conflictOf, createdAt }: EntryState): string =>
   `${conflictOf ?? uuid} ${createdAt.ts} ${createdAt.server}`;
 
 /**
- * Checks each change on `holder` that the version vector of `claimer` covers. `claimer` must have that change, or a
+ * Checks each change on `holder` that is covered by `claimer`'s version vector. `claimer` must have that change, or a
  * later change to the same location.
  */
 const expectClaimsHeld = (claimer: ToyReplica, holder: ToyReplica): void => {
@@ -177,8 +180,8 @@ const expectDead = (entries: ReadonlyMap<Uuid, EntryState>, tombstone: EntryStat
 };
 
 /**
- * Finds the state of one creation of an entry. Depending on the replica, it is stored under the original UUID or the
- * derived UUID.
+ * Finds a replica's state of the entry `wanted`. Depending on the replica, the entry is stored under its original UUID
+ * or its derived UUID.
  */
 const stateOfCreation = (entries: ReadonlyMap<Uuid, EntryState>, wanted: EntryState): EntryState | undefined =>
   [...entries.values()].find((state) => identityText(state) === identityText(wanted));

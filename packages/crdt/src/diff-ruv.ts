@@ -5,7 +5,10 @@ import { isEmptyRuv } from "./ruv.js";
 import { ruvSummary } from "./ruv-queries.js";
 import type { ServerUuid } from "./uuid.js";
 
-/** The result of comparing two version vectors: the ranges to supply, or which replica needs a refresh. */
+/**
+ * The result of comparing two version vectors. It either lists the ranges to supply, or indicates which replica needs a
+ * refresh.
+ */
 export type RuvDifference =
   /** The supplier sends `ranges`, which may be empty. */
   | { readonly kind: "supply"; readonly ranges: readonly ChangeRange[] }
@@ -18,7 +21,7 @@ export type RuvDifference =
   /** The version vectors have no server in common, so the replicas belong to different clusters. */
   | { readonly kind: "no-overlap" };
 
-/** The changes of one server after `after`, up to and including `through`. Both are timestamps in microseconds. */
+/** One server's changes with timestamps later than `after`, up to and including `through`. Both are in microseconds. */
 export interface ChangeRange {
   readonly server: ServerUuid;
   readonly after: number;
@@ -26,8 +29,8 @@ export interface ChangeRange {
 }
 
 /**
- * One replica has seen the changes of `server` only up to `seen`, but the other has purged up to `purged`
- * (microseconds).
+ * A gap between two replicas. One has received changes from `server` only up to `seen`, but the other has already
+ * purged up to `purged`. Both are in microseconds.
  */
 export interface ServerLag {
   readonly server: ServerUuid;
@@ -75,7 +78,7 @@ export const lagsBehind = (reader: Ruv, purger: Ruv): ServerLag[] => {
   return lags;
 };
 
-/** Like `differingRows`, but may leave out the rows in which nothing has been purged. */
+/** Like `differingRows`, but may skip rows for which nothing has been purged. */
 function* purgedRows(ruv: Ruv, other: Ruv): Generator<readonly [ServerUuid, RuvRow]> {
   if (!(ruv instanceof PartedRuv && other instanceof PartedRuv)) yield* ruv;
   else if (ruvSummary(ruv).newestPurged > 0)

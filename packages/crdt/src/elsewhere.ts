@@ -4,8 +4,9 @@ import { filteredRegister, mergeRegisters, registerOf } from "./register-state.j
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * The server UUID of the local deletion with which a site (a partial replica) hides an entry that has left its areas.
- * No real server has this UUID, and such a deletion is never replicated. See section 10 of the data model.
+ * The placeholder server UUID for local deletions. A site (a partial replica) uses such a deletion to hide an entry
+ * that has moved out of its areas. No real server has this UUID, and these deletions are never replicated. See section
+ * 10 of the data model.
  */
 export const ELSEWHERE = "00000000-0000-0000-0000-000000000000" as ServerUuid;
 
@@ -19,7 +20,7 @@ export const HANDING_OVER_MICROS = 1;
 export const isElsewhere = (entry: EntryState): boolean =>
   entry.kind === "tombstone" && (entry.deletion.siblings.at(-1) ?? entry.deletion).changeId.server === ELSEWHERE;
 
-/** Hides `entry` behind a local deletion, and keeps all of its content. */
+/** Hides `entry` by adding a local deletion. All of its content is kept. */
 export const asElsewhere = (entry: EntryState, ts = HANDING_OVER_MICROS): Tombstone => {
   const hiding = registerOf([{ changeId: { ts, server: ELSEWHERE }, value: undefined, context: NO_CONTEXT }]);
   const deletion = entry.kind === "tombstone" ? mergeRegisters(entry.deletion, hiding) : hiding;

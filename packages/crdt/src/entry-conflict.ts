@@ -4,16 +4,19 @@ import { lostUpdates } from "./lost-updates.js";
 import { type RegisterState, sameValue, type Version } from "./register-state.js";
 import type { Uuid } from "./uuid.js";
 
-/** A change that lost a merge. It is listed until a later write resolves it. See section 3 of the data model. */
+/**
+ * A conflict caused by a change that lost during a merge. The conflict is reported until a later write resolves it. See
+ * section 3 of the data model.
+ */
 export type EntryConflict = CreationConflict | DeletionConflict | OverwriteConflict;
 
-/** The entry lost its UUID to an entry that was created earlier. */
+/** An entry that was created earlier already uses this entry's UUID. */
 export interface CreationConflict {
   readonly kind: "creation";
   readonly lostUuid: Uuid;
 }
 
-/** The entry was updated on one node while another deleted it. */
+/** The entry was updated on one node while another node deleted it. */
 export interface DeletionConflict {
   readonly kind: "deletion";
   /** The states of the attributes that were changed concurrently with the deletion. */

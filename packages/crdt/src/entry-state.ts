@@ -17,8 +17,8 @@ export interface LiveEntry extends EntryIdentity {
 }
 
 /**
- * A deleted entry. It keeps its content, so that an update that the deletion had not seen can be restored until the
- * tombstone is purged. See section 3 of the data model.
+ * A deleted entry. The tombstone keeps the entry's content, so that an update made concurrently with the deletion can
+ * be restored until the tombstone is purged. See section 3 of the data model.
  */
 export interface Tombstone extends EntryIdentity {
   readonly kind: "tombstone";
@@ -33,7 +33,10 @@ export interface Tombstone extends EntryIdentity {
 /** Returns the change that deleted the entry, which is the earliest of its concurrent deletions. */
 export const deletedAtOf = ({ deletion }: Tombstone): ChangeId => (deletion.siblings.at(-1) ?? deletion).changeId;
 
-/** Identifies one creation of an entry. Nodes can independently create entries with the same UUID. */
+/**
+ * Distinguishes entries that share a UUID, since nodes can independently create entries with the same UUID. Each such
+ * entry is called a "creation".
+ */
 export interface EntryIdentity {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
@@ -55,8 +58,9 @@ export const newestChangeOfEntry = (entry: EntryState): ChangeId => {
 };
 
 /**
- * Returns the tombstone for a deletion at `changeId` by a writer that has seen all of `entry`. If `entry` is already a
- * tombstone, the new deletion also covers the updates that the earlier deletions had not seen.
+ * Returns the tombstone that results when a writer that has seen all of `entry` deletes it with the ID `changeId`. If
+ * `entry` is already a tombstone, the new deletion also covers the updates that were concurrent with the earlier
+ * deletions.
  */
 export const deletedEntry = (entry: EntryState, changeId: ChangeId): Tombstone => {
   const { uuid, createdAt, conflictOf, attributes } = entry;

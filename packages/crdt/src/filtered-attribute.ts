@@ -6,7 +6,10 @@ import { type RegisterState, unseenRegister } from "./register-state.js";
 import { isUnseen, type Seen } from "./ruv.js";
 import type { SetElement } from "./set-state.js";
 
-/** Selects the parts of an attribute to keep. `other` is the corresponding part of a second state of the attribute. */
+/**
+ * Selects which parts of an attribute to keep. In each method, `other` is the corresponding part of a second state that
+ * is used for comparison.
+ */
 export interface AttributeFilter {
   /** Filters the state of a register, a map key or a custom merge type, and returns the part to keep. */
   register(state: RegisterState, other: RegisterState | undefined): RegisterState | undefined;
@@ -60,7 +63,7 @@ export const unseenAttribute = (state: AttributeState, seen: Seen): AttributeSta
     element: (element) => (isUnseen(element.changeId, seen) ? element : undefined),
     total: (change) => isUnseen(change, seen),
   });
-  // Send the states of all merge types, because the consumer may have purged the element tombstones that keep an older
-  // merge type hidden.
+  // Send the states of all merge types. Element tombstones may be hiding an older merge type, and the consumer may
+  // already have purged those tombstones.
   return unseen && kindsOf(state) > 1 ? state : unseen;
 };

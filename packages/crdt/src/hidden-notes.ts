@@ -4,9 +4,9 @@ import type { ServerUuid } from "./uuid.js";
 import type { Value } from "./value.js";
 
 /*
- * A hidden note is metadata that is stored in an attribute, and replicates with it like a custom merge type. Released
- * nodes therefore store and forward even the types of note that they do not recognise. This file declares every type of
- * note.
+ * A hidden note is metadata that is stored in an attribute, and is replicated in the same way as a custom merge type.
+ * Older versions therefore store and forward notes even if they do not recognise the note's type. This file declares
+ * every note type.
  */
 
 /**
@@ -48,8 +48,8 @@ export const ASSIGNED: NamedKind = "x.concordat/assigned";
 export const STANDING: NamedKind = "x.concordat/standing";
 
 /**
- * A hidden note that collects the original change IDs of rewritten values (the `STANDING` notes) when several creations
- * of one UUID are read as one entry. This note is never stored in an individual creation, and does not affect the
+ * A hidden note that collects the original change IDs of rewritten values (the `STANDING` notes) when several entries
+ * that share a UUID are read as one entry. This note is never stored in the individual entries, and does not affect the
  * entry's version.
  *
  * @internal
@@ -57,7 +57,7 @@ export const STANDING: NamedKind = "x.concordat/standing";
 export const COMBINED_STANDING: NamedKind = "x.concordat/united-standing";
 
 /**
- * A hidden note on a reference to a UUID that was created more than once. The note identifies which of those creations
+ * A hidden note on a reference whose target UUID was created more than once. The note identifies which of those entries
  * is stored under the original UUID. Without this note, older versions hide the reference. Its value is a list of rows
  * `[target, time of its creation, time of the reference]`.
  *
@@ -66,39 +66,39 @@ export const COMBINED_STANDING: NamedKind = "x.concordat/united-standing";
 export const MEANT: NamedKind = "x.concordat/meant";
 
 /**
- * A hidden note on the area attribute of a child entry, whose area follows its parent's. Its value is `[uuid of the
- * parent, time of the parent's area]`. The note prevents a node with a stale copy of the parent from moving the child
- * back to its previous area. See section 10 of the data model.
+ * A hidden note on the area attribute of a child entry, which always stays in the same area as its parent. Its value is
+ * `[uuid of the parent, time of the parent's area]`. The note prevents a node with a stale copy of the parent from
+ * moving the child back to its previous area. See section 10 of the data model.
  *
  * @internal
  */
 export const FOLLOWS: NamedKind = "x.concordat/follows";
 
 /**
- * A hidden note on an entry's area attribute. If the same UUID was created several times, a creation that has this note
- * is merged into the visible entry only if both are in the same area. See section 10 of the data model.
+ * A hidden note on an entry's area attribute. If several entries were created with the same UUID, an entry with this
+ * note is merged into the visible entry only if both are in the same area. See section 10 of the data model.
  *
  * @internal
  */
 export const APART: NamedKind = "x.concordat/apart";
 
 /**
- * A hidden note on a restored entry. It lists the earlier creations of the entry from which its values were copied. Its
- * value is `[role, is deleted, [[time, server, role], ...]]`. See section 11 of the data model.
+ * A hidden note on a restored entry. It lists the earlier incarnations of the entry from which the values were copied.
+ * Its value is `[role, is deleted, [[time, server, role], ...]]`. See section 11 of the data model.
  *
  * @internal
  */
 export const LINE: NamedKind = "x.concordat/line";
 
 /**
- * Describes how the changes of a writer are reissued, after a fork or because their timestamps were in the future.
+ * Describes how a writer's changes are reissued, either after a fork or because their timestamps were in the future.
  *
  * @internal
  */
 export interface Restamping {
-  /** Returns the new time for each timestamp, which may be unchanged. */
+  /** Maps a timestamp to its new value, which may be the same. */
   readonly timeOf: (micros: number) => number;
-  /** Returns the new ID of a change, which may be unchanged. */
+  /** Maps a change ID to its new value, which may be the same. */
   readonly changeOf: (changeId: ChangeId) => ChangeId;
 }
 
@@ -111,18 +111,20 @@ export interface HiddenNote {
   /** Returns the note's value with its timestamps and change IDs updated, after the writer's changes were reissued. */
   readonly restamped: (value: Value, how: Restamping) => Value;
   /**
-   * What happens to the note when several creations of a UUID are combined into one entry. An `applied` note affects
-   * only the creation that stores it. `merged` notes are collected from all creations, and affect the combined entry.
+   * What happens to the note when several entries that share a UUID are combined into one entry. An `applied` note
+   * affects only the entry that stores it. `merged` notes are collected from all of the entries, and affect the
+   * combined entry.
    */
   readonly combined: "applied" | "merged";
   /**
    * What happens to the note when a deleted entry is restored. A `kept` note is copied to the restored entry with its
-   * change ID. A `rebuilt` note is recomputed from the notes in all earlier creations of the entry.
+   * change ID. A `rebuilt` note is recomputed from the notes in all earlier incarnations of the entry.
    */
   readonly copied: "kept" | "rebuilt" | "dropped";
   /**
-   * What happens to the note when a rejoin gives a new change ID to a value that arrived after a purge. A note that is
-   * valid only with its original change ID is `duplicated`, so that the original stays as a concurrent version.
+   * What happens to the note when a value arrives after a purge and is assigned a new change ID during a rejoin. A note
+   * that is valid only with its original change ID is `duplicated`, so that the original remains as a concurrent
+   * version.
    */
   readonly rewritten: "replaced" | "duplicated";
 }
@@ -142,16 +144,16 @@ const inEachRow =
     (rows as readonly Value[]).map((row) => restamp(row, how));
 
 /**
- * Restamps the rows `[key, step, amount]` whose step is a timestamp. A row with a future timestamp would otherwise win
- * over all later rows.
+ * Updates the step in each `[key, step, amount]` row where the step is a timestamp. A row with a future timestamp would
+ * otherwise win over all later rows.
  */
 const stepsWhere = (isTime: RegExp): Restamp =>
   inEachRow((row, how) => (isTime.test((row as readonly string[])[0] ?? "") ? timesAt(1)(row, how) : row));
 
 /**
- * Restamps the time in a `FOLLOWS` note, but never increases it. If another node wrote the parent's area attribute,
- * that write keeps its timestamp, and a later time in the note would stop the child from following the parent's next
- * move.
+ * Updates the timestamp in a `FOLLOWS` note, but never increases it. If another node wrote the parent's area attribute,
+ * that write keeps its timestamp. A later timestamp in the note would then stop the child from following the parent's
+ * next move.
  */
 const restampedParent: Restamp = (cells, how) =>
   timesAt(1)(cells, { ...how, timeOf: (micros) => Math.min(micros, how.timeOf(micros)) });

@@ -19,15 +19,16 @@ export interface BothSeen {
 }
 
 /**
- * Merges two replicas' complete states for the same creation of an entry, even if each replica has purged removals that
- * the other has never seen. Returns `ours` itself if it already contains everything. See section 6 of the data model.
+ * Merges two replicas' complete states of the same entry (same UUID and same creating change), even if each replica has
+ * purged removals that the other has never seen. Returns `ours` itself if it already contains everything. See section 6
+ * of the data model.
  *
- * A value that one side has seen but no longer has must have been removed or replaced there, so it is dropped. Removals
- * and deletions are always kept, because only a purge discards them. A counter total is also kept if it is missing from
- * a live entry on one side.
+ * If one replica has seen a value but no longer stores it, the value must have been removed or replaced on that
+ * replica, so it is dropped. Removals and deletions are always kept, because only a purge discards them. A counter
+ * total is also kept if it is missing from a live entry on one side.
  *
- * @param missed If given, a value gets a new change ID if it could lose to a removal that the other side has already
- * purged.
+ * @param missed If provided, a value is assigned a new change ID if it could lose to a removal that the other replica
+ * has already purged.
  * @throws DuplicateChangeError if one change ID has two values.
  */
 export const joinedEntry = (
@@ -50,17 +51,17 @@ interface SentTombstone {
   readonly sent: Tombstone;
   /** The changes that the supplier has seen. */
   readonly seen: Seen;
-  /** The time up to which the receiving replica has purged the removals of each server. */
+  /** For each server, the time up to which the receiving replica has purged that server's removals. */
   readonly purged?: Seen;
 }
 
 /**
- * Rewrites a deletion with a new change ID from `nextChange` if the supplier and this replica would otherwise list
- * different lost updates. `held` is this replica's merged state, and `sent` is the supplier's tombstone. The rewrite is
- * needed because the supplier never requests changes that its version vector `seen` covers.
+ * Rewrites a deletion with a new change ID from `nextChange` if the supplier and this replica would otherwise report
+ * different lost updates. `held` is this replica's merged state, and `sent` is the supplier's tombstone. A new change
+ * ID is needed because the supplier never requests changes that its version vector `seen` already covers.
  *
- * The deletion is also rewritten if `sent` brings back a deletion that this replica had purged. Other replicas may have
- * purged it too, and would never request it again. See section 6 of the data model.
+ * The deletion is also rewritten if `sent` reintroduces a deletion that this replica had purged. Other replicas may
+ * have purged that deletion too, and would never request it again. See section 6 of the data model.
  */
 export const settledDeletion = (
   held: Tombstone,
@@ -68,7 +69,8 @@ export const settledDeletion = (
   nextChange: () => ChangeId,
 ): EntryState | undefined => {
   if (purged && bringsPurgedDeletion(sent, held, purged)) return renewedRemovals(held, () => true, nextChange());
-  // A tombstone without a lost update may be only a delta, so it cannot be compared.
+  // If the tombstone has no lost update, the supplier may have sent only a delta, which cannot be compared with the
+  // full local state.
   if (!lostUpdates(sent)) return undefined;
   const coming = changesBeyond(held, seen);
   const there = withoutMarks(coming ? mergeEntry(sent, coming) : sent);
@@ -79,8 +81,8 @@ export const settledDeletion = (
 };
 
 /**
- * Returns whether `sent` contains a deletion that this replica has already purged, while the local tombstone `held`
- * still exists because it has another deletion and a lost update.
+ * Returns whether `sent` contains a deletion that this replica has already purged. The local tombstone `held` can still
+ * exist in that case, because it contains another deletion and a lost update.
  */
 const bringsPurgedDeletion = (sent: Tombstone, held: Tombstone, purged: Seen): boolean => {
   const deletions = versionsOf(sent.deletion).map(({ changeId }) => changeId);
@@ -94,12 +96,12 @@ const bringsPurgedDeletion = (sent: Tombstone, held: Tombstone, purged: Seen): b
 };
 
 /**
- * Returns the state to keep for an entry that the other replica has seen, deleted and purged, or `undefined` to drop
- * it.
+ * Returns the state to keep for an entry that the other replica has seen, deleted and purged, or `undefined` if the
+ * entry should be dropped.
  *
- * A value, element or increment that the other replica had not seen becomes a lost update. The deletion then gets a new
- * change ID from `nextChange`. The server in that change ID must not have written any of those updates. See section 6
- * of the data model.
+ * Any value, element or increment that the other replica had not seen becomes a lost update. In that case, the deletion
+ * is assigned a new change ID from `nextChange`. The server in that change ID must not have written any of those
+ * updates. See section 6 of the data model.
  *
  * @param seen The changes that the other replica has seen.
  */
@@ -124,8 +126,8 @@ export const losesUpdates = (entry: EntryState, seen: Seen): boolean =>
     : [...entry.attributes.values()].some((state) => hasUnseenValue(state, seen));
 
 /**
- * Drops the values that the other replica has seen (according to `seen`) but no longer has in its state `other`.
- * Returns `entry` itself if there are none.
+ * Drops the values that the other replica has seen (according to `seen`) but that are missing from its state `other`.
+ * Returns `entry` itself if there are no such values.
  */
 const withoutRemoved = (entry: EntryState, other: EntryState, seen: Seen): EntryState => {
   const isLeft = (changeId: ChangeId, held: readonly Pick<CausalChange, "changeId">[]): boolean =>

@@ -93,7 +93,9 @@ const playAndRecord = (steps: readonly ToyStep[]): { replicas: ToyReplica[]; all
   return { replicas, allWrites };
 };
 
-/** Returns, for each location, the writes that no other write had seen. Exactly these writes must survive. */
+/**
+ * Returns, for each location, the writes that no later write has superseded. These writes must survive, and no others.
+ */
 const unknownToOthers = (allWrites: readonly RecordedWrite[]): Map<string, string[]> => {
   const left = new Map<string, string[]>();
   for (const { place, change } of allWrites) {

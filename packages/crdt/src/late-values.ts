@@ -10,7 +10,7 @@ import { type RegisterState, registerOf, versionsOf } from "./register-state.js"
 import { isUnseen, type Ruv, type Seen } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
-/** The removals that one of two replicas has purged and the other has never seen. */
+/** The removals that one replica has purged and the other replica has never seen. */
 export interface MissedRemovals {
   readonly byUs: readonly ServerLag[];
   readonly byThem: readonly ServerLag[];
@@ -51,9 +51,9 @@ export interface Purger {
 
 /**
  * Rewrites the late values in `entry`, or returns `undefined` if there are none. A value is late if it reaches the
- * other replica only after that replica has purged newer removals. One of those removals may beat the value, and other
- * replicas may still have that removal. Giving the values a new change ID makes them visible on all replicas. See
- * section 6 of the data model.
+ * other replica only after that replica has purged newer removals. One of those removals may take precedence over the
+ * value, and may still exist on other replicas. Assigning a new change ID makes the late values visible on all
+ * replicas. See section 6 of the data model.
  */
 export const lateValues = (
   entry: LiveEntry,
@@ -76,8 +76,8 @@ export const lateValues = (
     const there = held.attributes.get(name);
     const rewritten = filteredAttribute(rewritable(state), filter, there);
     const late = rewritten && keepingOriginalNotes(rewritten);
-    // A counter that arrived after a purge also needs a new change, because a removal in another merge type would
-    // otherwise hide the counter.
+    // A counter that arrived after a purge also needs a new change. Otherwise, a removal stored under another merge
+    // type would hide the counter.
     const isCounted = !there && [...(state.counter?.totals ?? [])].some(([server, { ts }]) => isLate({ server, ts }));
     if (isCounted) attributes.set(name, { ...late, counter: nothingCounted(lateChange()) });
     else if (late) attributes.set(name, late);
@@ -86,8 +86,9 @@ export const lateValues = (
 };
 
 /**
- * Returns the part of an attribute that can get a new change ID without changing the attribute's value. This matters if
- * an attribute has both a plain value and a set or a map, because their change IDs determine which of them wins.
+ * Returns the part of an attribute that can be assigned a new change ID without changing the attribute's value. This
+ * matters if an attribute has both a plain value and a set or a map, because their change IDs determine which of them
+ * wins.
  */
 const rewritable = (state: AttributeState): AttributeState => {
   const { register, set, map } = state;

@@ -3,7 +3,7 @@ import { type PartedRuv, packedRowsOf } from "./parted-ruv.js";
 import type { RuvRow } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
-/** All writer UUIDs of one node end with the same two 32-bit words. */
+/** All of a node's writer UUIDs end with the same two 32-bit words. */
 const [NODE_HIGH, NODE_LOW] = [2, 3];
 
 /**

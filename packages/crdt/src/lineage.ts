@@ -1,6 +1,6 @@
 /**
- * A running hash over one server's commits. Only that server computes it, and other replicas copy it. Different hashes
- * for the same timestamp reveal a disk that was rolled back or cloned. See sections 4 and 6 of the data model.
+ * A running hash over one server's commits. Only that server computes the hash, and other replicas copy it. Different
+ * hashes for the same timestamp indicate that a disk was rolled back or cloned. See sections 4 and 6 of the data model.
  */
 export interface Lineage {
   /** The timestamp of the last change that the hash includes, in microseconds. */

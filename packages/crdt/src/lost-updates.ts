@@ -8,9 +8,9 @@ import { filteredRegister, type RegisterState, type Version, versionsOf } from "
 import { isUnseen, type Seen } from "./ruv.js";
 
 /**
- * Returns the attributes that have values, elements or increments that none of the entry's deletions had seen. Returns
- * `undefined` if there are none, or if a site has hidden the entry. Removals never count as lost updates. See section 3
- * of the data model.
+ * Returns the attributes with lost updates: values, elements or increments that were concurrent with all of the entry's
+ * deletions. Returns `undefined` if there are none, or if a site has hidden the entry. Removals are never treated as
+ * lost updates. See section 3 of the data model.
  */
 export const lostUpdates = (tombstone: Tombstone): ReadonlyMap<string, AttributeState> | undefined => {
   if (isElsewhere(tombstone)) return undefined;
@@ -42,7 +42,8 @@ export const undeletedEntry = ({ deletion, ...tombstone }: Tombstone): LiveEntry
 };
 
 /**
- * Returns the creations of a UUID that were deleted by the same change as `tombstone`, including `tombstone` itself.
+ * Returns the entries that share a UUID with `tombstone` and were deleted by the same change, including `tombstone`
+ * itself.
  */
 export const deletedWith = (tombstone: Tombstone, creations: readonly EntryState[]): Tombstone[] => {
   const isSame = ({ changeId }: Version) =>

@@ -10,10 +10,11 @@ export const sameCreation = (left: Pick<EntryState, "createdAt">, right: Pick<En
   compareChangeIds(left.createdAt, right.createdAt) === 0;
 
 /**
- * Merges two states of the same creation of an entry. Returns `local` itself if it already contains `incoming`.
+ * Merges two states of the same entry (same UUID and same creating change). Returns `local` itself if it already
+ * contains `incoming`.
  *
  * A tombstone wins over a live entry, and concurrent deletions are all kept. Attributes are merged even in a tombstone,
- * so that updates that the deletion had not seen are preserved.
+ * which preserves updates that were concurrent with the deletion.
  *
  * The merge is commutative, associative and idempotent. Unless `local` changes, it takes time proportional to the size
  * of `incoming`. See section 3 of the data model.
@@ -41,8 +42,8 @@ export const mergeEntry = (local: EntryState, incoming: EntryState): EntryState 
 };
 
 /**
- * Returns the state to store for an entry whose UUID is taken by an entry created earlier. The entry keeps its change
- * IDs, gets a derived UUID that is the same on all nodes, and records the lost UUID in `conflictOf`.
+ * Returns the state to store for an entry whose UUID is already used by an earlier entry. The entry keeps its change
+ * IDs, is assigned a derived UUID that is the same on all nodes, and records its original UUID in `conflictOf`.
  */
 export const asConflict = <E extends EntryState>(state: E): E => ({
   ...state,
@@ -50,7 +51,7 @@ export const asConflict = <E extends EntryState>(state: E): E => ({
   conflictOf: state.uuid,
 });
 
-/** Switches `state` between the two UUIDs that it can have, the original one and the derived one. */
+/** Switches `state` from its original UUID to its derived UUID, or vice versa. */
 export const underOtherUuid = <E extends EntryState>(state: E): E =>
   state.conflictOf === undefined ? asConflict(state) : { ...state, uuid: state.conflictOf, conflictOf: undefined };
 

@@ -8,8 +8,8 @@ export type NamedKind = `${string}.${string}/${string}`;
 export const KIND_NAME_BYTES_MAX = 100;
 
 /**
- * Matches a domain with at least two labels, a slash and a name. Only lower-case ASCII is allowed, to prevent
- * look-alikes.
+ * Matches a domain with at least two labels, followed by a slash and a name. Only lower-case ASCII is allowed, to
+ * prevent look-alike names.
  */
 const FORM = /^[a-z0-9-]+(?:\.[a-z0-9-]+)+\/[a-z0-9._-]+$/;
 
@@ -17,8 +17,8 @@ const FORM = /^[a-z0-9-]+(?:\.[a-z0-9-]+)+\/[a-z0-9._-]+$/;
 export const isNamedKind = (text: string): text is NamedKind => text.length <= KIND_NAME_BYTES_MAX && FORM.test(text);
 
 /**
- * The states of custom merge types. Each is merged like a register, so all concurrent versions are kept. Only an
- * application that knows the type combines their values. See section 2 of the data model.
+ * The states of custom merge types. Each is merged like a register, so all concurrent versions are kept. The values are
+ * combined only by an application that implements the type. See section 2 of the data model.
  */
 export type NamedStates = ReadonlyMap<NamedKind, RegisterState>;
 

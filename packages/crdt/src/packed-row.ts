@@ -40,7 +40,7 @@ const writeNumber = (words: Int32Array, at: number, value: number): void => {
 export const seenOf = (row: PackedRow): number => numberAt(row, SEEN);
 export const purgedOf = (row: PackedRow): number => numberAt(row, PURGED);
 
-/** Returns whether a row covers no changes. Such a row is equivalent to a missing one. */
+/** Returns whether a row covers no changes. Such a row is equivalent to a missing row. */
 export const isBlank = (row: PackedRow): boolean => seenOf(row) === 0 && purgedOf(row) === 0;
 
 /** Returns whether two rows have the same values. Their UUIDs are not compared. */

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { claimedRows, diffRuv, NO_LINEAGE, PartedRuv, type Ruv, type RuvRow, type ServerUuid } from "./index.js";
 
-/** Generates a few server UUIDs, some of which fall into the same part. */
+/** Generates a few server UUIDs, some of which belong to the same part of the version vector. */
 const server = fc
   .tuple(fc.constantFrom("00", "0f", "a0", "ff"), fc.constantFrom("1", "2", "3"))
   .map(([part, last]) => `${part}000000-0000-4000-8000-00000000000${last}` as ServerUuid);

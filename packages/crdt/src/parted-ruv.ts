@@ -7,14 +7,17 @@ import type { ServerUuid } from "./uuid.js";
 /** The number of parts in a version vector, one for each possible first byte of a server UUID. */
 export const RUV_PARTS = 256;
 
-/** The rows of one part. */
+/** The rows in one part of a version vector. */
 export type RuvPart = ReadonlyMap<ServerUuid, RuvRow>;
 
-/** The rows of a vector. No server has a row in both trees. */
+/** The rows of a version vector, split into two trees. No server has a row in both trees. */
 export interface RuvTrees {
-  /** The rows of the servers in a database's table. A vector never adds servers to that table. */
+  /** The rows for servers that are in the database's server table. A vector never adds servers to that table. */
   readonly known: RowTree;
-  /** The rows of other servers, in a table that belongs to this vector and to those derived from it. */
+  /**
+   * The rows for all other servers. They use a separate server table, which is shared by this vector and the vectors
+   * derived from it.
+   */
   readonly foreign: RowTree;
 }
 
@@ -27,8 +30,8 @@ export let ruvOfTrees: (known: RowTree, foreign?: RowTree) => PartedRuv;
 
 /**
  * An immutable version vector that shares unchanged pages of packed rows with the vector that it was derived from. The
- * cost of a commit or comparison therefore depends on the changed rows, and not on how many servers the domain has ever
- * had. Iterating over all rows is slow, because it creates a string and two objects for each.
+ * cost of a commit or comparison therefore depends on the number of changed rows, and not on how many servers the
+ * domain has ever had. Iterating over all rows is slow, because it allocates a string and two objects per row.
  */
 export class PartedRuv implements ReadonlyMap<ServerUuid, RuvRow> {
   static readonly EMPTY = new PartedRuv({ known: NO_ROWS, foreign: NO_ROWS });

@@ -2,8 +2,8 @@ import { type AttributeState, kindsOf } from "./attribute-state.js";
 import type { EntryState } from "./entry-state.js";
 
 /**
- * Returns whether an entry is live, has no UUID conflict, and has only registers with a single value. Most entries are
- * plain, which means that they have nothing to purge and no conflicts.
+ * Returns whether an entry is plain: it is live, has no UUID conflict, and contains only single-value registers. Most
+ * entries are plain, and a plain entry has no conflicts and nothing to purge.
  */
 export const isPlainEntry = (entry: EntryState): boolean => {
   if (entry.kind !== "live" || entry.conflictOf !== undefined) return false;

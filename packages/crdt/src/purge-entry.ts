@@ -17,7 +17,7 @@ export interface PurgedEntry {
   readonly purged: ReadonlyMap<ServerUuid, number>;
 }
 
-/** Decides whether a deletion or element tombstone may be purged. `context` holds the changes that it removed. */
+/** Decides whether a deletion or element tombstone may be purged. `context` contains the changes that it removed. */
 export type IsDue = (change: ChangeId, context: CausalContext) => boolean;
 
 /**
@@ -28,8 +28,8 @@ export type IsDue = (change: ChangeId, context: CausalContext) => boolean;
  * - A deletion that is not due yet is purged early if a deletion with the same timestamp is due. Such a deletion may
  *   have been moved to a new server UUID and then reappeared under the old UUID, where no version vector would ever
  *   cover it.
- * - An element tombstone that beat a concurrent write is kept until a later write resolves the conflict.
- * - Element tombstones are kept in an attribute with several merge types, because they may hide another type.
+ * - An element tombstone that won over a concurrent write is kept until a later write resolves the conflict.
+ * - Element tombstones are kept in an attribute with several merge types, because they may be hiding another type.
  * - Element tombstones are also purged inside a deleted entry, because another node may have purged them before the
  *   deletion arrived.
  *

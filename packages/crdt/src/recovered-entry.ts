@@ -15,8 +15,8 @@ import type { ServerUuid, Uuid } from "./uuid.js";
 /** The information about the replica that `recoveredStates` needs. */
 export interface RecoveryContext {
   /**
-   * The changes that this replica has seen. For a server UUID that was withdrawn after a fork, only changes up to the
-   * fork point count as seen.
+   * The changes that this replica has seen. For a server UUID that was withdrawn after a fork, this includes only the
+   * changes up to the fork point.
    */
   readonly seen: Seen;
   readonly changeId: ChangeId;
@@ -40,8 +40,8 @@ export const placesOfRecovery = (discarded: EntryState): readonly Uuid[] => {
  * Returns the states to write in order to recover a discarded entry. The result is empty if nothing is missing, or if
  * the entry was replaced by a writer that had already seen it.
  *
- * Changes keep their timestamps, and get the same IDs on every node and in every attempt. Newer values therefore
- * survive, and no increment is counted twice.
+ * Recovered changes keep their timestamps, and are assigned the same IDs on every node and in every attempt. Recovery
+ * therefore never overwrites a newer value or counts an increment twice.
  *
  * @param held The existing states for the UUIDs from `placesOfRecovery`.
  */
@@ -55,7 +55,8 @@ export const recoveredStates = (
   const same = held.find((state) => sameCreation(state, discarded));
   if (same) return withLacking(same, discarded, context);
   if (isUnseen(discarded.createdAt, seen)) return placed(discarded, held);
-  // The entry was deleted and purged. All nodes consider its changes already seen, so they need new change IDs.
+  // The entry was deleted and purged. Every node's version vector already covers its changes, so they need new change
+  // IDs in order to replicate.
   if (!losesUpdates(discarded, seen)) return [];
   const again = announcedAgain(discarded);
   const before = held.find((state) => sameCreation(state, again));
@@ -70,11 +71,12 @@ const withLacking = (
   { changeId, seen }: RecoveryContext,
 ): readonly EntryState[] => {
   const { uuid, conflictOf } = same;
-  // Changes that this replica has seen are either present, or were replaced, removed or purged.
+  // Skip the changes that this replica has already seen. They are either still present, or were replaced, removed or
+  // purged.
   const lacking = changesBeyond({ ...discarded, uuid, conflictOf }, seen);
   const merged = lacking ? mergeUnlessContradictory(same, lacking) : same;
   if (merged === same) return [];
-  // Keep the original change IDs of removals, because a removal with a later ID would beat newer writes.
+  // Keep the original change IDs of removals, because a removal with a later ID would override newer writes.
   if (merged.kind === "live") return [merged];
   // Give the deletion a new change ID. No version vector will cover the old ID, so the deletion could otherwise never
   // be purged.
@@ -84,8 +86,8 @@ const withLacking = (
 };
 
 /**
- * Stores a state under its original UUID, or as a conflict entry if that UUID is taken. The commit later gives the UUID
- * to the earliest entry.
+ * Stores a state under its original UUID, or as a conflict entry if that UUID is already in use. The commit later
+ * assigns the original UUID to the oldest entry.
  */
 const placed = (state: EntryState, held: readonly EntryState[]): readonly EntryState[] => {
   const uuid = state.conflictOf ?? state.uuid;

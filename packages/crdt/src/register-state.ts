@@ -10,8 +10,8 @@ export interface Version extends CausalChange {
 }
 
 /**
- * A last-writer-wins register: the latest write, which is visible, and the concurrent writes that lost to it. A write
- * that has seen all of them replaces them.
+ * A last-writer-wins register. It stores the latest write, which is visible, and the concurrent writes that lost. A new
+ * write that has seen all of these versions replaces them.
  */
 export interface RegisterState extends Version {
   /** The concurrent writes that lost, newest first. */
@@ -89,8 +89,8 @@ export const registerOf = ([newest, ...siblings]: readonly [Version, ...Version[
 const plain = ({ changeId, value, context }: Version): Version => ({ changeId, value, context });
 
 /**
- * Merges two registers, keeping the versions that no other version had seen. The latest one is visible. This is a
- * semilattice join, because the happened-before relation is transitive.
+ * Merges two registers, keeping only the versions that no other version supersedes. The latest version is visible. This
+ * is a semilattice join, because the happened-before relation is transitive.
  *
  * @throws DuplicateChangeError if one change ID has two values, which means that two replicas share a server UUID.
  */
@@ -125,8 +125,8 @@ export const filteredRegister = (
 };
 
 /**
- * Returns the whole register if the consumer has not seen one of its versions, because the consumer may have purged the
- * removal that beat that version.
+ * Returns the whole register if any of its versions is new to the consumer. The other versions are needed too, because
+ * the new version may have lost to a removal that the consumer has already purged.
  */
 export const unseenRegister = (state: RegisterState, seen: Seen): RegisterState | undefined =>
   isUnseen(state.changeId, seen) || state.siblings.some(({ changeId }) => isUnseen(changeId, seen)) ? state : undefined;

@@ -16,9 +16,9 @@ import type { ServerUuid } from "./uuid.js";
  * all changes in `entry`. This prevents them from being purged before all nodes have received them. Returns `entry`
  * itself if nothing is due.
  *
- * An element tombstone is left unchanged if it beat a concurrent write or its attribute has several merge types,
- * because it is then not purged. Element tombstones in a deleted entry are left unchanged too, because the deletion
- * covers them. See section 6 of the data model.
+ * An element tombstone is left unchanged if it won over a concurrent write or its attribute has several merge types,
+ * because such a tombstone is not purged. Element tombstones in a deleted entry are left unchanged too, because the
+ * deletion covers them. See section 6 of the data model.
  */
 export const renewedRemovals = (
   entry: EntryState,
@@ -62,12 +62,12 @@ const renewedTombstones = (
 };
 
 /**
- * Recreates the removals that a replica has purged, as new changes by `changeId.server`. Returns `undefined` if
- * nothing was removed. See section 6 of the data model.
+ * Recreates the removals that a replica has purged, as new changes by `changeId.server`. Returns `undefined` if nothing
+ * was removed. See section 6 of the data model.
  *
- * Any value in `theirs` that the replica has seen but no longer has in `ours` must have been removed. If `ours` is
- * missing, the whole entry was deleted. Changes that the replica had not seen survive or become lost updates. Each
- * removal is timestamped immediately after the value that it removes, so that it does not beat later writes.
+ * If the replica has seen a value in `theirs` but the value is missing from `ours`, it must have been removed. If
+ * `ours` is missing, the whole entry was deleted. Changes that the replica had not seen survive or become lost updates.
+ * Each removal is timestamped immediately after the value that it removes, so later writes still win.
  */
 export const purgedRemovals = (
   theirs: EntryState,
@@ -98,9 +98,9 @@ export const deletedAgain = (entry: EntryState, seen: Seen, changeId: ChangeId):
 };
 
 /**
- * Deletes `entry` with the ID `changeId`. The deletion covers the same changes as the deletion in the tombstone
- * `before`. `before` is the same entry as it was stored before its creation was reissued under a new server UUID to
- * heal a fork. See section 6 of the data model.
+ * Deletes `entry` with the change ID `changeId`. The new deletion covers the same changes as the deletion in the
+ * tombstone `before`. That tombstone is the old state of the same entry, from before a fork repair reissued the entry
+ * under a new server UUID. See section 6 of the data model.
  */
 export const deletedAsBefore = (entry: EntryState, before: Tombstone, changeId: ChangeId): EntryState => {
   const known = knownToAny(before);
@@ -109,9 +109,9 @@ export const deletedAsBefore = (entry: EntryState, before: Tombstone, changeId: 
 };
 
 /**
- * Copies the removals from `before` to `entry`. `before` is the same entry as it was created under a server UUID that
- * has since been withdrawn. Readers see both states as one entry, but a removal hides only the values in the state that
- * stores the removal. Returns `entry` itself if nothing is removed. See section 6 of the data model.
+ * Copies the removals from `before` to `entry`. `before` is the old state of the same entry, created under a server
+ * UUID that has since been withdrawn. Readers see both states as one entry, but a removal hides values only in the
+ * state that contains it. Returns `entry` itself if nothing is removed. See section 6 of the data model.
  */
 export const removedAsBefore = (entry: EntryState, before: EntryState, nextChange: () => ChangeId): EntryState => {
   const isRemovedBy = (removal: CausalChange, { ts, server }: ChangeId): boolean =>
@@ -135,7 +135,7 @@ export const removedAsBefore = (entry: EntryState, before: EntryState, nextChang
   return mergeEntry(entry, { ...entry, attributes });
 };
 
-/** Replaces the deletions that are due for purging with a single deletion that has seen the same changes. */
+/** Replaces the deletions that are due for purging with a single deletion that covers the same changes. */
 const renewedDeletion = (
   deletion: RegisterState,
   isDue: (changeId: ChangeId) => boolean,

@@ -9,7 +9,10 @@ const BRANCH_BITS = 7;
 const PAGE_ROWS = 1 << PAGE_BITS;
 const BRANCH_PAGES = 1 << BRANCH_BITS;
 
-/** The sentinel in the first 32-bit word of a missing row. No valid timestamp starts with this value. */
+/**
+ * The sentinel value that marks a missing row, stored in the row's first 32-bit word. No valid timestamp starts with
+ * this value.
+ */
 const ABSENT = -1;
 
 interface Page {
@@ -25,7 +28,7 @@ interface Branch {
   summary: RowSummary | undefined;
 }
 
-/** Decides from the summary of a branch or page whether its rows have to be visited. */
+/** Uses the summary of a branch or page to decide whether its rows have to be visited. */
 export type IsVisited = (summary: RowSummary) => boolean;
 
 const NO_WORDS = new Int32Array(0);

@@ -5,9 +5,8 @@ import type { Ruv, RuvRow } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
 /*
- * These functions answer questions about a version vector without reading all of its rows. They rely on the summaries
- * of its pages, and on the fact that neighbouring rows usually have similar times. A vector that is not a `PartedRuv`
- * is converted first.
+ * These functions query a version vector without reading all of its rows. They rely on the page summaries, and on the
+ * fact that neighbouring rows usually have similar timestamps. A vector that is not a `PartedRuv` is converted first.
  */
 
 /**
@@ -94,8 +93,8 @@ export function* rowsAfter(ruv: Ruv, micros: number): Generator<[ServerUuid, Ruv
  */
 export const newestRows = (ruv: Ruv, count: number): [ServerUuid, RuvRow][] => {
   const parted = PartedRuv.of(ruv);
-  // Each page has at least one row with the page's latest time, so at least `count` rows are no older than the
-  // `count`th latest page time.
+  // Sort the pages by their latest timestamp, and use the timestamp of page number `count` as a lower bound. Each of
+  // the first `count` pages has at least one row at or above that bound, so enough rows qualify.
   const pageTimes = Object.values(treesOf(parted)).flatMap((tree) => tree.newestSeenOfPages());
   const from = pageTimes.sort((one, other) => other - one)[count - 1] ?? 0;
   const rows = [...rowsAfter(parted, from)].sort(([, one], [, other]) => other.seen - one.seen).slice(0, count);
@@ -123,8 +122,8 @@ export const newestSeen = (ruv: Ruv, isMeant?: (server: ServerUuid) => boolean):
 const NEWEST_ROWS_FIRST = 8;
 
 /**
- * Yields the rows of the servers whose UUIDs end with `suffix`, which must have at least eight digits. The writers of
- * one node share such a suffix. The servers that were added last come first.
+ * Yields the rows for servers whose UUIDs end with `suffix`, which must have at least eight digits. All of a node's
+ * writer UUIDs share such a suffix. The most recently added servers come first.
  *
  * @internal
  */

@@ -13,7 +13,7 @@ import type { ServerUuid } from "./uuid.js";
 export const emptyRuvOver = (table: ServerTable): PartedRuv => ruvOfTrees(new RowTree(table));
 
 /**
- * Builds a server table and its version vector from rows that arrive in the order of the table.
+ * Builds a server table and its version vector from rows that arrive in table order.
  *
  * @internal
  */
@@ -35,8 +35,8 @@ export class RuvLoader {
 }
 
 /**
- * Returns the rows of `ruv` in a form that shares every equal page with `ours`, a version vector from this node's
- * database. That saves memory, and lets later comparisons skip those pages.
+ * Returns a copy of `ruv` that shares all identical pages with `ours`, a version vector from this node's database.
+ * Sharing saves memory, and lets later comparisons skip those pages.
  *
  * @internal
  */

@@ -3,7 +3,8 @@ import type { Lineage } from "./lineage.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * One row of a version vector, which describes a replica's knowledge of one server. See section 4 of the data model.
+ * One row of a version vector. It records which of one server's changes a replica has received and purged. See section
+ * 4 of the data model.
  */
 export interface RuvRow {
   /**
@@ -15,7 +16,7 @@ export interface RuvRow {
   readonly lineage: Lineage;
 }
 
-/** A version vector, which Kanidm calls the replication update vector (RUV). A missing row counts as all zeros. */
+/** A version vector, which Kanidm calls the replication update vector (RUV). A missing row is treated as all zeros. */
 export type Ruv = ReadonlyMap<ServerUuid, RuvRow>;
 
 /** Returns the timestamp up to which a server's changes have been seen. */
@@ -27,7 +28,7 @@ export const seenIn =
   (server) =>
     ruv.get(server)?.seen ?? 0;
 
-/** Returns whether a change is later than the timestamp that `seen` gives for its server. */
+/** Returns whether a change is newer than the timestamp that `seen` returns for the change's server. */
 export const isUnseen = (changeId: ChangeId, seen: Seen): boolean => changeId.ts > seen(changeId.server);
 
 /** Returns whether a version vector covers no changes, as is the case for a new replica. */

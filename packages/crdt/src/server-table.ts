@@ -3,7 +3,7 @@ import { avalanche } from "./row-summary.js";
 import type { ServerUuid } from "./uuid.js";
 
 /**
- * The servers that a record refers to by index. An array is the simplest such list.
+ * The list of servers that a record refers to by index. A plain array satisfies this interface.
  *
  * @internal
  */
@@ -34,8 +34,9 @@ export class ServerTable implements ServerList {
   #length = 0;
   #words = new Int32Array(0);
   /**
-   * An open-addressing hash index. A free slot is 0. An occupied slot has a server's index plus one in the bits of
-   * `#indexMask`, and its hash in the remaining bits, so that a search rarely reads the UUID of another server.
+   * An open-addressing hash index. A free slot is 0. In an occupied slot, the bits in `#indexMask` store the server's
+   * index plus one, and the remaining bits store its hash. Comparing the hash first means that a lookup rarely has to
+   * read another server's UUID.
    */
   #slots = new Int32Array(1);
   #indexMask = 0;
@@ -48,7 +49,7 @@ export class ServerTable implements ServerList {
    */
   readonly #strings: ServerUuid[] = [];
   readonly #stringIndexes: number[] = [];
-  /** Hash chains that group the first `length` servers by UUID suffix. All writers of one node share a suffix. */
+  /** Hash chains that group the first `length` servers by UUID suffix. All of a node's writer UUIDs share a suffix. */
   #chains: { readonly last: Int32Array; readonly previous: Int32Array; length: number } | undefined;
 
   constructor(servers: Iterable<ServerUuid> = []) {
@@ -113,8 +114,9 @@ export class ServerTable implements ServerList {
   /** Like `indexOf`, but takes the UUID at the start of a packed row. */
   addPacked(row: Int32Array): number {
     const length = this.#length;
-    // Resizing rehashes all servers, so a table that is being filled doubles its capacity. A table that was loaded at
-    // its reserved size gains few servers, and grows by a sixteenth to leave little memory unused.
+    // Resizing rehashes all servers, so a table that is still being filled doubles its capacity. A table that was
+    // loaded at its reserved size rarely gains many more servers, so it grows by only a sixteenth to avoid wasting
+    // memory.
     if (length * UUID_WORDS === this.#words.length)
       this.#growTo(length + Math.max(4, length >> 4, length - this.#reserved));
     const hash = hashOf(row, 0);
@@ -179,7 +181,10 @@ export class ServerTable implements ServerList {
     [this.#words, this.#slots, this.#indexMask, this.#chains] = [words, slots, indexMask, undefined];
   }
 
-  /** Returns the slot that holds the UUID at the start of `row`, or else the free slot in which it belongs. */
+  /**
+   * Returns the slot that contains the UUID at the start of `row`. If the UUID is not in the table, returns the free
+   * slot where it would be inserted.
+   */
   #slotOf(row: Int32Array, hash: number): number {
     const slots = this.#slots;
     for (let slot = firstSlot(hash, slots); ; slot = nextSlot(slot, slots)) {

@@ -29,7 +29,8 @@ export const elementBytes = (key: ElementKey): ValueBytes => {
 };
 
 /**
- * The state of a set, which holds the latest addition or removal of each element. Removals stay until they are purged.
+ * The state of a set, which stores the latest addition or removal of each element. Removals are kept until they are
+ * purged.
  */
 export interface SetState {
   readonly elements: ReadonlyMap<ElementKey, SetElement>;

@@ -1,13 +1,19 @@
 import { type ChangeId, compareChangeIds } from "./change-id.js";
 import type { Uuid } from "./uuid.js";
 
-/** A live entry that has a given value of a unique attribute, with the change that wrote the value. */
+/**
+ * A claim to a value of a unique attribute. It consists of a live entry that has the value, and the change that wrote
+ * the value.
+ */
 export interface UniqueClaim {
   readonly uuid: Uuid;
   readonly changeId: ChangeId;
 }
 
-/** With `earliest`, the earliest claim keeps a contested unique value. With `all`, every claim loses it. */
+/**
+ * How duplicate values of a unique attribute are resolved. With `earliest`, the entry that wrote the value first keeps
+ * it. With `all`, every entry loses the value.
+ */
 export type UniquePolicy = "earliest" | "all";
 
 /** The outcome of resolving the claims to a unique value. */

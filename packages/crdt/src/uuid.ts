@@ -1,4 +1,7 @@
-/** A UUID as 36 lower-case characters, so that UUIDs sort in the same order as strings and as bytes. */
+/**
+ * A UUID as 36 lower-case characters. In this form, UUIDs have the same sort order whether they are compared as strings
+ * or as bytes.
+ */
 export type Uuid = string & { readonly uuid: "entry" | "server" | "domain" };
 
 /** Identifies one incarnation of a replica. A replica gets a new server UUID after a refresh or restore. */

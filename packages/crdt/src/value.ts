@@ -1,6 +1,6 @@
 /**
- * The value of an attribute: any JSON type except null, bytes, or a 64-bit integer. Numbers must be finite. An
- * attribute without a value is absent.
+ * The value of an attribute. It can be any JSON value except null, a byte array, or a 64-bit integer. Numbers must be
+ * finite. An attribute without a value is absent.
  */
 export type Value =
   | string

@@ -10,19 +10,19 @@ import { must, violation } from "../violation.js";
 
 const merging = requirementsOf("both", "8. Merging");
 
-/** Each of these requirements sends the peer two states in turn, and checks the merged result. */
+/** Each of these requirements sends the peer two states, one after the other, and checks the merged result. */
 export const mergeRequirements: readonly Requirement[] = [
   merges("merge.parts", "keeps the existing attributes that a partial entry omits", ["same", "part"]),
   merges("merge.register", "keeps all concurrent versions of a register, newest first", ["register"]),
-  merges("merge.set", "keeps the later change to each set element", ["set"]),
+  merges("merge.set", "keeps the most recent change to each set element", ["set"]),
   merges("merge.map", "merges the keys of a map as registers", ["map"]),
-  merges("merge.counter", "keeps the later counter total of each server", ["counter"]),
+  merges("merge.counter", "keeps the most recent counter total from each server", ["counter"]),
   merges("merge.kinds", "keeps the states of different merge types for the same attribute", ["kinds"]),
   merges("merge.users-kinds", "stores and supplies the states of unknown merge types unchanged", ["named"]),
   merges("merge.deletion", "lets a tombstone win, and keeps the changes that the deletion had not seen", ["deleted"]),
   merges(
     "merge.creations",
-    "gives a contested UUID to the entry created first, and keeps the other entry under a derived UUID",
+    "assigns a duplicate UUID to the entry created first, and keeps the other entry under a derived UUID",
     ["two"],
   ),
   merging(
@@ -35,8 +35,8 @@ export const mergeRequirements: readonly Requirement[] = [
       const ts = runner.nextMicros();
       const derived = derivedUuid(uuid, `${server}@${ts}`);
       runner.made.add(derived);
-      // Send the entry, and then send it again as the loser of a UUID conflict. The peer never sees the earlier entry
-      // that won the UUID.
+      // Send the entry, and then send it again as the loser of a UUID conflict. The peer never receives the earlier
+      // entry that kept the original UUID.
       await consumer.pulls({ servers: [server], records: [registerRecord(uuid, ts, "first", "one")] });
       const later = registerRecord(derived, ts, "second", "two", uuid);
       await consumer.pulls({ servers: [server], records: [later] });
@@ -72,7 +72,7 @@ interface MergeVector {
 const mergesAll = async (trial: Trial, vectors: readonly MergeVector[]): Promise<void> => {
   const { runner, consumer } = trial;
   const [lowest = "", middle = "", highest = ""] = [runner.uuid(), runner.uuid(), runner.uuid()].sort();
-  // The server table of the test vectors has its UUIDs in this order.
+  // The server table in the test vectors lists its UUIDs in this order.
   const servers = [middle, lowest, highest];
   const shiftMicros = runner.nextMicros() - SPAN_MICROS - VECTOR_MICROS;
   const cases = vectors.flatMap((vector) =>
@@ -86,8 +86,8 @@ const mergesAll = async (trial: Trial, vectors: readonly MergeVector[]): Promise
   );
   for (const { expected } of cases) for (const { uuid } of expected) runner.made.add(uuid);
   for (const state of [0, 1]) {
-    // Leave these servers out of the version vector, because a supplier may send changes that its vector does not
-    // cover.
+    // These servers are omitted from the version vector. That is allowed, because a supplier may send changes that its
+    // vector does not cover.
     await consumer.pulls({ servers, records: cases.map(({ states }) => states[state] as Item) });
   }
   trial.forget();

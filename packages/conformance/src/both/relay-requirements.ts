@@ -86,6 +86,6 @@ export const relayRequirements: readonly Requirement[] = [
   }),
 ];
 
-/** Builds a record with a set that has one element from each of two servers. The second server's element is newer. */
+/** Builds a record whose set contains one element from each of two servers. The second server's element is newer. */
 const tagsRecord = (uuid: string, ts: number): Item =>
   liveRecord(uuid, ts, "tags", { set: ["a", "b"].map((element, server) => [[server, ts + server], true, element]) });

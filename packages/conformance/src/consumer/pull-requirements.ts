@@ -149,8 +149,8 @@ const takesMarker = async (trial: Trial, how: OwnStream = {}) => {
 };
 
 /**
- * Builds a stream with one new entry by the runner. Also returns the timestamp that the peer's version vector should
- * reach.
+ * Builds a stream that contains one new entry written by the runner. Also returns the timestamp that the peer's version
+ * vector should reach.
  */
 export const markerStream = (
   { runner }: Trial,

@@ -83,7 +83,7 @@ export const refusalRequirements: readonly Requirement[] = [
   ),
 ];
 
-/** Defines a requirement whose cases each send a stream with one entry and one deliberate error. */
+/** Defines a requirement in which each test case sends a stream with one entry and one deliberate error. */
 function lies(
   id: string,
   sentence: string,

@@ -24,8 +24,8 @@ export class PlayedSite {
   /** The other areas to which the site may move entries; `undefined` if it may move them anywhere. */
   readonly gives: readonly string[] | undefined;
   /**
-   * Whether the peer announces support for waiting writes, which are disallowed writes that it keeps until an operator
-   * accepts them. Version 0.4.0 lacks this support.
+   * Whether the peer announces support for waiting writes. These are disallowed writes that the peer stores until an
+   * operator accepts them. Version 0.4.0 does not support them.
    */
   readonly #keepsWaiting: boolean;
 
@@ -48,7 +48,7 @@ export class PlayedSite {
   /** Reads the site's rights from the peer. Throws `NotTested` unless the runner's certificate belongs to a site. */
   static async of(trial: Trial): Promise<PlayedSite> {
     const { site, domainRules } = await withAsking(trial, async ({ hello }) => hello, AS_SITE);
-    if (!(site instanceof Uint8Array)) throw new NotTested("the peer does not know this node as a site");
+    if (!(site instanceof Uint8Array)) throw new NotTested("the peer does not recognise this node as a site");
     const rights = elementsOf(decoded(site), 4, "hello.site");
     const { runner } = trial;
     runner.server = `${runner.server.slice(0, 20)}${textOf(rights[0], "the tag of a site", 12)}`;
@@ -60,7 +60,7 @@ export class PlayedSite {
    * and parent entries.
    */
   expectWaitingWrites(): void {
-    if (!this.#keepsWaiting) throw new NotTested("the peer does not announce that it keeps waiting writes");
+    if (!this.#keepsWaiting) throw new NotTested("the peer does not announce support for waiting writes");
   }
 
   /** Whether the site may move an entry to `area`. */
@@ -106,7 +106,7 @@ export class PlayedSite {
     return this.ask((asking) => this.#stream(asking, message(TYPE.refresh, null)));
   }
 
-  /** Returns everything that the peer sends to a site that claims to have seen almost nothing. */
+  /** Requests changes as a site that has seen almost nothing, and returns everything that the peer sends. */
   async everything(): Promise<Stream> {
     const { domain, rows } = await this.copy();
     const least = [...rows].map(
@@ -156,7 +156,7 @@ export class PlayedSite {
     return { uuid, created, conflictOf: null, deletion: null, attributes };
   }
 
-  /** Builds a new entry in the site's own area that belongs to the entry with the UUID `parent`. */
+  /** Builds a new entry in the site's own area, as a child of the entry with the UUID `parent`. */
   child(parent: string): DescribedRecord {
     const { kind, reference } = this.childKind;
     const entry = this.created(this.ownArea);
@@ -190,7 +190,7 @@ interface WrittenVersion {
   readonly value: string | null;
 }
 
-/** A reference holds a UUID with hyphens. */
+/** References store UUIDs in hyphenated form. */
 const uuidText = (hex: string): string => hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 
 const TITLE = "made by concordat conformance";

@@ -12,7 +12,10 @@ const ofQuietSites = requirementsOf("both", "13.9 Quiet sites");
 /** If a full node has a reply ready, it sends the reply within this time. */
 const SILENT_MS = 1_500;
 
-/** A full node may first send a membership digest, and a stream that covers the site's earlier changes. */
+/**
+ * A full node may send a few replies before it goes quiet, such as a membership digest and a stream that covers the
+ * site's earlier changes.
+ */
 const REPLIES_BEFORE_REST_MAX = 4;
 
 /**

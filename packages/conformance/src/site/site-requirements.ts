@@ -57,9 +57,9 @@ export const siteRequirements: readonly Requirement[] = [
     );
     await played.give([played.deleted(entry)]);
   }),
-  site("gives", "does not let a site move an entry to an area outside `gives`", limitedMoves),
-  site("gives-by-parent", "does not let a site get around `gives` by choosing a parent", limitedParents),
-  site("fixed-uuid", "keeps a site's creation of a UUID apart from a creation in another area", fixedUuid),
+  site("gives", "does not let a site move an entry to an area that is not listed in `gives`", limitedMoves),
+  site("gives-by-parent", "does not let a site bypass `gives` by choosing a parent entry", limitedParents),
+  site("fixed-uuid", "keeps a site's new entry separate from an entry with the same UUID in another area", fixedUuid),
   site("other-parent", "does not let a site fetch an entry from another area by giving it a parent", otherParent),
   site("missing-parent", "does not let a site fetch entries by creating their missing parent", missingParent),
   site("rows", "trusts only the site's own row in the site's version vector", async (played, { runner }) => {
@@ -73,7 +73,8 @@ export const siteRequirements: readonly Requirement[] = [
     );
     const { end, rows } = await played.copy();
     must(!rows.get(other)?.seen, "the peer adopted the site's version vector row for another server");
-    must(end.server === server, "the peer changed its server UUID because a site reported a later timestamp for it");
+    must(end.server === server,
+      "the peer changed its server UUID because a site reported a later timestamp for that UUID");
   }),
   site("part", "reveals nothing about entries in other areas except that they have moved", async (played) => {
     const isForeign = (record: DescribedRecord): boolean =>
@@ -117,8 +118,8 @@ const isReadable = async (played: PlayedSite, { created }: DescribedRecord): Pro
 };
 
 /**
- * Returns a live entry that has never changed its area. The area must be read-only for the site, and must satisfy
- * `isWanted`.
+ * Returns a live entry that has never moved to another area. The entry's area must be read-only for the site, and must
+ * satisfy `isWanted`.
  */
 const readOnlyEntry = async (played: PlayedSite, isWanted = (_: string) => true): Promise<DescribedRecord> => {
   const entry = [...(await played.copy()).records.values()].find((one) => {
@@ -161,9 +162,10 @@ async function fixedUuid(played: PlayedSite): Promise<void> {
   const first = played.created(played.ownArea);
   await giveAway(played, first);
   const second = played.created(played.ownArea, first.uuid);
-  must(await played.give([second]), "the peer did not accept the second creation");
-  must(await isReadable(played, second), "the peer moved the site's creation to the area of the other one");
-  must(!(await isReadable(played, first)), "the peer sent the site a creation from another area");
+  must(await played.give([second]), "the peer did not accept a second entry with the same UUID");
+  must(await isReadable(played, second),
+    "the peer moved the site's new entry to the area of the earlier entry with the same UUID");
+  must(!(await isReadable(played, first)), "the peer sent the site an entry with the same UUID from another area");
   for (const entry of [second, first]) await played.give([played.deleted(entry)]);
 }
 
@@ -173,7 +175,8 @@ async function otherParent(played: PlayedSite, { runner }: Trial): Promise<void>
   await giveAway(played, child);
   await played.give([parent]);
   must(!(await played.give([played.adopted(child, parent.uuid)])), "the peer's version vector covers the new parent");
-  must(!(await isReadable(played, child)), "the peer moved an entry from another area to the site's parent");
+  must(!(await isReadable(played, child)),
+    "the peer moved an entry from another area into the area of the site's parent entry");
   for (const entry of [child, parent]) await played.give([played.deleted(entry)]);
 }
 
@@ -184,7 +187,8 @@ async function missingParent(played: PlayedSite, { runner }: Trial): Promise<voi
   await giveAway(played, child);
   const parent = played.created(played.ownArea, uuid);
   must(!(await played.give([parent])), "the peer's version vector covers the creation of the missing parent");
-  must(!(await isReadable(played, child)), "the peer moved an entry from another area to the site's parent");
+  must(!(await isReadable(played, child)),
+    "the peer moved an entry from another area into the area of the site's parent entry");
   for (const entry of [child, parent]) await played.give([played.deleted(entry)]);
 }
 

@@ -179,7 +179,7 @@ export const catchUp = async (trial: Trial, asking: Asking): Promise<Vector> => 
     const stream = await asking.rest(said);
     rows = new Map([...rows, ...stream.rows]);
   }
-  throw new NotTested("the peer receives writes faster than the runner can pull them");
+  throw new NotTested("the peer is receiving writes faster than the runner can pull them");
 };
 
 const ROUNDS_MAX = 5;

@@ -19,7 +19,7 @@ export const frameRequirements: readonly Requirement[] = [
   ),
   frames(
     "frames.too-large",
-    "rejects a frame above its limit with `frame_too_large` as soon as it has read the header",
+    "rejects an oversized frame with `frame_too_large` as soon as it has read the header",
     async (trial) => {
       await withAsking(trial, async (asking) => {
         await asking.connection.write(framed(new Uint8Array(), asking.hello.requestFrameBytesMax + 1));

@@ -10,7 +10,7 @@ const limits = requirementsOf("supplier", "10. Limits");
 const streams = requirementsOf("supplier", "7.3 The stream");
 const records = requirementsOf("supplier", "5. Entry records");
 
-/** Returns a test that checks the reply to `Refresh` for one type of problem. */
+/** Returns a test that fails if the reply to `Refresh` has the given type of problem. */
 const without =
   (kind: keyof Stream["problems"]): Test =>
   async (trial) => {
@@ -46,7 +46,7 @@ export const streamRequirements: readonly Requirement[] = [
   limits("stream.frame-limit", "keeps its chunks within the frame limit in the consumer's Hello", async (trial) => {
     const { frameBytesMax } = await trial.refreshed();
     if (frameBytesMax <= FRAME_BYTES)
-      throw new NotTested(`the peer's data produces no chunk larger than ${FRAME_BYTES} bytes`);
+      throw new NotTested(`the peer has too little data to produce a chunk larger than ${FRAME_BYTES} bytes`);
     const stream = await withAsking(trial, (asking) => asking.refresh(), { replyFrameBytesMax: FRAME_BYTES });
     const largest = stream.frameBytesMax;
     must(
@@ -54,7 +54,8 @@ export const streamRequirements: readonly Requirement[] = [
       `the peer sent a frame of ${largest} bytes, but the consumer's limit is ${FRAME_BYTES}`,
     );
   }),
-  streams("cursor.resumes", "resumes from its own cursor with at least the changes made since then", async (trial) => {
+  streams("cursor.resumes",
+    "resumes from a cursor that it issued, and sends at least the changes made since then", async (trial) => {
     const { rows, end } = await trial.refreshed();
     await withAsking(trial, async (asking) => {
       const stream = await asking.stream(message(TYPE.refresh, cursorItem(end)));
@@ -70,11 +71,11 @@ export const streamRequirements: readonly Requirement[] = [
   ),
   streams(
     "supply.every-change",
-    "supplies an entry with an unseen change, even if the consumer has seen newer changes in it",
+    "supplies an entry with an unseen change, even if the consumer has seen newer changes to that entry",
     async (trial) => {
       const older = trial.olderChange;
       if (older === undefined)
-        throw new NotTested("the runner could not give the peer an entry with changes from two servers");
+        throw new NotTested("the runner could not send the peer an entry with changes from two servers");
       const { rows } = await trial.refreshed();
       const behind = new Map([...rows].filter(([server]) => server !== older.server));
       await withAsking(trial, async (asking) => {

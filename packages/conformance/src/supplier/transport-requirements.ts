@@ -58,7 +58,7 @@ export const transportRequirements: readonly Requirement[] = [
   ),
   transport(
     "transport.no-resumption",
-    "sends nothing on a resumed TLS session, because resumption skips the certificate",
+    "sends nothing on a resumed TLS session, because resumption skips the certificate check",
     async (trial) => {
       const ticket = await withAsking(trial, async (asking) => {
         expectType(await asking.ask(message(TYPE.ping)), TYPE.pong, "a ping");

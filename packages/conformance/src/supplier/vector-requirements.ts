@@ -52,7 +52,7 @@ export const vectorRequirements: readonly Requirement[] = [
         must(digest === bytesToHex(sumOfRows(rows)), "the digest of the last page is not the sum of the rows' hashes");
         const sent = new Map(rows.map((row) => [bytesToHex(row.subarray(0, 16)), seenOf(row)]));
         const isComplete = [...earlier].every(([server, { seen }]) => (sent.get(server) ?? 0) >= seen);
-        must(isComplete, "the pages cover less than the version vector of an earlier stream");
+        must(isComplete, "the returned pages cover fewer changes than the version vector of an earlier stream");
       });
     },
   ),

@@ -13,15 +13,15 @@ export interface RunnerIdentity {
   readonly privateKeyPem: string;
 }
 
-/** The options of `openTlsWire`. */
+/** Options for `openTlsWire`. */
 export interface TlsWireOptions {
   readonly host: string;
   readonly port: number;
-  /** The identity that the peer pins. */
+  /** The runner's identity, whose certificate is pinned on the peer. */
   readonly identity: RunnerIdentity;
-  /** An identity that the peer does not pin. */
+  /** An identity whose certificate is not pinned on the peer. */
   readonly stranger: RunnerIdentity;
-  /** The peer's certificates in DER. */
+  /** The peer's DER-encoded certificates. */
   readonly pins: readonly Uint8Array[];
   /**
    * The address on which the runner listens so that the peer can pull from it. By default, the runner does not listen.
@@ -61,7 +61,7 @@ class SocketWire implements TlsWire {
   readonly #options: TlsWireOptions;
   readonly #server: Server | undefined;
   readonly #open = new Set<TlsConnection>();
-  /** All sockets that the peer opened. */
+  /** All incoming sockets opened by the peer. */
   readonly #sockets = new Set<Socket>();
   /** The peer's connections that are not in use yet, by protocol. */
   readonly #accepted = new Map<string, TlsConnection[]>([[PROTOCOL, []]]);
@@ -189,7 +189,7 @@ class SocketWire implements TlsWire {
   async close(): Promise<void> {
     const isClosed = new Promise<void>((resolve) => (this.#server ? this.#server.close(() => resolve()) : resolve()));
     await Promise.all([...this.#open].map((connection) => connection.end()));
-    // Destroy the sockets that are still in their handshake or were opened in the meantime.
+    // Destroy any sockets that have not finished their handshake or were opened in the meantime.
     for (const socket of this.#sockets) socket.destroy();
     await isClosed;
   }

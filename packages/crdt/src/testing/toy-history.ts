@@ -19,7 +19,7 @@ const ENTRIES = 2;
 
 const uuidOf = <U extends Uuid | ServerUuid>(seed: number): U => randomUuid<U>(new Uint8Array(16).fill(seed));
 
-/** The entries that histories write to. */
+/** The UUIDs of the entries that generated histories write to. */
 export const ENTRY_UUIDS: readonly Uuid[] = Array.from({ length: ENTRIES }, (_, index) => uuidOf<Uuid>(100 + index));
 
 /** Creates replicas that share one empty domain. The first replica creates the domain. */
@@ -34,7 +34,10 @@ export const toyReplicas = (): ToyReplica[] => {
 const small = fc.option(fc.nat(3), { nil: undefined });
 const name = fc.constantFrom("a", "b");
 
-/** The names of these custom merge types sort before and between the names of the built-in types. */
+/**
+ * These custom merge type names are chosen so that one sorts before the built-in type names and the other sorts between
+ * them.
+ */
 const mergeKind = fc.constantFrom<NamedKind>("a.example/max", "m.example/text");
 
 const write: fc.Arbitrary<ToyWrite> = fc.oneof(
@@ -88,7 +91,7 @@ const SHARED_START: readonly ToyStep[] = [
   ...Array.from({ length: REPLICAS - 1 }, (_, index) => ({ kind: "pull" as const, at: index + 1, from: 0 })),
 ];
 
-/** Generates histories that start with the entries on all replicas, so that most writes are concurrent. */
+/** Generates histories in which every replica starts with the same entries, so that most writes are concurrent. */
 export const sharedHistory: fc.Arbitrary<ToyStep[]> = fc
   .array(step, { minLength: 5, maxLength: 40, size: "max" })
   .map((steps) => [...SHARED_START, ...steps]);

@@ -113,7 +113,10 @@ export class ToyReplica {
     }
   }
 
-  /** Returns a timestamp that no other replica uses, because a purge treats deletions with equal timestamps as one. */
+  /**
+   * Returns a timestamp that no other replica uses, because a purge treats deletions with equal timestamps as the same
+   * deletion.
+   */
   #next(wallMicros = 0): number {
     const [at = 0] = uuidToBytes(this.server);
     const ts = nextTimestamp(wallMicros, this.#clock);
@@ -223,7 +226,10 @@ export class ToyReplica {
     this.#place(others);
   }
 
-  /** Stores all creations of one UUID. The earliest gets the original UUID, and the others get derived UUIDs. */
+  /**
+   * Stores all entries that were created with the same UUID. The oldest keeps the original UUID, and the others are
+   * assigned derived UUIDs.
+   */
   #place(creations: readonly EntryState[]): void {
     for (const { uuid } of creations) this.entries.delete(uuid);
     const sorted = [...creations].sort((left, right) => compareChangeIds(left.createdAt, right.createdAt));

@@ -37,7 +37,7 @@ export interface AdminContext extends BackupContext {
   readonly imports: Promise<void>;
   /** Returns the options for a backup that includes this node's identity. */
   readonly identityBackup: () => Promise<BackupOptions>;
-  /** Returns the directories that may still hold deleted data. */
+  /** Returns the directories that may still contain deleted data. */
   readonly formerContent: () => Omit<PlaceContext, "replica">;
   readonly logger: Logger;
   /** Aborts when the node shuts down. */
@@ -80,7 +80,7 @@ export const createAdminApi = (context: AdminContext): Hono => {
     const isPartner = replica.status().partners.some((one) => one.origin === origin);
     return isPartner ? origin : (membership?.currentOrigin(origin) ?? origin);
   };
-  /** Streams a job's progress and outcome. A client that disconnects before the last step cancels the job. */
+  /** Streams a job's progress and outcome. The job is cancelled if the client disconnects before the last step. */
   const job = <Progress extends object, Outcome extends object>(
     run: (control: JobControl<Progress>) => Promise<Outcome>,
   ): Response => jobResponse(stopping, run);
@@ -204,7 +204,7 @@ async function* backupFile(file: string): AsyncGenerator<Uint8Array> {
   } catch (cause) {
     throw new CommandError(`The daemon cannot read ${file}: ${systemReason(cause)}.`, {
       code: "unreadable",
-      remedy: "Move the file to a place that the daemon's user can read, or stop the daemon first.",
+      remedy: "Move the file to a directory that the daemon's user can read, or stop the daemon first.",
       cause,
     });
   }

@@ -18,10 +18,7 @@ export interface BackupsAnswer {
   readonly directory: string;
   /** The settings of `[backup]`. Absent if this node makes no automatic backups. */
   readonly schedule?: { readonly everySeconds: number; readonly keep: number };
-  /**
-   * The newest backup that any node of the cluster is known to have made, including manual backups from `concordat
-   * backup`.
-   */
+  /** The newest known backup from any node in the cluster, including manual backups from `concordat backup`. */
   readonly last?: LastBackupJson;
   /** This node's backups in `directory`, newest first. */
   readonly files: readonly BackupFileJson[];
@@ -92,7 +89,7 @@ const backupsAnswer = async (context: BackupContext): Promise<BackupsAnswer> => 
   const { directory, config } = context.backups;
   const files: BackupFileJson[] = [];
   for (const { path, header } of await context.backups.list()) {
-    // The schedule may have removed the file since it was listed.
+    // The backup scheduler may have deleted the file since it was listed.
     const found = await stat(path).catch(() => undefined);
     if (found === undefined) continue;
     files.push({

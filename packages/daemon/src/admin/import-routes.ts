@@ -38,7 +38,7 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   const write = async ({ req }: Context): Promise<ImportedRows> => {
     const request = readImportRequest(parseJson(strictText(new Uint8Array(await req.arrayBuffer()))));
     const name = `${request.attempt ?? request.id} ${request.key} ${request.restarts}`;
-    // The search expires on a timer, because dry runs and interrupted imports never report that they have ended.
+    // The search index expires on a timer, because dry runs and interrupted imports never report that they have ended.
     const known = searches.get(name) ?? {
       search: await RowSearch.open(replica, request),
       idle: setTimeout(() => searches.delete(name), SEARCH_IDLE_MS).unref(),
@@ -50,7 +50,7 @@ export const importRoutes = (replica: Replica, ready?: Promise<void>): Hono => {
   const knownId = async ({ req }: Context): Promise<Uuid> => {
     const found = (await listImports(replica)).find(({ id }) => id === req.param("id"));
     if (found) return found.id;
-    throw new Problem("route_not_found", `Import ${req.param("id")} is not on record.`);
+    throw new Problem("route_not_found", `No import with the ID ${req.param("id")} was found.`);
   };
   app.use("/imports/*", async (_, next) => {
     await ready;

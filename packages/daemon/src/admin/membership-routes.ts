@@ -32,8 +32,7 @@ import { contactJson } from "./site-json.js";
 /** The response of `GET /v1/admin/members`, and the output of `concordat members --json`. */
 export interface MembersAnswer {
   /**
-   * The members in the order in which they joined. The list is empty until this node invites another node or joins a
-   * cluster.
+   * The members, in the order they joined. The list is empty until this node invites another node or joins a cluster.
    */
   readonly members: readonly MemberJson[];
   /** The names of the nodes that are waiting for approval, in the form that `members approve` accepts. */
@@ -59,7 +58,7 @@ export interface MembersAnswer {
   /** Present only if this node is no longer a member. */
   readonly removal?: {
     readonly at: string;
-    /** The origin of the node that removed this one, if known, or "itself" if this node left. */
+    /** The origin of the node that removed this node, if known, or "itself" if this node left voluntarily. */
     readonly by?: string;
   };
 }
@@ -72,7 +71,7 @@ export interface MemberJson {
    * name. It is also absent if a member that joined earlier has the same origin.
    */
   readonly origin?: string;
-  /** The member's previous origins, which commands still accept. Omitted if this node knows of none. */
+  /** The member's previous origins, which commands still accept. Omitted if there are no known previous origins. */
   readonly formerOrigins?: readonly string[];
   readonly role: SeenMember["role"];
   /** The member's areas. Present only for a site. */
@@ -82,7 +81,7 @@ export interface MemberJson {
    * made. Present only for a site.
    */
   readonly siteTag?: string;
-  /** Set for a site that was told to retire and has not left yet. */
+  /** Set if the site was asked to retire and has not left the cluster yet. */
   readonly isRetiring?: true;
   /** The site's connection status, as known to the full nodes. Present only for a site, and only on a full node. */
   readonly contact?: SiteContactJson;
@@ -93,7 +92,10 @@ export interface MemberJson {
    */
   readonly answers?: boolean;
   readonly joinedAt?: string;
-  /** The member's current certificate, and its successor during a renewal, as base64-encoded DER. */
+  /**
+   * The member's current certificate as base64-encoded DER. During a renewal, the list also includes the new
+   * certificate.
+   */
   readonly certificates: readonly string[];
   /** The member's latest report, which other members may have relayed. */
   readonly report?: {
@@ -144,7 +146,7 @@ export interface InvitationJson {
   readonly requiresApproval: boolean;
   /** The areas of the invited node. Present only if the invitation is for a site. */
   readonly site?: Areas;
-  /** The name that the invited node gets if it is outbound-only. */
+  /** The name to assign to the invited node if it is outbound-only. */
   readonly name?: string;
   /** How often the invited site is expected to connect. */
   readonly expectEverySeconds?: number;

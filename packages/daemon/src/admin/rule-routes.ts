@@ -18,7 +18,7 @@ export interface RuleJson {
   readonly statedAt: string;
   /** The server UUID of the node that declared the settings. */
   readonly server: string;
-  /** Whether this node's `[attributes]` section has different settings, which this node uses instead. */
+  /** Whether these settings are overridden by different settings in this node's `[attributes]` section. */
   readonly isOverruled?: true;
 }
 
@@ -114,8 +114,8 @@ const rejectInvalidChange = (cause: unknown): never => {
 };
 
 /**
- * Rejects a schema or settings change on a site or a read-only member. No partner accepts the schema from such a node,
- * so the change would only apply locally.
+ * Rejects a schema or settings change on a site or a read-only member. Partners do not accept schema changes from such
+ * a node, so the change would only apply locally.
  */
 const expectChangeIsShared = (subject: string, replica: Replica, membership: MembershipService | undefined): void => {
   const isSite = replica.status().site !== undefined || membership?.site !== undefined;

@@ -3,8 +3,8 @@ import { type Json, type JsonObject, valueFromJson, valueToJson } from "@concord
 import type { RuleChange, StatedRule } from "@concordat/replica";
 
 /**
- * Formats an attribute name as `product.price`, or as `price` if it applies to every kind. A name without a kind gets a
- * leading dot if it contains a dot itself.
+ * Formats an attribute name as `product.price`, or as `price` if it applies to every kind. If a name without a kind
+ * itself contains a dot, a leading dot is added.
  */
 export const nameOf = ({ kind, attribute }: Pick<StatedRule, "attribute" | "kind">): string =>
   kind === undefined ? `${attribute.includes(".") ? "." : ""}${attribute}` : `${kind}.${attribute}`;

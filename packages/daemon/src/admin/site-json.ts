@@ -55,7 +55,9 @@ const healthJson = (name: string, health: CurrentHealth): SiteHealthJson => {
   };
 };
 
-/** Converts a site's remedies for display on another node, so that every step names the node on which to perform it. */
+/**
+ * Converts a site's remedies for display on another node, so that every step specifies the node on which to perform it.
+ */
 const remedyAt = (site: string, remedies: ReportedCondition["remedies"]): Remedy =>
   remedies.map(({ when, steps }) => ({
     ...(when !== undefined && { when }),

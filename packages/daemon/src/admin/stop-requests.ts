@@ -12,7 +12,10 @@ export class StopRequests {
     this.#onFinish = resolve;
   });
 
-  /** Responds with an event stream, because the shutdown waits for all other responses to end. */
+  /**
+   * Responds with an event stream. The shutdown waits for all other types of response to end, so a normal response
+   * would block it.
+   */
   respond(): Response {
     this.#onRequest();
     return new Response(ReadableStream.from(this.#events()), { headers: { "content-type": "text/event-stream" } });

@@ -60,13 +60,13 @@ export const tokenRoutes = (directory: TokenDirectory, cluster: ClusterTokens | 
     if (everywhere === "false") {
       if (isTokenName(name) && (await directory.remove(name)))
         return c.json({ revoked: name } satisfies RevokedTokenAnswer);
-      throw new Problem("token_not_found", `This node has no token of its own that is named ${name}.`);
+      throw new Problem("token_not_found", `This node has no local token named ${name}.`);
     }
     const uninformed = await asProblem(() => clusterTokens().revoke(name));
     if (uninformed !== undefined) return c.json({ revoked: name, uninformed } satisfies RevokedTokenAnswer);
     throw new Problem(
       "token_not_found",
-      `No cluster token is named ${name}. To list the tokens, run \`concordat token list\`.`,
+      `There is no cluster token named ${name}. To list the tokens, run \`concordat token list\`.`,
     );
   });
   return app;

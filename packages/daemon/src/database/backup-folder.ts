@@ -13,7 +13,10 @@ export const backupPath = (directory: string, atMs: number): string =>
 
 export interface BackupFolder {
   readonly own: readonly { readonly path: string; readonly header: BackupHeader }[];
-  /** Backups of other nodes or databases, and unreadable files. This node neither counts nor removes them. */
+  /**
+   * Backups of other nodes or databases, and unreadable files. This node does not count them as its own backups, and
+   * never deletes them.
+   */
   readonly others: readonly string[];
 }
 
@@ -51,7 +54,8 @@ export const removeUnfinishedBackups = async (directory: string, domainUuid: Dom
   const isOwn = (header: BackupHeader): boolean => header.domainUuid === domainUuid;
   for (const path of await leftoversIn(directory)) {
     const isOwnOrNobodys = await readBackupHeader(createReadStream(path)).then(isOwn, (error) => {
-      // A file without a complete header has no owner and no entries, so it is safe to remove.
+      // A file without a complete header cannot belong to any database and contains no entries, so it is safe to
+      // remove.
       return codeOf(error) === "backup_damaged" && UNFINISHED_BACKUP.test(basename(path));
     });
     if (isOwnOrNobodys) await rm(path, { force: true });

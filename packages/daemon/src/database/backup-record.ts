@@ -39,7 +39,7 @@ export class BackupRecord {
   }
 
   /**
-   * Loads the record. An unreadable file is ignored, which costs one extra backup but never prevents the node from
+   * Loads the record. An unreadable file is ignored, so it causes one extra backup but never prevents the node from
    * starting.
    *
    * @param file the path of the configuration file

@@ -24,7 +24,7 @@ export const compactNode = async (
   options: CompactOptions,
 ): Promise<NodeCompactOutcome> => {
   const clear = await formerContentOf({ ...places, replica });
-  // Purge first, to include whatever has expired since the last hourly purge.
+  // Purge first, so that the compaction also removes data that has expired since the last hourly purge.
   await replica.purge();
   const outcome = await replica.compact(options);
   if (outcome.kind === "refused") return outcome;

@@ -67,7 +67,9 @@ export class DiscardedFiles {
 /** Lists the files of discarded entries in a database directory, oldest first. */
 export const discardedPaths = (directory: string): Promise<string[]> => pathsIn(directory, /^discarded-.*\.ndjson$/);
 
-/** Returns the name to which an operator can rename a file of discarded entries so that it is no longer reported. */
+/**
+ * Returns the path that an operator can rename a file of discarded entries to, so that the file is no longer reported.
+ */
 export const keptPath = (path: string): string => join(dirname(path), basename(path).replace(/^discarded/, "kept"));
 
 /** Lists the matching files, oldest first. */
@@ -88,8 +90,8 @@ const writeEntries = async (
   let count = 0;
   try {
     for await (const entry of entries) {
-      // A file of removed entries holds only live entries, without their state. If the state were included, an import
-      // would recover only the values that were written concurrently with the deletion or after it.
+      // A file of removed entries contains only live entries, without their replication state. If the state were
+      // included, an import would recover only the values that were written concurrently with the deletion or after it.
       if (name === "removed" && entry.deletedAt) continue;
       const json = name === "removed" ? entryToJson(entry) : discardedToJson(entry);
       await file.write(`${JSON.stringify(json)}\n`);

@@ -1,10 +1,10 @@
 import { statfsSync } from "node:fs";
 import { type Batch, StorageError } from "@concordat/storage";
 
-/** After a write fails, the disk counts as full until this much additional space has been freed. */
+/** After a write fails, the disk is considered full until this much additional space has been freed. */
 const FREED_BYTES_MIN = 1024 * 1024;
 
-/** How long the disk counts as full after a failed write, if the amount of free space is inconclusive. */
+/** How long the disk is considered full after a failed write, if the amount of free space is inconclusive. */
 const REJECTION_COUNTS_MS = 300_000;
 
 interface Rejection {
@@ -19,8 +19,8 @@ interface Rejection {
 /**
  * Tracks whether the disk is full, based on the results of commits and on the space freed since the last failure.
  *
- * The disk still counts as full after a smaller commit succeeds. Small writes of replication metadata often fit into
- * space that is already allocated, even while all application writes fail.
+ * The disk is still considered full after a smaller commit succeeds. Small writes of replication metadata often fit
+ * into space that is already allocated, even while all application writes fail.
  */
 export class DiskSpace {
   readonly #directory: string | undefined;

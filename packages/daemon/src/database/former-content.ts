@@ -4,7 +4,7 @@ import { type Replica, wasDeleted } from "@concordat/replica";
 import { leftoversIn } from "@concordat/system/files";
 import { rewriteLines } from "../files/rewrite-lines.js";
 
-/** A location that `compact` could not clear, and that an operator has to deal with. */
+/** A location that `compact` could not clear, and that an operator has to clean up manually. */
 export interface LeftContent {
   readonly path: string;
   /** A description of the location, with advice. It is printed after the path, to form a sentence. */
@@ -42,7 +42,7 @@ const removed = async (path: string): Promise<undefined> => {
 };
 
 /**
- * Every location outside the database that can hold old entry data. Code that writes such data must register its
+ * Every location outside the database that can contain old entry data. Code that writes such data must register its
  * location here, so that `compact` clears or reports it.
  */
 export const PLACES_OF_FORMER_CONTENT = {
@@ -80,7 +80,7 @@ export const PLACES_OF_FORMER_CONTENT = {
 /**
  * Lists the locations of old data. Call this before the database is copied, while no file is being written.
  *
- * @returns a function that clears the listed locations and resolves to those that still hold data
+ * @returns a function that clears the listed locations, and resolves to the locations that still contain data
  */
 export const formerContentOf = async (context: PlaceContext): Promise<() => Promise<LeftContent[]>> => {
   const found = await Promise.all(

@@ -16,7 +16,7 @@ import { writeWholeFile } from "@concordat/system/files";
 
 /*
  * A node's identity consists of its private keys, its membership and its API tokens. A backup can include these files,
- * so that another machine can take the node's place without any other member being reconfigured.
+ * so that another machine can replace the node without reconfiguring any other member.
  */
 
 type IdentityFiles = NonNullable<BackupHeader["identity"]>;
@@ -33,7 +33,7 @@ const FILES = [
   membershipPath,
 ].map((pathIn) => pathIn(""));
 
-/** Names come from a backup file, so the pattern must not allow a path that leaves the directory. */
+/** The file names come from a backup, so the pattern must not allow a path that escapes the directory. */
 const TOKEN_FILE = /^tokens\/\w[\w.-]*\.json$/;
 
 /**
@@ -74,7 +74,8 @@ export const identityToRestore = async (config: Config, { identity, origin }: Ba
   const configured = origin === undefined ? undefined : replicationOf(config).origin.text;
   if (configured !== origin) {
     throw new CommandError(`This is a backup of ${origin}, but this node is ${configured}. Nothing was restored.`, {
-      remedy: `The other members know the node as ${origin}. Use that in server.toml, and run the command again.`,
+      remedy:
+        `The other members know this node as ${origin}. Set that origin in server.toml, and run the command again.`,
     });
   }
   if ((await readIfPresent(membershipPath(config.dbPath))) !== undefined) {
@@ -86,8 +87,8 @@ export const identityToRestore = async (config: Config, { identity, origin }: Ba
 };
 
 /**
- * Makes `identity` the identity of the stopped node in `dbPath`. If the node had a different private key, that key is
- * kept with the suffix `.replaced`.
+ * Installs `identity` as the identity of the stopped node in `dbPath`. If the node had a different private key, that
+ * key is kept with the suffix `.replaced`.
  *
  * @internal
  */

@@ -1,8 +1,9 @@
 import { rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-// History is a setting in the database, but `concordat init` cannot create the database, because the operator may still
-// choose another storage. Instead, `init` writes this marker file, which the node reads when it first starts.
+// The history setting is stored in the database. `concordat init` cannot create the database, because the operator may
+// still choose a different storage backend. Instead, `init` writes this marker file, which the node reads when it first
+// starts.
 
 const pathIn = (dbPath: string): string => join(dbPath, "new-cluster");
 

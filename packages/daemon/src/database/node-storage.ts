@@ -9,7 +9,8 @@ export const nodeStorage = async ({ storage, dbPath }: Config): Promise<Storage>
     case "postgres": {
       const { postgresStorage } = await import("@concordat/storage-postgres");
       const { projectEntries } = await import("./entry-projection.js");
-      // `configCautions` reports the warnings, so that a command that opens the storage twice does not repeat them.
+      // Ignore warnings here, because a command that opens the storage twice would print them twice. `configCautions`
+      // reports them instead.
       const onWarning = (): void => undefined;
       return postgresStorage(storage.url, { onWarning, ...(storage.sqlEntries && { entries: projectEntries }) });
     }

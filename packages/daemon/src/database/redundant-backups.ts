@@ -6,11 +6,12 @@ export interface FoundBackup {
 }
 
 /**
- * Selects the backups to delete now that `made` has been written and verified, so that `keepCount` remain.
+ * Selects the backups to delete now that the new backup `made` has been written and verified, so that `keepCount`
+ * remain.
  *
- * A backup is deleted first if the next backup was made within half a backup interval. After that, the oldest backups
- * are deleted. A backup is never deleted if it has a change that `made` lacks, or if it has entries and `made` is
- * empty.
+ * Backups that were followed by another backup within half a backup interval are deleted first. After that, the oldest
+ * backups are deleted. A backup is never deleted if it contains a change that `made` lacks, or if it contains entries
+ * and `made` is empty.
  *
  * @param isCovered returns whether `made` contains every change in another backup.
  */

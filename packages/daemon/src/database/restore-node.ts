@@ -4,10 +4,7 @@ import { DiscardedFiles } from "./discarded-files.js";
 import { nodeStorage } from "./node-storage.js";
 
 export interface RestoreNodeOptions extends RestoreOptions {
-  /**
-   * Called with the path of the file that holds the entries missing from the backup, and with the number of those
-   * entries.
-   */
+  /** Called with the path and entry count of the file that preserves the entries missing from the backup. */
   readonly onKept: (path: string, entries: number) => void;
 }
 

@@ -19,7 +19,9 @@ import { type BackupFolder, backupPath, backupsIn, removeUnfinishedBackups } fro
 import type { BackupRecord, OwnBackup } from "./backup-record.js";
 import { confirmedRedundantBackups, type FoundBackup, inOrder } from "./redundant-backups.js";
 
-/** How often to check whether a backup is due. A clock change or a suspend delays a backup by at most this long. */
+/**
+ * How often to check whether a backup is due. A clock change or a system suspend delays a backup by at most this long.
+ */
 const LOOK_INTERVAL_MS = 60_000;
 
 export interface BackedUpNode {
@@ -46,7 +48,7 @@ export class ScheduledBackups {
   readonly #timer: NodeJS.Timeout;
   #config: BackupConfig | undefined;
   #failure: { readonly message: string; readonly code: string | undefined } | undefined;
-  /** The files in the backup directory that were last logged as not belonging to this node. */
+  /** The files in the backup directory that were most recently logged as not belonging to this node. */
   #named = "";
   #isClosed = false;
   #running: Promise<void> = Promise.resolve();
@@ -82,8 +84,8 @@ export class ScheduledBackups {
   }
 
   /**
-   * Makes a backup as soon as any backup in progress has finished. If `[backup]` is configured, the backup counts as a
-   * scheduled one. Otherwise, it is written to the default directory, and no older backup is deleted.
+   * Makes a backup as soon as any backup in progress has finished. If `[backup]` is configured, the backup is treated
+   * as a scheduled backup. Otherwise, it is written to the default directory, and no older backup is deleted.
    *
    * @throws CommandError if the node is still waiting for its data, or the file cannot be written.
    */

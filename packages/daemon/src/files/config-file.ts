@@ -21,7 +21,7 @@ export const readConfigFile = async (file: string): Promise<ParseConfigResult> =
   return parseConfig(bytes, { file, directory, environment: process.env, ...machineOptions(directory) });
 };
 
-/** Returns the options of `parseConfig` that depend on this machine, for a configuration file in `directory`. */
+/** Returns the machine-specific options for `parseConfig`, given a configuration file in `directory`. */
 export const machineOptions = (
   directory: string,
 ): Pick<ParseConfigOptions, "home" | "shell" | "socketPathBytesMax"> => ({
@@ -32,7 +32,7 @@ export const machineOptions = (
 
 /**
  * Returns the home directory for expanding `~`. Older releases did not expand `~`, and created a directory named "~"
- * next to the file. If that directory exists it may hold the database, so `~` is not expanded.
+ * next to the file. If that directory exists, it may contain the database, so `~` is not expanded.
  */
 const homeFor = (directory: string): { readonly home?: string } => {
   if (existsSync(join(directory, "~"))) return {};

@@ -4,8 +4,8 @@ import { StorageError } from "@concordat/storage";
 import { formatBytes } from "@concordat/system";
 
 /**
- * Returns the free space on the disk that holds `path`, which does not have to exist yet. Returns `undefined` if the
- * file system does not report it.
+ * Returns the free space on the disk that contains `path`, which does not have to exist yet. Returns `undefined` if the
+ * file system does not report its free space.
  */
 export const freeBytesAt = async (path: string): Promise<number | undefined> => {
   const place = resolve(path);

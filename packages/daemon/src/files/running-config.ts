@@ -30,7 +30,7 @@ export const readRunningConfig = async (file: string): Promise<Config | undefine
     if (bytes === undefined) continue;
     const directory = dirname(resolve(file));
     const read = parseConfig(bytes, { file, directory, environment: process.env, ...machineOptions(directory) });
-    // Check the socket, because a killed node leaves its copy behind.
+    // Check the socket, because a node that was killed leaves its copy of the configuration file behind.
     if (read.ok && (await isDaemonListening(read.config.adminBindPath).catch(() => false))) return read.config;
   }
   return undefined;

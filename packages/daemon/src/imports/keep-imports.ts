@@ -6,8 +6,8 @@ import type { Replica, Uuid } from "@concordat/replica";
 import { readableContent } from "@concordat/system/files";
 
 /**
- * How long import records are kept. This matches the default tombstone lifetime, so that the values that an import
- * replaced are not kept for long after their entry is deleted.
+ * How long import records are kept. This matches the default tombstone lifetime, so the old values in an import record
+ * are not kept much longer than the tombstone of a deleted entry.
  */
 const KEPT_MS = 7 * 24 * 3_600_000;
 
@@ -25,7 +25,8 @@ export const keepImports = async (replica: Replica, dbPath: string, signal: Abor
     const record = await readRecord(join(dbPath, "imports", name)).catch(() => undefined);
     if (record) records.push(record);
   }
-  // Migrate the newest import first, because the values that it replaced show what an earlier import wrote.
+  // Migrate the newest import first, because its record of replaced values reveals the values that an earlier import
+  // wrote.
   records.sort((one, other) => (one.summary.startedAt < other.summary.startedAt ? 1 : -1));
   for (const record of records) await migrateRecord(replica, record).catch(() => undefined);
 };
@@ -69,7 +70,7 @@ const migrateRecord = async (replica: Replica, { path, summary }: ReleasedRecord
         const former = before && { ...before, attributes: { ...before.hiddenValues, ...before.attributes } };
         noteReleasedWrite(note, life, { run: summary.id, atMicros, before: former });
       }
-      // Each line was written before its commit, so it may describe a commit that failed.
+      // Each line was written before its transaction was committed, so the line may describe a commit that failed.
       if (there.length > 0) notes.noteRun(summary, there, atMicros);
     });
   await rm(path);

@@ -51,7 +51,7 @@ const isAdminSocket = (path: string, found: Stats): boolean =>
 
 /**
  * Serves `fetch` on the admin socket, which only its owner can use. On Windows, the socket is a named pipe, and `path`
- * is a private file with the pipe's name and key.
+ * is a private file that contains the pipe's name and key.
  */
 export const listenOnAdminSocket = async (
   fetch: Parameters<typeof listenHttp>[0],

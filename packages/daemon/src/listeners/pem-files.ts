@@ -100,7 +100,7 @@ const noneIn = (
   what: string,
   pkcs12Options: string,
 ): PemFileError => {
-  if (bytes.length === 0) return new PemFileError(`${path} is empty.`, `Write the ${what} to it again.`);
+  if (bytes.length === 0) return new PemFileError(`${path} is empty.`, `Copy the ${what} into the file again.`);
   const [first] = blocks;
   if (first !== undefined)
     return new PemFileError(

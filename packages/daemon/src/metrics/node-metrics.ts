@@ -20,13 +20,13 @@ export interface NodeMetrics {
 export interface MetricSources {
   readonly status: () => NodeStatus;
   readonly sites?: () => readonly SiteJson[];
-  /** Returns whether sites have `concordat_partner_*` series. By default, they do. */
+  /** Returns whether `concordat_partner_*` series are reported for sites. Defaults to true. */
   readonly listsSitesAsPartners?: () => boolean;
   /** Returns the number of unresolved conflicts. */
   readonly countConflicts: () => Promise<number>;
 }
 
-/** The buckets range from a commit on a fast disk to a delay that users notice. */
+/** The buckets range from the duration of a commit on a fast disk to a delay that users would notice. */
 const COMMIT_BUCKETS_SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
 const REQUEST_BUCKETS_SECONDS = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10];
 

@@ -25,7 +25,9 @@ const ofSites = (
 
 const INFO: StatusMetric<ScrapedSites> = {
   name: "concordat_site_info",
-  help: "Always 1, labelled with the full node that the site follows, its version, and the areas that it reads and writes.",
+  help:
+    "Always 1, labelled with the site's version, the full node that it follows, and the areas that it reads and " +
+      "writes.",
   kind: "gauge",
   labels: ["domain", "site", "follows", "version", "reads", "writes"],
   read: ({ domainUuid: domain, sites }) =>
@@ -40,7 +42,9 @@ const codeLabel = (code: string): string => (code === "" || Object.hasOwn(CONDIT
 
 const PROBLEMS: StatusMetric<ScrapedSites> = {
   name: "concordat_site_problems",
-  help: "Number of conditions that need attention in the site's last report, labelled with the code of the worst one.",
+  help:
+    "Number of conditions that need attention in the site's last report, labelled with the most severe condition's " +
+      "code.",
   kind: "gauge",
   labels: ["domain", "site", "code"],
   read: ({ domainUuid: domain, sites }) =>
@@ -50,7 +54,7 @@ const PROBLEMS: StatusMetric<ScrapedSites> = {
     }),
 };
 
-/** The metrics about the sites of the whole cluster, including those that follow other full nodes. */
+/** Metrics for all sites in the cluster, including sites that replicate from other full nodes. */
 export const SITE_METRICS: readonly StatusMetric<ScrapedSites>[] = [
   INFO,
   ofSites("concordat_site_online", "1 if the site is connected to a full node, otherwise 0.", ({ isOnline }) =>
@@ -58,12 +62,12 @@ export const SITE_METRICS: readonly StatusMetric<ScrapedSites>[] = [
   ),
   ofSites(
     "concordat_site_last_seen_timestamp_seconds",
-    "Time at which a full node last heard from the site.",
+    "Time of the site's last contact with a full node.",
     ({ lastSeenAt }) => seconds(lastSeenAt),
   ),
   ofSites(
     "concordat_site_writes_arrived_timestamp_seconds",
-    "Time before which every write of the site has arrived at a full node.",
+    "Time up to which all of the site's writes have reached a full node.",
     ({ writesArrivedUntil }) => seconds(writesArrivedUntil),
   ),
   ofSites(
@@ -73,7 +77,7 @@ export const SITE_METRICS: readonly StatusMetric<ScrapedSites>[] = [
   ),
   ofSites(
     "concordat_site_expected_interval_seconds",
-    "How often the site is expected to connect, if that is set.",
+    "Expected interval between connections from the site, if configured.",
     ({ expectEverySeconds }) => expectEverySeconds,
   ),
   ofSites(
@@ -89,7 +93,7 @@ export const SITE_METRICS: readonly StatusMetric<ScrapedSites>[] = [
   ),
   ofSites(
     "concordat_site_unsent_entries",
-    "Number of entries with writes that only the site has, according to its last report.",
+    "Number of entries with writes that exist only on the site, according to its last report.",
     ({ health }) => health?.unsentEntries,
   ),
 ];

@@ -108,7 +108,7 @@ export const STATUS_METRICS: readonly StatusMetric[] = [
   ofNode("ruv_rows", "Number of servers in the replication update vector (RUV).", ({ servers }) => servers),
   ofNode(
     "refresh_entries",
-    "Number of entries that the running refresh has copied so far.",
+    "Number of entries copied so far by the refresh in progress.",
     ({ refresh }) => refresh?.entries ?? 0,
   ),
   ofNode(
@@ -138,7 +138,7 @@ export const STATUS_METRICS: readonly StatusMetric[] = [
   ),
   ofPartners(
     "lag_seconds",
-    "Age of the oldest change that the partner is known to have and this node lacks, or 0 if nothing is missing.",
+    "Age of the oldest known change on the partner that this node has not received, or 0 if nothing is missing.",
     ({ lag }) => lag?.seconds,
   ),
   ofPartners(
@@ -153,17 +153,17 @@ export const STATUS_METRICS: readonly StatusMetric[] = [
   ),
   ofPartners(
     "catching_up_entries",
-    "Number of entries received so far in the running pull.",
+    "Number of entries received so far in the current pull.",
     ({ catchingUp }) => catchingUp?.entries,
   ),
   ofPartners(
     "catching_up_estimated_entries",
-    "The partner's estimate of the total number of entries in the running pull.",
+    "The partner's estimate of the total number of entries in the current pull.",
     ({ catchingUp }) => catchingUp?.entriesEstimate,
   ),
   ofPartners(
     "catching_up_remaining_seconds",
-    "Estimated time until the running pull finishes, at the current rate.",
+    "Estimated time until the pull in progress finishes, at the current rate.",
     ({ catchingUp }) => catchingUp?.secondsLeft,
   ),
   ofPartners(
@@ -188,7 +188,7 @@ export const STATUS_METRICS: readonly StatusMetric[] = [
   ),
   ofPartners(
     "forced_refresh_timestamp_seconds",
-    "Time after which a pull may have to copy all of the partner's data, unless this node pulls before then.",
+    "Deadline for the next pull. A later pull may have to copy all of the partner's data.",
     ({ forcedRefreshAt }) => seconds(forcedRefreshAt),
   ),
   ofPartners(

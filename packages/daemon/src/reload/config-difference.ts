@@ -49,7 +49,10 @@ export const configDifference = (running: Config, file: Config): ConfigChange[] 
   ];
 };
 
-/** Returns the names of the settings that change immediately, and of those that need a restart. */
+/**
+ * Returns the names of the changed settings, split into settings that apply immediately and settings that need a
+ * restart.
+ */
 export const changedNames = (
   changes: readonly ConfigChange[],
 ): { readonly now: string[]; readonly restart: string[] } => {
@@ -168,7 +171,7 @@ const urlOf = (storage: Config["storage"]): string | undefined =>
 
 const withoutSecrets = (url: string | undefined): string | null => {
   if (url === undefined) return null;
-  // A password may contain any character, including those that normally end the host part.
+  // A password may contain any character, including characters that normally end the host part of a URL.
   const [, server] = /^\w+:\/\/(?:.*@)?([^?]*)/s.exec(url) ?? [];
   return server === undefined ? "(a URL)" : `postgres://${server}`;
 };

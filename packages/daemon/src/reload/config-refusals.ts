@@ -58,7 +58,7 @@ const refuseUnusableServer = async ({ storage }: Config): Promise<void> => {
   });
 };
 
-/** Checks that the files holding the node's identity and its partners are readable. */
+/** Checks that the files containing the node's identity and its list of partners are readable. */
 const refuseUnusableFiles = async ({ dbPath, replication }: Config): Promise<void> => {
   if (replication === undefined) return;
   if (replication.partners.length === 0) await loadIdentity(dbPath);
@@ -87,8 +87,8 @@ const refuseForeignAddress = async (address: BindAddress | undefined): Promise<v
 };
 
 /**
- * Rejects a partner that has this node's own certificate. A node that pulled from itself would mistake its own changes
- * for a fork and change its server UUID.
+ * Rejects a partner that is configured with this node's own certificate. A node that pulled from itself would mistake
+ * its own changes for a fork and change its server UUID.
  */
 export const refuseOwnCertificate = async ({ dbPath, replication }: Config): Promise<void> => {
   if (replication === undefined || replication.partners.length === 0) return;

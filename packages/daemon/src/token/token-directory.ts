@@ -37,7 +37,10 @@ export class TokenDirectory {
     }
   }
 
-  /** Lists the tokens by name. `onUnreadable` receives the reason for each file that does not hold a valid token. */
+  /**
+   * Lists the tokens, sorted by name. `onUnreadable` is called with a reason for each file that does not contain a
+   * valid token.
+   */
   async list(onUnreadable: (reason: string) => void = () => undefined): Promise<readonly TokenRecord[]> {
     const files = await readdir(this.#directory).catch(missing([]));
     const names = files.filter((file) => file.endsWith(".json")).map((file) => file.slice(0, -".json".length));
@@ -54,7 +57,7 @@ export class TokenDirectory {
     return records.filter((record) => typeof record === "object");
   }
 
-  /** Returns the token with this name, if it exists. Throws if its file does not hold a valid token. */
+  /** Returns the token with this name, if it exists. Throws if its file does not contain a valid token. */
   async find(name: string): Promise<TokenRecord | undefined> {
     const bytes = await readFile(this.#file(name)).catch(missing(undefined));
     if (bytes === undefined) return undefined;
@@ -117,7 +120,7 @@ const parsed = (bytes: Uint8Array): unknown => {
   }
 };
 
-/** Accepts only ISO 8601 times, because other formats can be read as different dates. */
+/** Accepts only ISO 8601 timestamps, because other date formats are ambiguous. */
 const isTime = (text: unknown): boolean =>
   typeof text === "string" &&
   /^\d{4}-\d\d-\d\d(T[\d:.]+(Z|[+-]\d\d:\d\d))?$/.test(text) &&

@@ -41,12 +41,12 @@ export interface TokenRequest {
 }
 
 /**
- * The origins of the full nodes that have not yet learned that a cluster token was created or revoked.
+ * The origins of the full nodes that have not yet been notified that a cluster token was created or revoked.
  *
  * @internal
  */
 export interface UninformedJson {
-  /** The nodes that could not be reached. They learn of the change the next time they connect to a member. */
+  /** The nodes that could not be reached. They receive the change the next time they connect to a member. */
   readonly unreached: readonly string[];
   /**
    * The nodes whose version does not support cluster tokens. They reject all cluster tokens until they are upgraded.

@@ -4,7 +4,7 @@ import type { TokenDirectory } from "./token-directory.js";
 import type { TokenJson, TokenRequest } from "./token-json.js";
 
 /**
- * Creates a secret token, and the record by which a node recognizes it. Neither is saved.
+ * Creates a secret token, and the record that a node uses to verify it. Neither is saved.
  *
  * @internal
  */

@@ -1,7 +1,7 @@
 import { Problem } from "@concordat/json";
 import { actingAs, type Replica } from "@concordat/replica";
 
-/** The header in which a client names the user on whose behalf it writes. */
+/** The header that a client uses to identify the user on whose behalf it writes. */
 const BY_HEADER = "Concordat-By";
 const CHARACTERS_MAX = 200;
 
@@ -32,7 +32,7 @@ export const setActor = (request: Request, actor: string): void => {
 /** The author of a write: the authenticated actor, followed by any name that the client has appended. */
 export type Actor = readonly string[];
 
-/** Returns a view of `replica` whose writes the history records under `actor`. */
+/** Returns a view of `replica` that attributes all writes to `actor` in the history. */
 export const writingAs = (replica: Replica, actor: Actor): Replica =>
   actor.reduce<Replica>((view, words) => actingAs(view, words), replica);
 

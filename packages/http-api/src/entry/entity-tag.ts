@@ -24,8 +24,9 @@ export const entityTag = (version: string): string => `"${version}"`;
 const OF_PROXY = /-(?:gzip|br|zstd|deflate)$/;
 
 /**
- * Parses the entity tags in a header. A compressing proxy either weakens a tag, as nginx does, or appends a suffix.
- * These changes are ignored, because a tag identifies the state of an entry rather than bytes.
+ * Parses the entity tags in a header. A compressing proxy either converts a tag to a weak tag, as nginx does, or
+ * appends a suffix. These changes are ignored, because a tag identifies the state of an entry rather than the bytes of
+ * a response.
  *
  * @throws Problem `invalid_parameter`, naming `source`
  */

@@ -56,7 +56,7 @@ it.each([
       const replica = await openReplica({ storage: memoryStorage(), attributes });
       const uuids = [];
       for (const one of all) uuids.push(await replica.create(one));
-      // Modify an entry, so that the test covers a later change that records a causal context.
+      // Modify an entry, so that the test also covers an update that has a causal context.
       if (uuids[1]) await replica.modify(uuids[1], { at: new Date(5) as never });
       if (uuids[2]) await replica.delete(uuids[2]);
       const expected: string[] = [];

@@ -7,7 +7,7 @@ import type { Json, JsonObject } from "@concordat/json";
  */
 export const NAME_ATTRIBUTES: readonly string[] = ["name", "title", "label", "subject", "number", "key", "email", "id"];
 
-/** Many entries have the same values for these attributes, so the values are not used as display names. */
+/** Many entries have the same values for these attributes, so they are not useful as display names. */
 const SHARED = ["kind", "area"];
 
 const UUID_OR_TIME = /^(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d))$/i;

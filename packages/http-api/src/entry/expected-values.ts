@@ -7,7 +7,8 @@ import type { Transaction } from "@concordat/replica";
 export type ExpectedValues = Readonly<Record<string, Value | undefined>>;
 
 /**
- * Checks an operation's `ifValues` precondition. A missing entry passes, because the operation reports that itself.
+ * Checks an operation's `ifValues` precondition. The check passes if the entry is missing, because the operation itself
+ * reports that error.
  *
  * @throws Problem `precondition_failed`, with the first attribute that has a different value
  * @throws Problem `invalid_body`, if a name is a path into one of the entry's attributes
@@ -26,8 +27,8 @@ export const expectValues = async (transaction: Transaction, uuid: Uuid, expecte
 };
 
 /**
- * A filter reads `address.town` as a key of `address`. In `ifValues`, that name would mean an absent attribute, so a
- * guard such as `{ "address.town": null }` would always pass.
+ * In a filter, `address.town` refers to a key of `address`. In `ifValues`, the same name would refer to a nonexistent
+ * attribute, so a precondition such as `{ "address.town": null }` would always pass.
  */
 const expectNoPath = (attributes: Readonly<Record<string, Value>>, name: string): void => {
   if (Object.hasOwn(attributes, name)) return;

@@ -21,8 +21,9 @@ export const ofKind = (kind: string, filter: Filter | undefined): Filter => {
 };
 
 /**
- * Counts the entries of each kind. If the application declares kinds, the declared kinds are used. Otherwise the index
- * is used if `kind` is ordered. Failing that, each page scans about 20,000 entries, starting at `cursor`.
+ * Counts the entries of each kind. If the application declares kinds, the declared kinds are used. Otherwise, the index
+ * on `kind` is used if that attribute is ordered. If there is no such index, each page scans about 20,000 entries,
+ * starting at `cursor`.
  *
  * @throws Problem `invalid_cursor`
  */

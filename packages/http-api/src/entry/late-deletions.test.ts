@@ -4,7 +4,7 @@ import { memoryStorage } from "@concordat/storage";
 import { expect, it } from "vitest";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
 
-/** Creates two nodes of one domain, of which only the first has the entry. */
+/** Creates two nodes in the same domain. Only the first node has the entry. */
 const apart = async (storage = memoryStorage()) => {
   const [a, b] = [await openApi(), await openApi({ storage })];
   await a.create({});
@@ -57,7 +57,7 @@ it("a pending deletion does not affect an entry that this node created, even aft
   const uuid = path.slice(path.lastIndexOf("/") + 1) as Uuid;
   await b.send("DELETE", `${path}?late=true`);
   await b.replica.close();
-  // Without the API, nothing applies the pending deletion before the reboot.
+  // Open the replica without the API, so that the pending deletion is not applied before the reboot.
   const replica = await openReplica({ storage });
   await replica.create({ title: "created here" }, { uuid });
   await replica.close();

@@ -3,14 +3,14 @@ import { isWriterOf, notesIn, type Replica, type Transaction } from "@concordat/
 import { type Actor, writingAs } from "../actor/request-actor.js";
 
 /**
- * The key prefix of the local note that stores a pending deletion. The entry's UUID follows the prefix. The note holds
- * the time at which the deletion arrived, in microseconds.
+ * The key prefix of the local note that stores a pending deletion. The entry's UUID follows the prefix. The note
+ * contains the time at which the deletion arrived, in microseconds.
  */
 const NOTE = "late-deletion/";
 
 /**
- * The name prefix of the note that holds the actor of a pending deletion. Deletions that older versions stored have no
- * such note.
+ * The key prefix of the local note that stores the actor of a pending deletion. Deletions stored by older versions have
+ * no such note.
  */
 const ACTOR_NOTE = "late-deletion-by/";
 
@@ -106,7 +106,8 @@ const carryOut = async (transaction: Transaction, uuids: readonly Uuid[]): Promi
     const found = await transaction.lookup(uuid);
     if (found.kind === "absent" && ts - Number(sinceMicros) < WAIT_MICROS_MAX) waiting.push(uuid);
     else for (const prefix of [NOTE, ACTOR_NOTE]) notes.write(prefix + uuid, undefined);
-    // An entry that this node has since created under that UUID is not the entry that the client intended to delete.
+    // If this node has since created an entry with the same UUID, that entry is not the one that the client intended to
+    // delete.
     if (found.kind === "live" && !isWriterOf(server, found.entry.createdAt.server)) await transaction.delete(uuid);
   }
   return waiting;

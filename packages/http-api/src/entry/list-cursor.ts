@@ -1,7 +1,10 @@
 import { UUID_BYTES, type Uuid, uuidFromBytes, uuidToBytes } from "@concordat/crdt";
 import { Problem } from "@concordat/json";
 
-/** Encodes a pagination cursor. It is opaque to clients, so that it can later hold more than the last UUID. */
+/**
+ * Encodes a pagination cursor. The cursor is opaque to clients, so a later version can store more than the last UUID in
+ * it.
+ */
 export const encodeListCursor = (after: Uuid): string =>
   Buffer.from([FORMAT, ...uuidToBytes(after)]).toString("base64url");
 
@@ -16,7 +19,7 @@ export const decodeListCursor = (cursor: string): Uuid => {
 export const invalidCursor = (cause?: unknown): Problem =>
   new Problem(
     "invalid_cursor",
-    "The cursor was not issued for this listing. Use the `next` value of the previous page, or omit it to start over.",
+    "The cursor is not valid for this query. Use the `next` value of the previous page, or omit it to start over.",
     { cause },
   );
 

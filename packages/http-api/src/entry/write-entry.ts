@@ -47,7 +47,7 @@ export type EntryOperation =
 /** The complete content of an entry. */
 export interface WholeContent {
   readonly attributes: Attributes;
-  /** The values that schema constraints hid on the node where the entry was read. */
+  /** The values that were hidden by schema constraints on the node where the entry was read. */
   readonly hiddenValues?: Attributes;
   /** Whether this is an exported entry, which may be larger than a single write normally allows. */
   readonly exported?: boolean;
@@ -104,9 +104,9 @@ export const entryResponse = (
 type HeaderValues = Readonly<Record<string, string>>;
 
 /**
- * Returns the headers of a response to a write. A client can use the consistency token on any node to wait for all
- * changes that `replica` has. If the transaction was recorded in the history, the client can use the transaction ID to
- * revert the write.
+ * Returns the response headers for a write. A client can use the consistency token on any node to wait until that node
+ * has all of `replica`'s changes. If the transaction was recorded in the history, the client can use the transaction ID
+ * to revert the write.
  */
 export const writeHeaders = (replica: Replica, transactionId: string | undefined): HeaderValues => ({
   "Concordat-Token": replica.token(),
@@ -142,8 +142,8 @@ export const applyOperation = async (transaction: Transaction, operation: EntryO
   switch (operation.op) {
     case "put": {
       const { attributes, hiddenValues = {}, exported = false, again = false, seen } = operation;
-      // If `seen` has values, the client has read the entry, so the entry once existed. If it is missing now, it may
-      // have been deleted and purged.
+      // If `seen` contains values, the client has read the entry, so the entry once existed. If the entry is missing
+      // now, it may have been deleted and purged.
       const mustExist = seen !== undefined && Object.keys(seen).length > 0 && !again;
       if (seen && (mustExist || (await transaction.get(uuid)))) {
         const removed = mapMembers<Value, undefined>(seen, () => undefined);

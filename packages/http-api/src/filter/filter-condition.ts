@@ -2,7 +2,8 @@ import type { FilterCondition } from "@concordat/replica";
 import type { Filter } from "./filter.js";
 
 /**
- * Translates a filter expression into a query engine condition. Only the query engine knows the schema and the indexes.
+ * Translates a filter expression into a condition for the query engine. Only the query engine has access to the schema
+ * and the indexes.
  */
 export const filterCondition = (filter: Filter): FilterCondition => {
   switch (filter.kind) {

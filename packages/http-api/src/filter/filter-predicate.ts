@@ -9,8 +9,8 @@ import { filterCondition } from "./filter-condition.js";
  * `eq`, so it matches a value of a different type, and also a missing value. The operators `eq`, `ne`, `co`, `sw` and
  * `ew` ignore differences in Unicode normalisation. The other operators compare strings by UTF-16 code units.
  *
- * The predicate has no access to the schema or to other entries. It compares dates as strings, and a condition on
- * metadata or through a reference matches nothing.
+ * The predicate has no access to the schema or to other entries. It compares dates as strings. Conditions on metadata
+ * or on referenced entries never match.
  */
 export const filterPredicate = (filter: Filter): ((attributes: Attributes) => boolean) => {
   const accepts = conditionPredicate(filterCondition(filter), () => false);

@@ -10,7 +10,7 @@ import { endWhenRevoked } from "./revocable-stream.js";
  */
 export type KnownHost = (host: string) => boolean;
 
-/** The settings with which `guardApi` authenticates requests. */
+/** The authentication settings for `guardApi`. */
 export interface ApiGuard {
   readonly tokens: Pick<TokenCheck, "check">;
   readonly isKnownHost: KnownHost;
@@ -50,8 +50,8 @@ export const guardApi = async (
 
 /**
  * Rejects cross-site request forgery and DNS rebinding. A page from another origin can send requests from a user's
- * browser, and a page whose host name resolves to this address could also read the responses. Rebinding needs a host
- * name, so the IP addresses that load balancers and Prometheus send are allowed.
+ * browser, and a page whose host name resolves to this address could also read the responses. DNS rebinding requires a
+ * host name, so requests addressed to an IP address, as load balancers and Prometheus send them, are allowed.
  *
  * @throws Problem `foreign_host` or `foreign_origin`
  */
@@ -119,8 +119,8 @@ const unauthenticated = (what: string, error?: "invalid_token"): Problem =>
   );
 
 /**
- * Strips the reasons from a failed readiness check. Anyone may check readiness, but the reasons name partners and so
- * require a token.
+ * Strips the reasons from a failed readiness check. Anyone may check readiness, but the reasons contain partner names,
+ * so reading them requires a token.
  */
 const withoutReasons = async (response: Response): Promise<Response> => {
   if (response.status !== 503) return response;

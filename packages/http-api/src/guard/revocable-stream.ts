@@ -1,6 +1,6 @@
 /**
- * How often to recheck the token of a change feed. After its token is revoked, a feed can continue for this long, plus
- * the time for which the token is cached.
+ * How often to recheck the token of a change feed. After the token is revoked, the feed can continue for this long,
+ * plus the lifetime of the token cache.
  */
 const LOOK_AGAIN_MS = 2_000;
 

@@ -3,10 +3,10 @@ import type { NodeFacts } from "./health-facts.js";
 import { doing, run, runOn, type Step, type Way } from "./remedy.js";
 
 /**
- * Adapts a remedy for a node that is not an administrator, such as a site, on which `invite` and `members rename` fail.
- * Those steps are assigned to an administrator instead. The steps are never assigned to the affected partner, because
- * that partner may have lost its membership. If that partner is the only administrator, the remedy is for this node to
- * rejoin through the partner.
+ * Adapts a remedy for a node that is not an administrator, such as a site. `invite` and `members rename` fail on such a
+ * node, so those steps are assigned to an administrator instead. The steps are never assigned to the affected partner,
+ * because that partner may have lost its membership. If that partner is the only administrator, the remedy is for this
+ * node to rejoin through the partner.
  */
 export const forItsRole = (condition: Condition, { administrators }: NodeFacts): Condition => {
   if (administrators === undefined || !condition.remedy.some(needsAdministrator)) return condition;

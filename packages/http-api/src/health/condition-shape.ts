@@ -20,7 +20,7 @@ export const remediesShape = v.pipe(
       ),
     }),
   ),
-  v.description("The remedies, each as a list of steps. There are several if the operator has to choose."),
+  v.description("The remedies, each as a list of steps. If there are several, the operator must choose one."),
 );
 
 export const conditionShape = shape({

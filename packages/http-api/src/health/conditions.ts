@@ -23,7 +23,7 @@ import { writerConditions } from "./writer-conditions.js";
 export interface Health {
   readonly conditions: readonly Condition[];
   /**
-   * Maps each partner whose link has a problem to the link's condition, or to the underlying condition that causes the
+   * For each partner whose link has a problem, the link's condition or the underlying condition that causes the
    * problem.
    */
   readonly ofLinks: ReadonlyMap<string, Condition>;
@@ -99,8 +99,8 @@ const nodeConditions = ({ status, node }: HealthFacts, links: readonly Condition
   const found: Condition[] = [];
   if (refresh) {
     const message = `Copying all data from ${refresh.origin}.`;
-    // Nodes that were up to date stay ready. Otherwise, a node that comes back online could take all other nodes out of
-    // service while they copy its data.
+    // A node that was recently up to date stays ready during a refresh. Otherwise, a node that comes back online could
+    // take all other nodes out of service while they copy its data.
     found.push(conditionOf("node", "refreshing", message, WAIT, isInTouch(status) ? "note" : "unready"));
   } else if (pulled.length > 0 && isNew(status)) {
     const kept = links.find(({ about }) => pulled.some(({ origin }) => origin === about));

@@ -18,18 +18,18 @@ export interface NodeFacts {
   readonly certificate?: CertificateFacts;
   /** The pinned certificates, by partner origin. */
   readonly pins: ReadonlyMap<string, PinFacts>;
-  /** The partners that pull from this node only occasionally, so their silence is not a problem. */
+  /** The partners that pull from this node only occasionally, so a long gap between their pulls is not a problem. */
   readonly occasional?: ReadonlySet<string>;
   /** The sites of the cluster. Present only on a full node that is a member. */
   readonly sites?: readonly SiteFacts[];
   /**
-   * The origin of an administrator on which to run commands. Absent if this node is an administrator itself, or does
-   * not know of any.
+   * The origin of an administrator on which to run commands. Absent if this node is an administrator itself, or if no
+   * administrator is known.
    */
   readonly administrator?: string;
   /** The origins of the administrators. Present only on a member that is not an administrator itself. */
   readonly administrators?: readonly string[];
-  /** The membership state that makes this node reject writes, regardless of the `read_only` setting. */
+  /** The membership state that causes this node to reject writes, regardless of the `read_only` setting. */
   readonly readOnlyBecause?: "reader" | "removed" | "retiring";
   /** The connections that the replication port refused most recently. */
   readonly refused: readonly RefusalFacts[];
@@ -42,11 +42,11 @@ export interface NodeFacts {
   readonly isInUseElsewhere?: boolean;
   /** Whether another machine connects to the members under this node's name. */
   readonly isCopied?: boolean;
-  /** The member names that are each used by two different machines that connect to this node. */
+  /** The member names that two different machines are using to connect to this node. */
   readonly copiedCallers?: readonly string[];
   /** This node's origin, if this node is a clone and the original machine still responds at that origin. */
   readonly original?: string;
-  /** Present only if this node knows of no administrator in its cluster. */
+  /** Present only if the cluster has no known administrator. */
   readonly succession?: SuccessionFacts;
   /** Present only if this node is no longer a member of its cluster. */
   readonly removal?: RemovalFacts;
@@ -77,7 +77,7 @@ export interface SiteFacts {
   /** The origin of the full node to which the site is or was last connected. */
   readonly follows: string | undefined;
   readonly version?: string | undefined;
-  /** The origins of the full nodes that hold writes from the site which an operator has yet to accept or reject. */
+  /** The origins of the full nodes where writes from the site are waiting for an operator to accept or reject them. */
   readonly writesWaitingAt?: readonly string[];
   readonly expectEveryMs: number | undefined;
   /** Whether the site has been offline for longer than `expectEveryMs`. */
@@ -90,7 +90,7 @@ export interface SiteFacts {
 
 export interface RemovalFacts {
   readonly atMs: number;
-  /** The origin of the node that removed this one, if known, or "itself" if this node left. */
+  /** The origin of the node that removed this node, if known, or "itself" if this node left voluntarily. */
   readonly by?: string | undefined;
 }
 
@@ -110,7 +110,7 @@ export interface BackupFacts {
 export interface TopologyBackupFacts {
   /** Whether every member reports its backups. Versions up to 0.2.0 do not. */
   readonly isKnown: boolean;
-  /** The newest successful backup that any member knows of. */
+  /** The newest successful backup known to any member. */
   readonly last?:
     | {
         readonly origin: string;
@@ -175,14 +175,14 @@ export interface RefusalFacts {
 export interface Thresholds {
   /** The longest tolerated replication lag. */
   readonly behindSeconds: number;
-  /** A partner that is pulling sends at least one request within this time. */
+  /** The maximum expected interval between requests from a partner that is actively pulling. */
   readonly silentSeconds: number;
   readonly clockDriftSeconds: number;
   /** The largest tolerated difference between two clocks. */
   readonly clockSkewSeconds: number;
 }
 
-/** The thresholds that apply when no replication settings are known. */
+/** The default thresholds, used when no replication settings are available. */
 export const DEFAULT_THRESHOLDS: Thresholds = {
   behindSeconds: 60,
   silentSeconds: 120,

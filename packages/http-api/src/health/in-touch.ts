@@ -1,6 +1,6 @@
 import { isWriterOf, type LinkState, type PartnerStatus, type ReplicaStatus } from "@concordat/replica";
 
-/** The link states that give no evidence that this node is up to date. */
+/** The link states in which this node cannot be assumed to be up to date. */
 const APART: ReadonlySet<LinkState> = new Set([
   "refresh-required",
   "no-overlap",

@@ -9,7 +9,7 @@ export interface Lifetime {
 
 export interface Stage {
   readonly stage: "not-yet-valid" | "expired" | "expiring";
-  /** A description of the stage, as a verb phrase to use in a message. */
+  /** A verb phrase that describes the validity status, for use in a message. */
   readonly text: string;
 }
 

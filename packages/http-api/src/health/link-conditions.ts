@@ -10,7 +10,10 @@ import { heardBy } from "./site-conditions.js";
 
 const REFRESH = "refresh-replication-consumer";
 
-/** Returns the problem of each link, considered in isolation. `me` is this node's origin as its partners know it. */
+/**
+ * Returns the problem with each link, without considering the other links. `me` is the origin that partners use for
+ * this node.
+ */
 export const linkConditions = ({ status, node }: HealthFacts, me: string): readonly Condition[] => {
   const skewSeconds = (node?.thresholds ?? DEFAULT_THRESHOLDS).clockSkewSeconds;
   return status.partners
@@ -62,7 +65,7 @@ const refreshThere = (link: Link): Step =>
       ? refreshHere(link)
       : runOn(link.partner.origin, REFRESH, "--from", link.me);
 
-/** A site holds only part of the data, so a full node cannot be refreshed from it. */
+/** A site stores only part of the data, so a full node cannot be refreshed from a site. */
 const repairedHub = ({ partner: { origin } }: Link): Step =>
   doing("replace-file", `restore a backup on ${origin}, or refresh it from another full node`, origin);
 
@@ -92,7 +95,7 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
     const { partner, me, status } = link;
     const { origin, type, peer } = partner;
     if (isNew(status)) {
-      // One refresh is enough for all partners that belong to the same domain.
+      // If several partners belong to the same domain, a single refresh from any of them is enough.
       const first = status.partners.find(
         ({ state, peer: other }) => state === "domain-mismatch" && other?.domainUuid === peer?.domainUuid,
       );
@@ -135,11 +138,14 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
     if (reason === "partner-lags" || reason === "partner-empty") return oneWay(refreshThere(link));
     return oneWay(doing("wait", "wait for the automatic retry"));
   },
-  /** This remedy is for changes with future timestamps. If a clock is currently wrong, `clockAdvice` says which one. */
+  /**
+   * This remedy is for changes with future timestamps. If a clock is currently wrong, `clockAdvice` identifies that
+   * clock.
+   */
   "clock-skew": ({ partner }) =>
     oneWay(
       runOn(partner.origin, "status"),
-      doing("wait", "follow its advice, because that node has changes with wrong timestamps"),
+      doing("wait", "follow the advice in the output, because that node has changes with incorrect timestamps"),
     ),
   paused: ({ partner }) => oneWay(run("resume", partner.origin)),
   "name-not-resolved": ({ partner }) =>

@@ -25,7 +25,10 @@ const rejoinedOrJoins = (origin: string): Remedy => [
 
 const renewed = (origin: string): Remedy => oneWay(runOn(origin, "renew-replication-certificate", "--now"));
 
-/** A member announces its new origin automatically, unless all members have moved at the same time. */
+/**
+ * A member announces its new origin automatically. That fails only if all members have changed their origins at the
+ * same time.
+ */
 const reachedOrRenamed = (origin: string, when: string, words: string): Remedy => [
   { when, steps: [doing("make-reachable", words, origin)] },
   { when: "if its origin has changed", steps: [run("members", "rename", origin, "NEW-ORIGIN")] },

@@ -22,7 +22,7 @@ export const membershipConditions = (node: NodeFacts, { partners, site }: Replic
 
 /** Creates the `copied-disk` condition, either for the cloned node or for a node that it connects to. */
 const copiedDisk = (name: string, subject: Parameters<typeof conditionOf>[0], steps: readonly Step[]): Condition => {
-  const message = `Two machines connect as ${name}, because both run on clones of one disk.`;
+  const message = `Two machines connect as ${name}, because they were cloned from the same disk.`;
   return conditionOf(subject, "copied-disk", message, [{ when: "on only one of the two machines", steps }]);
 };
 
@@ -56,7 +56,8 @@ const ended = (
       ? `This node left its cluster at ${time}.`
       : `This node was removed from the cluster by ${by} at ${time}.`;
   const message = site ? `${fact} It rejects all writes.` : fact;
-  // A site holds only part of the data and gets its write permissions from the cluster, so it cannot run standalone.
+  // A site stores only part of the data and receives its write permissions from the cluster, so it cannot run
+  // standalone.
   const otherwise = site
     ? { when: "if the site is no longer needed", steps: [run("stop")] }
     : { when: "to keep running it as a standalone node", steps: [run("members", "remove", origin)] };
@@ -67,7 +68,7 @@ const ended = (
 /** A site cannot become an administrator, but has to approve the node that does. */
 const RECOVERED_ELSEWHERE = oneWay(
   runOn("a full node", "members", "recover", "--yes"),
-  doing("decide", "approve that node on this site, as `concordat status` then advises"),
+  doing("decide", "run `concordat status` on this site, and follow its instructions to approve that node"),
 );
 
 const leaderless = (successor: string | undefined, isSite: boolean): Condition => {
@@ -76,7 +77,9 @@ const leaderless = (successor: string | undefined, isSite: boolean): Condition =
     const remedy = isSite ? RECOVERED_ELSEWHERE : oneWay(run("members", "recover", "--yes"));
     return conditionOf("node", "administrator-missing", message, remedy);
   }
-  const message = `${successor} made itself an administrator because no other was left, and is waiting for this node's approval.`;
+  const message =
+    `${successor} made itself an administrator because the cluster had none left, and is waiting for this node's ` +
+      "approval.";
   return conditionOf("node", "administrator-missing", message, oneWay(run("members", "approve", successor)));
 };
 

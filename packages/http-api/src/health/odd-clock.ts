@@ -25,7 +25,8 @@ export const aheadSeconds = ({ peer }: Pick<PartnerStatus, "peer">): number | un
   peer && (peer.clockAheadNowMicros ?? peer.clockAheadMicros) / 1_000_000;
 
 /**
- * Extends `message` to say whose clock is wrong, and returns the remedy. `isSmall` means that replication still works.
+ * Appends a sentence to `message` that says which clock is wrong, and returns the remedy. `isSmall` means that the
+ * clock skew is small enough for replication to work.
  */
 export const clockAdvice = (
   message: string,

@@ -57,7 +57,7 @@ export const runProgram = (...argv: readonly string[]): Step => ({ act: "run", a
 export const runOn = (on: string, ...args: readonly string[]): Step => ({ ...run(...args), on });
 
 /**
- * Creates a step that runs a `concordat` command on an administrator. If no administrator's origin is given, the
+ * Creates a step that runs a `concordat` command on an administrator node. If `administrator` is `undefined`, the
  * command runs on this node.
  */
 export const runAsAdministrator = (administrator: string | undefined, ...args: readonly string[]): Step =>

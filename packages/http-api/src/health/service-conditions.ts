@@ -21,8 +21,8 @@ export const serviceConditions = (node: NodeFacts, hub?: string): readonly Condi
 ];
 
 /**
- * Gives an upcoming expiry the severity `note` while more than a fifth of the lifetime remains, because regular renewal
- * happens before that.
+ * Returns the severity `note` for an upcoming expiry while more than a fifth of the lifetime remains, because a regular
+ * renewal may still happen during that time.
  */
 const severityAt = ({ stage }: Stage, { notBeforeMs, notAfterMs }: Lifetime, nowMs: number): Severity =>
   stage === "expiring" && notAfterMs - nowMs >= (notAfterMs - notBeforeMs) / 5 ? "note" : "degraded";
@@ -66,8 +66,8 @@ const systemdPath = (path: string): string => (/\s/.test(path) ? JSON.stringify(
 const BY_HAND_MS = 7 * DAY_MS;
 
 /**
- * Reports missing backups for the whole cluster. Every member checks this, because the node that used to make the
- * backups may be gone. A site holds only part of the data, so on a site the remedy applies to the site's hub (its full
+ * Reports missing backups for the whole cluster. Every member runs this check, because the node that used to make the
+ * backups may be gone. A site stores only part of the data, so on a site the remedy applies to the site's hub (its full
  * node).
  */
 const missingBackups = (

@@ -11,15 +11,15 @@ export const areasText = ({ gives, reads, writes }: Pick<SiteOptions, "gives" | 
 };
 
 /**
- * Returns whether a site has been told to retire. A retiring site has access only to reserved areas, which contain no
+ * Returns whether a site has been asked to retire. A retiring site has access only to reserved areas, which contain no
  * entries.
  */
 export const isRetiring = ({ reads }: Pick<SiteOptions, "reads">): boolean =>
   reads.length > 0 && reads.every((area) => area.startsWith("x.concordat/"));
 
 /**
- * Returns a condition if this node is a site without a full node, or a full node that holds writes from sites which an
- * operator has yet to accept or reject.
+ * Returns a condition if this node is a site without a full node. Also returns a condition if this node is a full node
+ * where writes from sites are waiting for an operator to accept or reject them.
  */
 export const siteConditions = ({
   status: { partners, site, waitingWrites },
@@ -59,7 +59,7 @@ const waitingCondition = (
   return conditionOf(
     "node",
     "writes-waiting",
-    `Changes to ${what} from ${from} are waiting for a decision, because they are outside the site's rights.`,
+    `Changes to ${what} from ${from} are waiting for a decision, because the site is not allowed to make them.`,
     [
       ...(hasFullPartner ? [RECONNECTED] : []),
       { when: "to accept the changes", steps: [review, resolve("loser")] },
@@ -69,8 +69,8 @@ const waitingCondition = (
 };
 
 /**
- * Returns the remedy for a site's writes that the full node does not accept. A full node accepts a site's writes to an
- * entry once it learns that the entry has moved to the site's area.
+ * Returns the remedy for when a full node does not accept a site's writes. The full node accepts the site's writes to
+ * an entry once it has received the change that moved the entry to the site's area.
  */
 export const heardBy = (fullNode: string): Remedy =>
   oneWay(

@@ -2,7 +2,7 @@ import type { ReplicaStatus } from "@concordat/replica";
 import { type Condition, conditionOf } from "./condition.js";
 import { doing, run, runOn } from "./remedy.js";
 
-/** Returns the condition of a site whose own server.toml declares attributes differently than its full node. */
+/** Returns a condition if this site's server.toml declares attributes differently from its full node's schema. */
 export const siteSchemaConditions = ({ site }: ReplicaStatus): readonly Condition[] => {
   if (site?.differingAttributes === undefined) return [];
   const { differingAttributes, follows } = site;

@@ -71,5 +71,5 @@ export const meaningOfCode = (code: string): string => {
   const kind: ConditionKind | undefined = Object.hasOwn(CONDITION_KINDS, code)
     ? CONDITION_KINDS[code as ConditionCode]
     : undefined;
-  return kind?.meaning ?? "This version does not know the condition.";
+  return kind?.meaning ?? "This version of Concordat does not recognise the condition.";
 };

@@ -3,7 +3,7 @@ import { type Condition, conditionOf } from "./condition.js";
 import { doing, oneWay } from "./remedy.js";
 
 const KEEP_MARKER =
-  "restart the node less often, or let /dev/shm outlive its container (`docker run -v /dev/shm:/dev/shm`)";
+  "restart the node less often, or keep /dev/shm across containers (`docker run -v /dev/shm:/dev/shm`)";
 
 const WAIT = "wait until the writer UUIDs are a week old";
 

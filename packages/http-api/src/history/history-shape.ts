@@ -32,13 +32,15 @@ export const recordedChangeShape = shape({
   before: v.pipe(
     attributesShape,
     v.description(
-      "The previous values of the changed attributes. A set has only the removed elements, and a map has only the changed keys. For a deletion, it has all values of the entry.",
+      "The previous values of the changed attributes. For a set, only the removed elements are included, and for a " +
+        "map, only the changed keys. For a deletion, all of the entry's values are included.",
     ),
   ),
   after: v.pipe(
     attributesShape,
     v.description(
-      "The new values of the changed attributes. A set has only the added elements, and a map has only the changed keys. For a creation, it has all values of the entry.",
+      "The new values of the changed attributes. For a set, only the added elements are included, and for a map, " +
+        "only the changed keys. For a new entry, all of its values are included.",
     ),
   ),
   merges: v.pipe(
@@ -62,7 +64,7 @@ export const recordedTransactionShape = shape({
         undone: listOf(transactionNameShape),
         redone: v.pipe(
           listOf(transactionNameShape),
-          v.description("The transactions that were reapplied, because their revert was reverted."),
+          v.description("The transactions that were reapplied, because an earlier revert of them was undone."),
         ),
         undoneCount: optional(count),
         redoneCount: optional(count),
@@ -75,21 +77,24 @@ export const recordedTransactionShape = shape({
   resolvesConflict: optional(v.literal(true)),
   summary: v.pipe(
     shape({ created: count, changed: count, deleted: count, attributes: listOf(v.string()) }),
-    v.description("The numbers of entries, and the attributes that were written in the changed entries."),
+    v.description(
+      "The number of entries created, changed and deleted, and the attributes that were written in the changed " +
+        "entries."),
   ),
   entries: v.pipe(listOf(recordedChangeShape), v.description("The changes to the first few entries.")),
   entriesNext: optional(
     v.pipe(
       count,
       v.description(
-        "Present if `entries` ends early because its values are large. To get the rest, select the transaction and pass this number as `entriesFrom`.",
+        "Present if `entries` was truncated because its values are large. To get the rest, select the transaction " +
+          "and pass this number as `entriesFrom`.",
       ),
     ),
   ),
 });
 
 const similarActors = optional(
-  v.pipe(listOf(v.string()), v.description("If `by` matches no transaction, up to five similar actors that do.")),
+  v.pipe(listOf(v.string()), v.description("Up to five actors with similar names, if `by` matches no transaction.")),
 );
 
 export const historyPageShape = shape({
@@ -113,7 +118,9 @@ export const pastEntryShape = shape({
   at: timeShape,
   isComplete: v.pipe(
     v.boolean(),
-    v.description("False if a later change to the entry has no record, so that some values may be missing or too new."),
+    v.description(
+      "False if a later change to the entry was not recorded. Some values may then be missing, or newer than the " +
+        "requested time."),
   ),
 });
 
@@ -121,7 +128,7 @@ export const revertOutcomeShape = shape({
   revert: optional(
     v.pipe(
       transactionNameShape,
-      v.description("The revert's own IDs. They are absent in a dry run, and if there was nothing to write."),
+      v.description("The IDs of the revert itself. Absent in a dry run, or if there was nothing to write."),
     ),
   ),
   transactions: v.pipe(listOf(transactionNameShape), v.description("The selected transactions, oldest first.")),
@@ -134,9 +141,9 @@ export const revertOutcomeShape = shape({
     ),
   ),
   returned: v.pipe(count, v.description("The number of deleted entries that are restored.")),
-  changed: v.pipe(count, v.description("The number of entries that get earlier values.")),
+  changed: v.pipe(count, v.description("The number of entries that are reset to earlier values.")),
   deleted: v.pipe(count, v.description("The number of entries that are deleted.")),
-  skipped: v.pipe(count, v.description("The number of entries that are left alone, completely or in part.")),
+  skipped: v.pipe(count, v.description("The number of entries that are skipped, completely or in part.")),
   entries: v.pipe(listOf(recordedChangeShape), v.description("The changes to the first few entries.")),
   similarActors,
   skippedEntries: listOf(
@@ -150,7 +157,7 @@ export const revertOutcomeShape = shape({
       ),
       attributes: v.pipe(
         listOf(v.string()),
-        v.description("The attributes that are left alone. It is empty if the whole entry is left alone."),
+        v.description("The attributes that are skipped. The list is empty if the whole entry is skipped."),
       ),
       message: v.string(),
     }),

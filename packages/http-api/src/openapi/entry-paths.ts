@@ -19,10 +19,13 @@ values. An array matches if any element matches. \`ne\` is the negation of \`eq\
 For a declared date, a complete time with an offset is compared as an instant.`;
 
 const SEARCH =
-  "Words to search for in the strings, numbers and dates of an entry, ignoring case and accents. At most 100 different words are accepted. This scans the entries, so a page may end early with `searched` and `next`.";
+  "Words to search for in the strings, numbers and dates of an entry, ignoring case and accents. At most 100 " +
+    "different words are accepted. A search scans the entries, so it may return a partial page with `searched` and " +
+    "`next`.";
 
 const LATE =
-  "For clients that read the entry on another node. If the entry has not arrived here yet, this node keeps the deletion pending for at least 30 days.";
+  "Use this if the client read the entry from another node. If the entry has not reached this node yet, the " +
+    "deletion stays pending for at least 30 days.";
 
 const written = (description: string) => answer(description, "Entry", { headers: ["ETag", ...WRITE_HEADERS] });
 const created = (description: string) =>
@@ -49,7 +52,8 @@ export const entryPaths = {
         inQuery("search", SEARCH, { type: "string", maxLength: 8192 }),
         inQuery(
           "kind",
-          "Return only entries whose `kind` attribute has this value. For a declared kind, its own indexes are used.",
+          "Return only entries whose `kind` attribute has this value. If the kind is declared in the schema, the " +
+            "query uses that kind's indexes.",
         ),
         inQuery(
           "limit",
@@ -63,7 +67,8 @@ export const entryPaths = {
         ),
         inQuery(
           "sort",
-          "The name of one attribute to sort by, taken literally. Prefix it with `-` for descending order. Unless an index has that order, each page scans all matching entries.",
+          "The name of one attribute to sort by, taken literally. Prefix it with `-` for descending order. Unless " +
+            "an index provides that order, each request scans all matching entries.",
         ),
         inQuery(
           "orderBy",
@@ -71,14 +76,15 @@ export const entryPaths = {
         ),
         inQuery(
           "missing",
-          "With `last`, the entries without a value for the first sort key follow all others, in either direction. The default is `omit`, except for a required attribute of the kind.",
+          "With `last`, entries that have no value for the first sort key come last, regardless of the sort " +
+            "direction. The default is `omit`, unless the sort key is a required attribute of the kind.",
           {
             type: "string",
             enum: ["omit", "last"],
           },
         ),
         inQuery("cursor", "The `next` value of the previous page, for pagination."),
-        inQuery("total", "Also count the entries on all pages.", { type: "boolean" }),
+        inQuery("total", "Also return the total number of matching entries across all pages.", { type: "boolean" }),
         inQuery("explain", "Return the query plan instead of entries.", { type: "boolean" }),
         inQuery(
           "uuids",
@@ -86,7 +92,7 @@ export const entryPaths = {
         ),
       ],
       answers: {
-        // A union of both schemas would change the result type in generated clients.
+        // Declare only `EntryPage`, because a union of both schemas would change the result type in generated clients.
         "200": {
           ...answer("A page of entries. With `explain=true`, the body is an `EntryPlan` instead.", "EntryPage"),
           "x-explain-schema": schemaReference("EntryPlan"),

@@ -3,7 +3,7 @@ import { answer, BY, inPath, inQuery, operation, WRITE_HEADERS } from "./operati
 
 const TIME = { type: "string", format: "date-time" };
 
-const ACTOR = inQuery("by", "The first words of the actor, such as `token price-job`.");
+const ACTOR = inQuery("by", "The first words of the actor's name, such as `token price-job`.");
 const SINCE = inQuery("since", "The earliest time, inclusive.", TIME);
 
 const FILTER = [
@@ -24,7 +24,8 @@ const PAGE = [
 ];
 
 const ENTRIES = [
-  inQuery("entry", "Return only the changes to this entry, which may be deleted.", { type: "string", format: "uuid" }),
+  inQuery("entry",
+    "Return only the changes to this entry. The entry may have been deleted.", { type: "string", format: "uuid" }),
   inQuery("entries", "The maximum number of entries whose changes are listed for each transaction.", {
     type: "integer",
     minimum: 0,
@@ -40,7 +41,7 @@ export const historyPaths = {
   "/v1/history": {
     get: operation({
       operationId: "listHistory",
-      summary: "List recorded transactions: when, by whom, and what they changed",
+      summary: "List recorded transactions with their times, actors and changes",
       parameters: [
         ...FILTER,
         ...ENTRIES,
@@ -50,7 +51,8 @@ export const historyPaths = {
       ],
       answers: {
         "200": answer(
-          "A page of transactions, by default the newest first. A page of large values ends early.",
+          "A page of transactions, newest first by default. A page contains fewer transactions if their values are " +
+            "large.",
           "HistoryPage",
         ),
       },
@@ -63,7 +65,7 @@ export const historyPaths = {
       summary: "List deleted entries with their last values",
       description: "The parameters select the transactions that deleted the entries.",
       parameters: [...FILTER, inQuery("kind", "Return only entries of this kind."), ...PAGE],
-      answers: { "200": answer("A page of entries, the latest deletion first.", "DeletedPage") },
+      answers: { "200": answer("A page of entries, most recently deleted first.", "DeletedPage") },
       problems: ["invalid_parameter", "transaction_not_found"],
     }),
   },
@@ -93,10 +95,13 @@ export const historyPaths = {
       operationId: "revert",
       summary: "Revert transactions on every node, or preview a revert",
       description:
-        "Reverts the transactions that match all of `transactions`, `by`, `since` and `until`. Later changes by others are left alone. A large revert writes in steps, and stops if the client disconnects. Sending the request again finishes the revert, and otherwise writes nothing.",
+        "Reverts the transactions that match all of `transactions`, `by`, `since` and `until`. Later changes by " +
+          "others are preserved. A large revert writes in steps, and stops if the client disconnects. Repeating the " +
+          "request finishes an interrupted revert, and writes nothing if the revert is already complete.",
       parameters: [BY],
       body: ["Revert"],
-      answers: { "200": answer("What the revert did, or would do.", "RevertOutcome", { headers: WRITE_HEADERS }) },
+      answers: { "200": answer(
+        "The result of the revert, or its preview in a dry run.", "RevertOutcome", { headers: WRITE_HEADERS }) },
       problems: ["invalid_parameter", "transaction_not_found", "history_off"],
     }),
   },

@@ -29,7 +29,7 @@ export const openapiDocument = (version: string): OpenapiObject => ({
     schemas,
     securitySchemes: { token: { type: "http", scheme: "bearer", description: SECURITY } },
   },
-  // The empty alternative is for the Unix socket, which needs no token.
+  // The empty security requirement is for the Unix socket, which needs no token.
   security: [{ token: [] }, {}],
 });
 

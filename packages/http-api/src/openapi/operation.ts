@@ -39,7 +39,8 @@ const content = (schema: string | OpenapiObject, mediaTypes: readonly string[]):
 const HEADERS = {
   ETag: "The entry's opaque version. Two nodes return the same ETag exactly when they store and return the same state of the entry.",
   "Concordat-Token":
-    "An opaque token for everything that this node has seen, including this write. Send it as `Concordat-Wait` to read your writes on another node.",
+    "An opaque token that represents all changes this node has seen, including this write. Send it as " +
+      "`Concordat-Wait` to read your writes on another node.",
   "Concordat-Transaction":
     "The ID of the transaction in the history, which `POST /v1/reverts` accepts. It is absent if nothing was recorded.",
   Location: "The path of the entry.",
@@ -51,7 +52,7 @@ export const WRITE_HEADERS = ["Concordat-Token", "Concordat-Transaction"] as con
 /** The header that every write accepts. */
 export const BY = inHeader(
   "Concordat-By",
-  "Says on whose behalf the client writes. The history appends it to the actor, as in `token shop ann`.",
+  "The user on whose behalf the client writes. The history appends this name to the actor, as in `token shop ann`.",
   { type: "string", maxLength: 200 },
 );
 

@@ -43,7 +43,8 @@ export const schemaPaths = {
       operationId: "listKinds",
       summary: "List the kinds of entries with their counts",
       description:
-        "An entry's kind is the value of its `kind` attribute. If that attribute is `ordered`, the counts come from its index. Otherwise each page counts a portion of the entries.",
+        "An entry's kind is the value of its `kind` attribute. If that attribute is `ordered`, the counts come " +
+          "from its index. Otherwise, each page contains the counts for a subset of the entries.",
       parameters: [inQuery("cursor", "The `next` value of the previous page, for pagination.")],
       answers: { "200": answer("A page of counts.", "KindPage") },
       problems: ["invalid_cursor", "invalid_parameter"],
@@ -56,14 +57,15 @@ export const schemaPaths = {
       parameters: [
         inQuery("of", "The attribute to sum."),
         inQuery("by", "The attribute to group by. The rows are sorted by group."),
-        inQuery("thenBy", "A further attribute to group by. The parameter may be repeated.", {
+        inQuery("thenBy", "An additional attribute to group by. The parameter may be repeated.", {
           type: "array",
           items: { type: "string" },
           maxItems: HTTP_LIMITS.groupingsMax - 1,
         }),
         inQuery(
           "per",
-          "Groups the dates, days or timestamps of the last grouping attribute by calendar period. A week is named by its Monday.",
+          "Groups the dates, days or timestamps of the last grouping attribute by calendar period. A week is " +
+            "identified by the date of its Monday.",
           {
             type: "string",
             enum: PERIODS,
@@ -71,7 +73,8 @@ export const schemaPaths = {
         ),
         inQuery(
           "timeZone",
-          "The IANA time zone of the periods, such as `Europe/Zurich`. The default is UTC. Days and timestamps without an offset stay in their own period.",
+          "The IANA time zone of the periods, such as `Europe/Zurich`. The default is UTC. Plain dates and " +
+            "timestamps without a UTC offset are not converted to this time zone.",
         ),
         inQuery("kind", "Include only entries of this kind."),
         inQuery("filter", "A filter, as in `GET /v1/entries`."),
@@ -136,7 +139,7 @@ export const conflictPaths = {
       body: ["ConflictResolution"],
       answers: {
         "200": answer(
-          "The conflict was resolved. `uuid` is the entry that holds the kept values.",
+          "The conflict was resolved. `uuid` identifies the entry that contains the values that were kept.",
           "ResolvedConflict",
           {
             headers: WRITE_HEADERS,

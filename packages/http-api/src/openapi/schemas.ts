@@ -135,7 +135,8 @@ const VALUES = { type: "array", items: ref("Value") };
 export const schemas: OpenapiObject = {
   Value: {
     description:
-      "Any JSON value except null. A `set` is an array, a `map` is an object, and a `counter` is a number. The elements of an array and the properties of an object are values again.",
+      "Any JSON value except null. A `set` is an array, a `map` is an object, and a `counter` is a number. The " +
+        "same rules apply recursively to array elements and object properties.",
     // Client generators cannot express a schema that refers to itself here.
     type: ["string", "number", "boolean", "array", "object"],
     items: {},
@@ -147,7 +148,8 @@ export const schemas: OpenapiObject = {
   },
   Change: {
     description:
-      "A change that suits the attribute's merge type. A plain value replaces the attribute, and null removes it.",
+      "An update that is valid for the attribute's merge type. A plain value replaces the attribute, and null " +
+        "removes it.",
     anyOf: [
       { type: "null" },
       ref("Value"),
@@ -159,7 +161,9 @@ export const schemas: OpenapiObject = {
       members({ increment: { type: "integer" } }, "increment"),
       {
         description:
-          "An idempotent counter update. `total` is the running total of the client `by`, which must be unique to that client. The update may arrive late, twice, or at any node, because only the highest `step` of each client counts.",
+          "An idempotent counter update. `by` is a unique client ID, and `total` is that client's running total. " +
+            "The update may arrive late, twice, or at any node, because only the update with the highest `step` from " +
+            "each client is used.",
         ...members(
           { by: { type: "string" }, step: { type: "integer", minimum: 0 }, total: { type: "integer" } },
           "by",
@@ -193,7 +197,9 @@ export const schemas: OpenapiObject = {
       position: { type: "integer", description: "The position of the error in the filter, starting at 1." },
       isComplete: {
         type: "boolean",
-        description: "In a read as of a time, false if records are missing, so that the entry may have existed.",
+        description:
+          "When reading an entry as of an earlier time, false if history records are missing. The entry may then " +
+            "have existed at that time.",
       },
       deletedAt: { type: "string", format: "date-time", description: "A UTC timestamp with microseconds." },
     },

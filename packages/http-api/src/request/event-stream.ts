@@ -1,5 +1,5 @@
 export interface EventStreamOptions<Item> {
-  /** The event ID from which a client resumes if the stream breaks before its first event. */
+  /** The event ID from which a client resumes if the stream is interrupted before its first event. */
   readonly firstId?: string;
   /** Formats one server-sent event, including the blank line that ends it. */
   readonly render: (item: Item) => string;
@@ -20,8 +20,8 @@ export const EVENT_STREAM_HEADERS = {
 const HEARTBEAT = new TextEncoder().encode(":\n\n");
 
 /**
- * Formats an event ID without data. Clients remember the ID but see no event, and lenient parsers treat the leading
- * comment as a heartbeat.
+ * Formats an event ID without data. Clients store the ID but do not dispatch an event, and lenient parsers treat the
+ * leading comment as a heartbeat.
  */
 const opening = (id: string): string => `:\nid: ${id}\n\n`;
 
@@ -36,7 +36,8 @@ export const eventStream = <Item>(
   const encoder = new TextEncoder();
   const items = source[Symbol.asyncIterator]();
   let first: Promise<IteratorResult<Item>> | undefined = items.next();
-  // The stream awaits this promise only when the client reads. Until then, a rejection must not count as unhandled.
+  // The stream awaits this promise only when the client reads. Until then, a rejection must not be reported as
+  // unhandled.
   first.catch(() => undefined);
   let heartbeat: NodeJS.Timeout | undefined;
   const end = (): void => {

@@ -6,7 +6,7 @@ export const HTTP_LIMITS = {
    * in the body. A single value may contain 262,144 arrays and objects.
    */
   bodyContainersMax: 524_288,
-  /** How many seconds a request waits by default for the write named in its consistency token. */
+  /** The default number of seconds that a request waits for the write identified by its consistency token. */
   waitDefaultS: 10,
   waitMaxS: 60,
   operationsMax: 10_000,

@@ -3,8 +3,8 @@ import type { Context } from "hono";
 import { HTTP_LIMITS } from "./http-limits.js";
 
 /**
- * Returns the query parameters of a request, allowing one value each. Unknown parameters are rejected, because a
- * misspelt filter would otherwise list everything.
+ * Returns a request's query parameters, allowing one value each. Unknown parameters are rejected, because a request
+ * with a misspelt `filter` parameter would otherwise return every entry.
  */
 export const queryOf = <const Name extends string>(
   { req }: Context,
@@ -43,7 +43,7 @@ export const limitOf = (text: string | undefined, max: number): number => {
   throw invalidParameter(`limit must be an integer from 1 to ${max}, but got ${JSON.stringify(text.slice(0, 60))}.`);
 };
 
-/** Parses a parameter that is `true` or `false`. It is false if it is omitted. */
+/** Parses a boolean parameter, which must be `true` or `false`. Defaults to false. */
 export const flagOf = (name: string, text: string | undefined): boolean => {
   if (text === undefined || text === "true" || text === "false") return text === "true";
   throw invalidParameter(`${name} must be true or false, but got ${JSON.stringify(text.slice(0, 60))}.`);

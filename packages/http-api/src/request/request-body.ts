@@ -9,7 +9,8 @@ import { HTTP_LIMITS } from "./http-limits.js";
 /**
  * Reads the request body as JSON.
  *
- * @param mediaTypes the accepted media types. Requiring one also stops plain HTML forms from writing.
+ * @param mediaTypes the accepted media types. Requiring a media type also prevents plain HTML forms from submitting
+ * writes.
  * @throws Problem `unsupported_media_type`, `body_too_large`, `incomplete_body` or `malformed_json`
  * @throws JsonError if the JSON is invalid
  */
@@ -33,7 +34,7 @@ export const readJsonBody = async (
 
 const [QUOTE, BACKSLASH, OPEN_ARRAY, OPEN_OBJECT] = [0x22, 0x5c, 0x5b, 0x7b];
 
-/** Counts the arrays and objects in JSON without building them. */
+/** Counts the arrays and objects in JSON text without parsing it into values. */
 const hasMoreContainers = (json: Uint8Array, most: number): boolean => {
   if (json.length <= most) return false;
   let [count, isInString] = [0, false];
@@ -81,7 +82,7 @@ const readBytes = async (request: Request, bytesMax: number): Promise<Uint8Array
   const announced = request.headers.get("Content-Length");
   if (Number(announced) > bytesMax) throw tooLarge(bytesMax);
   if (announced === null) return readStream(request, bytesMax);
-  // The server never passes on more than Content-Length, so the body can be read at once without a stream.
+  // The server never delivers more bytes than Content-Length specifies, so the body can safely be read in one call.
   const bytes = await request.arrayBuffer().catch((cause: unknown) => {
     throw incomplete(cause);
   });
@@ -131,8 +132,8 @@ const textOf = (bytes: Uint8Array): string => {
 };
 
 /**
- * Validates JSON against a schema. Throws the problem `invalid_body` with a JSON pointer to the first error, below
- * `pointer`.
+ * Validates JSON against a schema. Throws the problem `invalid_body` with a JSON pointer to the first error, prefixed
+ * with `pointer`.
  */
 export const parseShape = <Schema extends v.GenericSchema>(
   schema: Schema,

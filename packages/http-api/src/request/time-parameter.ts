@@ -2,7 +2,7 @@ import { invalidParameter } from "./query-parameters.js";
 
 const RFC_3339 = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/i;
 
-/** The end of the message for a time that `parseTime` rejects. */
+/** The end of the error message for a time that `parseTime` rejects. */
 export const TIME_EXPECTED = "must be a time with a time zone, such as 2026-01-31T10:00:00Z";
 
 /**
@@ -12,7 +12,7 @@ export const TIME_EXPECTED = "must be a time with a time zone, such as 2026-01-3
 export const parseTime = (text: string): number | undefined => {
   const [, date, time, fraction = "", zone = ""] = RFC_3339.exec(text) ?? [];
   const utcMs = Date.parse(`${date}T${time}Z`);
-  // `Date.parse` accepts February 30, and moves it to March.
+  // `Date.parse` accepts February 30, and rolls it over into March.
   if (Number.isNaN(utcMs) || !new Date(utcMs).toISOString().startsWith(`${date}T${time}`)) return undefined;
   const micros =
     Date.parse(`${date}T${time}${zone.toUpperCase()}`) * 1_000 + Number(fraction.padEnd(6, "0").slice(0, 6));

@@ -8,11 +8,14 @@ export interface ApiOptions {
   readonly replica: Replica;
   /** Returns the node's current status for `/v1/status`. Defaults to the replica's status. */
   readonly status?: (detail?: StatusDetail) => StatusJson;
-  /** Returns the sites of the cluster. Without it, `/v1/sites` is not served. */
+  /** Returns the sites in the cluster. If this option is omitted, `/v1/sites` is not served. */
   readonly sites?: () => readonly SiteJson[];
-  /** Returns whether the process is shutting down, which makes `/readyz` fail. By default it never is. */
+  /**
+   * Returns whether the process is shutting down, which makes `/readyz` fail. Defaults to a function that returns
+   * false.
+   */
   readonly isStopping?: () => boolean;
-  /** The source of metrics. Without it, `/metrics` is not served. */
+  /** The source of metrics. If this option is omitted, `/metrics` is not served. */
   readonly metrics?: ApiMetrics;
   /** The log for server errors. By default nothing is logged. */
   readonly log?: Log;

@@ -12,7 +12,7 @@ import type { ApiContext } from "./api-context.js";
  */
 export const registerChangesRoute = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
   app.get("/v1/changes", ({ req }) => {
-    // Nothing would ever read or cancel the body of a HEAD request.
+    // Do not open a feed for a HEAD request, because the response body would never be read or cancelled.
     if (req.method === "HEAD") return new Response(null, { headers: EVENT_STREAM_HEADERS });
     const ended = new AbortController();
     // The header takes precedence, because an `EventSource` sends the header only when it reconnects, and the header is

@@ -4,7 +4,9 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { ConflictJson, ConflictPageJson } from "../conflict/conflict-json.js";
 import { type ApiUnderTest, openApi, problemOf } from "../testing/api-under-test.js";
 
-/** Creates two nodes of one domain that applied `left` and `right` while disconnected, and have since synchronised. */
+/**
+ * Creates two nodes in the same domain that applied `left` and `right` while disconnected, and have since synchronised.
+ */
 const apart = async (
   shared: Readonly<Record<string, unknown>>,
   left: (api: ApiUnderTest, uuid: string) => Promise<unknown>,

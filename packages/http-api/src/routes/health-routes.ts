@@ -19,7 +19,7 @@ export const registerHealthRoutes = (app: Hono, { replica, sites, status, isStop
   app.get("/livez", () => Response.json({ live: true }, { headers: NEVER_STORED }));
   app.get("/readyz", () => {
     const current = status("brief");
-    // A status that an application provides may have no conditions.
+    // A status provided by the application might not include `conditions`.
     const known = current.conditions ? readinessFrom(current) : readinessOf(replica.status());
     const readiness = isStopping() ? { ready: false, reasons: ["The node is shutting down."] } : known;
     return Response.json(readiness, { status: readiness.ready ? 200 : 503, headers: NEVER_STORED });

@@ -21,7 +21,7 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs 
   app.get(PATH, async (context) => {
     const query = queryOf(context, ...FILTER, "entry", "order", "entries", "entriesFrom", "limit", "cursor");
     const { entry, entriesMax } = entryOptionsOf(query);
-    // A page ends early if its transactions could list more changes than fit into memory.
+    // Limit the page size, so that the changes listed for all of the page's transactions fit into memory.
     const fitting = Math.floor(HTTP_LIMITS.pageChangesMax / (entry === undefined ? Math.max(1, entriesMax) : 1));
     const { transactions, next, similarActors } = await replica
       .history({
@@ -60,7 +60,8 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs 
     const { isComplete } = found;
     const detail = isComplete
       ? `Entry ${uuid} did not exist at ${isoMicros(at.ts)}.`
-      : `The history does not show entry ${uuid} at ${isoMicros(at.ts)}, but some records are missing. The entry may have existed then.`;
+      : `The history has no record of entry ${uuid} at ${isoMicros(at.ts)}, but some records are missing. The ` +
+          "entry may have existed then.";
     throw new Problem("entry_not_found", detail, { members: { isComplete } });
   });
 
@@ -68,7 +69,7 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs 
     const query = queryOf(context, "by", "since", "entry", "entries");
     const { by, since } = historyFilterOf(query);
     const options = { by, since, ...entryOptionsOf(query), bytesMax: HTTP_LIMITS.pageValueBytesMax };
-    // Nothing would ever read or cancel the body of a HEAD request.
+    // Do not open a feed for a HEAD request, because the response body would never be read or cancelled.
     if (context.req.method === "HEAD") return new Response(null, { headers: EVENT_STREAM_HEADERS });
     const ended = new AbortController();
     const events = eventStream(replica.followHistory({ ...options, signal: ended.signal }), {

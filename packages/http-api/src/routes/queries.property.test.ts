@@ -215,7 +215,7 @@ interface TotalsRow {
   readonly min?: unknown;
 }
 
-/** The methods of a kind whose schema the compiler does not know. */
+/** The methods of a kind whose schema is not known at compile time. */
 interface Orders {
   query(options: object): Promise<QueryPage>;
   explain(options: object): Promise<QueryPlan>;
