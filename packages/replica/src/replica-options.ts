@@ -25,14 +25,14 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
    * storage.
    */
   readonly storage: Storage;
-  /** The rules for attributes, which apply to entries of every kind. */
+  /** Attribute rules that apply to entries of every kind. */
   readonly attributes?: S & KnownRules<S>;
   /** The kinds (collections) of entries, from `defineKinds`. */
   readonly kinds?: All | undefined;
   /**
    * Which rules this replica enforces. With `own` (the default), it uses only the options given here. With `domain`, it
-   * also uses the rules that other nodes have published, as the daemon does. In that mode, the replica also publishes
-   * its own `attributes`, which take precedence locally.
+   * also uses the rules that other nodes have published, as the daemon does. In `domain` mode, the replica also
+   * publishes its own `attributes`, which take precedence locally.
    */
   readonly rules?: "own" | "domain" | undefined;
   /**
@@ -59,9 +59,10 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
   /** The size limits of entries and protocol messages. */
   readonly limits?: ProtocolLimits | undefined;
   /**
-   * The number of new writer UUIDs that this node may generate per week. The default is 200. A node that restarts more
-   * often without a boot marker keeps its writer UUID, and a rollback or a copy of its disk can then lose writes. Pass
-   * `false` to remove the limit. Every such restart then adds a permanent row to every node's version vector.
+   * The number of new writer UUIDs that this node may generate per week. The default is 200. If a node restarts without
+   * a boot marker more often than that, it reuses its writer UUID, and rolling back or copying its disk can then cause
+   * writes to be lost. Pass `false` to remove the limit. Every such restart then adds a permanent row to every node's
+   * version vector.
    */
   readonly writerBudget?: number | false | undefined;
   /** The size of the chunks in which changes are sent to partners. The default is 512 entries or 256 KiB. */

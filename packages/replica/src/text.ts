@@ -1,5 +1,5 @@
-// Helper functions for formatting messages. This entry point loads nothing else, so that commands that need only these
-// start quickly.
+// Helper functions for formatting messages. This entry point loads no other modules, so commands that need only these
+// helpers start quickly.
 export { misspelt } from "./api/misspelt.js";
 export { durationText } from "./runtime/duration-text.js";
 export { localTimeText } from "./runtime/local-time.js";

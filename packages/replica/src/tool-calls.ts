@@ -12,17 +12,20 @@ import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
 import type { MemberLinks } from "./replication/link/member-links.js";
 import { isOfKind, kindView, ownOf, withoutPlaceholders } from "./view/kind-view.js";
 
-/** Gives tools access to a kind (collection), whichever application declared it. Attributes use their stored names. */
+/**
+ * Gives tools access to a kind (a collection), regardless of which application declared it. Attributes use their stored
+ * names.
+ */
 export interface DeclaredKind extends Pick<EntryKind, "name" | "isUnnamed"> {
   readonly schema: Schema;
-  /** The default of each attribute that has one. */
+  /** The default value of each attribute that declares a default. */
   readonly defaults: ReadonlyMap<string, Value>;
   /** The kind that each reference points to. */
   readonly targets: ReadonlyMap<string, string>;
   count(): Promise<number>;
-  /** Returns a page of the kind's entries. It pages and throws like `Replica.query`. */
+  /** Returns a page of the kind's entries. Pagination and errors are the same as for `Replica.query`. */
   page(options: Omit<QueryOptions, "filter">): Promise<DeclaredKindPage>;
-  /** Returns the value by which `page` sorts an entry. It may be a default or a placeholder. */
+  /** Returns the value that `page` uses to sort an entry. The value may be a default or a placeholder. */
   sortValue(entry: Entry, orderBy: string): Value | undefined;
 }
 
@@ -107,7 +110,8 @@ export const countAreas = (replica: Replica, attribute = AREA): Promise<Map<stri
   (replica as ReplicaHandle).countAreas(attribute);
 
 /**
- * Returns whether the replica stores any attribute value, including those that a site hides until it has sent them.
+ * Returns whether the replica stores any attribute values, including hidden values that a site keeps until it has sent
+ * them.
  *
  * @internal
  */
@@ -128,14 +132,14 @@ async function* visitEach(replica: Replica, visitor: EntryVisitor): AsyncGenerat
 }
 
 /**
- * Returns the attribute that holds the area of an entry, or `undefined` if the cluster has no sites.
+ * Returns the name of the attribute that stores an entry's area, or `undefined` if the cluster has no sites.
  *
  * @internal
  */
 export const areaAttributeOf = (replica: Replica): string | undefined => (replica as ReplicaHandle).areaAttribute();
 
 /**
- * Returns the interface through which a node's membership observes and uses the replica's links.
+ * Returns the interface that a node's membership service uses to monitor and control the replica's links.
  *
  * @internal
  */

@@ -11,7 +11,7 @@ import { nextOf } from "./query/order-position.js";
 import type { ReplicaHandle } from "./replica-handle.js";
 
 /**
- * The query options for a tool that does not know the application's schema.
+ * Query options for tools that do not have the application's schema.
  *
  * @internal
  */
@@ -19,14 +19,14 @@ export interface EntryListOptions extends ListOrder {
   /** Restricts the list to the entries of this declared kind. */
   readonly kind?: string | undefined;
   readonly condition?: FilterCondition | undefined;
-  /** Whether to count the entries on all pages as well. */
+  /** Whether to also return the total number of entries across all pages. */
   readonly total?: boolean | undefined;
 }
 
 /** @internal */
 export interface EntryList {
   readonly entries: readonly Entry[];
-  /** Where the next page starts: its cursor, and the UUID of the entry that it follows. */
+  /** The start of the next page: its cursor, and the UUID of the entry just before that page. */
   readonly next: { readonly cursor: string; readonly uuid: Uuid } | undefined;
   /** The number of entries that were examined for this page. */
   readonly searched: number;
@@ -34,7 +34,8 @@ export interface EntryList {
 }
 
 /**
- * Returns a page of untyped entries. The page may end early if very many entries do not match.
+ * Returns a page of untyped entries. The page may end early if the query has to skip a large number of entries that do
+ * not match.
  *
  * @throws ReplicaError `invalid_argument`, or `not_indexed` if the indexes could not be built.
  * @internal

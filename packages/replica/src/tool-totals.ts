@@ -11,7 +11,7 @@ import { type GroupingOptions, groupingOf } from "./query/totals-query.js";
 import type { ReplicaHandle } from "./replica-handle.js";
 
 /**
- * The options of `totalsOfEntries`.
+ * Options for `totalsOfEntries`.
  *
  * @internal
  */
@@ -23,11 +23,11 @@ export interface EntryTotalsOptions {
   readonly by: readonly GroupingOptions[];
   /** Selects the entries, and lets the query engine choose an index. */
   readonly condition?: FilterCondition | undefined;
-  /** Selects the entries with a function, which is called for every entry. By default, all entries count. */
+  /** Selects the entries with a function, which is called for every entry. By default, all entries are included. */
   readonly filter?:
     | {
         readonly accepts: (attributes: Attributes) => boolean;
-        /** The attributes that `accepts` reads, or `undefined` if it may read any. */
+        /** The attributes that `accepts` reads, or `undefined` if it may read any attribute. */
         readonly names: readonly string[] | undefined;
         /** @deprecated This function is no longer called. */
         readonly impliedWhere: (schema: Schema, isOfKind: boolean) => Where;

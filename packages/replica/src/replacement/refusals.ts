@@ -12,13 +12,13 @@ export const refusedByPartner = (origin: string, reason: string): RefusedRefresh
 });
 
 /**
- * Returns the rejection outcome for a partner that has lost its database, or now holds an unrelated database. A site
- * holds only part of the data, so the partner cannot be refreshed from a site.
+ * Returns the rejection outcome for a partner that has lost its database, or now has an unrelated database. A site
+ * stores only part of the data, so the partner cannot be refreshed from a site.
  */
 export const otherDatabase = (origin: string, remedies: Remedies, isSite = false): RefusedRefresh => ({
   kind: "refused",
   origin,
-  reason: `${origin} now holds a different database, so this node keeps its own.`,
+  reason: `${origin} now has a different database, so this node keeps its own data.`,
   remedy: isSite
     ? `Restore a backup on ${origin}, or refresh it from another full node.`
     : remedies.replaceLost(origin),
@@ -38,7 +38,7 @@ export const renamedMeanwhile = (origin: string): RefusedRefresh => ({
 export const notHealed = (origin: string): RefusedRefresh => ({
   kind: "refused",
   origin,
-  reason: `This node's disk was rolled back or copied, and its history could not be compared with ${origin}.`,
+  reason: `This node's disk was rolled back or copied, and its history could not be compared with ${origin}'s.`,
   remedy: "Run the refresh again, or discard the local changes. Discarding loses the changes that only this node has.",
 });
 
@@ -48,7 +48,7 @@ export const nothingKeeps = (origin: string, entries: number): RefusedRefresh =>
   origin,
   reason: `The refresh would discard changes to ${entries === 1 ? "1 entry" : `${entries} entries`} that only this node has, and no onDiscard handler is set to save them.`,
   remedy:
-    "Pass onDiscard to openReplica() to save them, or mayDiscard: true to drop them. You can also call refresh() and decide yourself.",
+    "Pass onDiscard to openReplica() to save the changes, or mayDiscard: true to drop them. You can also call refresh() and choose whether to discard them.",
 });
 
 /**

@@ -16,9 +16,9 @@ import { type CreationKey, creationKeyOf } from "../database/creation-key.js";
 import { isCopy, lineNoteOf, type MemberName } from "./line-note.js";
 
 /**
- * A line of successive creations of one UUID: the original entry, and each copy that was made to restore the entry
- * after a deletion. The original and its copies are called the line's members. An entry that has never been restored
- * has a line with only one member, the original.
+ * A line is the sequence of creations of one UUID: the original entry, and each copy that was made to restore the entry
+ * after a deletion. The original and its copies are called the line's members. If an entry has never been restored, the
+ * original is the only member.
  */
 export interface Line {
   /** The original and the restored copies that this node still stores, earliest first. */
@@ -57,8 +57,8 @@ export const linesOf = (creations: readonly EntryState[]): Line[] => {
 };
 
 /**
- * Combines several lines (each an original with its restored copies) into one. It is used when independent creations of
- * a UUID are restored together.
+ * Combines several lines (each an original entry with its restored copies) into one line. This is needed when
+ * independent creations of a UUID are restored together.
  */
 export const joinedLine = (lines: readonly Line[]): Line => ({
   members: lines.flatMap(({ members }) => members).sort(earliestFirst) as [EntryState, ...EntryState[]],
@@ -92,7 +92,7 @@ export const contributionOf = (member: EntryState, line: Line): EntryState["attr
 
 /**
  * Returns a version vector of the changes in `source` that have already been copied. Making a copy deletes its sources
- * again, and the causal context of that deletion shows which changes were copied.
+ * again, and the causal context of that deletion identifies the changes that were copied.
  */
 export const copiedFrom = (source: Tombstone, { members }: Line): Seen => {
   const all = versionsOf(source.deletion);

@@ -32,7 +32,7 @@ export interface LineScope {
    * the conflict.
    */
   readonly attribute: string | undefined;
-  /** Returns the latest timestamp that is not in the future, in microseconds. */
+  /** Returns the latest timestamp that is not considered to be in the future, in microseconds. */
   readonly allowedMicros: () => number | undefined;
 }
 
@@ -132,8 +132,8 @@ const repeatDeletion = (
       batch.stage(deletedEntry(member, ownChange()));
       continue;
     }
-    // A deletion under this node's writer UUID would count as having seen this node's writes, so they would not be
-    // listed as a conflict.
+    // A deletion under this node's writer UUID would be treated as having seen this node's writes, so those writes
+    // would not be listed as a conflict.
     const hasOwnWrites = newestChangesByServer(member).has(batch.database.writerUuid);
     // A future timestamp under another server UUID could never be corrected, so skip this creation. A partner applies
     // the deletion later.

@@ -59,7 +59,7 @@ export const mergedCounter = (parts: readonly MemberState[], joined?: readonly M
 
 /**
  * Converts the counter totals into `COUNTED` rows, one per creation and server. The row with the highest step wins, so
- * an increment is counted once no matter how many copies contain it.
+ * an increment is counted once no matter how many copies of the entry contain it.
  */
 export const rowsOf = (parts: readonly MemberState[]): Rows => {
   const rows: Rows = new Map();
@@ -68,7 +68,7 @@ export const rowsOf = (parts: readonly MemberState[]): Rows => {
     for (const [server, { ts, increments, decrements }] of state.counter?.totals ?? [])
       if (increments + decrements > 0) putRow(rows, memberRowKey(self, server), ts, increments - decrements);
     for (const [key, [step, amount]] of countedRowsOf(state)) {
-      // Skip the offset rows, which exist only to cancel out the other rows in the same creation.
+      // Skip the offset rows, which exist only to cancel out the other rows in the same copy of the entry.
       if (key === "" || key.startsWith(COPY_ROW)) continue;
       // The per-server sum of client increments is specific to one copy of the entry, so include that copy in the key.
       const isServerSum = key.startsWith("-") && !key.includes(COPY_ROW);
@@ -80,7 +80,7 @@ export const rowsOf = (parts: readonly MemberState[]): Rows => {
 
 /**
  * Returns the ID of the change that assigned a plain number to the counter in this copy of the entry. A copy's initial
- * value does not count as an assignment.
+ * value is not considered an assignment.
  */
 export const assignedNumberOf = ({ member, state: { register } }: MemberState): ChangeId | undefined => {
   const isStart = register && isCopy(member) && compareChangeIds(member.createdAt, register.changeId) === 0;

@@ -59,11 +59,11 @@ export const isCopy = (creation: EntryState): boolean =>
 export const isNewCopy = (creation: EntryState, changeId: ChangeId): boolean =>
   isCopy(creation) && compareChangeIds(creation.createdAt, changeId) === 0;
 
-/** Returns the versions of the `LINE` note that mark the entry as deleted by a transaction. */
+/** Returns the versions of the `LINE` metadata that mark the entry as deleted by a transaction. */
 export const deletionMarksIn = (state: AttributeState | undefined): Version[] =>
   versionsIn(state).filter((version) => parseNote(version)?.isDeleted);
 
-/** Returns a new state for the `LINE` attribute, in which `note` supersedes the notes in `before`. */
+/** Returns a new state for the `LINE` attribute, in which `note` supersedes the metadata in `before`. */
 export const writtenLineNote = (
   before: AttributeState | undefined,
   { role, isDeleted, sources }: LineNote,

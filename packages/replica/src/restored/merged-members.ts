@@ -28,8 +28,8 @@ export const joinedStates = (states: readonly AttributeState[]): AttributeState 
   });
 
 /**
- * Merges registers like `mergeRegisters`, but accepts two values under one change ID. A write to two live copies stores
- * its value in one of them, and a removal in the other.
+ * Merges registers like `mergeRegisters`, but accepts two values under one change ID. This happens when an entry has
+ * two live copies: a write stores its value in one copy, and a removal in the other.
  */
 export const mergedVersions = (registers: readonly RegisterState[]): RegisterState | undefined => {
   if (registers.length < 2) return registers[0];

@@ -30,11 +30,15 @@ export const isOutdated = (line: Line, merges: DeclaredMerges): boolean => {
     return values.size === wanted.size && [...values].every((value) => wanted.has(value));
   };
   if (isCurrent(visibleEntry(live, merges) as EntryState)) return false;
-  // Two nodes that copy an entry concurrently produce identical copies, so another copy would not help.
+  // Two nodes that copy an entry concurrently produce identical copies, so making another copy would not change the
+  // result.
   return !live.every((member) => isFreshCopy(member) && isCurrent(member));
 };
 
-/** Returns a string for each of an entry's values, both visible values and conflict losers. Removals are omitted. */
+/**
+ * Returns a string for each of an entry's values, including both visible values and values that lost a conflict.
+ * Removals are omitted.
+ */
 export const valuesOf = ({ attributes }: EntryState, merges: DeclaredMerges): Set<string> => {
   const values = new Set<string>();
   for (const [name, state] of attributes)
@@ -57,8 +61,8 @@ const valuesIn = (state: AttributeState): string[] => {
 };
 
 /**
- * Returns whether a counter has different initial values in the entry's live copies, which would be listed as a
- * conflict.
+ * Returns whether a counter has different initial values in the entry's live copies. Such a difference would be listed
+ * as a conflict.
  */
 const hasDifferentStarts = (live: readonly EntryState[]): boolean => {
   const starts = new Map<string, string>();

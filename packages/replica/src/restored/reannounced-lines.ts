@@ -18,7 +18,7 @@ export interface MovedChanges {
   /** The cutoff time, in microseconds. All later changes by `writers` have moved. */
   readonly after: number;
   readonly to: ServerUuid;
-  /** Returns the new ID of a change, which may be unchanged. */
+  /** Returns the new ID of a change, or its existing ID if the change has not moved. */
   readonly changeOf: (changeId: ChangeId) => ChangeId;
 }
 
@@ -58,8 +58,8 @@ const withMovedNames = (rows: Rows, { writers, changeOf }: MovedChanges): Rows =
 };
 
 /**
- * Splits a counter row between the old and the new server UUID, in the same way as the counter total that the row
- * mirrors. The sum of the rows stays the same.
+ * Splits a counter row between the old and the new server UUID, in the same way that the corresponding counter total
+ * was split. The sum of the rows stays the same.
  */
 const withMovedTotals = (
   rows: Rows,

@@ -1,6 +1,8 @@
 import { ReplicaError } from "../api/replica-error.js";
 
-/** A first-in, first-out mutex. Its main use is the replica's write lock, which ordinary reads do not take. */
+/**
+ * A first-in, first-out mutex. It is mainly used as the replica's write lock. Ordinary reads do not acquire that lock.
+ */
 export class Mutex {
   isTransacting = false;
   #last: Promise<unknown> = Promise.resolve();
@@ -28,8 +30,8 @@ export class Mutex {
 }
 
 /**
- * The name of the function that awaits an application's transaction callback. The calls that the callback makes have
- * this name in their stack traces, even after an `await`. It is a property name so that minifiers keep it.
+ * The name of the function that awaits an application's transaction callback. This name appears in the stack trace of
+ * every call that the callback makes, even after an `await`. It is a property name so that minifiers preserve it.
  */
 export const TRANSACTION_FRAME = "concordat transaction";
 

@@ -1,8 +1,8 @@
 const NODE_KEY_FROM = "00000000-0000-0000-".length;
 
 /**
- * Returns the last 8 bytes of a UUID. A node's server UUID shares them with all of that node's writer UUIDs, so they
- * identify the node that made a change.
+ * Returns the last 8 bytes of a UUID. These bytes are the same in a node's server UUID and in all of its writer UUIDs,
+ * so they identify the node that made a change.
  *
  * @internal
  */

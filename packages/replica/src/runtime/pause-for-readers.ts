@@ -1,7 +1,7 @@
 import type { Clock } from "../api/ports.js";
 import { REPLICA_LIMITS } from "./replica-limits.js";
 
-/** Counts reads, so that long tasks can tell whether to pause for readers. */
+/** Counts reads, so that long-running tasks can decide whether to pause for readers. */
 export interface Readers {
   reads: number;
 }

@@ -49,7 +49,7 @@ describe("changing settings at run time", () => {
     await eventually(() => expect(Math.min(...a.clock.sleepsMs)).toBe(6_000));
     a.clock.advance(6_000);
     await eventually(() => expect(a.replica.status().totals.tombstones).toBe(0));
-    // The other node has not seen the deletion yet.
+    // The other node has not received the deletion yet.
     b.replica.setPartners([partner(b, a)]);
     await eventually(async () => expect(await b.replica.get(uuid as NonNullable<typeof uuid>)).toBeUndefined());
   });

@@ -35,7 +35,10 @@ const meet = async (left: Replica, right: Replica): Promise<void> => {
   disconnect();
 };
 
-/** Each node creates the entry itself, like a web client that cannot know whether the first node received it. */
+/**
+ * Each node creates the entry itself, as happens when a web client retries because it does not know whether the first
+ * node received its request.
+ */
 test.each([1, 3])(
   "a client's total is counted once, even if it is delivered repeatedly or to several nodes (%i creations)",
   async (creations) => {

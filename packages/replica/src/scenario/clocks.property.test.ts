@@ -17,7 +17,7 @@ const NODES = 3;
 const MINUTE_MICROS = 60_000_000;
 const YEAR_MICROS = 365 * 24 * 60 * MINUTE_MICROS;
 
-/** One step in a random history in which clocks go wrong and are corrected. */
+/** One step in a random history in which clocks are set incorrectly and then corrected. */
 type Step =
   | { readonly kind: "create" | "count" | "add" | "remove" | "retitle" | "restart"; readonly at: number }
   | { readonly kind: "pull"; readonly at: number; readonly from: number; readonly frames: number | undefined }
@@ -59,8 +59,8 @@ interface History {
 }
 
 /**
- * A retention period that is too long for any purge. These nodes have no configured partners, so a purge would trust a
- * wrong clock.
+ * A retention period that is long enough to prevent any purge. These nodes have no configured partners, so a purge
+ * would trust an incorrect clock.
  */
 const WITHOUT_PURGES = { changelogMaxAgeMs: (10 * YEAR_MICROS) / 1_000 };
 
@@ -144,7 +144,7 @@ const meetAll = async (nodes: readonly TestNode[]): Promise<void> => {
   for (const consumer of nodes) for (const supplier of nodes) if (consumer !== supplier) await meet(consumer, supplier);
 };
 
-/** Pulls once. The pull may be rejected because of a wrong clock. */
+/** Pulls once. The pull may be rejected because of an incorrect clock. */
 const meet = async (consumer: TestNode, supplier: TestNode, frames?: number): Promise<void> => {
   try {
     const outcome = await pullOnce(consumer, supplier, frames === undefined ? {} : { afterFrames: frames });

@@ -280,7 +280,7 @@ describe("nodes whose schemas differ", () => {
     await c.replica.modify(uuid, { tags: { increment: 3 } });
     await heal(nodes);
     expect(await shownTags()).toEqual([["y", "text"], 3, 3]);
-    // Writing a complete value replaces everything that the writer had seen, regardless of merge type.
+    // Writing a complete value replaces all the values that the writer had seen, regardless of merge type.
     for (const { clock } of nodes) clock.micros = c.clock.micros + 10_000;
     await a.replica.modify(uuid, { tags: ["z"] });
     await heal(nodes);

@@ -39,13 +39,14 @@ const step: fc.Arbitrary<Step> = fc.oneof(
       kind: fc.constant("pull" as const),
       at: node,
       from: node,
-      // A stream has Hello, Begin, and then chunks of two entries. It breaks at any of these frames, or never.
+      // A stream consists of Hello, Begin, and then chunks of two entries each. The connection breaks at one of these
+      // frames, or not at all.
       afterFrames: fc.option(fc.integer({ min: 2, max: 5 }), { nil: undefined }),
     }),
   },
 );
 
-/** An acknowledged write. From then on readers see this value or a later one. */
+/** An acknowledged write. After the acknowledgement, readers must see this value or a later value. */
 interface Acknowledged {
   readonly uuid: Uuid;
   readonly name: string;

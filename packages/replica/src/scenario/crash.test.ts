@@ -71,7 +71,8 @@ const history: readonly Step[] = [
 const CHANGES_DISK: ReadonlySet<StorageCall["operation"]> = new Set(["commit", "make_current", "drop", "open_store"]);
 
 /**
- * What a crash leaves behind: the disk, the interrupted step (-1 for opening), and the newest change of each server.
+ * The state after a crash: the disk, the interrupted step (-1 if the replica was being opened), and the newest change
+ * from each server.
  */
 interface Remains {
   readonly disk: Storage;

@@ -14,7 +14,9 @@ import {
   testNode,
 } from "../testing/test-topology.js";
 
-/** One step in a random history in which some nodes know a custom merge type, and others only store it. */
+/**
+ * One step in a random history in which some nodes support a custom merge type, and the others only store its values.
+ */
 type Step =
   | { readonly kind: "write"; readonly at: number; readonly entry: number; readonly clockStep: number }
   | { readonly kind: "remove"; readonly at: number; readonly entry: number }
@@ -64,7 +66,7 @@ interface History {
   readonly removed: readonly Set<string>[];
 }
 
-/** A node that has received two concurrent versions learns the merge type, and then writes. */
+/** A node receives two concurrent versions, is then configured with the merge type, and then writes. */
 const LEARNED_BETWEEN_VERSIONS: Step[] = [
   { kind: "turn", at: 0 },
   { kind: "turn", at: 3 },

@@ -5,7 +5,8 @@ import { domainRules, inDeclaredOrder, type Kinds } from "../index.js";
 import { sortedAsDeclared, withOrderOf } from "../reindex/declared-order.js";
 import { closeAll, heal, refreshFrom, restart, type TestNode, testNode } from "../testing/test-topology.js";
 
-// The shared schema is a map with sorted keys, so the order of the declarations replicates alongside the rules.
+// The shared schema is a map with sorted keys, so the declaration order has to be replicated separately, alongside the
+// rules.
 
 const text = { type: "string" } as const;
 const product = (...names: string[]): Kinds => ({ product: Object.fromEntries(names.map((name) => [name, text])) });

@@ -46,7 +46,8 @@ describe("a counter that was corrected manually", () => {
   });
 
   /**
-   * Corrects a wrong increment on `a`, and reverts it on `b`, in the given order and without replicating in between.
+   * Corrects an erroneous increment on `a`, and reverts the same increment on `b`, in the given order and without
+   * replicating in between.
    */
   const correctTwice = async (first: "correction" | "revert", options: { again?: true }, amount: object) => {
     const [a, b] = await historyNodes(2);

@@ -18,7 +18,7 @@ import {
 } from "../index.js";
 import { exposedStorage } from "../testing/raw-rows.js";
 
-// Lines that must not compile are marked, and `pnpm check` fails if one of them does.
+// Lines that must not compile are marked as expected errors, and `pnpm check` fails if one of them compiles.
 
 const kinds = defineKinds({
   product: {
@@ -292,7 +292,8 @@ describe("kinds of entries", () => {
       await of.order.modify(first, { product: early });
       return of.product.create({ sku: "E", name: "Early", price: 1 }, { uuid: early });
     });
-    // The reference existed before its target, which turned out to be of another kind. It is left unchanged.
+    // The reference was written before its target existed, and the target turned out to be of a different kind. The
+    // reference is left unchanged.
     await order.modify(first, { quantity: 2 });
     expect((await order.get(first))?.attributes).toMatchObject({ product: result, customer: early });
   });

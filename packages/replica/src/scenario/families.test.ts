@@ -95,7 +95,7 @@ describe("a child", () => {
     await follow(north, hq2);
     await at(hq).patient.modify(patient, { area: "south" });
     const visit = await at(hq).visit.create({ patient, note: "only for south" });
-    // This write puts the patient after the visit in the feed.
+    // This write moves the patient entry after the visit entry in the change feed.
     await hq.replica.modify(patient, { phone: 1 });
     for (let afterFrames = 1; (await hq2.replica.get(visit)) === undefined; afterFrames += 1)
       await pullOnce(hq2, hq, { afterFrames });

@@ -147,8 +147,8 @@ const play = async (nodes: readonly [TestNode, TestNode], one: Step): Promise<vo
 };
 
 /**
- * Writes `value` to each entry, and first creates those that do not exist. If two nodes do so, one UUID has two
- * creations.
+ * Writes `value` to each entry, creating the entry first if it does not exist. If two nodes both create an entry, its
+ * UUID has two creations.
  */
 const writeAll = async (
   { replica }: TestNode,

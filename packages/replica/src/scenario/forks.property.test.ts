@@ -76,8 +76,8 @@ class History {
   }
 
   /**
-   * Returns whether the disk may be rolled back to this snapshot. Only one fork may be unhealed at a time. Each server
-   * may fork only once, because a second rollback would erase the only record that the first fork was healed.
+   * Returns whether the disk may be rolled back to this snapshot. Only one fork may be unrepaired at a time. Each
+   * server may fork only once, because a second rollback would erase the only record that the first fork was repaired.
    */
   mayGoBackTo({ server }: Photograph): boolean {
     return this.#openForks.length === 0 && !this.forks.some((fork) => fork.server === server);
@@ -93,7 +93,7 @@ class History {
 
   /**
    * Returns whether this pull is outside the guarantees of the data model (see section 6). That is the case if two
-   * other nodes know different histories of a server whose fork is undetected. It is also the case if the consumer
+   * other nodes have different histories of a server whose fork is undetected. It is also the case if the consumer
    * would detect the fork, but the forked server cannot ask the consumer for the fork point.
    */
   isBeyondPromise(consumer: TestNode, supplier: TestNode): boolean {
@@ -114,8 +114,8 @@ const historyOf = ({ replica }: TestNode, { server, sinceMicros, lost }: Fork): 
 };
 
 /**
- * The cluster's first node is rolled back. Its own changes are the only ones that it has in common with the partner
- * that reveals the fork.
+ * The cluster's first node is rolled back. It has no changes in common with the partner that reveals the fork, except
+ * for its own changes.
  */
 const NOTHING_ELSE_IN_COMMON: Step[] = [
   { kind: "create", at: 2 },
@@ -151,7 +151,7 @@ const REFRESHED_BEFORE_IT_IS_FOUND_OUT: Step[] = [
   { kind: "create", at: 0 },
 ];
 
-/** A partner's version vector still covers changes that the healed server has withdrawn. */
+/** A partner's version vector still covers changes that the server withdrew during fork recovery. */
 const CLAIMED_AFTER_ITS_WITHDRAWAL: Step[] = [
   { kind: "create", at: 2 },
   { kind: "pull", at: 0, from: 2 },
@@ -195,7 +195,7 @@ test("after disks are rolled back, every acknowledged write that any node still 
       examples: [[NOTHING_ELSE_IN_COMMON], [REFRESHED_BEFORE_IT_IS_FOUND_OUT], [CLAIMED_AFTER_ITS_WITHDRAWAL]],
     },
   );
-  // This happens once in several thousand runs.
+  // A pair of nodes gets stuck about once in several thousand runs.
   expect(stuck).toBeLessThan(3);
 });
 
@@ -267,7 +267,10 @@ const forgetWhatNobodyHas = async (history: History): Promise<void> => {
   history.acknowledged = history.acknowledged.filter((write) => held.some((of) => of.has(nameOf(write))));
 };
 
-/** Returns the writes that `replica` has. An entry that moved to another UUID during fork recovery still counts. */
+/**
+ * Returns the writes that `replica` contains, including writes to entries that moved to another UUID during fork
+ * recovery.
+ */
 const holdings = async (replica: TestNode["replica"]): Promise<Set<string>> => {
   const held = new Set<string>();
   for await (const { uuid, conflictOf, attributes } of replica.entries()) {

@@ -1,11 +1,11 @@
 /*
  * These tests cover two histories under one server UUID. A, B and C start out equal, and a snapshot of A's disk is
- * taken. A writes, and B pulls that write. Then A's disk is rolled back to the snapshot, or a clone starts from it, and
- * A writes again.
+ * taken. A writes, and B pulls that write. Then A's disk is rolled back to the snapshot, or a clone starts from the
+ * snapshot, and A writes again.
  *
- * When A meets a partner with the other history, it finds the fork point, and moves its later changes to a new server
- * UUID. Each test varies who has pulled or purged what by then. In the end, all nodes must be equal. See section 6 of
- * the data model.
+ * When A connects to a partner that has the other history, A finds the fork point, and moves its later changes to a new
+ * server UUID. The tests differ in which changes each node has pulled or purged by then. In the end, all nodes must be
+ * equal. See section 6 of the data model.
  */
 
 import type { ServerUuid, Uuid } from "@concordat/crdt";
@@ -34,7 +34,7 @@ import {
 
 const DAY_MS = 86_400_000;
 
-/** Three replicas in one domain. A's disk is the one that is rolled back. */
+/** Three replicas in one domain. The tests roll back A's disk. */
 let a: TestNode;
 let b: TestNode;
 let c: TestNode;
@@ -193,7 +193,7 @@ describe("a disk that was rolled back", () => {
     await a.replica.modify(young, { hits: { increment: 100 } });
     expect(kindOf(await pullOnce(a, b))).toBe("forked");
     await heal([a, b, c]);
-    // Increments between the last acknowledgement and the fork point count twice.
+    // Increments between the last acknowledgement and the fork point are counted twice.
     for (const node of [a, b, c]) {
       expect(await shown(node, shared)).toMatchObject({ hits: 107 });
       expect(await shown(node, young)).toMatchObject({ hits: 106 });
@@ -413,7 +413,7 @@ describe("a disk that was rolled back", () => {
     await pullOnce(a, b);
     expect(await a.replica.getMany([...forgotten, ofC])).not.toContain(undefined);
     await refreshFrom(c, a, { discardLocalChanges: true });
-    // A wrote nothing under its old UUID that B would request, but B must still get everything.
+    // A has no changes under its old UUID that B would request, but B must still receive all the data.
     for (const node of [b, c]) await pullOnce(node, a);
   });
 
@@ -585,7 +585,7 @@ describe("a disk that was rolled back", () => {
   });
 
   test("a rollback does not resurrect an idle node's last entry after other nodes have deleted and purged it", async () => {
-    // As in a snapshot of a running machine, the disk does not have the data that is written when the replica closes.
+    // As in a snapshot of a running machine, the disk is missing the data that the replica writes when it closes.
     let isClosing = false;
     const storage = faultyStorage(a.options.storage, ({ operation }) =>
       isClosing && operation === "commit" ? { kind: "error", code: "store_io" } : undefined,
@@ -607,8 +607,8 @@ describe("a disk that was rolled back", () => {
     for (const { name, replica } of [a, b, c]) expect((await replica.lookup(last)).kind, name).toBe("absent");
   });
 
-  // Neither A nor B can tell these two cases apart, so in the second case an entry that B has deleted and purged comes
-  // back.
+  // Neither A nor B can distinguish these two cases, so in the second case an entry that B has deleted and purged
+  // reappears.
   test.each([
     ["only the rolled-back node had", false],
     ["a partner had pulled without the snapshot recording it", true],
@@ -651,7 +651,7 @@ describe("a disk that was rolled back", () => {
     photograph = await photographDisk(a);
     await forgetAfter(() => createEntries(a, 1, "forgotten"));
     await b.replica.delete(entry);
-    // B's request reveals the fork, so A does not supply. A cannot ask B for the fork point.
+    // B's request reveals the fork, so A sends no changes. A cannot ask B for the fork point.
     expect(kindOf(await pullOnce(b, a))).toBe("unwilling");
     await eventually(() => expect(a.replica.serverUuid).not.toBe(former));
     await heal([a, b, c]);

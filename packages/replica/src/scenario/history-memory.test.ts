@@ -66,7 +66,7 @@ describe("an entry with many large versions", () => {
       const idleBytes = bufferBytes();
       Object.assign(meter, { isOn: true, readBytes: 0, peakBytes: idleBytes });
       results.push(await read());
-      // Each record has two values, so the records take twice as much space as the versions.
+      // Each history record contains two values, so the records take up twice as much space as the versions.
       expect.soft(meter.peakBytes - idleBytes, name).toBeLessThan((VERSIONS * VALUE_BYTES) / 2);
     }
     expect(results).toEqual([{ photo: photoOf(7) }, { photo: photoOf(0) }, { photo: photoOf(VERSIONS) }, VERSIONS + 2]);

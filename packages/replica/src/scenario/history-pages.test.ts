@@ -38,7 +38,7 @@ describe("bytesMax", () => {
       for (let count = 0; count < 8; count += 1) await tx.create({ photo: PHOTO });
     });
     await a.replica.create({ title: "newer" });
-    // The large transaction does not share a page with the newer one.
+    // The large transaction is not returned on the same page as the newer transaction.
     expect(await a.replica.history({ bytesMax: BYTES_MAX })).toMatchObject({ transactions: [{ by: "app" }] });
 
     const lists = [];

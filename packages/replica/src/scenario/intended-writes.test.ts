@@ -29,7 +29,10 @@ const exchange = async (one: AnyReplica, other: AnyReplica): Promise<void> => {
 };
 
 describe.each([{}, { index: true }, { ordered: true }])("a placeholder for a missing value, with %o,", (index) => {
-  /** The office requires two attributes that the till, which runs an older version, does not write. */
+  /**
+   * The office node requires two attributes that the point-of-sale node does not write, because it runs an older
+   * version.
+   */
   const officeWithOldVoucher = async () => {
     const amount = { type: "integer", required: true } as const;
     const kinds = defineKinds({
@@ -120,7 +123,7 @@ describe.each(["an existing entry", "an entry that both create"])("setting the c
     await a.kinds.item.save({ number: situation === "an existing entry" ? "tea" : "other" });
     await exchange(a, b);
     const set = (node: typeof a, stock: number) => node.kinds.item.save({ number: "tea", stock });
-    /** Replicates, and returns what both nodes then agree on. */
+    /** Replicates, and returns the state that both nodes converge on. */
     const merged = async (): Promise<{ stock: number | undefined; conflicts: readonly Conflict[] }> => {
       await exchange(a, b);
       const [onA, onB] = await Promise.all(

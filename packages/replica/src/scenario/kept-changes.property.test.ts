@@ -57,11 +57,11 @@ interface Acknowledged {
 interface History {
   readonly nodes: readonly TestNode[];
   readonly entries: Acknowledged[];
-  /** The entries from which a refresh has discarded something. */
+  /** The entries from which a refresh has discarded changes. */
   readonly handedOver: Set<Uuid>;
 }
 
-/** A node is refreshed from a partner that has not seen a deletion which the node has already purged. */
+/** A node is refreshed from a partner that has missed a deletion, and the node has already purged that deletion. */
 const PURGED_BEFORE_THE_REFRESH: Step[] = [
   { kind: "create", at: 2 },
   { kind: "pull", at: 1, from: 2, afterFrames: undefined },
@@ -166,7 +166,7 @@ const write = async (
   }
 };
 
-/** Lets every node pull from every other. Lagging nodes are refreshed, and keep their deletions. */
+/** Makes every node pull from every other node. Lagging nodes are refreshed, and keep their deletions. */
 const heal = async (nodes: readonly TestNode[]): Promise<void> => {
   for (let round = 0; round <= NODES; round += 1) {
     for (const consumer of nodes)

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { KindAttribute, Uuid, Value } from "../index.js";
 import { closeAll, expectConverged, heal, refreshFrom, type TestNode, testNode } from "../testing/test-topology.js";
 
-// Several versions of one application run side by side. None may remove data that it cannot read.
+// Several versions of one application run side by side. No version may remove data that it cannot read.
 
 const TYPES: readonly (KindAttribute | undefined)[] = [
   { type: "string" },
@@ -27,8 +27,8 @@ type Version = Readonly<Record<(typeof NAMES)[number], KindAttribute | undefined
 const step = fc.record({ at: fc.nat(2), entry: fc.nat(6), gives: fc.record({ x: fc.boolean(), y: fc.boolean() }) });
 
 /**
- * Returns a distinctive value of the attribute's type, which the test can search for later. That is not possible for
- * booleans.
+ * Returns a distinctive value of the attribute's type, which the test can search for later. Booleans have no such
+ * value.
  */
 const markedValue = ({ type, merge }: KindAttribute, mark: number): Value => {
   if (merge === "set") return [`s${mark}`, `t${mark}`];

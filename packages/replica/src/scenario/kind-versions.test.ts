@@ -145,7 +145,8 @@ describe("a database that is opened by another version of the application", () =
     await before.close();
     const after = await reopened(storage, second);
     const { product } = after.kinds;
-    // Write before the indexes are complete, both to entries that are already converted and to those that are not.
+    // Write before the indexes are complete, both to entries that have already been converted and to entries that have
+    // not.
     const writes = uuids.map((uuid, at) => at % 50 === 0 && product.modify(uuid, { weight: at, vat: at / 1_000 }));
     expect(await product.count()).toBe(1_000);
     expect((await product.query({ orderBy: "vat", limit: 2 })).entries).toHaveLength(2);

@@ -21,8 +21,8 @@ import {
 import { observed, withoutFeatures } from "../testing/wire.js";
 
 /*
- * These tests use scaled-down limits for the version vector. A limit of 1,000 rows stands for the 100,000 that version
- * 0.5 supports, and 20,000 rows stand for 10 million. Messages with a list of rows or servers hold at most 1,000 of
+ * These tests use scaled-down limits for the version vector. A limit of 1,000 rows represents the 100,000 that version
+ * 0.5 supports, and 20,000 rows represent 10 million. A message that lists rows or servers contains at most 1,000 of
  * them.
  */
 const limits = { ...DEFAULT_LIMITS, partedServersMax: 1_000, pagedServersMax: 20_000, pageRowsMax: 500 };
@@ -99,7 +99,7 @@ describe("a version vector that needs several messages", () => {
       const readAtMs: number[] = [];
       const over = observed(dial(b, a), () => readAtMs.push(nowMs));
       expect(await refreshFrom(b, a, { over })).toMatchObject({ kind: "refreshed" });
-      // Storing the rows takes eight commits. A supplier gives up if its frames are not read for too long.
+      // Storing the rows takes eight commits. A supplier times out if its frames remain unread for too long.
       expect(Math.max(...readAtMs.slice(1).map((ms, at) => ms - (readAtMs[at] as number)))).toBeLessThanOrEqual(6_000);
       expect(await shownAt(b, ["all"])).toEqual(await shownAt(a, ["all"]));
       await expectSound([b]);
@@ -121,7 +121,7 @@ describe("a version vector that needs several messages", () => {
   test("a site that switches hubs does not download a large version vector again", async () => {
     const a = await oldNode();
     const [b, site] = [await copyOf(a, "b"), await open("s1")];
-    // The two full nodes get different indexes for the writers of the entries.
+    // The two full nodes assign different indexes to the writers of these entries.
     const fromB = await b.replica.create({ area: "all", from: "b" });
     await addGoneServers(a, 10);
     const fromA = await a.replica.create({ area: "s1", from: "a" });

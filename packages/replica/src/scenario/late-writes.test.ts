@@ -2,7 +2,7 @@ import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { defineKinds, openReplica, type Replica, type Uuid } from "../index.js";
 
-/** What a web client had read before it went offline, and the values that it writes afterwards. */
+/** The values that a web client had read before it went offline, and the values that it writes afterwards. */
 const SEEN = { title: "plan", owner: "Ann", tags: ["a", "b"], votes: 3, rooms: { x: 1, y: 2 } };
 const EDITED = { title: "plan B", owner: "Ann", tags: ["b", "c"], votes: 5, rooms: { x: 9 } };
 

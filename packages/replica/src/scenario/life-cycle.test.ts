@@ -256,7 +256,8 @@ test("a relay forwards an older change from another node even if its own change 
   await a.replica.modify(uuid, { tags: { add: ["x"] } });
   b.clock.micros += 1_000;
   await b.replica.modify(uuid, { tags: { add: ["y"] } });
-  // C has seen everything from B. B then merges A's x, which is older than its own y, and C must still get x.
+  // C has received all of B's changes. B then merges x from A, which is older than B's own y, and C must still receive
+  // x.
   await pullOnce(c, b);
   await pullOnce(b, a);
   await pullOnce(c, b);

@@ -15,7 +15,7 @@ import {
   testNode,
 } from "../testing/test-topology.js";
 
-/** This is more rows than a complete version vector may have on the wire. */
+/** This number exceeds the row limit for sending a complete version vector. */
 const GONE = 2_500;
 
 let a: TestNode;
@@ -53,7 +53,7 @@ describe("a domain that has had thousands of servers", () => {
     await createEntries(a, 1);
     const channel = dial(b, a);
     expect(await b.replica.pullFrom(channel)).toMatchObject({ kind: "applied" });
-    // A row has 48 bytes, so these limits allow the changed rows but not all 2,500.
+    // Each row is 48 bytes, so these limits are enough for the changed rows but not for all 2,500.
     expect(channel.traffic.bytesReceived).toBeLessThan(3_000);
     expect(channel.traffic.bytesSent).toBeLessThan(3_000);
   });

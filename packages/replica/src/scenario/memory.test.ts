@@ -101,8 +101,8 @@ describe("a stream of many chunks", () => {
       ahead = Math.max(ahead, taken - applied());
     });
     await b.replica.pullFrom(over);
-    // One group is being committed while the next arrives. The last chunk waits until the next message shows that it is
-    // not the final one.
+    // One group is being committed while the next group arrives. The most recent chunk is buffered until the next
+    // message confirms that it is not the final chunk.
     expect(ahead).toBeLessThanOrEqual((2 * REPLICA_LIMITS.chunksAppliedMax + 1) * 2);
     await expectConverged([a, b]);
   });

@@ -133,7 +133,7 @@ test("after a merge type change, the previous value is included exactly once, re
       expect(hits).toBe(expected.hits);
       expect([...tags].sort()).toEqual(expected.all("tag").map(([element]) => element));
       expect(Object.entries(settings).sort()).toEqual(expected.all("key"));
-      // A refreshed node must return the same values as one that pulled.
+      // A refreshed node must return the same values as a node that pulled the changes.
       await refreshFrom(nodes[1] as TestNode, first);
       await expectSameViews(nodes);
       for (const { kind, attribute, key } of await conflictsOf(first))

@@ -1,7 +1,7 @@
 /*
  * A new version of an application turns a register into a set, a map or a counter, while a node with the old schema
- * keeps writing. The new merge type starts from the previous value exactly once, and lists values that it cannot hold
- * as conflicts. See section 2 of the data model.
+ * keeps writing. The previous value is carried over to the new merge type exactly once, and values that the new type
+ * cannot represent are listed as conflicts. See section 2 of the data model.
  */
 
 import type { Uuid, Value } from "@concordat/crdt";
@@ -43,7 +43,7 @@ const before = async (attribute: string, value: Value): Promise<Uuid> => {
   return uuid;
 };
 
-/** Returns the value on which all nodes with the new schema agree after replication. */
+/** Returns the value that all nodes with the new schema agree on after replication. */
 const everywhere = async (uuid: Uuid, attribute: string): Promise<Value | undefined> => {
   await heal(nodes);
   const [value, other] = await Promise.all(

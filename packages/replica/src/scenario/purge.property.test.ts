@@ -90,7 +90,7 @@ interface TitleWrite {
   readonly born: number;
   /** The written value, or `undefined` for a removal. */
   readonly value: number | undefined;
-  /** The titles that the writer had seen, either as the value or in a conflict. */
+  /** The titles that the writer had seen, either as the visible value or in a conflict. */
   readonly replaced: ReadonlySet<unknown>;
   readonly changeId: ChangeId;
 }
@@ -108,7 +108,7 @@ interface History {
   readonly deletions: Deletion[];
   readonly titles: TitleWrite[];
   readonly words: WordWrite[];
-  /** The words that a removal of the attribute had seen. */
+  /** The words that a writer had seen when it removed the attribute. */
   readonly removedWords: Set<string>;
 }
 
@@ -134,7 +134,10 @@ const LOST_UUID_AND_CUT: Step[] = [
   { kind: "purge", at: 0 },
 ];
 
-/** One of two deletions arrives with an interrupted pull at a node that has already purged the other. */
+/**
+ * An entry is deleted twice. An interrupted pull delivers one deletion to a node that has already purged the other
+ * deletion.
+ */
 const PURGED_AND_DELETED_AGAIN: Step[] = [
   { kind: "write", at: 0, entry: 0, change: 0 },
   { kind: "write", at: 2, entry: 2, change: 0 },
@@ -159,7 +162,7 @@ const PURGED_AND_DELETED_AGAIN: Step[] = [
   { kind: "pull", at: 0, from: 0, afterFrames: undefined },
 ];
 
-/** A node that has never seen the deletion pulls from one that has purged it. */
+/** A node that has never seen the deletion pulls from a node that has purged it. */
 const PURGED_BEFORE_IT_WAS_SEEN: Step[] = [
   { kind: "write", at: 1, entry: 2, change: 0 },
   { kind: "delete", at: 1, entry: 2 },
@@ -190,7 +193,7 @@ test("a purge does not resurrect values of a custom merge type that only some no
   await holdsWhateverIsPurged(USERS_CHANGES, 20);
 });
 
-/** @param runs the number of random histories. Rare bugs only show up with many. */
+/** @param runs the number of random histories. Rare bugs only show up after many runs. */
 const holdsWhateverIsPurged = (changes: readonly Change[], runs: number): Promise<void> =>
   fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 60, size: "max" }), async (steps) => {
@@ -275,7 +278,7 @@ const write = async (
   if (found.kind === "absent" && item.entry % NODES !== item.at) return;
   const born = found.kind === "live" ? Number(found.entry.attributes.born) : value;
   const changes = item.kind === "write" ? all[item.change % all.length]?.(value) : undefined;
-  // A node that does not know the custom merge type would create the attribute with a different merge type.
+  // A node that does not support the custom merge type would create the attribute with a different merge type.
   if (changes?.words !== undefined && replica.schema !== KNOWN) return;
   const replaced = await titlesInFront(replica, found);
   const { changeId } = await replica
@@ -301,7 +304,7 @@ const titlesInFront = async (replica: Replica, found: Lookup): Promise<Set<unkno
   return new Set([attributes.title, ...listed.flatMap(({ losers }) => losers.map(({ value }) => value))]);
 };
 
-/** Ignores the error from removing a value that does not exist, which changes nothing. */
+/** Ignores the error from removing a value that does not exist. Such a removal changes nothing. */
 const onlyInvalid = (error: unknown): { changeId: undefined } => {
   if (error instanceof ReplicaError && error.code === "invalid_change") return { changeId: undefined };
   throw error;
@@ -316,7 +319,7 @@ const expectRisen = (before: Ruv | undefined, after: Ruv): void => {
     expect(purged, "purged what it does not claim").toBeLessThanOrEqual(seen);
 };
 
-/** Expects that nothing was purged before the retention period. The clocks agree in this test. */
+/** Expects that nothing was purged before its retention period had ended. The clocks agree in this test. */
 const expectOfAge = (ruv: Ruv, nodes: readonly TestNode[]): void => {
   const { clock } = nodes[0] as TestNode;
   for (const { purged } of ruv.values())
@@ -330,7 +333,7 @@ const hasSeen = ({ replica }: TestNode, { ts, server }: ChangeId): boolean =>
 const expectNoZombies = async ({ nodes, deletions }: History): Promise<void> => {
   for (const each of nodes) {
     for await (const { uuid, attributes } of each.replica.entries()) {
-      // An entry without this attribute would be a leftover of a deleted one.
+      // An entry without this attribute would be a remnant of a deleted entry.
       expect(attributes.born, `${each.name} shows a part of ${uuid}`).toBeDefined();
       const dead = deletions.find(({ born, changeId }) => born === attributes.born && hasSeen(each, changeId));
       expect(dead, `${each.name} shows what was deleted`).toBeUndefined();
@@ -355,8 +358,8 @@ const expectNothingLost = async ({ nodes, titles, deletions }: History): Promise
       if (deleted.length > 0 && (await each.replica.lookup(uuid)).kind === "tombstone") continue;
       const entry = await entryBorn(each, born);
       expect(entry, `${each.name} claims title ${value} of creation ${born} and has no such entry`).toBeDefined();
-      // A later write counts as replacing the title if the node's version vector covers that write, if its value is
-      // visible, or if it was replaced in turn.
+      // A later write is considered to have replaced the title if the node's version vector covers that write, if its
+      // value is visible, or if it was itself replaced.
       const isReplaced = (title: TitleWrite): boolean =>
         titles.some(
           (later) =>

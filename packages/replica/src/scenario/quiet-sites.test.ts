@@ -77,7 +77,8 @@ test("writes in other areas send no messages to a site, and the site is not repo
 test("a site reports no lag when its full node's version vector includes changes in other areas", async () => {
   const { hq, north, pass } = await linkedShops();
   await hq.replica.create({ area: "south" });
-  // Only the connection on which the full node pulls is new, and its first request has the whole version vector.
+  // Only the connection that the full node uses to pull is new, and its first request contains the whole version
+  // vector.
   hq.replica.reconnectPartner(originOf(north));
   await pass(1_000);
   await pass(1_000);

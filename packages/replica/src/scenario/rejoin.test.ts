@@ -1,8 +1,8 @@
 /*
- * These tests cover a node that returns after a long time offline. While C is disconnected and accepts writes, A and B
- * delete entries and values, and purge those deletions. C then merges a full copy into its database. It removes what
- * the others have deleted, and keeps what only it has written. Later tests interrupt the copy, or move entries while it
- * runs. See section 6 of the data model.
+ * These tests cover a node that reconnects after a long time offline. While C is disconnected and accepts writes, A and
+ * B delete entries and values, and purge those deletions. C then merges a full copy into its database. C removes the
+ * data that the other nodes have deleted, and keeps its own unreplicated writes. Later tests interrupt the copy, or
+ * move entries while it runs. See section 6 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -266,7 +266,7 @@ test("a rejoin preserves an entry that displaces a newer entry with the same UUI
 
 test("a deleted entry stays deleted even if another pull moves it to a UUID that an interrupted copy already scanned", async () => {
   const [p, q, n] = await begin();
-  // The derived UUIDs are random, so most of them sort before these.
+  // The derived UUIDs are random, so most of them sort before these UUIDs.
   const uuids = Array.from({ length: 10 }, (_, index) => `ffffffff-0000-4000-8000-00000000000${index}` as Uuid);
   await createEntries(p, 20);
   await heal(nodes);

@@ -126,7 +126,7 @@ const play = async (nodes: readonly TestNode[], item: Step): Promise<void> => {
       if (kind === "absent") await replica.create({ kind: "thing" }, { uuid });
       return kind !== "tombstone" && replica.modify(uuid, item.changes);
     };
-    // Another entry may already have the value.
+    // The write may be rejected because another entry already has the value.
     await writing().catch((error) => expect(error).toMatchObject({ code: "unique_violation" }));
   }
 };

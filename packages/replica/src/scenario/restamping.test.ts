@@ -39,7 +39,9 @@ beforeEach(async () => {
   [a, b, c] = (await topology(["a", "b", "c"])) as [TestNode, TestNode, TestNode];
 });
 
-/** Expects all nodes to be equal and intact, and no clock to be further ahead than the writes can account for. */
+/**
+ * Expects all nodes to be equal and intact, and no clock to be further ahead than the number of writes would explain.
+ */
 afterEach(async () => {
   for (const { replica } of [a, b, c]) replica.setPartners([]);
   for (const { clock } of [a, b, c]) clock.advance(1_000);
@@ -255,7 +257,7 @@ test("a node that created its domain while its clock was ahead accepts its first
 });
 
 describe("two nodes whose clocks were both ahead", () => {
-  /** Gives A and B each other's changes with next year's timestamps. */
+  /** Makes A and B exchange changes whose timestamps are a year in the future. */
   const together = async (): Promise<Uuid> => {
     const uuid = await a.replica.create({ hits: 1 });
     await heal([a, b, c]);
@@ -334,7 +336,7 @@ describe("a partner that only pulls", () => {
     const server = a.replica.serverUuid;
     const uuid = await whileAhead(a, () => a.replica.create({ title: "of next year" }));
     const away = partner(a, c, { connect: refused });
-    // After a restart, the node no longer knows its partners' clocks.
+    // After a restart, the node has no information about its partners' clocks.
     await restart(a);
     a.replica.setPartners([partner(a, b, { type: "allow-pull" }), away]);
     await expect(pullOnce(b, a)).rejects.toMatchObject({ code: "clock_skew" });

@@ -16,7 +16,10 @@ const schema: Schema = {
   sales: { merge: "counter" },
 };
 
-/** A creation, deletion or update of an entry, and what its writer had seen. Later events have later timestamps. */
+/**
+ * A creation, deletion or update of an entry, together with the events that its writer had seen. Later events have
+ * later timestamps.
+ */
 interface Event {
   readonly kind: "create" | "delete" | "rename" | "count";
   readonly uuid: Uuid;

@@ -92,7 +92,7 @@ class World {
    */
   readonly #retired = new Set<Uuid>();
   /**
-   * The entries that several nodes have brought back at once. Point-in-time reads of these entries are marked as
+   * The entries that several nodes have restored concurrently. Point-in-time reads of these entries are marked as
    * incomplete.
    */
   readonly #returnedTwice = new Set<Uuid>();
@@ -211,7 +211,7 @@ class World {
     await this.#settle();
   }
 
-  /** Runs one random transaction, or one that creates the deleted entry `returning` again. */
+  /** Runs a random transaction, or a transaction that recreates the deleted entry `returning`. */
   async #write(node: TestNode, returning?: Uuid): Promise<readonly ModelWrite[]> {
     const [micros, by] = [this.#tick(), this.#pick(["ann", "bob", "job"])];
     const candidates = [...this.#model.uuids.filter((uuid) => !this.#retired.has(uuid)), undefined];

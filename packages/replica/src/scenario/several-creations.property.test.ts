@@ -37,7 +37,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 6, arbitrary: fc.record({ kind: fc.constant("pull" as const), at, from: at }) },
 );
 
-/** A write, and what its replica had seen at the time. Later events have later timestamps. */
+/** A write, together with the events that its replica had seen at the time. Later events have later timestamps. */
 interface Event {
   readonly place: Place;
   /**
@@ -62,7 +62,7 @@ test("writes to one UUID from several nodes merge into one entry with no duplica
       const [node] = nodes as [TestNode];
       const listed = (await conflictsOf(node)).flatMap(({ losers }) => losers.map((loser) => loser.value));
       history.expectKept(await node.replica.get(ONE), listed);
-      // A refreshed copy must return the same entry, and so must a node that has purged.
+      // A refreshed node must return the same entry, and so must a node that has purged its tombstones.
       const [, copy, purged] = nodes as [TestNode, TestNode, TestNode];
       await refreshFrom(copy, node);
       for (const { clock } of nodes) clock.micros += 8 * 86_400_000_000;

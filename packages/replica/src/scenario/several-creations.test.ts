@@ -1,7 +1,7 @@
 /*
- * Two disconnected nodes create the same UUID. Both creations are stored, and every way of reading returns one combined
- * entry. Writes and deletions apply to both creations, so nothing counts twice or reappears. See section 3 of the data
- * model.
+ * Two disconnected nodes create the same UUID. Both creations are stored, and every read method returns one combined
+ * entry. Writes and deletions apply to both creations, so nothing is counted twice or reappears. See section 3 of the
+ * data model.
  */
 
 import { conflictUuid, type Uuid } from "@concordat/crdt";

@@ -22,7 +22,8 @@ const step = (weight: number, action: string, ...choices: readonly (readonly unk
 });
 
 /**
- * A site gets an entry, writes to it, and then switches to the full node that has not yet received the entry's move.
+ * A site receives an entry, writes to it, and then switches to the full node that has not yet received the entry's
+ * move.
  */
 const lateWrite: Steps = {
   weight: 4,

@@ -1,6 +1,6 @@
 /*
- * Two full nodes and a site replicate over their links while disks fill up, clocks go wrong and a full node is rebuilt.
- * The site is unattended. See section 10 of the data model.
+ * Two full nodes and a site replicate over their links while disks fill up, clocks are set incorrectly and a full node
+ * is rebuilt. No operator intervenes at the site. See section 10 of the data model.
  */
 
 import type { Uuid } from "@concordat/crdt";
@@ -246,7 +246,7 @@ describe("staying with a hub", () => {
       await a.replica.create({ area: "all" });
       await wait();
       site.clock.micros -= micros;
-      // The other full node is the first to be contacted after the correction.
+      // After the correction, the site contacts the other full node first.
       redialStandby();
       for (let turn = 0; turn < 100; turn += 1) await new Promise(setImmediate);
       await until(() => expect(linkState(site, a)).toBe("in-sync"));

@@ -84,7 +84,7 @@ describe("a site", () => {
 });
 
 describe("a history record that a compromised site has forged", () => {
-  /** Writes a record with any content in the area of `north`, and returns the ID of its transaction. */
+  /** Writes a history record with arbitrary content in the area of `north`, and returns the ID of its transaction. */
   const forge = async (north: TestNode, changes: [Uuid, EntryDiff][], marks: RevertMark[] = []): Promise<string> => {
     const { result } = await north.replica.transact(async (tx) => {
       const { changeId } = tx;

@@ -32,7 +32,7 @@ type Step =
       readonly kind: "pull" | "refresh";
       readonly at: number;
       readonly from: number;
-      /** Whether the consumer runs a version that does not support entries in parts. */
+      /** Whether the consumer runs a version that does not support multi-part entries. */
       readonly isReleased: boolean;
       readonly afterFrames: number | undefined;
     };
@@ -79,7 +79,7 @@ const changeOf = ({ kind, place, name, at }: Extract<Step, { readonly name: numb
   }
 };
 
-/** Plays one step. Only a write that adds to an entry may be rejected for its size. */
+/** Runs one step. Only a write that adds data to an entry may be rejected because of its size. */
 const play = async (nodes: readonly TestNode[], uuids: readonly Uuid[], item: Step): Promise<void> => {
   const at = nodes[item.at] as TestNode;
   if ("from" in item) return meet(at, nodes[item.from] as TestNode, item);

@@ -44,7 +44,9 @@ const text = (name: string, length = 500): string => name.padEnd(length, "-");
 /** Returns three elements or keys that only this node writes. */
 const names = ({ name }: TestNode): string[] => [1, 2, 3].map((number) => text(`${name}${number}`));
 
-/** Changes that fit on each of two nodes, but together exceed the size limit of a write. */
+/**
+ * Changes that are within the size limit for writes on each of two nodes, but exceed the limit when they are merged.
+ */
 const FILLING: Readonly<Record<string, (node: TestNode) => AttributeChanges>> = {
   "a set": (node) => ({ tags: { add: names(node) } }),
   "a map": (node) => ({ settings: { set: Object.fromEntries(names(node).map((name) => [name, name.slice(0, 9)])) } }),
@@ -117,7 +119,7 @@ test("a node on an older version receives an oversized entry that was written be
   await a.replica.delete(other);
   await heal([a, b]);
   for (const { clock } of [a, b]) clock.advance(8 * DAY_MS);
-  // A node purges only after it has learned its partners' clocks.
+  // A node purges only after it has compared its clock with its partners' clocks.
   await heal([a, b]);
   for (const { replica } of [a, b]) await replica.purge();
   expect(a.replica.status().totals.tombstones).toBe(0);
@@ -136,7 +138,7 @@ test("a multi-part entry is never partially visible after an interrupted pull, a
   await b.replica.modify(entry, { text: text("b", 1_500) });
   await pullOnce(a, b);
   const shown = async (): Promise<string[]> => Object.keys((await c.replica.get(entry))?.attributes ?? {});
-  // The stream has Hello, Begin, two chunks and End.
+  // The stream consists of Hello, Begin, two chunks and End.
   for (let frames = 2; frames < 5; frames += 1) {
     expect(await pullOnce(c, a, { afterFrames: frames })).toBe("cut");
     expect(await shown()).toEqual(["title"]);
@@ -233,7 +235,7 @@ test("an entry that exceeds a node's size limit does not block other entries, an
       message: expect.stringContaining(entry),
     });
   expect(await a.replica.get(late)).toMatchObject({ attributes: { title: "late" } });
-  // The node relays what it has received, even though its version vector covers none of it.
+  // The node relays the changes that it has received, even though its version vector covers none of them.
   await pullOnce(b, a);
   expect(await b.replica.get(late)).toMatchObject({ attributes: { title: "late" } });
   // After the purge, one node has missed deletions, as if it had been offline for a long time.

@@ -22,7 +22,7 @@ import {
   type Value,
 } from "../index.js";
 
-// Lines that must not compile are marked, and `pnpm check` fails if one of them does.
+// Lines that must not compile are marked as expected errors, and `pnpm check` fails if one of them compiles.
 
 const attributes = {
   title: { type: "string", required: true, index: true },
@@ -41,7 +41,7 @@ const attributes = {
   extra: { type: "json" },
 } as const;
 
-/** This is an interface, which has no index signature. */
+/** This type is deliberately an interface, because interfaces have no implicit index signature. */
 interface Book {
   readonly title: string;
   due?: Date;

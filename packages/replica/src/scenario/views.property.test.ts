@@ -29,7 +29,7 @@ type Step =
 
 const NODES = 3;
 const ENTRIES = 5;
-/** The number of entries at the start. Other entries are created by their first write. */
+/** The initial number of entries. Other entries are created when they are first written. */
 const SHARED = 3;
 const UUIDS: readonly Uuid[] = Array.from({ length: ENTRIES }, (_, index) =>
   randomUuid<Uuid>(new Uint8Array(16).fill(index + 1)),
@@ -91,7 +91,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
       afterFrames: fc.option(fc.integer({ min: 2, max: 4 }), { nil: undefined }),
     }),
   },
-  // A node that temporarily lacks the schema writes values that the others would reject.
+  // A node that temporarily lacks the schema writes values that the other nodes would reject.
   { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom("free" as const, "hold" as const), at }) },
 );
 
@@ -204,7 +204,7 @@ const asFree = ({ email, ...changes }: AttributeChanges): AttributeChanges => ({
   ...(typeof email === "string" && { email: [email] }),
 });
 
-/** Expects the maintained index to equal a rebuilt one. */
+/** Expects the incrementally maintained index to equal an index that is rebuilt from scratch. */
 const expectIndexAsRebuilt = async ({ name, replica }: TestNode, { store }: ExposedStorage): Promise<void> => {
   const { b, i, j, u, v, y } = await rawRows(store);
   await replica.setSchema({});
@@ -222,7 +222,10 @@ interface Views {
   readonly seen: Entry;
 }
 
-/** Compares each replica's values and conflicts with what the rules imply, computed without an index. */
+/**
+ * Compares each replica's values and conflicts with the results expected from the rules, which are computed without an
+ * index.
+ */
 const expectSoundViews = async (nodes: readonly TestNode[], policy: "earliest" | "all"): Promise<void> => {
   for (const node of nodes) {
     const views: Views[] = [];
@@ -250,7 +253,7 @@ const expectSoundViews = async (nodes: readonly TestNode[], policy: "earliest" |
   }
 };
 
-/** Expects an index to find each entry by its visible values, and never by a hidden one. */
+/** Expects an index to find each entry by its visible values, and never by a hidden value. */
 const expectFound = async ({ name, replica }: TestNode, views: readonly Views[]): Promise<void> => {
   for (const attribute of Object.keys(replica.schema).filter((one) => replica.schema[one]?.index)) {
     for (const value of ["x", "y", "no uuid", ...UUIDS, ABSENT]) {
@@ -265,7 +268,7 @@ const valuesOf = ({ attributes }: Entry, name: string): unknown[] => {
   return value === undefined ? [] : [value].flat();
 };
 
-/** Checks the unique values, and returns how many of them have several claims. */
+/** Checks the unique values, and returns how many of them are claimed by several entries. */
 const expectUnique = (views: readonly Views[], policy: "earliest" | "all"): number => {
   let contested = 0;
   for (const name of ["email", "aliases"]) {

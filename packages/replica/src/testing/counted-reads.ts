@@ -29,7 +29,10 @@ export const countingStorage = (): Storage => {
   return storage;
 };
 
-/** Returns the numbers of entries and of other rows that `work` reads from any counting storage. */
+/**
+ * Returns the number of entries, and the number of other rows, that `work` reads from any storage created by
+ * `countingStorage`.
+ */
 export const readsOf = async (work: () => Promise<unknown>): Promise<typeof reads> => {
   Object.assign(reads, { entries: 0, others: 0 });
   await work();

@@ -32,7 +32,7 @@ export const words = defineMergeKind<ReadonlySet<string>>({
   show: (value) => [...value].sort().join(" "),
 });
 
-/** Returns the words in an entry, whether or not the node knows their merge type. */
+/** Returns the words in an entry, whether or not the node supports their merge type. */
 export const wordsIn = (entry: Entry | undefined): Set<string> => {
   const versions = (entry?.unread.words?.versions ?? []) as readonly (readonly string[])[];
   const shown = entry?.attributes.words;

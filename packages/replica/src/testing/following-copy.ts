@@ -39,7 +39,7 @@ export class FollowingCopy {
     throw new Error("The change feed ended unexpectedly.");
   }
 
-  /** Expects the copy to equal what readers see. */
+  /** Expects the copy to match the entries that readers see. */
   async expectWhole({ replica }: TestNode): Promise<void> {
     const entries: Entry[] = [];
     for await (const entry of replica.entries()) entries.push(entry);

@@ -1,9 +1,9 @@
 import type { Storage, Store } from "@concordat/storage";
 import type { Gate } from "./gate.js";
 
-/** A storage that can hold one commit at a gate before it starts. */
+/** A storage that can block one commit at a gate before the commit starts. */
 export interface GatedCommits extends Storage {
-  /** Holds a future commit at `gate`, after letting `after` commits through. */
+  /** Lets `after` commits through, and then blocks the next commit at `gate`. */
   holdCommit(gate: Gate, after: number): void;
 }
 

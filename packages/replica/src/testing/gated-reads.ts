@@ -2,8 +2,8 @@ import type { Storage, Store } from "@concordat/storage";
 import type { Gate } from "./gate.js";
 
 /**
- * A storage that can hold its next read at a gate. The read fetches its value immediately, but returns it only when the
- * gate opens.
+ * A storage that can block its next read at a gate. The read fetches its value immediately, but returns it only when
+ * the gate opens.
  */
 export interface GatedReads extends Storage {
   holdNextRead(gate: Gate): void;

@@ -36,7 +36,7 @@ export const writeAs = async (
 export const actorsAt = async ({ replica }: TestNode, options: HistoryOptions = {}): Promise<string[]> =>
   (await replica.history({ ...options, oldestFirst: true })).transactions.map(({ by }) => by);
 
-/** Sets the clocks forward without waking any timer, and then purges. */
+/** Sets the clocks forward without firing any timers, and then purges. */
 export const purgeAfter = async (nodes: readonly TestNode[], ms: number): Promise<void> => {
   for (const { clock } of nodes) clock.micros += ms * 1_000;
   for (const { replica } of nodes) await replica.purge();

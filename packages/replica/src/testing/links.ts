@@ -33,7 +33,7 @@ export const usePairOfCopies = (take: (pair: readonly [TestNode, TestNode]) => v
 /** Retries `check` until it passes. Use it to wait for links, which run in the background. */
 export const eventually = (check: () => void | Promise<void>): Promise<void> => vi.waitFor(check, { interval: 2 });
 
-/** Fails like a connection to a port without a listener. */
+/** Fails with the same error as a connection to a port that nothing is listening on. */
 export const refused = (): Promise<Channel> =>
   Promise.reject(new ProtocolError("connection_refused", "nothing listens there", { blame: "network" }));
 

@@ -19,7 +19,7 @@ import {
 import { systemHash } from "../index.js";
 import type { TestNode } from "./test-topology.js";
 
-/** The parts of a partner's messages that are falsified. Omitted parts are honest. */
+/** The parts of a partner's messages to falsify. Any part that is omitted here is sent correctly. */
 export interface Lie {
   readonly hello?: Partial<Hello>;
   readonly begin?: Partial<Begin>;
@@ -33,7 +33,10 @@ export interface Lie {
 export const LIAR = "11111111-1111-4111-8111-111111111111" as ServerUuid;
 export const LIAR_ORIGIN = "repl://liar";
 
-/** Returns a change ID of the lying partner, by default a millisecond before the node's current time. */
+/**
+ * Returns a change ID for the malicious partner. By default, its timestamp is a millisecond before the node's current
+ * time.
+ */
 export const lyingChange = ({ clock }: TestNode, offsetMicros = -1_000): ChangeId => ({
   ts: clock.micros + offsetMicros,
   server: LIAR,

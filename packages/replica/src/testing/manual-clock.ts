@@ -1,8 +1,8 @@
 import type { Clock } from "../api/ports.js";
 
-/** A clock that only a test advances. */
+/** A clock that advances only when a test advances it. */
 export interface ManualClock extends Clock {
-  /** The wall clock, in microseconds since the Unix epoch. A test may let it jump or stand still. */
+  /** The wall clock, in microseconds since the Unix epoch. A test can make it jump or stand still. */
   micros: number;
   /** The remaining time of each pending `sleep` call, in milliseconds, in call order. */
   readonly sleepsMs: readonly number[];

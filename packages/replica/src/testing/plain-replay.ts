@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 
-/** What one transaction did to one entry. */
+/** The effect of one transaction on one entry. */
 export interface Effect {
   readonly uuid: Uuid;
   /** Whether the entry exists afterwards, if the transaction created, deleted or restored it. */

@@ -51,8 +51,8 @@ export interface Intention {
 }
 
 /**
- * A plain model of a database with history. It knows every write, applies them in the order of one clock, and reverts
- * by replaying the writes that have not been undone. It has no records, no nodes and no merges.
+ * A simple model of a database with history. The model records every write, orders the writes by a single clock, and
+ * reverts by replaying the writes that have not been undone. It has no history records, no nodes and no merges.
  */
 export class RevertModel {
   readonly transactions: ModelTransaction[] = [];

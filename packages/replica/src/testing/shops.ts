@@ -6,8 +6,8 @@ import { closeAll, expectSound, heal, type TestNode, testNode, topology } from "
 export interface ShopsOptions extends Partial<Omit<ReplicaOptions, "storage">> {
   readonly kinds?: Kinds;
   /**
-   * The rights of each site. By default, a site can read and write the area that is named after it, and can also read
-   * `all`.
+   * The permissions for each site. By default, a site can read and write the area that is named after it, and can also
+   * read `all`.
    */
   readonly rights?: (site: TestNode) => SiteOptions;
 }

@@ -22,7 +22,7 @@ export const admit = (whole: TestNode, sites: readonly TestNode[], rights = righ
     ),
   );
 
-/** Pulls like a site's link does, and takes a new copy if the site needs one. */
+/** Pulls in the same way as a site's link, and fetches a new copy of the data if the site needs one. */
 export const follow = async (site: TestNode, whole: TestNode, cut: Cut = {}): Promise<string> => {
   const pulled = await pullOnce(site, whole, cut);
   if (pulled === "cut") return pulled;

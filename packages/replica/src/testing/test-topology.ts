@@ -135,7 +135,7 @@ export const closeAll = async (nodes: readonly TestNode[]): Promise<void> => {
   for (const { replica } of nodes) await replica.close();
 };
 
-/** Refuses the link's own first connection, so that only the test's refresh connects. */
+/** Refuses the first connection that the link opens, so that only the test's refresh connects. */
 const neverOnItsOwn = (connect: () => Promise<Channel>): (() => Promise<Channel>) => {
   let calls = 0;
   return () => {

@@ -56,8 +56,8 @@ export interface Verdicts {
 }
 
 /**
- * Two full nodes and two sites that replicate only when they are told to, with a list of their transactions. All clocks
- * advance together, so that list is in the order of the timestamps.
+ * Two full nodes and two sites that replicate only on request, with a list of their transactions. All clocks advance
+ * together, so the list is in timestamp order.
  */
 export class UnequalCluster {
   readonly entries: Uuid[] = [];
@@ -173,7 +173,7 @@ export class UnequalCluster {
     );
   }
 
-  /** Reverts a transaction that the node knows, and prefers deletions. */
+  /** Reverts a transaction that the node has received, preferring deletions. */
   async revert(node: TestNode, choice: number): Promise<void> {
     const known = new Set((await node.replica.history({ entriesMax: 0 })).transactions.map(({ by }) => by));
     const candidates = this.#done.filter(({ by, isRevertible }) => isRevertible && known.has(`app ${by}`));
@@ -235,7 +235,9 @@ export class UnequalCluster {
     await pullOnce(hq, hq2);
   }
 
-  /** Checks the cluster, and then lets all records and tombstones expire, which must change no entry. */
+  /**
+   * Checks the cluster, and then lets all history records and tombstones expire. The expiry must not change any entry.
+   */
   async expire(): Promise<void> {
     await this.check();
     const [hq, hq2] = this.nodes;
@@ -249,7 +251,7 @@ export class UnequalCluster {
     expect(await this.#allAt(hq), "after the purge").toEqual(before);
   }
 
-  /** Runs every revert again on a full node, as the manual says, and compares each entry with a plain replay. */
+  /** Runs every revert again on a full node, as the manual recommends, and compares each entry with a simple replay. */
   async check(): Promise<void> {
     const [hq] = this.nodes;
     await this.#expectAtRest();
@@ -260,8 +262,8 @@ export class UnequalCluster {
     const skipped = transactions.length > 0 ? (await hq.replica.revert({ transactions })).skippedEntries : [];
     this.log.push(`hq runs every revert again: ${this.#describe(skipped)}`);
     await this.#expectAtRest();
-    // Do not exempt an attribute that was skipped because it has changed since. The replay also expects the later value
-    // to be kept.
+    // Do not exempt an attribute that the revert skipped because a later write changed it. The replay also expects the
+    // later value to be kept.
     for (const { uuid, reason, attributes } of skipped)
       if (reason !== "changed-since" || attributes.length === 0) this.#name(uuid, attributes);
     for (const { uuid, attribute } of (await hq.replica.conflicts()).conflicts)

@@ -50,7 +50,7 @@ export interface Place {
   readonly key?: string | undefined;
 }
 
-/** Returns a function that tells which change last wrote or removed the value at each location in an entry. */
+/** Returns a function that looks up which change last wrote or removed the value at a given location in an entry. */
 export const lastChangesIn = async (
   transaction: Transaction,
   uuid: Uuid,

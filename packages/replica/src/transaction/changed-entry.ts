@@ -31,7 +31,7 @@ import { kindOfEntry, partedFor, unreadView, visibleValue } from "../merge-type/
 import { transformedEdit } from "./unchanged-parts.js";
 import { withAssignment, withStandings } from "./write-notes.js";
 
-/** The schema under which a caller writes. */
+/** The schema that applies to a caller's writes. */
 export interface SchemaRules extends Pick<Constraints, "schema" | "isTyped"> {
   /** The caller's kind, if it has one. The caller can change and delete only entries of that kind. */
   readonly kind?: EntryKind;
@@ -44,11 +44,11 @@ export interface Modification {
   readonly rules: SchemaRules;
   readonly constraints: Constraints;
   readonly limits: Pick<ProtocolLimits, "attributeNameBytesMax">;
-  /** The entry's hidden values. They are kept even by a write that removes every value that it omits. */
+  /** The entry's hidden values. They are preserved even by a write that would otherwise remove all omitted values. */
   readonly hidden: Mask;
   /**
-   * Whether the entry is new and no other node can create the same UUID. If another node could, the two entries'
-   * counter values would be added together.
+   * Whether the entry is new and no other node can create the same UUID. If another node could create it, the two
+   * entries' counter values would be added together.
    */
   readonly isExclusive?: boolean | undefined;
   readonly hasHistory: boolean;
@@ -91,7 +91,10 @@ export const isSameGiven = (value: Value | undefined, given: AttributeChange): b
   }
 };
 
-/** Returns the caller's schema, extended by the rules of the kind that the entry has after the change. */
+/**
+ * Returns the caller's schema, extended with the rules for the entry's kind. If the change sets the kind, the new kind
+ * is used.
+ */
 const schemaFor = ({ attributes }: LiveEntry, { changes, constraints, rules }: Modification): Schema => {
   const { entryKinds } = constraints;
   if (entryKinds === undefined || rules.kind) return rules.schema;
@@ -138,7 +141,7 @@ const writeBySchema = (
   const { merge, unique } = rulesOf(schema, name) ?? {};
   if (merge === "counter" && !isRecord(change) && !isExclusive)
     return withAssignment(before ?? {}, after, changeId, hasHistory);
-  // After the merge type changes, a value that is kept is rewritten in the new format.
+  // If the merge type has changed, an unchanged value is rewritten in the new format.
   const isConverted = unique && before && !isAlone(after, undefined);
   return isConverted ? withStandings(entry, name, after, { changeId, merges: constraints.merges }) : after;
 };
@@ -184,8 +187,8 @@ export const exceptUnchanged = (current: () => Value | undefined, merge: MergeKi
 };
 
 /**
- * Returns whether an attribute's values may be objects. An object such as `{ add: … }` is then a value, and not a
- * change.
+ * Returns whether an attribute's values may be objects. If so, an object such as `{ add: … }` is treated as a value
+ * rather than as an operation.
  */
 const takesObjects = (type: AttributeSchema["type"]): boolean =>
   type !== undefined && (type === "json" || !isValueType(type));
@@ -204,12 +207,12 @@ const expectKnown = (name: string, state: AttributeState | undefined, kind: Merg
   if (unread === undefined || (isDefinedKind(kind) && kind.name === unread.kind)) return;
   throw new ReplicaError(
     "unknown_merge_kind",
-    `Attribute ${JSON.stringify(name)} has the merge type ${unread.kind}, which this node does not know. Write it on a node that has this merge type, or remove the attribute first.`,
+    `Attribute ${JSON.stringify(name)} has the merge type ${unread.kind}, which this node does not support. Write it on a node that has this merge type, or remove the attribute first.`,
   );
 };
 
 const checkName = (name: string, bytesMax: number): void => {
-  // A UTF-16 code unit takes at most three bytes in UTF-8, so short names need not be encoded.
+  // A UTF-16 code unit takes at most three bytes in UTF-8, so there is no need to encode short names to measure them.
   const fits = name.length * 3 <= bytesMax || new TextEncoder().encode(name).length <= bytesMax;
   if (name.length > 0 && fits) return;
   const visible = JSON.stringify(name.slice(0, 40));

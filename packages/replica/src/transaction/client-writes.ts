@@ -12,13 +12,13 @@ import { contentView, liveView } from "../view/entry-view.js";
 import { type EntryTransaction, ownTransaction } from "./entry-transaction.js";
 import { completeFamilies, currentIn } from "./family-writes.js";
 
-/** The proof that a node has applied one transaction from an offline client. */
+/** Proof that a node has applied one transaction from an offline client. */
 export interface Receipt {
   readonly nonce: number;
   readonly changeId: ChangeId;
 }
 
-/** What a transaction does to one entry. */
+/** The effect of a transaction on one entry. */
 export interface EntryEffect {
   readonly before: Entry | undefined;
   readonly after: Entry | undefined;
@@ -51,7 +51,7 @@ export const coversChange = (transaction: Transaction, { server, ts }: ChangeId)
   return server === changeId.server || ts <= seenIn(database.state.ruv)(server);
 };
 
-/** Returns the latest running total that the client `by` has in a counter. The step is -1 if it has none. */
+/** Returns the latest running total for the client `by` in a counter. The step is -1 if the client has no total yet. */
 export const clientCountOf = async (
   transaction: Transaction,
   uuid: Uuid,
@@ -71,8 +71,8 @@ export const deletedValuesOf = async (transaction: Transaction, uuid: Uuid): Pro
 };
 
 /**
- * Applies the `belongs` rules, and returns what the transaction does to each entry. This includes the children that it
- * deletes, and those that its commit will move to another area.
+ * Applies the `belongs` rules, and returns the transaction's effect on each entry. The result includes the children
+ * that the transaction deletes, and the children that its commit will move to another area.
  */
 export const effectsOf = async (transaction: Transaction): Promise<EntryEffect[]> => {
   const own = ownTransaction(transaction);
@@ -98,7 +98,7 @@ const movesOfChildren = async (transaction: EntryTransaction): Promise<Map<Uuid,
     if (hasMoved && area !== undefined) parents.set(uuid, { [attribute]: area });
   }
   while (parents.size > 0) {
-    // The reference rows do not yet include this transaction, or the earlier ones that share its commit.
+    // The reference rows do not yet reflect this transaction, or earlier transactions in the same commit.
     const referrers = await referrersOf(batch.database, [...parents.keys()]);
     const candidates = [...new Set([...referrers, ...batch.staged().keys(), ...written.keys()])];
     await batch.load(candidates);

@@ -16,7 +16,7 @@ import {
 
 const SCHEMA: Schema = { high: { merge: max }, text: { merge: words } };
 
-/** Two nodes that know the custom merge types, and one that does not. */
+/** Two nodes that support the custom merge types, and one node that does not. */
 let near: TestNode;
 let far: TestNode;
 let unknowing: TestNode;

@@ -24,7 +24,7 @@ export const sizeProblem = (
 ): string | undefined => {
   const { entryBytesMax } = limits;
   if (after.kind === "tombstone") return undefined;
-  // A single value cannot be sent in parts. Only a custom merge type can produce one this large, by joining several
+  // A single value cannot be sent in parts. Only a custom merge type can produce a value this large, by merging several
   // values.
   const largest = largestNamedBytes(after);
   if (largest > recordsBytesMax(limits) - entryBytesMax / SMALL_PART)
@@ -37,18 +37,21 @@ export const sizeProblem = (
   const isMerged = isAdopted || (before && growth <= entryBytesMax / SMALL_PART && bytesOf(before) > entryBytesMax);
   if (heldBytes > entryBytesMax && !isMerged)
     return `would be ${heldBytes} bytes, but the limit is ${entryBytesMax} bytes. Split it into several entries.`;
-  // Allow only half of the limit for merged entries, because another node may be filling the entry too.
+  // Allow only half of the size limit for merged entries, because another node may be adding to the same entry.
   const storedBytesMax = mergedEntryBytesMax(limits) / 2;
   if (recordBytes <= storedBytesMax) return undefined;
   return `would be ${recordBytes} bytes, but the limit is ${storedBytesMax} bytes. Removed values take up ${recordBytes - heldBytes} bytes until they are purged. Write to another entry until then, or keep deletions for a shorter time (changelog_max_age, or changelogMaxAgeMs in the library).`;
 };
 
-/** The minimum overhead of an attribute in a record, which holds the attribute's merge type and change ID. */
+/**
+ * The minimum overhead of an attribute in a record, in bytes. The overhead consists of the attribute's merge type and
+ * change ID.
+ */
 const FRAME_BYTES_MIN = 16;
 
 /**
- * Returns whether a new entry is certain to exceed `bytesMax`. It only counts the attributes, because encoding hundreds
- * of thousands would take seconds.
+ * Returns whether a new entry is certain to exceed `bytesMax`. The function only counts the attributes, because
+ * encoding hundreds of thousands of them would take seconds.
  */
 export const isSurelyOver = (attributes: AttributeChanges, schema: Schema, bytesMax: number): boolean => {
   const names = Object.keys(attributes);

@@ -56,7 +56,7 @@ export type PutOutcome = "created" | "replaced";
 export interface TransactionContext {
   readonly limits: ProtocolLimits;
   readonly entryLimits: () => EntryLimits;
-  /** Returns the attribute that holds an entry's area, if the cluster has sites. */
+  /** Returns the name of the attribute that stores an entry's area, if the cluster has sites. */
   readonly area: () => string | undefined;
 }
 
@@ -100,7 +100,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
   readonly adopted = new Set<Uuid>();
   /** The entries whose area the application has changed explicitly. */
   readonly movedByName = new Set<Uuid>();
-  /** For each entry, the kind through which it was last written. */
+  /** For each entry, the kind whose API was last used to write it. */
   readonly writers = new Map<Uuid, EntryKind | undefined>();
   /** The notes that the application stores in the same commit. */
   readonly localNotes = new Map<string, string | undefined>();
@@ -291,7 +291,10 @@ export class EntryTransaction extends QuerySource implements Transaction {
     return this.#operation(given, work, isMasked || ifVersion !== undefined);
   }
 
-  /** Runs an operation that needs to know which committed values are hidden. This takes two more reads. */
+  /**
+   * Runs an operation that needs to know which committed values are hidden. Finding those values requires two extra
+   * reads.
+   */
   #masked<T>(given: Uuid, work: EntryWork<T>): Promise<T> {
     return this.#operation(given, work, true);
   }
@@ -361,7 +364,7 @@ export class EntryTransaction extends QuerySource implements Transaction {
     return this.area !== undefined && attributes[this.area] !== undefined;
   }
 
-  /** Resolves to the result of `write`, once the written entry is in the area of its parent. */
+  /** Waits until the written entry has been moved to its parent's area, and then resolves to the result of `write`. */
   #placed<T>(write: Promise<T>, given: Uuid, namesArea: boolean): Promise<T> {
     if (this.area === undefined || parentRulesOf(this.database).size === 0) return write;
     return write.then(async (result) => {
@@ -436,7 +439,7 @@ const unnamed = (mask: Mask, written: AttributeChanges): Mask =>
  */
 const countedOnce = (entry: LiveEntry, changeId = entry.createdAt, isCopy = false): LiveEntry => {
   const attributes = new Map(entry.attributes);
-  // A client's running total in a new entry is already idempotent, and stays as it is.
+  // A client's running total in a new entry is already idempotent, so leave it unchanged.
   for (const [name, state] of attributes)
     if (state.counter && (isCopy || !state.named))
       attributes.set(name, withPlainValue(state, encodeValue(countedIn(state)), changeId));

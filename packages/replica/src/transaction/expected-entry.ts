@@ -50,7 +50,10 @@ export const entryDeleted = (uuid: Uuid): ReplicaError =>
     `Entry ${uuid} was deleted. To bring it back, create or put it with "again: true".`,
   );
 
-/** Returns whether a reader of `version` has seen the entry's current state, given the values that `mask` hides. */
+/**
+ * Returns whether a client that read the entry at `version` has seen its current state, taking into account the values
+ * that `mask` hides.
+ */
 export const isSeen = (entry: LiveEntry, version: string, mask: Mask, merges: DeclaredMerges): boolean =>
   isAtVersion(entry, withheldOf(entry, merges, mask), version);
 
@@ -71,12 +74,12 @@ export const expectVersion = (
 };
 
 /**
- * Works out what a client meant to change, by comparing the complete values that it wrote with those that it had
- * `seen`. The write is then safe to apply late. It is also safe to apply twice, unless it changes a counter by a number
- * or an increment. An operation on a set, map or counter already expresses the client's intent, and is returned
+ * Determines the changes that a client intended, by comparing the complete values that it wrote with the values that it
+ * had `seen`. The write is then safe to apply late. It is also safe to apply twice, unless it changes a counter by a
+ * number or an increment. An operation on a set, map or counter already expresses the client's intent, and is returned
  * unchanged.
  *
- * @throws ReplicaError `version_mismatch` if another writer has changed the same register to a different value since.
+ * @throws ReplicaError `version_mismatch` if another writer has since changed the same register to a different value.
  */
 export const meantChanges = (
   { uuid, attributes }: LiveEntry,
@@ -94,7 +97,7 @@ export const meantChanges = (
     const part = !areValues && isOperation(whole, merge) ? whole : partsBetween(had, whole, merge);
     if (part) return [[name, part]];
     const now = state && valueForWriter(state, declared, writerKind && inKind?.rules);
-    // A reader gets the default or the placeholder where no value is stored.
+    // If no value is stored, a read returns the default or the placeholder.
     const isVisible = (value: unknown): boolean =>
       isSame(now, value) || (now === undefined && isSame(inKind?.absent, value));
     if (isVisible(had)) return [[name, whole]];
@@ -107,7 +110,10 @@ export const meantChanges = (
 
 type Merge = DeclaredMerge | NamedKind;
 
-/** Returns the value that a writer reads. A writer with a kind reads the newest value that matches its `rules`. */
+/**
+ * Returns the value that a writer would read. A writer that uses a kind reads the newest value that matches its
+ * `rules`.
+ */
 const valueForWriter = (state: AttributeState, declared: DeclaredMerge, rules?: AttributeSchema): Value | undefined => {
   if (rules === undefined || isDefinedKind(rules.merge)) return visibleValue(state, declared);
   return visibleValue(stateFor(state, rules) ?? {}, undefined);

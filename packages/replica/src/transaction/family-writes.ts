@@ -6,9 +6,9 @@ import type { WriteBatch } from "../batch/write-batch.js";
 import { referrersOf } from "../constraint/dangling-references.js";
 import { isIn, placementOf } from "../database/area.js";
 
-/** The part of a local transaction that the rules for parents and children need. */
+/** The subset of a local transaction that is needed to apply the parent-child rules. */
 export interface FamilyTransaction {
-  /** The area attribute; `undefined` if the cluster has no sites. */
+  /** The area attribute, or `undefined` if the cluster has no sites. */
   readonly area: string | undefined;
   readonly batch: WriteBatch;
   readonly changeId: ChangeId;
@@ -37,8 +37,8 @@ export const placeChild = async (transaction: FamilyTransaction, uuid: Uuid, nam
 };
 
 /**
- * Applies the `belongs` rules at the end of a transaction. A child whose parent the transaction has set moves to that
- * parent's area, and a cascading deletion removes the children that this node has.
+ * Applies the `belongs` rules at the end of a transaction. If the transaction has set a child's parent, the child moves
+ * to that parent's area. A cascading deletion removes the children that are stored on this node.
  *
  * @throws ReplicaError `invalid_change` if the transaction puts a child in a different area from its parent.
  */
@@ -91,7 +91,7 @@ const deleteChildren = async (transaction: FamilyTransaction): Promise<void> => 
   const rights = database.site?.rights;
   let deleted = new Set([...written].flatMap(([uuid, { kind }]) => (kind === "tombstone" ? [uuid] : [])));
   if (deleted.size === 0) return;
-  // The reference rows do not yet include this transaction, or the earlier ones that share its commit.
+  // The reference rows do not yet reflect this transaction, or earlier transactions in the same commit.
   const uncommitted = [...batch.staged().keys(), ...written.keys()];
   while (deleted.size > 0) {
     const parents = deleted;

@@ -6,7 +6,7 @@ import { placementOf } from "../database/area.js";
 import { currentIn, type FamilyTransaction } from "./family-writes.js";
 
 /**
- * An automatic move of an entry into its parent's area, caused by a transaction that has moved one of the entry's
+ * An automatic move of an entry into its parent's area. It happens when a transaction moves one of the entry's
  * ancestors.
  */
 export interface ForcedMove {
@@ -17,7 +17,7 @@ export interface ForcedMove {
   readonly ancestor: Uuid;
 }
 
-/** Returns the moves that a transaction forces on the descendants of the entries that it moves. It writes nothing. */
+/** When a transaction moves entries, their descendants must move too. Returns those moves, without writing anything. */
 export const forcedMovesOf = async (transaction: FamilyTransaction): Promise<readonly ForcedMove[]> => {
   const { area: attribute, batch, changeId, written } = transaction;
   const { database } = batch;
@@ -30,7 +30,7 @@ export const forcedMovesOf = async (transaction: FamilyTransaction): Promise<rea
       parents.set(uuid, { after, ancestor: uuid });
   }
   if (parents.size === 0) return [];
-  // The reference rows do not yet include this transaction, or the earlier ones that share its commit.
+  // The reference rows do not yet reflect this transaction, or earlier transactions in the same commit.
   const uncommitted = [...batch.staged().keys(), ...written.keys()];
   const moves = new Map<Uuid, ForcedMove>();
   while (parents.size > 0) {

@@ -7,7 +7,7 @@ import { placementOf } from "../database/area.js";
 import type { Database } from "../database/database.js";
 import { currentIn, type FamilyTransaction } from "./family-writes.js";
 
-/** Returns the new `entry` with the initial value of each attribute that it was not given. */
+/** Returns the new `entry` with initial values filled in for the attributes that were not specified. */
 export const withInitialValues = (database: Database, entry: LiveEntry, kind: unknown, at: ChangeId): LiveEntry => {
   const missing = [...initialValuesOf(database, kind)].filter(([name]) => !entry.attributes.has(name));
   if (missing.length === 0) return entry;
@@ -34,8 +34,8 @@ export const asCreated = async (transaction: FamilyTransaction, given: Attribute
 };
 
 /**
- * A kind's initial value takes precedence over one that is declared for all entries. Both take precedence over a site's
- * default area.
+ * A kind's initial value takes precedence over an initial value that is declared for all entries. Both take precedence
+ * over a site's default area.
  */
 const initialValuesOf = ({ index, site }: Database, kind: unknown): ReadonlyMap<string, string> => {
   const { declared } = index.constraints;

@@ -68,8 +68,8 @@ export class EntryKindWriter extends KindReader<EntryTransaction> {
   }
 
   /**
-   * Updates the entry with the same unique key, or creates it. If several unique attributes are given, `by` names the
-   * one to use as the key.
+   * Updates the entry with the same unique key, or creates it. If several unique attributes are given, `by` specifies
+   * which of them is the key.
    */
   async save(attributes: Attributes, options: { readonly by?: string | undefined } = {}): Promise<Uuid> {
     expectOnlyOptions(options, { by: true });
@@ -83,12 +83,12 @@ export class EntryKindWriter extends KindReader<EntryTransaction> {
     return existing;
   }
 
-  /** Applies `changes` to all entries that match, and returns how many there were. */
+  /** Applies `changes` to all matching entries, and returns the number of matches. */
   async modifyAll(where: Where, changes: AttributeChanges): Promise<number> {
     return this.#each(where, (uuid) => this.modify(uuid, changes));
   }
 
-  /** Deletes all entries that match, and returns how many there were. */
+  /** Deletes all matching entries, and returns the number of matches. */
   async deleteAll(where: Where): Promise<number> {
     return this.#each(where, (uuid) => this.delete(uuid));
   }

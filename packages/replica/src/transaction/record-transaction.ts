@@ -38,8 +38,8 @@ export const recordsOf = async (transaction: EntryTransaction): Promise<Tombston
   for (const { area, ...mark } of revertStep?.marks ?? []) inArea(area).marks.push(mark);
   const facts = { changeId, actor, resolvesConflict, revert: revertStep?.id };
   const records = packRecords(facts, areas.values(), context.limits.entryBytesMax);
-  // Record UUIDs are based on time, and every stored record is older than this transaction. Only an ordinary entry
-  // could therefore already have one of these UUIDs.
+  // The UUIDs of history records are time-based, and every stored record is older than this transaction. These UUIDs
+  // can therefore collide only with an ordinary entry.
   if (state.history?.others !== 0) await batch.load(records.map(({ uuid }) => uuid));
   return records;
 };
@@ -115,8 +115,8 @@ const changeOf = (
 };
 
 /**
- * Yields the merged state, as readers will see it, of each entry that the transaction changed only by writing directly
- * to a specific creation of its UUID.
+ * Yields the merged state of each entry that the transaction changed only by writing directly to a specific creation of
+ * its UUID. The merged state is the state that readers will see.
  */
 function* entriesOfCreations(transaction: EntryTransaction): Generator<readonly [Uuid, EntryState]> {
   const { batch, constraints, creations, written } = transaction;

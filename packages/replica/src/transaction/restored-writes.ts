@@ -6,10 +6,10 @@ import { isCopy, lineNoteOf, markedDeleted } from "../restored/line-note.js";
 import type { EntryTransaction } from "./entry-transaction.js";
 
 /**
- * Builds the restored copy of an entry for a transaction, without writing anything. Each item of `lines` holds an
- * original entry and the copies that earlier restores made of it. The returned `copied` lists only the source entries
- * that are already deleted, because writing the new copy deletes the live sources. On a site, `copied` lists only the
- * source entries that the site has permission to write.
+ * Builds the restored copy of an entry for a transaction, without writing anything. Each item in `lines` contains an
+ * original entry and the copies made by earlier restores. The returned `copied` lists only the source entries that are
+ * already deleted, because writing the new copy deletes the live sources. On a site, `copied` lists only the source
+ * entries that the site has permission to write.
  */
 export const copyIn = (transaction: EntryTransaction, lines: readonly Line[], role: CopyWrite["role"]): LineCopy => {
   const { changeId, constraints, database } = transaction;

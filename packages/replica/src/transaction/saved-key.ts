@@ -22,11 +22,11 @@ export const keyAttributeOf = (kind: EntryKind, attributes: Attributes, by: stri
   if (attribute && other === undefined && attributes[attribute.name] !== undefined) return attribute;
   throw new ReplicaError(
     "invalid_change",
-    `save needs a value for exactly one unique attribute of ${kind.name}. If you give several, name the key with \`by\`.`,
+    `save needs a value for exactly one unique attribute of ${kind.name}. If you pass several, use \`by\` to specify which one is the key.`,
   );
 };
 
-/** The key by which `save` finds an entry, and from which it derives a new entry's UUID. */
+/** The key that `save` uses to find an entry, and to derive the UUID of a new entry. */
 export class SavedKey {
   readonly #parts: readonly KeyPart[];
 

@@ -25,7 +25,7 @@ import { markDeletedCopies } from "./restored-writes.js";
 export interface StagedTransaction {
   /** Whether the history has recorded the transaction. */
   readonly isRecorded: boolean;
-  /** The entries that must move to their parents' area before another transaction's unique values are checked. */
+  /** The entries that must move to their parent's area before the unique values of the next transaction are checked. */
   readonly followers: readonly Uuid[];
 }
 
@@ -53,10 +53,10 @@ export const stageTransaction = async (transaction: EntryTransaction): Promise<S
 };
 
 /**
- * Validates a transaction's writes as its commit would, for a dry run. The caller must then roll the transaction back
- * by throwing.
+ * Validates a transaction's writes for a dry run, with the same checks as a commit. The caller must then roll the
+ * transaction back by throwing.
  *
- * @throws ReplicaError with the code that the commit would have.
+ * @throws ReplicaError with the same code that the commit would fail with.
  * @internal
  */
 export const checkTransaction = async (transaction: Transaction): Promise<void> => {
@@ -68,8 +68,9 @@ export const checkTransaction = async (transaction: Transaction): Promise<void> 
 };
 
 /**
- * Validates a transaction's writes as its commit would, and returns the error for each entry that would make the commit
- * fail. If several entries get the same unique value, all but one of those entries get an error.
+ * Validates a transaction's writes with the same checks as a commit, and returns the error for each entry that would
+ * make the commit fail. If several entries are given the same unique value, an error is returned for all but one of
+ * them.
  */
 export const rejectedEntries = async (transaction: EntryTransaction): Promise<ReadonlyMap<Uuid, ReplicaError>> => {
   const rejected = new Map<Uuid, ReplicaError>();
@@ -144,7 +145,7 @@ const recordOf = ({ batch, context: { limits }, adopted }: EntryTransaction, sta
 const checkValues = (transaction: EntryTransaction, uuid: Uuid, state: EntryState): void => {
   const { batch, constraints } = transaction;
   const held = batch.visible(uuid);
-  // A restored entry does not count as new, so it may keep the schema violations that it had before its deletion.
+  // A restored entry is not treated as new, so it may keep the schema violations that it had before its deletion.
   const before = held?.kind === "tombstone" && isCopy(state) ? undeletedEntry(held) : held;
   const found = violationsOf(state, constraints, before);
   if (found.length === 0) return;
@@ -187,13 +188,13 @@ interface NewClaim {
   readonly value: VisibleValue;
   /** The index key for the value, followed by the keys for its alternative spellings. */
   readonly keys: readonly [ValueKey, ...ValueKey[]];
-  /** Set if the entry claims the unique value because it moves to another area together with this ancestor. */
+  /** Set if the entry claims the unique value only because it is moving to another area together with this ancestor. */
   readonly ancestor?: Uuid | undefined;
 }
 
 /**
- * Checks the unique values as they will be once the children of moved entries have moved too. Returns the children that
- * have to move.
+ * Checks the unique values in the state that results after the children of moved entries have also moved. Returns the
+ * children that have to move.
  */
 const checkUnique = async (transaction: EntryTransaction, onProblem: OnProblem): Promise<readonly Uuid[]> => {
   const { batch, lost, settled, written } = transaction;

@@ -26,8 +26,8 @@ export const transformedEdit = (schema: StandardSchema, given: unknown, held: re
 
 /**
  * Replaces each value in `outputs`, or each nested part of such a value, with the stored value that it was derived
- * from. The three lists hold the values at one path. They are compared by content, because a transform may sort or
- * filter an array.
+ * from. The three lists contain the values at one path. The values are compared by content, because a transform may
+ * sort or filter an array.
  */
 const withStoredParts = (
   outputs: readonly unknown[],

@@ -53,7 +53,7 @@ const keyOf = (value: Value): string => elementKey(encodeValue(value));
  * Adds metadata to `after` so that concurrent assignments can be detected. `after` is the state of a counter that was
  * just set to a number.
  *
- * @param hasHistory whether history is on, so that another node may revert an increment concurrently.
+ * @param hasHistory whether history is enabled, in which case another node may revert an increment concurrently.
  */
 export const withAssignment = (
   before: AttributeState,

@@ -24,7 +24,7 @@ export interface WriterContext extends ReplicaContext, TransactionContext {
 export interface JobOptions {
   /** The author of the transaction, as recorded in the history. */
   readonly actor: string;
-  /** Whether the transaction reads the store directly, so that earlier transactions must be committed first. */
+  /** Whether the transaction reads the store directly, in which case earlier transactions must be committed first. */
   readonly readsStore?: boolean;
 }
 
@@ -88,9 +88,9 @@ export class Writer {
   }
 
   /**
-   * Shortens a batch's consistency token that would not fit into an HTTP header, by adding an empty change if the batch
-   * has no changes. The change implies everything that this node has seen, so the token then needs only this writer's
-   * row of the version vector.
+   * Shortens a batch's consistency token if it would not fit into an HTTP header, by adding an empty change if the
+   * batch has no changes. That change depends on everything that this node has seen, so the token then needs only this
+   * writer's row of the version vector.
    */
   #shortenToken(batch: WriteBatch): void {
     const { builder, database } = batch;

@@ -62,7 +62,7 @@ const ruledRowsOf = (stored: EntryState, { constraints, createHash }: RowRules, 
     const values = attributes.get(name)?.register?.value as Uint8Array;
     rows.push({ key: orderedKey(encodedName(name), values, own), value: NOTHING });
   }
-  // An entry has one row per target, however many of its attributes refer to that target.
+  // An entry has one row per target, no matter how many of its attributes refer to that target.
   for (const target of targetsOf(referencesOf(stored, constraints)))
     rows.push({ key: referenceKey(target, uuid), value: NOTHING });
   return rows;
@@ -71,7 +71,7 @@ const ruledRowsOf = (stored: EntryState, { constraints, createHash }: RowRules, 
 const eachOnce = (values: readonly Uint8Array[]): readonly Uint8Array[] =>
   values.length < 2 ? values : [...new Set(values.map(elementKey))].map(elementBytes);
 
-/** Returns all rows that the schema derives from an entry, including those of its unique values. */
+/** Returns all rows that the schema derives from an entry, including the rows for its unique values. */
 export const allRowsOf = (state: EntryState, index: RowRules): Row[] => [
   ...rowsOf(state, index),
   ...[...uniqueValuesOf(state, index)].map(([key, claim]) => ({
@@ -84,7 +84,7 @@ export const allRowsOf = (state: EntryState, index: RowRules): Row[] => [
 export const checkedRowsOf = (state: EntryState, { constraints }: RowRules): Row[] =>
   violationsOf(state, constraints).length > 0 ? [{ key: invalidKey(state.uuid), value: NOTHING }] : [];
 
-/** Returns the row that marks an entry as having a conflict, if it has one. */
+/** If an entry has a conflict, returns the row that marks it as conflicted. */
 export const conflictRowsOf = (state: EntryState, merges: DeclaredMerges): Row[] =>
   hasConflicts(state, merges) ? [{ key: conflictKey(state.uuid), value: NOTHING }] : [];
 
@@ -178,7 +178,7 @@ const amongFew = ({ key, shows }: SharedRow, uuids: readonly Uuid[]): Operation[
 };
 
 /**
- * Updates the index for a value that so many entries share that each entry has its own index row. After
+ * Updates the index for a value that is so common that each entry with that value has its own index row. After
  * removals, the remaining entries may fit into one row again.
  */
 const amongMany = async (store: Store, change: SharedRow, before: number): Promise<Operation[]> => {

@@ -103,7 +103,7 @@ const addRegister = (hash: VersionHash, register: RegisterState): void => {
   else for (const { changeId } of versionsOf(register)) hash.change(changeId);
 };
 
-/** Iterates over a map in key order. Stored states are already sorted, but those in a transaction may not be. */
+/** Iterates over a map in key order. Stored states are already sorted, but the states in a transaction may not be. */
 const inOrder = <K extends string, V>(map: ReadonlyMap<K, V>): Iterable<[K, V]> => {
   let before: K | undefined;
   for (const key of map.keys()) {

@@ -26,7 +26,10 @@ const CREATED = { ts: 2 ** 40, server: SERVERS[0] as ServerUuid };
 const rarely = fc.integer({ min: 0, max: 19 }).map((number) => number === 0);
 const changeId = fc.record({ ts: fc.integer({ min: 10, max: 2 ** 50 }), server: fc.constantFrom(...SERVERS) });
 
-/** Most registers have one write, which may replace an earlier write that the writer had seen from the other server. */
+/**
+ * Most registers have a single write. That write may replace an earlier write by the other server, which the writer had
+ * seen.
+ */
 const register = fc
   .record({ changeId, value: fc.jsonValue(), knows: fc.boolean(), isRemoved: rarely, isContested: rarely })
   .map(({ changeId, value, knows, isRemoved, isContested }) => {
@@ -54,7 +57,7 @@ const shownByView = (state: LiveEntry): boolean =>
   isPlainEntry(state) && [...state.attributes.keys()].every((name) => !/[\uD800-\uFFFF]/.test(name));
 
 test("the fast path matches full decoding for plain entries, and returns undefined for other entries", () => {
-  // As in a store's buffer, the record follows other bytes, and is followed by the remains of a longer record.
+  // As in a store's buffer, the record is preceded by other bytes, and followed by leftover bytes from a longer record.
   const buffer = new Uint8Array(64 * 1024).fill(0x81);
   let plainOnes = 0;
   fc.assert(

@@ -26,7 +26,9 @@ export const kindView = (entry: Entry, kind: EntryKind): Entry | undefined => {
   return { ...entry, attributes, unread: isWhole ? entry.unread : withOthers(entry.unread, values, kind) };
 };
 
-/** Sets an attribute in a view. If there is no value, it uses the default or placeholder. `null` counts as a value. */
+/**
+ * Sets an attribute in a view. If there is no value, the default or placeholder is used. `null` is treated as a value.
+ */
 export const setVisible = (attributes: Record<string, Value>, attribute: EntryAttribute, value: Value | undefined) => {
   const { absent, name, visible } = attribute;
   const own = value === undefined && absent !== undefined ? visible(absent) : value;

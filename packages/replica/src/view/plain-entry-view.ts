@@ -10,12 +10,12 @@ import { VersionHash } from "./version-hash.js";
 
 /**
  * Builds an entry directly from the validated record in `bytes` from `start` to `end`, without applying constraint
- * masks or retaining the buffer. The result equals that of `entryView`, but is five times as fast to compute.
+ * masks or retaining the buffer. This function returns the same result as `entryView`, but is five times as fast.
  *
  * Returns `undefined` if the slow path is needed: the entry is not plain, a name may sort differently as bytes and as a
  * string, or the schema declares one of its attributes as a set, map or counter.
  *
- * @param of if given, the result equals that of `listedView`, and is `null` for an entry of another kind.
+ * @param of if given, the function returns the same result as `listedView`, or `null` for an entry of another kind.
  */
 export const plainEntryView = (
   merges: DeclaredMerges,
@@ -86,7 +86,7 @@ class PlainEntryView implements PlainEntrySink {
     if (!isNamed(this.of, this.#named)) return null;
     for (const attribute of this.of.attributes.values())
       setVisible(attributes, attribute, this.#values[attribute.position]);
-    // `included` is part of the literal, because adding it afterwards would take three times as long.
+    // Set `included` in the object literal, because adding the property afterwards would take three times as long.
     const included = NONE_INCLUDED;
     return { uuid, attributes, unread, createdAt, modifiedAt, conflictOf, version, hidden, included } as Entry;
   }

@@ -6,8 +6,8 @@ import type { EntryAttribute } from "../api/entry-kinds.js";
 export type NewestMatching = (attribute: EntryAttribute) => Value | undefined;
 
 /**
- * Holds a function that finds a fallback value, for each entry in which an attribute has several merge types or several
- * values. A kind uses the fallback if it cannot read the newest value. The map holds functions instead of states, so
- * that a browser can use kinds without loading the code for merging.
+ * Maps an entry to a function that finds a fallback value, if one of the entry's attributes has several merge types or
+ * several values. A kind uses the fallback if it cannot read the newest value. The map stores functions instead of
+ * states, so that a browser can use kinds without loading the code for merging.
  */
 export const SEVERAL_VALUES = new WeakMap<Entry, NewestMatching>();

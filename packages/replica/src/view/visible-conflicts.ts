@@ -34,7 +34,7 @@ import { visibleValue } from "../merge-type/visible-value.js";
 
 /**
  * Returns the conflicts in an entry. In addition to the conflicts from `conflictsIn`, it reports values that the
- * attribute's visible merge type cannot hold.
+ * attribute's visible merge type cannot represent.
  */
 export const visibleConflicts = (entry: EntryState, merges: DeclaredMerges): EntryConflict[] => {
   if (entry.kind === "tombstone") return conflictsIn(entry);
@@ -88,8 +88,8 @@ const versionAt = (changeId: ChangeId, value: Value | undefined): Version => ({
 });
 
 /**
- * Returns the plain values that the merge type `kind` cannot hold. A register or a counter holds only the newest valid
- * value.
+ * Returns the plain values that the merge type `kind` cannot represent. A register or a counter keeps only the newest
+ * valid value.
  */
 const plainLosers = ({ plain }: AttributeParts, kind: MergeKind): readonly Version[] => {
   if (kind === "register") return plain.slice(1);
@@ -100,7 +100,7 @@ const plainLosers = ({ plain }: AttributeParts, kind: MergeKind): readonly Versi
 
 /**
  * Returns the values that were written under a different merge type, as the losing values of a conflict. A counter at 0
- * does not count as a lost value.
+ * is not considered a lost value.
  */
 const otherLosers = (parts: AttributeParts, kind: MergeKind): readonly Version[] =>
   PARTED_TYPES.filter((other) => other !== kind && isLeft(parts, other)).flatMap((other) => {

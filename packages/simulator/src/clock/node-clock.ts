@@ -3,7 +3,7 @@ import type { VirtualTime } from "../world/virtual-time.js";
 /** The wall-clock time at which every simulation begins. */
 export const EPOCH_MICROS = 1_700_000_000_000_000;
 
-/** A machine's wall clock, which may be wrong, jump or stop. */
+/** A machine's wall clock, which can be incorrect, jump or stop. */
 export class NodeClock {
   #offsetMicros = 0;
   /** The number of seconds that this clock advances for each simulated second. */

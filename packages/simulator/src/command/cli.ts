@@ -18,7 +18,7 @@ const program = new Command("simulate")
     "Start no new seed after this many seconds. --each-fault is reduced in proportion.",
     wholeNumber(1, 1e8),
   )
-  .option("--steps <number>", "Number of events in each run before all faults end.", wholeNumber(1, 1e7), 1_000)
+  .option("--steps <number>", "Number of events in each run before fault injection stops.", wholeNumber(1, 1e7), 1_000)
   .option(
     "--nodes <number>",
     "Number of nodes. By default, each seed chooses a number at random.",

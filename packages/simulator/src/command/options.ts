@@ -15,7 +15,7 @@ export interface CommandOptions {
    * procedures, and for a run that the time limit ended early.
    */
   readonly eachFault: number;
-  /** The file to which the statistics are written during the run. */
+  /** The file that the statistics are written to during the run. */
   readonly figures?: string;
   readonly workers: number;
   /** The fault classes that are added to every seed. */

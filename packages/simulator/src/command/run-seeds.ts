@@ -96,8 +96,8 @@ const figuresKeeper = (totals: Totals, { figures, workers }: CommandOptions, sta
 };
 
 /**
- * The factor by which operator procedures are rarer than single faults. A procedure is drawn less often because it
- * consists of several actions.
+ * How many times rarer operator procedures are than single faults. A procedure is chosen less often because it consists
+ * of several actions.
  */
 const ACTS_RARER = 10;
 

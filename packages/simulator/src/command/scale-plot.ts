@@ -14,7 +14,10 @@ const PANELS: readonly Panel[] = [
   { title: "bytes received per node", of: ({ bytesPerNode }) => bytesPerNode },
 ];
 
-/** Returns an SVG plot of the rounds and bytes against the number of nodes, which is on a logarithmic axis. */
+/**
+ * Returns an SVG plot of the rounds and bytes against the number of nodes. The axis for the number of nodes is
+ * logarithmic.
+ */
 export const scalePlot = (figures: readonly ScaleFigures[]): string => {
   const height = PANELS.length * PANEL_HEIGHT;
   return [

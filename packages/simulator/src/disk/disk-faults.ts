@@ -20,5 +20,7 @@ export const diskFull = (): StorageError =>
 export const diskFailed = (what: string): StorageError =>
   new StorageError("store_io", `The simulated disk could not ${what}. Reopen the storage.`);
 
-/** Returns whether `problem`, a message from `verify`, says that rows could not be built because the disk was full. */
+/**
+ * Returns whether `problem`, a message from `verify`, reports that rows could not be built because the disk was full.
+ */
 export const isForRoom = (problem: string): boolean => problem.includes("free up space");

@@ -9,8 +9,8 @@ const ENTRY = "e".charCodeAt(0);
 const AGREED = "a".charCodeAt(0);
 const VECTOR_ROW = "r".charCodeAt(0);
 /**
- * The size of the number that precedes an entry's record. The number in the key of a version vector row has the same
- * size.
+ * The size in bytes of the number that precedes an entry's record. The number in the key of a version vector row has
+ * the same size.
  */
 const NUMBER_BYTES = 8;
 
@@ -29,7 +29,7 @@ export const storedStates = (disk: Disk): EntryState[] => {
   return states;
 };
 
-/** A history record, both decoded and as it is stored. */
+/** A history record, in both its decoded and its stored form. */
 export interface StoredRecord {
   readonly state: EntryState;
   readonly bytes: Uint8Array;
@@ -48,8 +48,8 @@ export const storedRecords = (disk: Disk): StoredRecord[] => {
 };
 
 /**
- * Reads from the disk the latest timestamp, in microseconds, up to which any partner has confirmed the changes made by
- * `server`. `server` is the disk's own server UUID.
+ * Returns the latest timestamp up to which any partner has confirmed the changes made by `server`, in microseconds, as
+ * stored on the disk. `server` is the disk's own server UUID.
  */
 export const storedAgreement = (disk: Disk, server: ServerUuid): number => {
   let micros = 0;

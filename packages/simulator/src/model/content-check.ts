@@ -13,8 +13,8 @@ export const claims = (ruv: Ruv, { server, ts }: Pick<RecordedChange, "server" |
   (ruv.get(server)?.seen ?? 0) >= ts;
 
 /**
- * Checks invariants 2, 3 and 4 against the history alone. Every change that `ruv` covers is visible or was overwritten,
- * no deleted entry is live, and every visible value was written.
+ * Checks invariants 2, 3 and 4 against the history alone. Every change that `ruv` covers must be visible or
+ * overwritten, no deleted entry may be live, and every visible value must come from a recorded write.
  */
 export const contentProblems = ({ entries, ruv }: ShownContent, history: History): string[] => {
   const problems: string[] = [];
@@ -28,13 +28,13 @@ export const contentProblems = ({ entries, ruv }: ShownContent, history: History
     live.set(entry.uuid, entry);
     if (history.settled.has(entry.uuid)) continue;
     const name = nameOfCreation({ uuid: entry.uuid, ...entry.createdAt });
-    // If a forked server created the entry, healing the fork may have moved the entry's creation to a different server
+    // If a forked server created the entry, fork recovery may have moved the entry's creation to a different server
     // UUID.
     if (!history.creations.has(name) && !history.hasForks && history.untoldCopies === 0)
       problems.push(`entry ${entry.uuid} is live, but the history has no creation ${name}`);
   }
   for (const [uuid, creations] of creationsByUuid(history)) {
-    // A forked server's changes may reappear under a new server UUID, while the history knows only the old UUID.
+    // A forked server's changes may reappear under a new server UUID, but the history records only the old UUID.
     const isUnclear = ({ creates }: CreationHistory): boolean =>
       creates.length === 0 || creates.some((change) => history.isForked(change));
     if (history.settled.has(uuid) || (history.hasForks && creations.some(isUnclear))) continue;
@@ -71,7 +71,7 @@ const whyNotOf = (
   const left = creations.filter(({ deletes }) => !deletes.some(isCertain));
   if (left.length === 0) return "is live, although the version vector covers its deletion";
   // If a UUID was created twice, a value that a writer replaced in both instances of the entry may reappear. This
-  // happens when one instance is deleted, or when healing a fork replicates an instance again under a new server UUID.
+  // happens when one instance is deleted, or when fork recovery replicates an instance again under a new server UUID.
   const isDeleted = ({ deletes }: CreationHistory): boolean => deletes.length > 0;
   const mayReturn =
     history.hasForks || left.some(isDeleted) || (creations.some(isDeleted) && haveCommonWriter(creations));

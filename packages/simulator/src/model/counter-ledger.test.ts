@@ -4,7 +4,7 @@ import { CounterLedger } from "./counter-ledger.js";
 
 const writer = "00000000-0000-4000-8000-000000000001" as ServerUuid;
 
-/** Returns the content of a disk on which one writer has counted `increments` up to the time `ts`. */
+/** Returns the contents of a disk on which one writer has added `increments` to a counter by the time `ts`. */
 const disk = (ts: number, increments: number): EntryState[] => [
   {
     kind: "live",

@@ -49,7 +49,7 @@ export class CounterLedger {
       if (kind === "tombstone" || (kind === undefined && mayBeGone(uuid))) continue;
       const found = final.get(name)?.total;
       if (found === undefined || found.ts < total.ts || !areOfOneHistory(total, found))
-        return `The counter ${name} was ${JSON.stringify(total)} on a surviving disk, and ends as ${JSON.stringify(found)}.`;
+        return `The counter ${name} was ${JSON.stringify(total)} on a surviving disk, but its final value is ${JSON.stringify(found)}.`;
     }
     return this.#contradiction;
   }

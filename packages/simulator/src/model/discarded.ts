@@ -13,14 +13,16 @@ import { COUNTER_PLACE, type PlaceWrite, writesOf } from "./places.js";
 import { changesIn, marksOf, type StoredMark } from "./stored-marks.js";
 import { valueName } from "./value-name.js";
 
-/** The entries that a node exported before its content was replaced, keyed by the UUID under which each was created. */
+/**
+ * The entries that a node exported before its data was replaced, keyed by the UUID that each entry was created with.
+ */
 export type Exported = ReadonlyMap<string, readonly DiscardedEntry[]>;
 
 /**
  * Returns whether `operation` has left no trace in `state`, which is everything that a replica stores about the entry.
  *
  * A deletion is lost if the entry is live. A write is not lost if the entry was deleted by the same change, or by a
- * change that had seen the write. If the deletion had not seen the write, the deletion and the write conflict.
+ * change that had seen the write. If the deletion had not seen the write, the two are in conflict.
  */
 export const isGone = (
   change: RecordedChange,
@@ -36,7 +38,7 @@ export const isGone = (
   const marks = [...(state ? marksOf(state) : [])].filter((mark) => mark.attribute === attribute);
   // If the attribute has several merge types, removing all elements is stored as a version of the attribute's register.
   if (marks.some((mark) => isSame(mark.changeId, change))) return false;
-  // A later write may repeat a removal, so a removal is lost only while the removed value is present.
+  // A later write may repeat a removal, so a removal is considered lost only if the removed value is still present.
   const writes = writesOf(effect) ?? [];
   const isThere = ({ place }: PlaceWrite): boolean =>
     marks.some((mark) => mark.place === place && mark.isPresent && isKnownTo(change, mark.changeId));
@@ -60,7 +62,7 @@ export const isExported = (
   entries: readonly DiscardedEntry[],
 ): boolean => {
   if (operation.kind !== "attribute") return entries.length > 0;
-  // A value that lost a merge is not visible, but its change ID is still in the exported state.
+  // A value that was overridden in a merge is not visible, but its change ID is still in the exported state.
   if (entries.some(({ state }) => [...changesIn(stateOfText(state))].some((other) => isSame(other, change))))
     return true;
   const written = valuesOf(operation.effect);

@@ -11,7 +11,8 @@ import { valueName } from "./value-name.js";
 
 export interface Claimed {
   /**
-   * Returns whether the replica must have the change. If the result is false, the replica may still have the change.
+   * Returns whether the replica is guaranteed to have the change. If the result is false, the replica may still have
+   * the change.
    */
   readonly isCertain: (change: RecordedChange) => boolean;
   /**
@@ -26,7 +27,7 @@ export interface Claimed {
   readonly hasSeveral?: boolean;
 }
 
-/** A counter is not checked if it has more possible sums than this. */
+/** A counter is not checked if it has more than this many possible sums. */
 const SUMS_MAX = 20_000;
 
 /**
@@ -129,8 +130,8 @@ const leftByPurges = <T>(removed: T, writes: readonly Write<T>[], claimed: Claim
 };
 
 /**
- * Returns whether any removal, even one that the replica may lack, could have hidden the `newest` write to a UUID that
- * was created several times.
+ * For a UUID that was created several times, returns whether any removal could have hidden the `newest` write. This
+ * includes removals that the replica may not have.
  */
 const mayBeRemoved = <T>(
   removed: T,

@@ -13,7 +13,7 @@ export interface HealedFork {
 }
 
 /**
- * Returns the removals that healing a fork may undo. The partner that revealed the fork has purged these removals
+ * Returns the removals that fork recovery may undo. The partner that revealed the fork has purged these removals
  * together with the removed data, so the forked node cannot distinguish that data from its own unreplicated changes
  * (docs/internals/guarantees.md, "Known limitations").
  */

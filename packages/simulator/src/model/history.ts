@@ -1,8 +1,8 @@
 import type { MergeKind, Ruv, RuvRow, ServerUuid, Uuid, Value } from "@concordat/crdt";
 
 /**
- * A change as it was recorded when it was written. The checks derive the expected content from these records alone, and
- * share no code with the merge.
+ * A change, as recorded at the time of the write. The checks derive the expected content from these records alone, and
+ * share no code with the merge implementation.
  */
 export interface RecordedChange {
   readonly ts: number;
@@ -30,13 +30,13 @@ export interface Knowledge {
   readonly ruv: Ruv;
   /**
    * Changes that the node has, but that its version vector does not cover yet. An interrupted pull leaves such changes
-   * behind, possibly in only some of the entries that they wrote to. Each change is listed under both `nameOfChange`
-   * and `nameInCreation`.
+   * behind, and may have applied each of them to only some of the affected entries. Each change is listed under both
+   * `nameOfChange` and `nameInCreation`.
    */
   readonly early: ReadonlySet<string>;
 }
 
-/** Returns the last 8 bytes of a UUID, which a server UUID shares with all of its writer UUIDs. */
+/** Returns the last 8 bytes of a UUID. These bytes are the same in a server UUID and in all of its writer UUIDs. */
 export const nodeKeyOf = (server: ServerUuid): string => server.slice(-17);
 
 export const nameOfChange = ({ ts, server }: Pick<RecordedChange, "ts" | "server">): string => `${ts} by ${server}`;
@@ -123,8 +123,8 @@ export class History {
    */
   forkedWriter: ServerUuid | undefined;
   /**
-   * Whether the forked node got a new server UUID before it detected the fork, because it was refreshed or its clock
-   * had been ahead. In that case, no node owns the lost branch of the fork.
+   * Whether the forked node switched to a new server UUID before it detected the fork, because it was refreshed or its
+   * clock had been ahead. In that case, no node owns the lost branch of the fork.
    */
   isForkLeft = false;
   /** The lineage hashes of the forked node's commits since the fork. */
@@ -138,7 +138,7 @@ export class History {
   /** The timestamp of the forked server's newest change at the time of the fork, in microseconds. */
   #forkedUntil = 0;
   /**
-   * Whether a forked server reused a timestamp from before the fork, which requires its clock to have been set back.
+   * Whether a forked server reused a timestamp from before the fork. That is possible only if its clock was set back.
    * Partners that have seen the server's newest change never request such a change.
    */
   isForkInterleaved = false;
@@ -149,7 +149,7 @@ export class History {
    */
   untoldCopies = 0;
 
-  /** The entries whose content depends on how somebody resolved a conflict. Resolutions are not recorded. */
+  /** The entries whose content depends on how a conflict was resolved. Resolutions are not recorded. */
   readonly settled = new Set<string>();
 
   /** The entries that a revert may have written or deleted. Reverts are not recorded either. */
@@ -235,7 +235,10 @@ export class History {
     this.fork(writer, afterMicros);
   }
 
-  /** Returns the time of the newest change in `ruv` by `writer`, or else by an earlier writer of the same node. */
+  /**
+   * Returns the time of the newest change by `writer` in `ruv`. If there is none, it uses an earlier writer of the same
+   * node.
+   */
   lastChangeOf(writer: ServerUuid, ruv: Ruv): number {
     const own = [...ruv].filter(([server]) => nodeKeyOf(server) === nodeKeyOf(writer));
     return ruv.get(writer)?.seen ?? Math.max(0, ...own.map(([, { seen }]) => seen));

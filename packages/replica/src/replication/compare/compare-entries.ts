@@ -30,8 +30,8 @@ interface CompareContext extends ReplicaContext {
 }
 
 /**
- * The approximate number of ranges into which the whole database is split, and into which a differing range is split
- * again.
+ * The approximate number of ranges to split the whole database into, and the number of subranges to split each
+ * differing range into.
  */
 const RANGES_FIRST = 256;
 const RANGES_WITHIN = 16;
@@ -125,7 +125,7 @@ export class EntryComparison {
     });
   }
 
-  /** Yields the partner's ranges, which cover all of `range` without gaps. The last range may be empty. */
+  /** Yields the partner's ranges, which together cover all of `range` without gaps. The last range may be empty. */
   async *#runsOf(range: UuidRange, entriesPerRange: number): AsyncGenerator<Omit<DigestRange, "through"> & UuidRange> {
     let { after } = range;
     for (;;) {

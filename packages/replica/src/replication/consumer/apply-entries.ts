@@ -41,8 +41,8 @@ export const mergedParts = (entries: readonly ReceivedEntry[]): EntryState[] => 
 };
 
 /**
- * Merges each received state into the stored state for the same creation of its UUID. If no such state is stored, adds
- * the received one.
+ * Merges each received state into the stored state that has the same UUID and the same creation. If there is no such
+ * stored state, the received state is added.
  */
 export const mergeStates = async (batch: WriteBatch, states: readonly EntryState[]): Promise<void> => {
   await batch.loadFor(states);

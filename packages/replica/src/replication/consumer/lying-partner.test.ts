@@ -44,7 +44,7 @@ import {
 const OTHER = "33333333-3333-4333-8333-333333333333" as ServerUuid;
 const YEAR_MICROS = 365 * 86_400_000_000;
 
-/** The node that receives false data, and an honest partner. */
+/** The node that receives falsified data, and a correctly behaving partner. */
 let victim: TestNode;
 let honest: TestNode;
 
@@ -58,7 +58,8 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  // Whatever the liar has sent, the node must still replicate with its honest partner and pass verification.
+  // Whatever the malicious partner has sent, the node must still replicate with its honest partner and pass
+  // verification.
   await createEntries(honest, 2, "later");
   await createEntries(victim, 1, "later");
   await heal([victim, honest]);
@@ -76,7 +77,10 @@ const liar = (lie: Lie | (() => Lie), options: Partial<PartnerOptions> = {}): Pa
 
 const seenOf = (server: ServerUuid): number => victim.replica.ruv().get(server)?.seen ?? 0;
 
-/** A lie that the victim detects, and the error code that it causes. The lie is built when the request arrives. */
+/**
+ * A falsified reply that the victim detects, and the error code that it causes. The reply is built when the request
+ * arrives.
+ */
 interface Detected {
   readonly name: string;
   readonly code: string;
@@ -218,7 +222,10 @@ describe("a refresh from a lying partner", () => {
   }
 });
 
-/** The link's own first connection never answers, so that only the refresh talks to the liar. */
+/**
+ * The first connection that the link opens never gets a response, so only the refresh communicates with the malicious
+ * partner.
+ */
 const laterThanFirst = (dial: () => ReturnType<typeof dialLiar>): PartnerOptions["connect"] => {
   let calls = 0;
   return async () => {
@@ -229,7 +236,7 @@ const laterThanFirst = (dial: () => ReturnType<typeof dialLiar>): PartnerOptions
 
 describe("forged changes that name this node as their author", () => {
   // Once the victim has switched to a new server UUID, nodes that have changes from its old UUID must be refreshed.
-  // They may lack the changes that the liar claims to have.
+  // They may lack the changes that the malicious partner claims to have.
   afterEach(async () => {
     if (victim.replica.serverUuid === uuidBefore) return;
     expect(await pullOnce(honest, victim)).toMatchObject({ kind: "refresh-required" });
@@ -383,7 +390,7 @@ describe("a partner that never stops sending", () => {
     };
     victim.replica.setPartners([{ ...liar({}), connect: async () => dialLiar(victim, lie) }]);
     await eventually(() => expect(victim.clock.sleepsMs.some((ms) => ms <= REPLICA_LIMITS.retryBaseMs)).toBe(true));
-    // Allow one more, because `dialLiar` also calls `lie` once to get the liar's hello.
+    // Allow one extra call, because `dialLiar` also calls `lie` once to build the partner's hello.
     expect(pulls).toBeLessThanOrEqual(REPLICA_LIMITS.emptyNotificationsMax + 3);
     const before = pulls;
     victim.clock.advance(REPLICA_LIMITS.retryBaseMs);

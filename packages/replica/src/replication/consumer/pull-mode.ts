@@ -32,7 +32,7 @@ export interface PullMode {
    */
   continues?(): boolean;
 
-  /** Additional work for the final commit, which advances this node's version vector to match the supplier's. */
+  /** Additional work for the final commit, which advances this node's version vector to match the supplier's vector. */
   readonly claim: StreamClaim;
 
   /** Called after each durable commit, unless changes have been skipped. */

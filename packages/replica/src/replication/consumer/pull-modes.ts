@@ -22,7 +22,9 @@ export interface PulledStream {
   readonly askedRuv: Ruv;
 }
 
-/** The usual mode between two full nodes, neither of which has missed a deletion that the other has purged. */
+/**
+ * The normal mode between two full nodes. It applies when neither node has missed a deletion that the other has purged.
+ */
 export const incrementalMode = (stream: PulledStream): PullMode => ({
   isTrusted: true,
   merge: async (batch, { entries }) => {
@@ -35,9 +37,9 @@ export const incrementalMode = (stream: PulledStream): PullMode => ({
 });
 
 /**
- * The mode for pulling from a one-way supplier (a full node that never pulls from this node) that has missed deletions
- * which this node has already purged. If this node has seen some data but no longer stores it, the data is treated as
- * deleted and is not restored.
+ * The mode for pulling from a one-way supplier (a full node that never pulls from this node) when the supplier has
+ * missed deletions that this node has already purged. If this node has seen some data but no longer stores it, the data
+ * is treated as deleted and is not restored.
  */
 export const laggingSourceMode = (stream: PulledStream): PullMode => ({
   isTrusted: true,
@@ -52,8 +54,8 @@ export const laggingSourceMode = (stream: PulledStream): PullMode => ({
 });
 
 /**
- * The mode for a full copy, after this node has missed deletions that the supplier has purged. The copy tracks its own
- * progress, and infers deletions, so a purge cannot invalidate it.
+ * The mode for merging a full copy of the data, after this node has missed deletions that the supplier has purged. The
+ * copy tracks its own progress, and infers deletions, so a purge cannot invalidate it.
  */
 export const rejoinMode = (stream: PulledStream, copy: Rejoin): PullMode => ({
   isTrusted: true,
@@ -69,7 +71,7 @@ export const rejoinMode = (stream: PulledStream, copy: Rejoin): PullMode => ({
   claim: { adoptsPurges: true, addRows: (builder) => copy.claim(builder) },
   onCommitted: (cursor) => copy.committed(cursor),
   finish: () => {
-    // This node now covers everything that the supplier has purged, so the purge can be completed.
+    // This node's version vector now covers everything that the supplier has purged, so the purge can be completed.
     stream.database.purgedAsSupplier = PartedRuv.EMPTY;
     return purgeAsSupplier(stream.context, stream.database, stream.begin.ruv);
   },

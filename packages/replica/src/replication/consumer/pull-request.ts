@@ -96,8 +96,8 @@ const askToFollow = async (
 };
 
 /**
- * Waits for the reply to a quiet `Follow`, and sends `Wake` if, while waiting, the site needs to be notified of all
- * changes.
+ * Waits for the reply to a quiet `Follow`. Sends `Wake` if the site starts to need notifications of all changes during
+ * the wait.
  */
 const receiveQuietly = async (
   conversation: Session["conversation"],
@@ -106,7 +106,7 @@ const receiveQuietly = async (
   const receiving = conversation.receive({ idle: true });
   let waking: Promise<void> | undefined;
   const wake = (): void => {
-    // If the connection has failed, the pending `receive` reports that.
+    // If the connection has failed, the pending `receive` reports the error.
     waking ??= conversation.send({ type: "wake" }).catch(() => undefined);
   };
   const stopListening = demand.raised.listen(wake);
@@ -120,7 +120,7 @@ const receiveQuietly = async (
 };
 
 /**
- * Requests a full copy, or the rest of one after `cursor`, and returns the start of the reply.
+ * Requests a full copy of the data, or the remainder of that copy after `cursor`, and returns the start of the reply.
  *
  * The copy includes the supplier's entire server table, unless a version vector has been exchanged on this connection.
  *

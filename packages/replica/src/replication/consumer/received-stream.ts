@@ -11,7 +11,7 @@ import {
 import type { Session } from "../session/session.js";
 import type { BegunStream } from "./pull-request.js";
 
-/** The server table that a stream extends, and the table's maximum size. */
+/** The server table that a stream adds to, and the table's maximum size. */
 export interface TableLimit {
   readonly table: ServerTable;
   readonly serversMax: number;

@@ -48,7 +48,7 @@ export class Rejoin {
   cursor: Cursor | undefined;
   #isMerging = false;
   /**
-   * Whether another pull has brought back data that the supplier has removed, in an entry that this copy has already
+   * Whether another pull has reintroduced data that the supplier has removed, in an entry that this copy has already
    * processed.
    */
   #hasRevived = false;
@@ -70,7 +70,7 @@ export class Rejoin {
    */
   readonly removed: Removals = new Map();
   readonly missed: MissedRemovals;
-  /** The change ID under which this copy rewrote values, if it rewrote any. */
+  /** The change ID that this copy used to rewrite values, if it rewrote any. */
   #lateChange: ChangeId | undefined;
   #moves: number;
 
@@ -99,11 +99,11 @@ export class Rejoin {
   }
 
   /**
-   * Runs `merge`, which adds the `entries` of another pull to `batch`, and makes this copy start over if they revive
-   * data that its supplier has removed. The caller must hold the write lock.
+   * Runs `merge`, which adds the `entries` from another pull to `batch`. If those entries reintroduce data that this
+   * copy's supplier has removed, the copy starts over. The caller must hold the write lock.
    *
    * The other partner may have missed the same purged deletions as this node. The copy compares each entry only once,
-   * so it would otherwise keep the revived data, even though the version vector would then cover the removal.
+   * so it would otherwise keep the reintroduced data, even though the version vector would then cover the removal.
    */
   async watch(batch: WriteBatch, entries: readonly ReceivedEntry[], merge: () => Promise<void>): Promise<void> {
     if (!this.continuesIn(batch.database)) return merge();
@@ -135,8 +135,8 @@ export class Rejoin {
   }
 
   /**
-   * Adds one group of the stream to `batch`. The caller must hold the write lock, and call `committed` after the
-   * commit.
+   * Adds one group of entries from the stream to `batch`. The caller must hold the write lock, and call `committed`
+   * after the commit.
    */
   async merge(batch: WriteBatch, group: AppliedGroup, { ruv, servers }: BegunStream): Promise<void> {
     if (group.cursor === undefined) return;
@@ -161,8 +161,8 @@ export class Rejoin {
   }
 
   /**
-   * Updates the version vector with the removals that the copy has dropped, and with the change that rewrote values, if
-   * there was one. Call it for the last commit.
+   * Updates the version vector to include the removals that the copy has dropped, and the change that rewrote values,
+   * if any. Call this method for the last commit.
    */
   claim(builder: CommitBuilder): void {
     for (const [server, ts] of this.removed) builder.raisePurged(server, ts);
@@ -216,9 +216,9 @@ export class Rejoin {
 }
 
 /**
- * Returns the received entries that are byte for byte identical to the stored ones, which is most of them if the node
- * was offline only briefly. If a UUID was created several times, its later creations are excluded, because they may
- * have moved to another UUID after the stream passed them.
+ * Returns the received entries that are byte for byte identical to the stored entries. Most entries are identical if
+ * the node was offline only briefly. If a UUID was created several times, its later creations are excluded, because
+ * they may have moved to another UUID after the stream passed them.
  */
 const sameEntries = (batch: WriteBatch, entries: readonly ReceivedEntry[], servers: ServerList): ReadonlySet<Uuid> => {
   const { limits, table } = batch.database;

@@ -9,7 +9,7 @@ import {
   topology,
 } from "../../testing/test-topology.js";
 
-/** Three nodes in a line. A and C never connect, and B relays between them. */
+/** Three nodes in a chain. A and C never connect, and B relays between them. */
 let a: TestNode;
 let b: TestNode;
 let c: TestNode;

@@ -38,8 +38,8 @@ export interface AppliedGroup {
   /** The timestamp of the newest change in these entries that is attributed to this node, or 0 if there is none. */
   readonly newestOwnMicros: number;
   /**
-   * The changes that are newer than the stream's final version vector, as the newest time for each server in
-   * microseconds.
+   * For each server with changes that are newer than the stream's final version vector, the time of its newest change
+   * in microseconds.
    */
   readonly early: ReadonlyMap<ServerUuid, number>;
 }
@@ -98,7 +98,7 @@ export class StepGroup {
     return this.#isEnd || (this.hasWhole && this.#chunks >= REPLICA_LIMITS.chunksAppliedMax);
   }
 
-  /** Whether the group has anything to apply. An incomplete entry does not count. */
+  /** Whether the group has anything to apply. An incomplete entry is ignored. */
   get hasWhole(): boolean {
     return this.#cursor !== undefined;
   }

@@ -1,6 +1,9 @@
 import { differingRows, type Ruv, type ServerUuid } from "@concordat/crdt";
 
-/** For each server, the time in microseconds of the oldest change that one replica has and another is known to lack. */
+/**
+ * For each server, the time in microseconds of the oldest change that is known to be on one replica but missing from
+ * another.
+ */
 export type Backlog = ReadonlyMap<ServerUuid, number>;
 
 export const NO_BACKLOG: Backlog = new Map();

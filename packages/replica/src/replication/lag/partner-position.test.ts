@@ -34,7 +34,7 @@ test("a partner's own changes are never counted as missing on that partner, even
   position.committed(after);
   expect(position.behindBy(after, 1_000_000)).toEqual({ seconds: 0, changes: 0 });
   expect(position.acknowledgedRuv).toEqual(ruv({ [US]: 5, [THEM]: 7 }));
-  // A request shows only what the partner had when it sent the request.
+  // A request reflects only the changes that the partner had when it sent the request.
   position.acknowledged({ server: THEM, ruv: ruv({ [US]: 5, [THEM]: 6 }), sequence: 3 }, after);
   expect(position.behindBy(after, 1_000_000)).toEqual({ seconds: 0, changes: 0 });
 });

@@ -22,7 +22,8 @@ export const pullLag = (known: PullKnowledge): Lag | undefined => {
   const isWholeKnown = wholeAtMicros <= nowMicros + REPLICA_LIMITS.clockErrorMicrosMax;
   if (!isWholeKnown && missingSinceMicros === undefined) return undefined;
   const seconds = missingSinceMicros === undefined ? 0 : secondsSince(missingSinceMicros, nowMicros);
-  // While this node is subscribed, silence means that there are no changes, until the next heartbeat is overdue.
+  // While this node is subscribed, the absence of messages means that there are no changes, unless a heartbeat is
+  // overdue.
   const wholeUntilMicros = wholeAtMicros + (isListening ? REPLICA_LIMITS.subscribeHeartbeatMs * 1_000 : 0);
   const secondsMax = isWholeKnown ? Math.max(seconds, secondsSince(wholeUntilMicros, nowMicros)) : undefined;
   const changes = entriesLeft ?? (missingSinceMicros === undefined && isListening ? 0 : undefined);

@@ -15,7 +15,7 @@ import {
 } from "../../testing/test-topology.js";
 import { held, tampered } from "../../testing/wire.js";
 
-/** A node and its partner, with a persistent problem between them. */
+/** A node and its partner, with a persistent replication problem. */
 interface Troubled {
   readonly node: TestNode;
   readonly other: TestNode;
@@ -63,7 +63,7 @@ const TROUBLES: Partial<Record<LinkState, readonly (() => Promise<Troubled>)[]>>
       const other = await opened("successor");
       await createEntries(other, 5);
       const cure = () => refreshFrom(other, node, { keepLocalChanges: true });
-      const sentence = "repl://successor now holds a different database, so this node keeps its own.";
+      const sentence = "repl://successor now has a different database, so this node keeps its own data.";
       return { node, other, options: { automaticRefresh: true }, cure, sentence };
     },
     // An automatic refresh is rejected after the copy has arrived.

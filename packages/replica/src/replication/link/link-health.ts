@@ -3,12 +3,12 @@ import type { LinkState } from "../../api/replica-status.js";
 import type { LinkReport } from "./link-state.js";
 
 /**
- * The error states of a link that are caused by individual entries. A pull can still end in one of these states after
- * it has applied other entries.
+ * The link error states that individual entries can cause. A pull can still end in one of these states after it has
+ * applied other entries.
  */
 const OF_CONTENT: ReadonlySet<LinkState> = new Set(["clock-skew", "duplicate-server-uuid", "protocol-error"]);
 
-/** Holds the current state of a link. It logs each problem once, and logs the recovery. */
+/** Tracks the current state of a link. Each problem is logged once, and so is the recovery. */
 export class LinkHealth {
   /** The number of failed attempts since the last success. */
   failures = 0;

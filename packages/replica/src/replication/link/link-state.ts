@@ -74,7 +74,7 @@ export const reportOfOutcome = (outcome: PullOutcome, origin: string, isSite = f
         state: "duplicate-server-uuid",
         message: forkMessage(outcome.evidence, origin),
         remedy:
-          "This node takes a new server UUID as soon as it can compare its history with the partner's. If the problem persists, check that " +
+          "This node switches to a new server UUID as soon as it can compare its history with the partner's. If the problem persists, check that " +
           `${origin} is not this node's own address, and that the partner is trustworthy. Then call ${refreshCall(origin)}.`,
       };
     case "unwilling":
@@ -88,13 +88,13 @@ export const reportOfShownFork = (evidence: ForkEvidence, origin: string): LinkR
   message: `${forkMessage(evidence, origin)} This node does not act on such a report from a read-only partner, and has stopped sending changes to it.`,
   remedy:
     `If this node's disk was rolled back, temporarily make the link mutual-pull on both sides. This node then compares its history with ${origin} ` +
-    `and takes a new server UUID. Otherwise, refresh ${origin} from this node.`,
+    `and switches to a new server UUID. Otherwise, refresh ${origin} from this node.`,
 });
 
 const forkMessage = ({ kind, server, oursMicros, theirsMicros }: ForkEvidence, origin: string): string =>
   kind === "same-server"
     ? `${origin} has the same server UUID as this node (${server}), so one database is a copy of the other.`
-    : `This node's disk was rolled back or copied. ${origin} has changes that this node made up to ${localTimeText(theirsMicros)}, but they are not in this database, whose own changes end at ${localTimeText(oursMicros)}.`;
+    : `This node's disk was rolled back or copied. ${origin} has changes that this node made up to ${localTimeText(theirsMicros)}, but the local database contains this node's changes only up to ${localTimeText(oursMicros)}.`;
 
 const unwillingReport = (outcome: Extract<PullOutcome, { kind: "unwilling" }>, origin: string): LinkReport => {
   switch (outcome.reason) {
@@ -104,7 +104,7 @@ const unwillingReport = (outcome: Extract<PullOutcome, { kind: "unwilling" }>, o
         state: "unwilling",
         reason: "partner-lags",
         message: `${origin} was offline, and has not yet pulled the changes that it missed.`,
-        remedy: `The partner catches up automatically. If it does not, it runs an older version, and you must refresh ${origin} from this node.`,
+        remedy: `The partner catches up automatically. If it does not, it is running an older version, and you must refresh ${origin} from this node.`,
       };
     case "no-overlap":
       return {
@@ -153,7 +153,7 @@ export const reportOfError = (
       state: "clock-skew",
       reason: "stamped-ahead",
       message: `${withLocalTimes(error.message)} Both clocks agree now.`,
-      remedy: `Check the status of ${origin}, which either corrects its timestamps automatically or says what to do. Nothing was applied here, and this node retries automatically.`,
+      remedy: `Check the status of ${origin}. That node either corrects its timestamps automatically or reports what you need to do. Nothing was applied here, and this node retries automatically.`,
     };
   }
   if (error instanceof ProtocolError) {
@@ -242,7 +242,7 @@ const PROTOCOL_REPORTS: Readonly<Record<ProtocolErrorCode, readonly [LinkState, 
   certificate_refused: ["certificate-refused", "Pin this node's certificate on ORIGIN."],
   left_out: [
     "protocol-error",
-    "This resolves itself once this node learns that those entries have moved. If it persists for more than a day, ORIGIN runs modified software and should be removed.",
+    "The error clears once this node learns that those entries have moved. If it persists for more than a day, ORIGIN is running modified software and should be removed.",
     "left-out",
   ],
   too_many_connections: ["unreachable", AGAIN],

@@ -122,7 +122,7 @@ describe("an unreachable partner", () => {
     await becomes(b, stranger, "domain-mismatch");
     await becomes(stranger, b, "domain-mismatch");
     await settled();
-    // Each node tries once. The node that was contacted before its own attempt may try once more.
+    // Each node makes one attempt. If a node was contacted before it made its own attempt, it may make one more.
     expect(connections).toBeLessThanOrEqual(3);
     await closeAll([stranger]);
   });
@@ -172,8 +172,8 @@ test("a link continues immediately if its pull was superseded by a concurrent pu
   const channels = [held(dial(b, a), ({ type }) => (type === "end" ? gate.pass() : undefined))];
   b.replica.setPartners([partner(b, a, { connect: async () => channels.shift() ?? dial(b, a) })]);
   await gate.reached;
-  // The link may still be committing its first chunks. Wait for that commit, or the link would overtake the other pull
-  // instead of being overtaken.
+  // The link may still be committing its first chunks. Wait for that commit, so that the other pull finishes ahead of
+  // the link and not the other way around.
   await settled();
   const overtaking = await pullOnce(b, a).finally(() => gate.open());
   expect(overtaking).toMatchObject({ kind: "applied" });

@@ -51,8 +51,8 @@ export interface MemberLinks {
   noteMembership(origin?: string): void;
   linkTo(origin: string): MemberLink | undefined;
   /**
-   * On a site, returns whether replication with the full node at `origin` is stalled, or would stall if that node
-   * became the hub.
+   * On a site, returns whether replication with the full node at `origin` is stalled, or would stall if the site used
+   * that node as its hub.
    */
   avoidsHub(origin: string): boolean;
   /**

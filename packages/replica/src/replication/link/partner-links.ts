@@ -20,7 +20,7 @@ export interface LinkedContext extends PullingContext, Pick<LinkContext, "heal" 
 const PAUSED = jsonRow<readonly (readonly [origin: string, sinceMicros: number])[]>("paused");
 
 export class PartnerLinks {
-  /** The attribute that holds an entry's area, if any partner is a site. */
+  /** The name of the attribute that stores an entry's area, if any partner is a site. */
   area: string | undefined;
   #links = new Map<string, PartnerLink>();
   /**
@@ -29,8 +29,8 @@ export class PartnerLinks {
    */
   #paused: ReadonlyMap<string, number> = new Map();
   /**
-   * Serializes pausing and resuming. This cannot use the write lock, because a link that is stopping may be waiting for
-   * it.
+   * Serializes pausing and resuming. The write lock cannot be used for this, because a link that is stopping may be
+   * waiting for the write lock.
    */
   readonly #pausing = new Mutex();
   #ending: Promise<unknown> = Promise.resolve();
@@ -42,8 +42,8 @@ export class PartnerLinks {
   }
 
   /**
-   * Replaces the partners. It keeps the links whose options are the same object as before, stops the others, and starts
-   * new ones.
+   * Replaces the list of partners. A link keeps running if its options are the same object as before. All other links
+   * are stopped, and new links are started as needed.
    */
   set(partners: readonly PartnerOptions[]): void {
     const before = this.#links;
@@ -160,7 +160,7 @@ export class PartnerLinks {
     return fullNodes.length === 0 || fullNodes.some(({ record }) => record.position.hasChangesOf(server, ts));
   }
 
-  /** Returns the site to which a server UUID belongs, if that site is a partner. */
+  /** Returns the site that a server UUID belongs to, if that site is a partner. */
   siteOf(server: ServerUuid): KnownSite | undefined {
     return this.#all.find(({ site }) => site && isServerOf(site, server))?.site;
   }

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 const folder = fileURLToPath(new URL("..", import.meta.url));
 
-/** Runs a script that closes nothing, and returns its output once the process has exited on its own. */
+/** Runs a script that never closes its resources, and returns its output once the process has exited on its own. */
 const outputOf = async (program: string): Promise<string> => {
   const start = `
     import { connect, openReplica } from "@concordat/replica";

@@ -230,7 +230,7 @@ test("announce() reaches all nodes without affecting any entry, digest or change
   const { server, ts } = await a.replica.announce();
   expect(server).toBe(a.replica.serverUuid);
   await eventually(() => expect(c.replica.ruv().get(server)?.seen).toBe(ts));
-  // B pulls from A, and A learns what the other nodes have only through B.
+  // B pulls from A, and A learns about the other nodes' progress only through B.
   await eventually(() => expect(statusOf(a).acknowledgedRuv?.get(server)?.seen).toBe(ts));
   expect(await c.replica.digest()).toEqual(digest);
   const [uuid] = await createEntries(a, 1, "the first that shows");

@@ -44,7 +44,7 @@ test("setPartners keeps a link whose options object is unchanged, and closes the
   expect(b.replica.status().partners.map(({ origin }) => origin)).toEqual(["repl://a"]);
   expect(dialled).toEqual(["a", "c"]);
   expect(closed).not.toContain("a");
-  // A new object with the same origin counts as a new partner, because its pinned certificates may differ.
+  // A new object with the same origin is treated as a new partner, because its pinned certificates may differ.
   b.replica.setPartners([{ ...toA }]);
   await eventually(() => expect(closed).toContain("a"));
   await becomes(b, a, "in-sync");

@@ -5,8 +5,8 @@ import type { Database } from "../../database/database.js";
 import { behindByOf } from "../lag/partner-position.js";
 
 /**
- * Tracks how far a site is behind its full node. Only commits in the site's areas count, because the site is not
- * notified of other commits. Commits in other areas add no overhead.
+ * Tracks how far a site is behind its full node. Only commits in the site's areas are considered, because the site is
+ * not notified of other commits. Commits in other areas add no overhead.
  */
 export class SiteBacklog {
   #watched: { readonly database: Database; readonly stop: () => void } | undefined;
@@ -40,7 +40,7 @@ export class SiteBacklog {
   /** Returns how far the site is behind, or `undefined` if it has not acknowledged any changes in `database`. */
   behindBy(database: Database, has: Ruv | undefined, nowMicros: number): BehindBy | undefined {
     if (has === undefined || this.#watched?.database !== database) return undefined;
-    // The site's own writes also count as commits in its areas.
+    // The site's own writes are also recorded as commits in its areas.
     const oldestMicros = this.#missing && !covers(has, database.state.ruv) ? this.#missing.oldestMicros : undefined;
     return behindByOf(database.state, nowMicros, this.#acknowledged.sequence, oldestMicros);
   }
@@ -69,8 +69,8 @@ const covers = (has: Ruv, ruv: Ruv): boolean => {
 };
 
 /**
- * Estimates the time of the oldest change that `has` lacks. A version vector stores only the newest timestamp for each
- * server.
+ * Estimates the time of the oldest change that `has` does not cover. The result is only an estimate, because a version
+ * vector stores just the newest timestamp for each server.
  */
 const oldestMissingMicros = (has: Ruv, ruv: Ruv): number => {
   const seen = seenIn(has);

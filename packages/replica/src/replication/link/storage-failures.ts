@@ -7,7 +7,7 @@ const TRIAL_INTERVAL_MS = 1_000;
 
 /** Tracks whether this node's own storage prevents it from applying changes from its partners. */
 export class StorageFailures {
-  /** The partners from which the last pull failed with a local storage error. */
+  /** The origins of the partners for which the last pull failed with a local storage error. */
   readonly #origins = new Set<string>();
   /** True from a storage failure until a trial commit succeeds. */
   #isInDoubt = false;
@@ -45,7 +45,7 @@ export class StorageFailures {
       await writeLock.run(async () => {
         closing.throwIfAborted();
         const { store } = database();
-        // A small commit can succeed on a full disk, because the log is allocated in advance.
+        // Check the free space too. A small commit can succeed on a full disk, because the log is preallocated.
         await expectRoom(store, 0, "replication");
         await store.commit({ operations: [FORMAT.write(FORMAT_VERSION)] });
       });

@@ -39,8 +39,8 @@ export class Supplying {
   readonly #digestLock = new Mutex();
   readonly #siteCopies = new Turns(REPLICA_LIMITS.siteCopiesMax);
   /**
-   * The monotonic time of the last warning about each partner. This prevents repeated connections from flooding the
-   * log.
+   * The monotonic time of the last warning about each partner. It is used to keep repeated connections from flooding
+   * the log.
    */
   readonly #complainedAtMs = new Map<string, number>();
 
@@ -72,7 +72,8 @@ export class Supplying {
   }
 
   /**
-   * Closes the selected connections, after which the partners reconnect. A paused partner is told that it is paused.
+   * Closes the selected connections, so that the partners reconnect. A paused partner is notified that replication is
+   * paused.
    */
   async end(isMeant: (channel: Channel) => boolean): Promise<void> {
     const connections = [...this.#open].filter(([channel]) => isMeant(channel));
@@ -85,8 +86,8 @@ export class Supplying {
   }
 
   /**
-   * Waits for the partner's hello to learn its clock. The wait is short, because the partner may be waiting for this
-   * node's hello.
+   * Waits for the partner's hello, in order to read the partner's clock from it. The wait is short, because the partner
+   * may be waiting for this node's hello.
    */
   async #receiveClock(channel: Channel, receiving: Promise<Hello | undefined>, signal: AbortSignal): Promise<void> {
     const { clock, partnerClocks, restamping } = this.context;
@@ -143,7 +144,7 @@ export class Supplying {
         signal: stop.signal,
         link: () => links.get(partner),
         isHelloOutdated: () => site !== undefined && storageFailures.cannotStore() !== saidCannotStore,
-        // If a read-only partner reports a fork, the status shows it, but no fork recovery is started.
+        // If a read-only partner reports a fork, the fork appears in the status, but fork recovery is not started.
         onFork: async (evidence) => {
           if (links.mayOnlyRead(partner) || !(await heal(partner, evidence)))
             links.get(partner)?.observeShownFork(evidence);
@@ -171,7 +172,7 @@ export class Supplying {
   }
 }
 
-/** The error code that tells a partner that it is paused. The partner keeps retrying. */
+/** The error code that notifies a partner that replication with it is paused. The partner keeps retrying. */
 const PAUSED = "paused";
 
 const paused = (): ProtocolError =>

@@ -11,6 +11,6 @@ test("the chunk size limit is reduced so that one additional entry still fits wi
     }).bytesMax;
   expect(within(8 * MIB, 4 * MIB)).toBe(DEFAULT_CHUNK.bytesMax);
   expect(within(128 * 1024, 64 * 1024)).toBe(63 * 1024);
-  // A chunk always holds at least one entry.
+  // A chunk always contains at least one entry.
   expect(within(64 * 1024, 4 * MIB)).toBe(1);
 });

@@ -1,11 +1,11 @@
 import { type Hello, hasFeature, mergedEntryBytesMax, type ProtocolLimits, recordsBytesMax } from "@concordat/protocol";
 
-/** The size limits of a chunk, which is the unit of a stream that is sent as one frame. */
+/** The size limits for a chunk. A chunk is the part of a stream that is sent in one frame. */
 export interface ChunkLimits {
   readonly entriesMax: number;
   /**
-   * A chunk is closed as soon as its entries reach this total size. The full stored size of each entry counts, because
-   * the consumer must read the whole entry to merge even a small change.
+   * A chunk is closed as soon as its entries reach this total size. The total includes the full stored size of each
+   * entry, because the consumer must read the whole entry to merge even a small change.
    */
   readonly bytesMax: number;
 }

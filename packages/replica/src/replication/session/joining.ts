@@ -26,15 +26,15 @@ export type Removals = Map<ServerUuid, number>;
 export interface JoinedCopy {
   readonly missed: MissedRemovals;
   /**
-   * Collects the times of the newest attribute and element removals in received entries that this node drops because it
-   * had deleted them.
+   * Collects the times of the newest attribute and element removals in received entries, when this node drops those
+   * entries because it has already deleted them.
    */
   readonly removed: Removals;
 }
 
 /**
- * Merges entries from a supplier that has missed deletions which this node has already purged. See section 6 of the
- * data model.
+ * Merges entries from a supplier that has missed deletions that this node has already purged. See section 6 of the data
+ * model.
  */
 export class Joining {
   /**
@@ -45,7 +45,7 @@ export class Joining {
   #deleting: { readonly server: ServerUuid; readonly database: Database } | undefined;
 
   /**
-   * Merges `states` into `batch`, without reviving what this node has deleted and purged.
+   * Merges `states` into `batch`, without resurrecting data that this node has deleted and purged.
    *
    * @param seen both version vectors. `theirs` is meaningful only if `states` are complete entries.
    * @param copy the full copy that the states belong to, if any.
@@ -105,7 +105,7 @@ export class Joining {
   }
 
   /**
-   * Returns what remains of an entry after a node with the version vector `seen` has deleted and purged it, or
+   * Returns the part of an entry that remains after a node with the version vector `seen` has deleted and purged it, or
    * `undefined` if nothing remains.
    */
   deletedElsewhere(batch: WriteBatch, entry: EntryState, seen: Seen, removed?: Removals): EntryState | undefined {

@@ -10,8 +10,8 @@ import { pagesOf, withEntries } from "../../database/snapshot-reads.js";
 import { type StatedSnapshot, withStatedSnapshot } from "../../database/stated-snapshot.js";
 
 /**
- * Lists the entries of each area as of one position in the feed. Later changes are found by reading the feed from
- * there.
+ * Lists the entries in each area as of a given position in the change feed. Later changes are found by reading the feed
+ * from that position.
  */
 interface AreaDirectory {
   readonly attribute: string;
@@ -35,12 +35,12 @@ interface Listed {
  */
 const DIRECTORIES = new WeakMap<Database, AreaDirectory>();
 
-/** If the changes since the scan exceed this fraction of the entries, a new scan is faster than reading the feed. */
+/** If more than this fraction of the entries has changed since the scan, a new scan is faster than reading the feed. */
 const CHANGED_SHARE_MAX = 0.1;
 
 /**
- * Counts the entries in each area. Entries without an area are counted under `undefined`. It reads all entries, and
- * caches the result for later copies.
+ * Counts the entries in each area. Entries without an area are counted under `undefined`. The function reads all
+ * entries, and caches the result for building site copies later.
  */
 export const scanAreas = (database: Database, attribute: string): Promise<Map<string | undefined, number>> =>
   withStatedSnapshot(database, async (stated) => {
@@ -84,7 +84,7 @@ export const estimateOfPart = async (
   return estimate;
 };
 
-/** Returns the cached directory, or starts a new scan if too much has changed since. */
+/** Returns the cached directory, or starts a new scan if too many entries have changed since the last scan. */
 const recentDirectory = (database: Database, stated: StatedSnapshot, attribute: string): AreaDirectory => {
   const known = DIRECTORIES.get(database);
   const changes = stated.head.sequence - (known?.sequence ?? 0);

@@ -45,8 +45,8 @@ export class HubFaults {
   constructor(private readonly context: HubFaultsContext) {}
 
   /**
-   * Records the hello of a full node that treats this node as a site. Only a connection on which this site pulls
-   * counts, because the full node closes that connection when it can store changes again.
+   * Records the hello from a full node that treats this node as a site. Only connections on which this site pulls are
+   * considered, because the full node closes such a connection when it can store changes again.
    */
   observeHello(origin: string, { clockMicros, features }: Hello, isPulling: boolean): void {
     const { clock, reconnect } = this.context;
@@ -96,7 +96,10 @@ export class HubFaults {
     return Math.abs(clockMicros - clock.wallMicros()) > live().clockSkewMaxMs * 1_000;
   }
 
-  /** Returns whether a change to this site's own clock has removed the skew that the last hello from `origin` showed. */
+  /**
+   * Returns whether an adjustment to this site's own clock has removed the skew that was measured at the last hello
+   * from `origin`.
+   */
   #isSkewCorrected(origin: string): boolean {
     const offsetMicros = this.#skewed.get(origin);
     return offsetMicros !== undefined && !this.#isSkewed(offsetMicros + this.context.clock.monotonicMs() * 1_000);
@@ -122,7 +125,7 @@ export class HubFaults {
     // A failing hub may still complete pulls. If the hub was silent, a completed pull clears the fault.
     const name = `${site.follows} ${site.copiedAtMicros} ${fault === "silent" ? pulledAtMicros : fault}`;
     if (this.#observed?.name !== name) this.#observed = { name, sinceMs: clock.monotonicMs() };
-    // The stored times survive a restart, but they are in the future if this site's clock was ahead.
+    // The stored times survive a restart, but they may be in the future if this site's clock was ahead.
     const storedMs =
       fault === "silent" ? (clock.wallMicros() - Math.max(site.copiedAtMicros, pulledAtMicros)) / 1_000 : 0;
     const lastedMs = Math.max(storedMs, clock.monotonicMs() - this.#observed.sinceMs);

@@ -43,8 +43,9 @@ export class SiteNews {
   }
 
   /**
-   * A version vector that covers only changes that have already been reported through `onTouched`. It is the vector
-   * before the latest commit, because a commit reports its areas only after it has become visible.
+   * A version vector that covers only changes that have already been reported through `onTouched`. This is the vector
+   * from before the latest commit, because the areas affected by a commit are reported only after the commit has become
+   * visible.
    */
   get reportedRuv(): PartedRuv {
     return this.#reportedRuv;

@@ -64,7 +64,7 @@ export class SitePermissions {
     const { batch, site } = this;
     const name = entry.conflictOf ?? entry.uuid;
     if (entry.kind === "live" && this.foreignParents.has(name)) return false;
-    // Creating this UUID again would change an entry that the site may only read.
+    // Recreating this UUID would change an entry that is read-only for the site.
     const isReadOnly = (other: EntryState): boolean =>
       isRead(site, other) && !isIn(site.writes, this.#placementOf(other));
     if (liveCreations(batch.creationsOf(name)).some(isReadOnly)) return false;
@@ -109,7 +109,7 @@ export class SitePermissions {
   }
 
   /**
-   * Returns whether the site may once have been allowed to write the entry. A full node does not know an entry's
+   * Returns whether the site may have had write access to the entry in the past. A full node does not know an entry's
    * previous area, so any entry that has moved since the site joined qualifies.
    */
   #mayHaveBeenOwn(placement: Placement): boolean {

@@ -39,7 +39,7 @@ const VECTORS = new WeakMap<Database, SiteVectors>();
 export class SiteVectors {
   /** The connection that most recently supplied each site, keyed by the site's tag. */
   readonly #supplies = new Map<string, SiteSupply>();
-  /** For each connection on which this node pulls, the vector of the last request. */
+  /** For each connection on which this node pulls, the version vector that was sent in the last request. */
   readonly #asked = new WeakMap<object, PartedRuv>();
 
   static of(database: Database): SiteVectors {
@@ -59,8 +59,8 @@ export class SiteVectors {
   }
 
   /**
-   * Returns the version vector for the next request on `connection`. It covers everything that the site has been sent,
-   * so that the site does not send it back. If there is no record of what the site has been sent, the result is this
+   * Returns the version vector for the next request on `connection`. The vector covers all changes that have been sent
+   * to the site, so that the site does not send them back. If there is no record of those changes, the result is this
    * node's complete vector.
    */
   requestFor(site: SiteRights, connection: object): PartedRuv {

@@ -79,7 +79,7 @@ export async function* feedChunks(
     positions.leaveOut();
     parted.onLeftOut?.(uuid, bytes);
   };
-  /** Adds a large record in parts. Each part except the last ends a chunk. */
+  /** Adds a large record in several parts. The current chunk is closed after each part except the last. */
   const addParts = function* (record: Uint8Array, positionBefore: () => NamedPlace): Generator<FeedChunk> {
     for (const [index, part] of partsToSend(database, record, limits, { ...parted, onLeftOut }).entries()) {
       if (index > 0 || !filling.hasSpaceFor(part, limits.frameBytesMax))
@@ -134,8 +134,8 @@ export async function* feedChunks(
   }
   const records = filling.take();
   if (records.length > 0) yield { ...positions.at({ sequence: head, scanned: undefined }), records };
-  // This stream will have no `End`, and a consumer applies a chunk only when another message follows, so send an empty
-  // chunk.
+  // A consumer applies a chunk only when another message follows it. This stream will have no `End` message, so send an
+  // empty chunk instead.
   if (isLeftOut) yield { ...positions.at({ sequence: head, scanned: undefined }), records: filling.take() };
 }
 
@@ -170,7 +170,10 @@ const recordToSend = (
 
 /** Controls how entries that exceed the consumer's record limit are sent. */
 export interface PartedEntries {
-  /** Sends only the first part, for an old consumer that would overwrite each part with the next. */
+  /**
+   * Whether to send only the first part. This is for consumers on an older version, which would overwrite each part
+   * with the next.
+   */
   readonly isFirstOnly?: boolean;
   /** Sends large entries in full during a scan, because a refresh may have delivered only their first part. */
   readonly isWholeInScan?: boolean;

@@ -19,9 +19,9 @@ interface NewsContext extends SendingContext, SentTo {
 
 /** Waits until this node has an update for one consumer: changes, the domain's rules, or a site's membership digest. */
 export class NewsWait {
-  /** The domain's rules that the consumer has been sent. */
+  /** The domain rules that were last sent to the consumer. */
   #rules: RuleList;
-  /** The membership digest that the site has been sent. */
+  /** The membership digest that was last sent to the site. */
   #membership: Uint8Array | undefined;
 
   /**
@@ -49,8 +49,8 @@ export class NewsWait {
     const endWait = (): void => waiting.abort();
     // This timer does not need to keep the process alive, because the open connection already does so.
     void clock.sleep(REPLICA_LIMITS.subscribeHeartbeatMs, waiting.signal, true).then(endWait);
-    // A site may send `Wake`. If this node is the site, it keeps no spare connection for sending its changes, so it
-    // must notice when this connection closes.
+    // Keep listening during the wait, because a site may send `Wake`. If this node is itself the site, it has no spare
+    // connection for sending its changes, so it must detect when this connection closes.
     if (pace || database.site) this.requests.listen(endWait);
     const isDue = (): boolean =>
       pace?.isResting ? this.#hasRules() : this.#hasNews() || pace?.owesCover(database.pendingRuv) === true;
@@ -82,14 +82,20 @@ export class NewsWait {
     stop();
   }
 
-  /** Returns the site's membership digest if it has changed since it was last sent, and the site supports it. */
+  /**
+   * Returns the site's membership digest if it has changed since it was last sent, provided that the site supports
+   * digests.
+   */
   #unsentMembership(): Uint8Array | undefined {
     const { consumer, conversation, membershipFor, site } = this.context;
     const digest = site && hasFeature(consumer, "quiet") ? membershipFor(conversation.partner) : undefined;
     return digest && this.#membership && sameBytes(digest, this.#membership) ? undefined : digest;
   }
 
-  /** Returns whether the domain's rules have changed since they were last sent, and the consumer supports them. */
+  /**
+   * Returns whether the domain's rules have changed since they were last sent, provided that the consumer can receive
+   * rules.
+   */
   #hasRules(): boolean {
     const { consumer, database } = this.context;
     return database.rules !== this.#rules && hasFeature(consumer, "rules");

@@ -49,8 +49,8 @@ export const decideIncremental = (
 };
 
 /**
- * Returns whether `consumer` lacks changes from any server other than `except`, including changes in the running
- * commit.
+ * Returns whether `consumer` lacks changes from any server other than `except`, including changes that are currently
+ * being committed.
  */
 export const hasNews = ({ pendingRuv }: Database, consumer: PartedRuv, except?: ServerUuid): boolean =>
   isAhead(pendingRuv, consumer, except);

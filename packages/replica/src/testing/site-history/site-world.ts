@@ -33,13 +33,13 @@ type Action = (node: TestNode, first: string, second: string) => Promise<unknown
 /**
  * A test cluster of two full nodes and three sites, which runs a sequence of steps and logs every write.
  *
- * A step is a line such as `move h1 0 s2`: an action, a node, and up to two arguments. A number chooses among the items
- * that the node may write, in order of creation, and -1 is the newest. In a pull, the number says after how many frames
- * the connection breaks, and 0 means never.
+ * A step is a string such as `move h1 0 s2`: an action, a node, and up to two arguments. A number selects one of the
+ * items that the node may write, in order of creation, and -1 selects the newest. In a pull, the number specifies how
+ * many frames are delivered before the connection breaks, and 0 means that it never breaks.
  */
 export class SiteWorld {
   readonly ledger = new WriteLedger();
-  /** The entries that a site has handed to `onDiscard`. There must be none. */
+  /** The entries that a site has passed to `onDiscard`. This list must stay empty. */
   readonly discardedAtSites: Uuid[] = [];
   readonly #clock = manualClock();
   readonly #nodes = new Map<string, TestNode>();
@@ -84,10 +84,14 @@ export class SiteWorld {
     }
   }
 
-  /** Lets every node pull from each partner once. @returns whether all were up to date already. */
+  /**
+   * Makes every node pull from each partner once.
+   *
+   * @returns whether all nodes were already up to date.
+   */
   async syncAll(): Promise<boolean> {
     for (const name of FULL_NODES) this.#admit(this.node(name));
-    // After a minute, sites offer their waiting writes again.
+    // After a minute, sites resend the writes that are awaiting an operator's decision.
     this.#clock.micros += 61_000_000;
     const outcomes = [];
     for (const name of FULL_NODES) outcomes.push(await this.#pull(this.node(name), this.#otherThan(name)));
@@ -98,7 +102,11 @@ export class SiteWorld {
     return outcomes.every((outcome) => outcome === "up-to-date");
   }
 
-  /** Accepts or rejects all waiting writes at a full node. @returns how many there were. */
+  /**
+   * Accepts or rejects all waiting writes on a full node.
+   *
+   * @returns the number of waiting writes.
+   */
   async decide(node: TestNode, isAccepted: boolean): Promise<number> {
     const waiting = (await conflictsAt(node)).filter(({ kind }) => kind === "waiting");
     for (const { id, uuid } of waiting) {
@@ -261,7 +269,7 @@ export class SiteWorld {
     return outcome;
   }
 
-  /** Marks the writes that only `node` has as expected losses, before the node loses its data. */
+  /** Before `node` loses its data, marks the writes that exist only on that node as expected losses. */
   async #noteLossOf(node: TestNode): Promise<void> {
     const others = [...this.#nodes.values()].filter((other) => other !== node);
     this.ledger.noteLoss(new Set((await Promise.all(others.map((other) => this.marksAt(other)))).flat()));

@@ -2,7 +2,7 @@ import type { Uuid } from "@concordat/crdt";
 
 /** The writes that a test run has made to one entry. */
 export interface WrittenEntry {
-  /** Each write adds one unique mark to a set, and increments a counter. */
+  /** Each write adds one unique marker to a set, and increments a counter. */
   readonly marks: string[];
   /** Every area that a writer has chosen for the entry. */
   readonly areas: Set<unknown>;
