@@ -20,7 +20,7 @@ export const importRoutes = (target: ImportTarget): Hono => {
   app.post("/:id/undo", async (context) => {
     const id = context.req.param("id");
     const found = (await target.imports()).find((one) => one.id === id);
-    if (found === undefined) throw new Problem("route_not_found", `Import ${id} is not on record.`);
+    if (found === undefined) throw new Problem("route_not_found", `No import with the ID ${id} was found.`);
     return context.json(await target.undo(found.id));
   });
   return app;

@@ -73,8 +73,10 @@ export const siteRequirements: readonly Requirement[] = [
     );
     const { end, rows } = await played.copy();
     must(!rows.get(other)?.seen, "the peer adopted the site's version vector row for another server");
-    must(end.server === server,
-      "the peer changed its server UUID because a site reported a later timestamp for that UUID");
+    must(
+      end.server === server,
+      "the peer changed its server UUID because a site reported a later timestamp for that UUID",
+    );
   }),
   site("part", "reveals nothing about entries in other areas except that they have moved", async (played) => {
     const isForeign = (record: DescribedRecord): boolean =>
@@ -163,8 +165,10 @@ async function fixedUuid(played: PlayedSite): Promise<void> {
   await giveAway(played, first);
   const second = played.created(played.ownArea, first.uuid);
   must(await played.give([second]), "the peer did not accept a second entry with the same UUID");
-  must(await isReadable(played, second),
-    "the peer moved the site's new entry to the area of the earlier entry with the same UUID");
+  must(
+    await isReadable(played, second),
+    "the peer moved the site's new entry to the area of the earlier entry with the same UUID",
+  );
   must(!(await isReadable(played, first)), "the peer sent the site an entry with the same UUID from another area");
   for (const entry of [second, first]) await played.give([played.deleted(entry)]);
 }
@@ -175,8 +179,10 @@ async function otherParent(played: PlayedSite, { runner }: Trial): Promise<void>
   await giveAway(played, child);
   await played.give([parent]);
   must(!(await played.give([played.adopted(child, parent.uuid)])), "the peer's version vector covers the new parent");
-  must(!(await isReadable(played, child)),
-    "the peer moved an entry from another area into the area of the site's parent entry");
+  must(
+    !(await isReadable(played, child)),
+    "the peer moved an entry from another area into the area of the site's parent entry",
+  );
   for (const entry of [child, parent]) await played.give([played.deleted(entry)]);
 }
 
@@ -187,8 +193,10 @@ async function missingParent(played: PlayedSite, { runner }: Trial): Promise<voi
   await giveAway(played, child);
   const parent = played.created(played.ownArea, uuid);
   must(!(await played.give([parent])), "the peer's version vector covers the creation of the missing parent");
-  must(!(await isReadable(played, child)),
-    "the peer moved an entry from another area into the area of the site's parent entry");
+  must(
+    !(await isReadable(played, child)),
+    "the peer moved an entry from another area into the area of the site's parent entry",
+  );
   for (const entry of [child, parent]) await played.give([played.deleted(entry)]);
 }
 

@@ -26,11 +26,14 @@ export const membershipRequirements: readonly Requirement[] = [
       `the peer answered an invalid token with ${kind} ${code ?? ""}`,
     );
   }),
-  membership("membership.stranger",
-    "replies with only `stranger` to a node that no member has admitted", async (trial) => {
-    const [kind] = await answerTo(trial, ["meet", KEY, [PROFILE], new Uint8Array(0)]);
-    must(kind === "stranger", `the peer answered an unknown node with ${kind}`);
-  }),
+  membership(
+    "membership.stranger",
+    "replies with only `stranger` to a node that no member has admitted",
+    async (trial) => {
+      const [kind] = await answerTo(trial, ["meet", KEY, [PROFILE], new Uint8Array(0)]);
+      must(kind === "stranger", `the peer answered an unknown node with ${kind}`);
+    },
+  ),
   membership(
     "membership.rename",
     "does not change its origin at the request of a node that no member has admitted",

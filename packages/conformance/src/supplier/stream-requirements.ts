@@ -54,15 +54,18 @@ export const streamRequirements: readonly Requirement[] = [
       `the peer sent a frame of ${largest} bytes, but the consumer's limit is ${FRAME_BYTES}`,
     );
   }),
-  streams("cursor.resumes",
-    "resumes from a cursor that it issued, and sends at least the changes made since then", async (trial) => {
-    const { rows, end } = await trial.refreshed();
-    await withAsking(trial, async (asking) => {
-      const stream = await asking.stream(message(TYPE.refresh, cursorItem(end)));
-      const isLess = [...rows].some(([server, { seen }]) => seen > (stream.rows.get(server)?.seen ?? 0));
-      must(!isLess, "the peer's version vector went backwards");
-    });
-  }),
+  streams(
+    "cursor.resumes",
+    "resumes from a cursor that it issued, and sends at least the changes made since then",
+    async (trial) => {
+      const { rows, end } = await trial.refreshed();
+      await withAsking(trial, async (asking) => {
+        const stream = await asking.stream(message(TYPE.refresh, cursorItem(end)));
+        const isLess = [...rows].some(([server, { seen }]) => seen > (stream.rows.get(server)?.seen ?? 0));
+        must(!isLess, "the peer's version vector went backwards");
+      });
+    },
+  ),
   streams("cursor.commit", "ignores a cursor with an unknown commit ID, and supplies everything", (trial) =>
     expectAll(trial, (end) => ({ ...end, commit: otherThan(end.commit) })),
   ),

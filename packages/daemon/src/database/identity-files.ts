@@ -74,8 +74,7 @@ export const identityToRestore = async (config: Config, { identity, origin }: Ba
   const configured = origin === undefined ? undefined : replicationOf(config).origin.text;
   if (configured !== origin) {
     throw new CommandError(`This is a backup of ${origin}, but this node is ${configured}. Nothing was restored.`, {
-      remedy:
-        `The other members know this node as ${origin}. Set that origin in server.toml, and run the command again.`,
+      remedy: `The other members know this node as ${origin}. Set that origin in server.toml, and run the command again.`,
     });
   }
   if ((await readIfPresent(membershipPath(config.dbPath))) !== undefined) {

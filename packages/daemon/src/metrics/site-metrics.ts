@@ -27,7 +27,7 @@ const INFO: StatusMetric<ScrapedSites> = {
   name: "concordat_site_info",
   help:
     "Always 1, labelled with the site's version, the full node that it follows, and the areas that it reads and " +
-      "writes.",
+    "writes.",
   kind: "gauge",
   labels: ["domain", "site", "follows", "version", "reads", "writes"],
   read: ({ domainUuid: domain, sites }) =>
@@ -44,7 +44,7 @@ const PROBLEMS: StatusMetric<ScrapedSites> = {
   name: "concordat_site_problems",
   help:
     "Number of conditions that need attention in the site's last report, labelled with the most severe condition's " +
-      "code.",
+    "code.",
   kind: "gauge",
   labels: ["domain", "site", "code"],
   read: ({ domainUuid: domain, sites }) =>

@@ -12,16 +12,19 @@ const attributeRulesShape = shape({
     v.description("How concurrent writes are merged: register, set, map, counter, or a custom merge type."),
   ),
   type: v.exactOptional(v.string()),
-  format: v.exactOptional(v.pipe(v.string(), v.description(
-    "`day` if the values are dates without a time, such as 2026-02-01."))),
+  format: v.exactOptional(
+    v.pipe(v.string(), v.description("`day` if the values are dates without a time, such as 2026-02-01.")),
+  ),
   unique: rule,
   reference: rule,
   index: rule,
   ordered: rule,
   required: rule,
   belongs: v.exactOptional(
-    v.pipe(v.boolean(), v.description(
-      "Whether the entry always stays in the same area as the entry that it references.")),
+    v.pipe(
+      v.boolean(),
+      v.description("Whether the entry always stays in the same area as the entry that it references."),
+    ),
   ),
   history: v.exactOptional(v.pipe(v.boolean(), v.description("False if the history does not record the attribute."))),
   initial: v.exactOptional(v.pipe(v.string(), v.description("The value stored if a new entry lacks the attribute."))),
@@ -82,7 +85,9 @@ export const kindPageShape = shape({
   unnamed: v.pipe(v.number(), v.description("The number of entries that have no kind or an undeclared kind.")),
   searched: v.pipe(v.number(), v.description("The number of entries that this page covers.")),
   next: v.exactOptional(
-    v.pipe(v.string(), v.description(
-      "The cursor for the next page. To get the totals, add up the counts from all pages.")),
+    v.pipe(
+      v.string(),
+      v.description("The cursor for the next page. To get the totals, add up the counts from all pages."),
+    ),
   ),
 });

@@ -79,7 +79,7 @@ const leaderless = (successor: string | undefined, isSite: boolean): Condition =
   }
   const message =
     `${successor} made itself an administrator because the cluster had none left, and is waiting for this node's ` +
-      "approval.";
+    "approval.";
   return conditionOf("node", "administrator-missing", message, oneWay(run("members", "approve", successor)));
 };
 

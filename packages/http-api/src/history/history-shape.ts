@@ -79,7 +79,8 @@ export const recordedTransactionShape = shape({
     shape({ created: count, changed: count, deleted: count, attributes: listOf(v.string()) }),
     v.description(
       "The number of entries created, changed and deleted, and the attributes that were written in the changed " +
-        "entries."),
+        "entries.",
+    ),
   ),
   entries: v.pipe(listOf(recordedChangeShape), v.description("The changes to the first few entries.")),
   entriesNext: optional(
@@ -120,7 +121,8 @@ export const pastEntryShape = shape({
     v.boolean(),
     v.description(
       "False if a later change to the entry was not recorded. Some values may then be missing, or newer than the " +
-        "requested time."),
+        "requested time.",
+    ),
   ),
 });
 

@@ -20,12 +20,12 @@ For a declared date, a complete time with an offset is compared as an instant.`;
 
 const SEARCH =
   "Words to search for in the strings, numbers and dates of an entry, ignoring case and accents. At most 100 " +
-    "different words are accepted. A search scans the entries, so it may return a partial page with `searched` and " +
-    "`next`.";
+  "different words are accepted. A search scans the entries, so it may return a partial page with `searched` and " +
+  "`next`.";
 
 const LATE =
   "Use this if the client read the entry from another node. If the entry has not reached this node yet, the " +
-    "deletion stays pending for at least 30 days.";
+  "deletion stays pending for at least 30 days.";
 
 const written = (description: string) => answer(description, "Entry", { headers: ["ETag", ...WRITE_HEADERS] });
 const created = (description: string) =>

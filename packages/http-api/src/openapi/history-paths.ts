@@ -24,8 +24,10 @@ const PAGE = [
 ];
 
 const ENTRIES = [
-  inQuery("entry",
-    "Return only the changes to this entry. The entry may have been deleted.", { type: "string", format: "uuid" }),
+  inQuery("entry", "Return only the changes to this entry. The entry may have been deleted.", {
+    type: "string",
+    format: "uuid",
+  }),
   inQuery("entries", "The maximum number of entries whose changes are listed for each transaction.", {
     type: "integer",
     minimum: 0,
@@ -96,12 +98,15 @@ export const historyPaths = {
       summary: "Revert transactions on every node, or preview a revert",
       description:
         "Reverts the transactions that match all of `transactions`, `by`, `since` and `until`. Later changes by " +
-          "others are preserved. A large revert writes in steps, and stops if the client disconnects. Repeating the " +
-          "request finishes an interrupted revert, and writes nothing if the revert is already complete.",
+        "others are preserved. A large revert writes in steps, and stops if the client disconnects. Repeating the " +
+        "request finishes an interrupted revert, and writes nothing if the revert is already complete.",
       parameters: [BY],
       body: ["Revert"],
-      answers: { "200": answer(
-        "The result of the revert, or its preview in a dry run.", "RevertOutcome", { headers: WRITE_HEADERS }) },
+      answers: {
+        "200": answer("The result of the revert, or its preview in a dry run.", "RevertOutcome", {
+          headers: WRITE_HEADERS,
+        }),
+      },
       problems: ["invalid_parameter", "transaction_not_found", "history_off"],
     }),
   },

@@ -40,7 +40,7 @@ const HEADERS = {
   ETag: "The entry's opaque version. Two nodes return the same ETag exactly when they store and return the same state of the entry.",
   "Concordat-Token":
     "An opaque token that represents all changes this node has seen, including this write. Send it as " +
-      "`Concordat-Wait` to read your writes on another node.",
+    "`Concordat-Wait` to read your writes on another node.",
   "Concordat-Transaction":
     "The ID of the transaction in the history, which `POST /v1/reverts` accepts. It is absent if nothing was recorded.",
   Location: "The path of the entry.",

@@ -44,7 +44,7 @@ export const schemaPaths = {
       summary: "List the kinds of entries with their counts",
       description:
         "An entry's kind is the value of its `kind` attribute. If that attribute is `ordered`, the counts come " +
-          "from its index. Otherwise, each page contains the counts for a subset of the entries.",
+        "from its index. Otherwise, each page contains the counts for a subset of the entries.",
       parameters: [inQuery("cursor", "The `next` value of the previous page, for pagination.")],
       answers: { "200": answer("A page of counts.", "KindPage") },
       problems: ["invalid_cursor", "invalid_parameter"],

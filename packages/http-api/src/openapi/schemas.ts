@@ -136,7 +136,7 @@ export const schemas: OpenapiObject = {
   Value: {
     description:
       "Any JSON value except null. A `set` is an array, a `map` is an object, and a `counter` is a number. The " +
-        "same rules apply recursively to array elements and object properties.",
+      "same rules apply recursively to array elements and object properties.",
     // Client generators cannot express a schema that refers to itself here.
     type: ["string", "number", "boolean", "array", "object"],
     items: {},
@@ -149,7 +149,7 @@ export const schemas: OpenapiObject = {
   Change: {
     description:
       "An update that is valid for the attribute's merge type. A plain value replaces the attribute, and null " +
-        "removes it.",
+      "removes it.",
     anyOf: [
       { type: "null" },
       ref("Value"),
@@ -162,8 +162,8 @@ export const schemas: OpenapiObject = {
       {
         description:
           "An idempotent counter update. `by` is a unique client ID, and `total` is that client's running total. " +
-            "The update may arrive late, twice, or at any node, because only the update with the highest `step` from " +
-            "each client is used.",
+          "The update may arrive late, twice, or at any node, because only the update with the highest `step` from " +
+          "each client is used.",
         ...members(
           { by: { type: "string" }, step: { type: "integer", minimum: 0 }, total: { type: "integer" } },
           "by",
@@ -199,7 +199,7 @@ export const schemas: OpenapiObject = {
         type: "boolean",
         description:
           "When reading an entry as of an earlier time, false if history records are missing. The entry may then " +
-            "have existed at that time.",
+          "have existed at that time.",
       },
       deletedAt: { type: "string", format: "date-time", description: "A UTC timestamp with microseconds." },
     },

@@ -61,7 +61,7 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs 
     const detail = isComplete
       ? `Entry ${uuid} did not exist at ${isoMicros(at.ts)}.`
       : `The history has no record of entry ${uuid} at ${isoMicros(at.ts)}, but some records are missing. The ` +
-          "entry may have existed then.";
+        "entry may have existed then.";
     throw new Problem("entry_not_found", detail, { members: { isComplete } });
   });
 

@@ -76,8 +76,8 @@ export const RevertButton = ({ label, name, filter, areas: written, isSmall }: R
         {plan?.recordsSince !== undefined && (
           <Callout tone="warning">
             The history is complete only since {formatTime(plan.recordsSince)}, but the selection reaches further back.
-            Earlier transactions may be missing and will not be reverted. If the mistake began before that time,
-            recover the affected entries from a backup.
+            Earlier transactions may be missing and will not be reverted. If the mistake began before that time, recover
+            the affected entries from a backup.
           </Callout>
         )}
       </div>
