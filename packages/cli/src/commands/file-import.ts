@@ -164,7 +164,7 @@ export class FileImport {
       ...(isPutBack ? [`${UNEDITED}, so importing it would revert the entries to the exported values:`] : []),
       ...(decision.kind === "imported-before" ? [IMPORTED_BEFORE] : []),
       ...reportLines(tried, { isPlan: true, missing: plan.missing }),
-      ...(tried.badRow ? [`Only the first ${tried.imported} rows of the pipe were checked.`] : []),
+      ...(tried.badRow ? [`Only the first ${tried.imported} rows of the piped input were checked.`] : []),
       `Dry run, so nothing was written. The import would report: ${summaryLine(tried)}`,
     ];
   }

@@ -27,7 +27,9 @@ export const askToRename = async (
     await sendMessage(meeting, { kind: "rename", key, credentials: statements, origin });
     const first = await receiveMessage(meeting).catch(() => undefined);
     if (first === undefined) {
-      throw refused(`${member.origin} runs a version that cannot be renamed remotely. Rename it on its own machine.`);
+      throw refused(
+        `${member.origin} runs a version that does not support remote renaming. Rename the node on its own machine.`,
+      );
     }
     if (first.kind === "refused") throw refused(first.message);
     if (first.kind !== "listening") throw unexpected(first);

@@ -115,7 +115,7 @@ describe("checkMergeKind reports the violated law and a counterexample", () => {
       () => lawOf(lists({ encode: (value) => (value.length === 0 ? [] : ["x".repeat(5_000_000)]) }), [[3]]),
     ],
     ["total", "throws for some values", () => lawOf(numbers({ join: refusing }), NUMBERS)],
-  ])('reports the law "%s" for a merge type that %s', (law, _, run) => {
+  ])('reports a violation of the "%s" law for a merge type that %s', (law, _, run) => {
     const error = run();
     expect(error).toMatchObject({ law });
     expect(error.message).toContain(`violates the "${law}" law`);

@@ -59,7 +59,7 @@ export class BestPositions<T extends Positioned> {
     if (this.#kept.push(match) > 2 * (this.#limit + 1)) this.end();
   }
 
-  /** Returns the position after which no match is needed, or `undefined` if there are not enough matches yet. */
+  /** Returns the position at which the scan can stop, or `undefined` if there are not enough matches yet. */
   end(): OrderPosition | undefined {
     // Request one extra match to determine whether there is another page.
     const { matches } = pageOfMatches(this.#kept, this.query, this.#limit + 1);

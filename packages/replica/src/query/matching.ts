@@ -28,8 +28,8 @@ export const acceptedBy = ({ filter }: ParsedQuery, matches: readonly Match[]): 
  * applied.
  *
  * @param entry must be a whole entry if the query `needsEntries`.
- * @param found the entry's value for the first sort key, as read from an index. It is passed only if it is known to
- * match.
+ * @param found the entry's value for the first sort key, as read from an index. Callers provide this argument only
+ * when the value is known to match the query.
  */
 export const positionInResult = (
   entry: Pick<Entry, "attributes" | "uuid">,

@@ -98,7 +98,7 @@ const keyPartsOf = (rules: KeyLists): Record<string, Record<string, never>> =>
   );
 
 /**
- * Makes the attributes of one kind consistent with each other, since different nodes may have published their rules.
+ * Reconciles the attribute definitions of a kind, because they may have been published by different nodes.
  * Adds any attribute that is part of a key but has no rules. Drops invalid keys, and keeps only the first parent
  * reference.
  */

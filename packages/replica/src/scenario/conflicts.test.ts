@@ -261,7 +261,7 @@ describe("an entry that one node deletes while another modifies it", () => {
     for (const node of nodes) expect(await conflictsOf(node)).toEqual([]);
   });
 
-  test("an update does not conflict with two deletions if one of them had seen it", async () => {
+  test("when an entry is deleted twice, an update causes no conflict if either deletion had seen the update", async () => {
     const uuid = await shared({ title: "first" });
     await apart([a, ({ replica }) => replica.delete(uuid)], [b, titled(uuid, "changed")]);
     await b.replica.delete(uuid);

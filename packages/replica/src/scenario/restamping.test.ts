@@ -274,7 +274,7 @@ describe("two nodes whose clocks were both ahead", () => {
     for (const { clock } of [a, b, c]) clock.advance(YEAR_MS + 1_000);
   };
 
-  test("nodes that share future timestamps keep them, stay in sync, and report how long other nodes will reject them", async () => {
+  test("nodes with the same future-dated changes stay in sync, and report how long others will reject those changes", async () => {
     const uuid = await together();
     const servers = [a, b].map(({ replica }) => replica.serverUuid);
     const untilMicros = Math.max(...[...a.replica.ruv().values()].map(({ seen }) => seen));

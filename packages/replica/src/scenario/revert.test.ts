@@ -338,7 +338,7 @@ describe("an entry that was created more than once", () => {
     expect(await shown(a, page)).toEqual({ title: "of a" });
   });
 
-  it("reverting an entry that was created twice does not subtract an increment that was deleted with one of the instances", async () => {
+  it("if an entry was created twice and one copy was deleted, a revert does not subtract that copy's increment", async () => {
     const { a, b, page } = await createdTwice({ hits: 10 }, { hits: 1 });
     await writeAs(b, "job", (tx) => tx.modify(page, { hits: { increment: 5 } }));
     await b.replica.delete(page);

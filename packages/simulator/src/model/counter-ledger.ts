@@ -20,7 +20,7 @@ export class CounterLedger {
   /** The first contradiction between two totals from the same writer. */
   #contradiction: string | undefined;
 
-  /** Records the totals on one disk. */
+  /** Records the counter totals found in one node's stored entries. */
   note(states: readonly EntryState[]): void {
     for (const [name, row] of rowsOf(states)) {
       const known = this.#rows.get(name);

@@ -68,9 +68,9 @@ const readWholeLog = (log: HistoryLog, entry: HeldEntry): Promise<LeanLog> => {
 };
 
 /**
- * Reads the changes to the given `creations`. Returns `undefined` if they include a restored copy, and other creations
- * of the entry were written during their lifetime. The original creation and all its copies are then needed to
- * determine which of those writes a copy contains.
+ * Reads the recorded changes to the given instances of an entry (`creations`). Returns `undefined` if one of them is a
+ * restored copy, and other instances of the entry were written during their lifetime. The original instance and all its
+ * copies are then needed to determine which of those writes a copy contains.
  */
 const readLifetimeLog = async (
   log: HistoryLog,

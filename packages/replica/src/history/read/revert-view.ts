@@ -12,7 +12,7 @@ interface RevertView {
 /** Caches the revert views for each history log. All steps of a revert share one view. */
 const VIEWS = new WeakMap<HistoryLog, Map<Uuid, RevertView>>();
 
-/** Describes the revert `id`, listing the first `namesMax` transactions that it selected. */
+/** Returns a summary of the revert with the given ID, listing up to `namesMax` of the transactions that it selected. */
 export const revertView = async (log: HistoryLog, id: Uuid, namesMax: number): Promise<RevertView> => {
   const views = VIEWS.get(log) ?? new Map<Uuid, RevertView>();
   const view = views.get(id) ?? (await readRevertView(log, id, namesMax));
