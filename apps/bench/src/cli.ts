@@ -4,13 +4,12 @@ import { compareVersions } from "./against/compare-versions.js";
 import { checkAgainstBaseline, takeBaseline } from "./check.js";
 import type { Measurement } from "./report/measurement.js";
 import { tableHead } from "./report/table.js";
+import { removeExtraCertificates } from "./user-environment.js";
 import { runWorkload } from "./workload/run-workload.js";
 import type { Workload } from "./workload/workload.js";
 import { PEER_WORKLOADS, WORKLOADS } from "./workload/workloads.js";
 
-// Node.js parses these certificates at startup, which would dominate the measured startup time. Few users set this
-// variable.
-delete process.env.NODE_EXTRA_CA_CERTS;
+removeExtraCertificates();
 
 interface Options {
   readonly quick: boolean;

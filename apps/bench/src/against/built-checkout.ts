@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
+import { USER_ENVIRONMENT } from "../user-environment.js";
 
 const BENCHMARK = join("apps", "bench", "dist", "cli.js");
 
@@ -42,5 +43,9 @@ const build = (commit: string, directory: string): void => {
   git("clone", "--quiet", "--shared", "--no-checkout", git("rev-parse", "--show-toplevel"), directory);
   git("-C", directory, "checkout", "--quiet", "--detach", commit);
   // The other version's `bench` script installs the dependencies and builds the code before it runs anything.
-  execFileSync("npm", ["run", "bench", "--", "--help"], { cwd: directory, stdio: ["ignore", "ignore", "inherit"] });
+  execFileSync("npm", ["run", "bench", "--", "--help"], {
+    cwd: directory,
+    env: USER_ENVIRONMENT,
+    stdio: ["ignore", "ignore", "inherit"],
+  });
 };

@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { median } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
+import { USER_ENVIRONMENT } from "../user-environment.js";
 import type { OrderFigures } from "./measure-orders.js";
 
 /** The maximum CPU time for each job after warm-up, as a multiple of SQLite's CPU time. */
@@ -67,6 +68,9 @@ const installed = (): string => {
   if (existsSync(join(folder, "node_modules", "better-sqlite3"))) return folder;
   mkdirSync(folder, { recursive: true });
   process.stderr.write("Installing better-sqlite3. This may take a few minutes.\n");
-  execFileSync("npm", ["install", "--prefix", folder, "better-sqlite3@12"], { stdio: ["ignore", "ignore", "inherit"] });
+  execFileSync("npm", ["install", "--prefix", folder, "better-sqlite3@12"], {
+    env: USER_ENVIRONMENT,
+    stdio: ["ignore", "ignore", "inherit"],
+  });
   return folder;
 };
