@@ -16,10 +16,8 @@ import type { SpreadDialling } from "./spread-dialling.js";
 export const dialWith =
   (certificates: NodeCertificates, calls: Calls, dialling: SpreadDialling): Dial =>
   ({ origin }, signal) => {
-    if (isCaller(origin)) {
-      const deadline = AbortSignal.timeout(DEFAULT_LIMITS.handshakeTimeoutMs);
-      return calls.next(origin.text, AbortSignal.any([signal, deadline]));
-    }
+    if (isCaller(origin))
+      return calls.next(origin.text, signal, AbortSignal.timeout(DEFAULT_LIMITS.handshakeTimeoutMs));
     return dialling.dial(origin.text, signal, (queueTimeoutMs) => {
       const pins = [...certificates.partners.accepted(origin.text).values()];
       return connectTo(origin, { certificates, pins, queueTimeoutMs, signal, supplies: false });

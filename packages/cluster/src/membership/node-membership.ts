@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { setMaxListeners } from "node:events";
 import {
   type Config,
   isCaller,
@@ -101,6 +102,8 @@ export class NodeMembership {
     extras: StoredExtras,
     keeper: OriginKeeper | undefined,
   ) {
+    // Every connection attempt in progress listens to this signal.
+    setMaxListeners(0, this.#stopping.signal);
     this.#keeper = keeper;
     this.#origin = replication.origin;
     this.#fileConfig = replication;
@@ -322,10 +325,12 @@ export class NodeMembership {
     };
   }
 
-  async #connect(text: string, signal = this.#stopping.signal, isPatient = false): Promise<Meeting> {
+  async #connect(text: string, signal?: AbortSignal, isPatient = false): Promise<Meeting> {
     const parsed = parseOrigin(text);
     if (!parsed.ok) throw new TypeError(`${text} is not a valid origin: ${parsed.reason}.`);
-    const stop = AbortSignal.any([signal, this.#stopping.signal]);
+    // `AbortSignal.any` leaves a reference in each source signal, so routine meetings must not use it. The references
+    // would accumulate for as long as the node runs.
+    const stop = signal ? AbortSignal.any([signal, this.#stopping.signal]) : this.#stopping.signal;
     // A site uses the normal timeouts, because giving up early has no benefit, and its hub may be busy with many other
     // sites.
     const routine = this.service.site ? DEFAULT_LIMITS : MEETING_LIMITS;

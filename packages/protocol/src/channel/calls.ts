@@ -46,22 +46,27 @@ export class Calls {
     first.then(forget, forget);
   }
 
-  /** Returns the next connection from `partner`. Waits until one arrives or `signal` aborts. */
-  next(partner: string, signal: AbortSignal): Promise<Channel> {
+  /**
+   * Returns the next connection from `partner`. Waits until one arrives, or until `signal` or `deadline` aborts.
+   *
+   * Pass a deadline separately instead of combining the signals with `AbortSignal.any`. On Node.js 20, a timeout signal
+   * that only a combined signal refers to can be garbage-collected, and then never aborts.
+   */
+  next(partner: string, signal: AbortSignal, deadline?: AbortSignal): Promise<Channel> {
     const waiting = this.#waiting.get(partner);
     this.#waiting.delete(partner);
     if (waiting !== undefined) return Promise.resolve(this.#use(waiting));
     return new Promise((resolve, reject) => {
       const settle = (act: () => void): void => {
         removeFrom(this.#takers, partner, take);
-        signal.removeEventListener("abort", giveUp);
+        for (const one of [signal, deadline]) one?.removeEventListener("abort", giveUp);
         act();
       };
       const giveUp = (): void => settle(() => reject(notCalled(partner)));
       const take = (channel: Channel): void => settle(() => resolve(this.#use(channel)));
       addTo(this.#takers, partner, take);
-      signal.addEventListener("abort", giveUp);
-      if (signal.aborted) giveUp();
+      for (const one of [signal, deadline]) one?.addEventListener("abort", giveUp);
+      if (signal.aborted || deadline?.aborted) giveUp();
     });
   }
 

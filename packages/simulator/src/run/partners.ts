@@ -45,7 +45,7 @@ const nextCall = async ({ calls, clock }: NodeProcess, origin: string, signal: A
   const deadline = new AbortController();
   void clock.sleep(SETTINGS.deadlines.handshakeMs, found.signal).then(() => deadline.abort());
   try {
-    return await calls.next(origin, AbortSignal.any([signal, deadline.signal]));
+    return await calls.next(origin, signal, deadline.signal);
   } finally {
     found.abort();
   }
