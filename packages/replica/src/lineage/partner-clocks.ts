@@ -29,8 +29,16 @@ export class PartnerClocks {
    * hello message yet.
    */
   of(origin: string): number | undefined {
-    const offset = this.#offsets.get(origin);
-    return offset === undefined ? undefined : offset + this.#monotonicMicros();
+    return this.#timeAt(this.#offsets.get(origin));
+  }
+
+  /**
+   * Returns a function that estimates the current time of a partner that has just sent a hello message. The function
+   * keeps working if the partner is removed, because a removed partner's connection may stay open.
+   */
+  follow(origin: string): () => number | undefined {
+    const offsetAtHello = this.#offsets.get(origin);
+    return () => this.#timeAt(this.#offsets.get(origin) ?? offsetAtHello);
   }
 
   trustedMicros(): number[] {
@@ -39,6 +47,10 @@ export class PartnerClocks {
 
   allMicros(): number[] {
     return [...this.#offsets.values()].map((offset) => offset + this.#monotonicMicros());
+  }
+
+  #timeAt(offset: number | undefined): number | undefined {
+    return offset === undefined ? undefined : offset + this.#monotonicMicros();
   }
 
   #monotonicMicros(): number {

@@ -43,6 +43,11 @@ export interface Renewal {
    * is given, no other node has any of the moved changes, and no change has the time `after`.
    */
   readonly timeOf?: ((ts: number) => number) | undefined;
+  /**
+   * The time at which each writer ends, in microseconds, if timestamps are corrected. A writer's final counter totals
+   * get this time, and the writer's version vector row is rewound to it. The default is `after`.
+   */
+  readonly cutoffs?: ReadonlyMap<ServerUuid, number>;
   /** The writers whose changes move to the new server UUID, in the order in which they wrote. */
   readonly writers: readonly ServerUuid[];
   /**
@@ -80,9 +85,10 @@ export const renewServer = async (database: Database, renewal: Renewal): Promise
   };
   const withdrawn = new Map(database.withdrawn);
   for (const from of row.seen > after ? writers : []) {
-    builder.setRow(from, await rowUntil(database, from, { after, knownUntil }));
-    builder.addOperations([withdrawnOperation(from, after)]);
-    withdrawn.set(from, after);
+    const cutoff = cutoffOf(renewal, from);
+    builder.setRow(from, await rowUntil(database, from, { after: cutoff, knownUntil: Math.min(knownUntil, cutoff) }));
+    builder.addOperations([withdrawnOperation(from, cutoff)]);
+    withdrawn.set(from, cutoff);
   }
   if (row.seen > after) builder.addOperations(await removalsOf(store, SPACES.cursor));
   if (isGuess) unclaimOthers(builder, writers, after);
@@ -93,7 +99,7 @@ export const renewServer = async (database: Database, renewal: Renewal): Promise
   const purged = row.purged > after ? timed(row.purged) : 0;
   const seen = timed(row.seen);
   if (timeOf) builder.resetClock(seen);
-  if (!renewal.isFork) builder.limitUncovered(writers, after);
+  if (!renewal.isFork) builder.limitUncovered(new Map(writers.map((one) => [one, cutoffOf(renewal, one)])));
   if (moved > 0 || purged > 0) {
     const first = firstOwnRow(database, to, { sinceMicros: timed(after + 1), seen });
     builder.setRow(to, { ...first.row, purged });
@@ -108,9 +114,11 @@ export const renewServer = async (database: Database, renewal: Renewal): Promise
   return { renamed: Object.assign(database.renamed(to, withdrawn), { inherited }), entries: moved };
 };
 
+const cutoffOf = ({ after, cutoffs }: Renewal, writer: ServerUuid): number => cutoffs?.get(writer) ?? after;
+
 /**
- * Moves the changes after the fork point to the new server UUID. The returned `knownUntil` is earlier than the fork
- * point if a counter's value at that point is unknown.
+ * Moves the changes after the fork point to the new server UUID. If a counter's value at the fork point is unknown, the
+ * returned `knownUntil` is the latest time at which it is known.
  */
 const reannounce = async (
   batch: WriteBatch,
@@ -136,7 +144,9 @@ const reannounce = async (
   const restored = new Set<Uuid>();
   const records = new RecordRestamping();
   let moved = 0;
-  let knownUntil = how.after;
+  let knownUntil = Number.POSITIVE_INFINITY;
+  // The causal contexts of the moved changes must not name a time beyond any writer's rewound version vector row.
+  const earliestCutoff = Math.min(...writers.map((writer) => cutoffOf(renewal, writer)));
   await withSnapshot(database.store, async (snapshot) => {
     const { sequence } = database.state.head;
     for await (const rows of feedPagesBetween(snapshot, forkCommit?.sequence ?? 0, sequence)) {
@@ -146,22 +156,20 @@ const reannounce = async (
         let state = before;
         for (const [at, from] of writers.entries()) {
           const baseOf = (attribute: string): CounterBase | undefined => {
-            if (isAhead) {
-              const kept = from === first ? before.attributes.get(attribute)?.counter?.totals.get(from) : undefined;
-              return endedBase(before, how.after, kept);
-            }
+            if (isAhead) return endedBase(before, attribute, from, cutoffOf(renewal, from));
             // Every writer after the first started after the fork point, so its counter base is empty.
             return from === first ? baseUntil(bases(before.uuid, attribute), how.after) : emptyBase(how.after);
           };
           const one = {
             ...how,
+            after: earliestCutoff,
             from,
             earlier: writers.slice(0, at),
             namedValueOf,
             isOfOtherHistory: otherTimes.get(from),
           };
           state = reannouncedEntry(state, { ...one, baseOf: (name) => counted(baseOf(name)) }) ?? state;
-          for (const attribute of splitCounters(before, one))
+          for (const attribute of isAhead ? [] : splitCounters(before, one))
             knownUntil = Math.min(knownUntil, baseOf(attribute)?.until ?? before.createdAt.ts - 1);
         }
         if (state === before) continue;
@@ -176,9 +184,9 @@ const reannounce = async (
     }
   });
   await batch.load([...restored]);
+  const movedChanges = { to: how.to, writers, changeOf, cutoffOf: (writer: ServerUuid) => cutoffOf(renewal, writer) };
   for (const uuid of restored)
-    for (const copy of withReannouncedCounters(batch.creationsOf(uuid), { ...how, writers, changeOf }))
-      batch.stage(copy);
+    for (const copy of withReannouncedCounters(batch.creationsOf(uuid), movedChanges)) batch.stage(copy);
   return { moved, knownUntil };
 };
 
@@ -187,15 +195,19 @@ const baseUntil = (base: CounterBase | undefined, after: number): CounterBase | 
   base && base.total.ts <= after ? base : undefined;
 
 /**
- * Returns the counter base to use when correcting timestamps. Other nodes may have any of the former UUID's earlier
- * totals, so a final total with the time `after` is written to supersede those totals. The amounts that stay with the
- * former UUID are counted only once, even if a copy of this disk also corrects its timestamps.
- *
- * @param kept the amounts that stay with the former UUID. By default, the whole count moves to the new UUID.
+ * Returns the counter base to use when correcting timestamps. Other nodes may have any of the writer's earlier totals,
+ * so a final total with the time `cutoff` is written to supersede those totals. The whole amount stays with the writer,
+ * so that it is counted only once, even if a copy of this disk also corrects its timestamps. If the entry's creation
+ * moves too, there is no base.
  */
-const endedBase = ({ createdAt }: EntryState, after: number, kept?: CounterTotal): CounterBase | undefined => {
-  const { increments = 0, decrements = 0 } = kept ?? {};
-  return createdAt.ts > after ? undefined : { total: { ts: after, increments, decrements }, until: after };
+const endedBase = (
+  { attributes, createdAt }: EntryState,
+  attribute: string,
+  writer: ServerUuid,
+  cutoff: number,
+): CounterBase | undefined => {
+  const { increments = 0, decrements = 0 } = attributes.get(attribute)?.counter?.totals.get(writer) ?? {};
+  return createdAt.ts > cutoff ? undefined : { total: { ts: cutoff, increments, decrements }, until: cutoff };
 };
 
 const emptyBase = (until: number): CounterBase => ({ total: { ts: 0, increments: 0, decrements: 0 }, until });

@@ -89,11 +89,11 @@ export class Restamping {
    * Records that local changes are being sent to a partner. If the partner's clock or version vector would accept the
    * changes, they are treated as shared even if the partner never confirms them.
    */
-  observeSupplied(origin: string, database: Database, latestMicros: number, ruv: Ruv): void {
+  observeSupplied(partnerClockMicros: number | undefined, database: Database, latestMicros: number, ruv: Ruv): void {
     const ownMicros = Math.max(latestMicros, newestInherited(database));
-    const { live, partnerClocks } = this.context;
+    const { live } = this.context;
     const { clockErrorMicrosMax, writesAheadMicrosMax } = REPLICA_LIMITS;
-    const clockMicros = partnerClocks.of(origin) ?? Number.POSITIVE_INFINITY;
+    const clockMicros = partnerClockMicros ?? Number.POSITIVE_INFINITY;
     const byItsClock = clockMicros + live().clockSkewMaxMs * 1_000 + clockErrorMicrosMax;
     const isAccepted = ownMicros <= byItsClock || ownMicros <= newestSeen(ruv) + writesAheadMicrosMax;
     if (isAccepted) database.agreements.observeShared(ownMicros);
@@ -186,14 +186,21 @@ export class Restamping {
       return false;
     }
     const { countedSinceMicros, newestOtherMicros, times } = changes;
-    // A clone of this disk may correct the same writer's timestamps. Whichever disk has more of the writer's commits
-    // must get the later `after` time. Partners then request the counter totals from the node with that disk,
-    // regardless of which of the two nodes they connect to first.
-    const commits = await countCommitsAfter(current, from, lastMicros);
-    const after = Math.max(lastMicros, countedSinceMicros) + Math.max(1, commits);
-    const first = Math.max(Math.max(newestOtherMicros, othersMicros) + 2, after + 1, nowMicros - times.length + 1);
+    // A clone of this disk may correct the same writers' timestamps. For each writer, the disk that has more of the
+    // writer's commits must get the later cutoff. Partners then request that writer's counter totals from the node with
+    // that disk, regardless of which of the two nodes they connect to first.
+    const cutoffs = new Map<ServerUuid, number>();
+    for (const writer of writers) {
+      const commits = await countCommitsAfter(current, writer, lastMicros);
+      cutoffs.set(writer, Math.max(lastMicros, countedSinceMicros.get(writer) ?? 0) + Math.max(1, commits));
+    }
+    const first = Math.max(
+      Math.max(newestOtherMicros, othersMicros) + 2,
+      Math.max(...cutoffs.values()) + 1,
+      nowMicros - times.length + 1,
+    );
     const timeOf = (ts: number): number => first + firstIndex(times, (one) => one < ts);
-    const renewal = { after, isGuess: false, timeOf, writers };
+    const renewal = { after: cutoffs.get(from) as number, cutoffs, isGuess: false, timeOf, writers };
     const { renamed, entries } = await renewServer(current, renewal);
     const to = renamed.serverUuid;
     served.rename(renamed);
@@ -217,10 +224,10 @@ interface ChangesAhead {
   /** The newest timestamp that is not in the future. */
   readonly newestOtherMicros: number;
   /**
-   * The creation time of the newest entry with a future-dated counter change by the first writer. Entries whose
-   * creation is itself future-dated are ignored. The writer's final total must not precede this time.
+   * For each writer, the creation time of the newest entry in which that writer has a future-dated counter change.
+   * Entries whose creation is itself future-dated are ignored. The writer's final totals must not precede this time.
    */
-  readonly countedSinceMicros: number;
+  readonly countedSinceMicros: ReadonlyMap<ServerUuid, number>;
 }
 
 /**
@@ -236,13 +243,13 @@ const changesAhead = async (
   for (const writer of writers) if (!(await endsWithOwnCommit(database, writer))) return undefined;
   const times: number[] = [];
   let newestOtherMicros = 0;
-  let countedSinceMicros = 0;
+  const countedSinceMicros = new Map<ServerUuid, number>();
   // Scan all entries, because the feed does not include entries that were copied by a refresh.
   for await (const rows of pagesIn(database.store, ALL_ENTRIES)) {
     const states = rows.map(({ value }) => stateOf(database, value));
-    for (const state of states)
-      if (state.createdAt.ts <= limitMicros && hasCountedAfter(state, writers[0] as ServerUuid, limitMicros))
-        countedSinceMicros = Math.max(countedSinceMicros, state.createdAt.ts);
+    for (const state of states.filter(({ createdAt }) => createdAt.ts <= limitMicros))
+      for (const writer of writersCountingAfter(state, limitMicros))
+        countedSinceMicros.set(writer, Math.max(countedSinceMicros.get(writer) ?? 0, state.createdAt.ts));
     for (const { changeId, context } of states.flatMap((state) => [...causalChangesOf(state)])) {
       const isOwn = writers.includes(changeId.server);
       for (const [server, known] of context)
@@ -256,5 +263,8 @@ const changesAhead = async (
   return { times: sorted.filter((ts, index) => ts !== sorted[index - 1]), newestOtherMicros, countedSinceMicros };
 };
 
-const hasCountedAfter = ({ attributes }: EntryState, writer: ServerUuid, micros: number): boolean =>
-  [...attributes.values()].some(({ counter }) => (counter?.totals.get(writer)?.ts ?? 0) > micros);
+/** Yields the writers that changed one of the entry's counters after `micros`. */
+function* writersCountingAfter({ attributes }: EntryState, micros: number): Generator<ServerUuid> {
+  for (const { counter } of attributes.values())
+    for (const [writer, { ts }] of counter?.totals ?? []) if (ts > micros) yield writer;
+}

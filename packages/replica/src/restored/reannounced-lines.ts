@@ -15,8 +15,8 @@ import { isCopy } from "./line-note.js";
 /** Describes the changes that have moved to a new server UUID, after a fork or a timestamp correction. */
 export interface MovedChanges {
   readonly writers: readonly ServerUuid[];
-  /** The cutoff time, in microseconds. All later changes by `writers` have moved. */
-  readonly after: number;
+  /** Returns the cutoff time of one of the `writers`, in microseconds. All of its later changes have moved. */
+  readonly cutoffOf: (writer: ServerUuid) => number;
   readonly to: ServerUuid;
   /** Returns the new ID of a change, or its existing ID if the change has not moved. */
   readonly changeOf: (changeId: ChangeId) => ChangeId;
@@ -65,12 +65,14 @@ const withMovedTotals = (
   rows: Rows,
   attribute: string,
   creations: readonly EntryState[],
-  { writers, after, to }: MovedChanges,
+  { writers, cutoffOf, to }: MovedChanges,
 ): Rows => {
   const split: Rows = new Map(rows);
   for (const [key, [step, amount]] of rows) {
     const row = parseMemberRowKey(key);
-    if (row === undefined || step <= after || !writers.includes(row.server)) continue;
+    if (row === undefined || !writers.includes(row.server)) continue;
+    const after = cutoffOf(row.server);
+    if (step <= after) continue;
     const member = creations.find(({ createdAt }) => creationKeyOf(createdAt) === row.member);
     const totals = member?.attributes.get(attribute)?.counter?.totals;
     const kept = totals?.get(row.server);

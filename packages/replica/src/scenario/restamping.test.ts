@@ -9,7 +9,7 @@ import type { Uuid } from "@concordat/crdt";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { localTimeText } from "../runtime/local-time.js";
 import { backupOf, inPieces } from "../testing/backups.js";
-import { cloneOf, goBack, photographDisk, photographDiskAlone } from "../testing/disks.js";
+import { cloneOf, goBack, photographDisk, photographDiskAlone, reboot } from "../testing/disks.js";
 import { becomes, eventually, refused, statusOf } from "../testing/links.js";
 import { manualClock } from "../testing/manual-clock.js";
 import {
@@ -241,6 +241,67 @@ test.each(["the copy", "the original"])(
   },
 );
 
+describe.each(["the copy", "the original"])(
+  "a disk that was rebooted while its clock was ahead (%s first)",
+  (first) => {
+    // The number of increments that the original and the copy each make after the disk is copied.
+    test.each([
+      [0, 0],
+      [1, 0],
+      [1, 1],
+      [1, 5],
+    ])("counts each increment once after it is cloned, with %i and %i further increments", async (ours, theirs) => {
+      const own = await a.replica.create({ hits: 0 });
+      for (const { clock } of [a, b, c]) clock.advance(1_000);
+      const newer = await b.replica.create({ hits: 0 });
+      await heal([a, b, c]);
+      const count = async ({ replica }: TestNode, uuid: Uuid, increment: number, times = 1) => {
+        for (let done = 0; done < times; done += 1) await replica.modify(uuid, { hits: { increment } });
+      };
+      const copy = await whileAhead(a, async () => {
+        await count(a, own, 10_000, 3);
+        await reboot(a);
+        await count(a, newer, 1_000);
+        await reboot(a);
+        for (const uuid of [own, newer]) await count(a, uuid, 100);
+        const clone = await cloneOf(await photographDiskAlone(a), a, "copy");
+        await count(a, own, 10, ours);
+        await count(clone, own, 1, theirs);
+        return clone;
+      });
+
+      for (const node of first === "the copy" ? [copy, a] : [a, copy]) await pullOnce(b, node);
+      await heal([a, b, c, copy]);
+
+      for (const node of [a, b, c, copy]) {
+        expect(await shown(node, own), node.name).toEqual({ hits: 30_100 + 10 * ours + theirs });
+        expect(await shown(node, newer), node.name).toEqual({ hits: 1_100 });
+      }
+      await expectConverged([a, copy]);
+      await closeAll([copy]);
+    });
+  },
+);
+
+test("a disk that is rolled back to future-dated increments from several boots counts each increment once", async () => {
+  const uuid = await a.replica.create({ hits: 0 });
+  await heal([a, b, c]);
+  const photograph = await whileAhead(a, async () => {
+    await a.replica.modify(uuid, { hits: { increment: 100 } });
+    await reboot(a);
+    await a.replica.modify(uuid, { hits: { increment: 10 } });
+    const taken = await photographDiskAlone(a);
+    await a.replica.modify(uuid, { hits: { increment: 1 } });
+    return taken;
+  });
+  await heal([a, b, c]);
+
+  a = await goBack(a, photograph);
+  await heal([a, b, c]);
+
+  for (const node of [a, b, c]) expect(await shown(node, uuid), node.name).toEqual({ hits: 111 });
+});
+
 test("a node that created its domain while its clock was ahead accepts its first partner immediately", async () => {
   const clock = manualClock(1_700_000_000_000_000 + YEAR_MICROS);
   const alone = { ...(await testNode("alone", { clock })), clock };
@@ -316,6 +377,39 @@ describe("two nodes whose clocks were both ahead", () => {
     for (const node of [a, b, c]) expect(await shown(node, uuid)).toEqual({ hits: 2 });
   });
 });
+
+test.each([
+  ["rejected", 0, true],
+  ["accepted", YEAR_MICROS, false],
+])(
+  "a node that removes a connected partner still knows that the partner has %s its future timestamps",
+  async (_, partnerAheadMicros, isCorrected) => {
+    const server = a.replica.serverUuid;
+    a.clock.micros += partnerAheadMicros;
+    b.clock.micros += partnerAheadMicros;
+    a.replica.setPartners([partner(a, b, { connect: refused })]);
+    b.replica.setPartners([partner(b, a)]);
+    await becomes(b, a, "in-sync");
+    a.replica.setPartners([]);
+    const uuid = await whileAhead(
+      a,
+      async () => {
+        const created = await a.replica.create({ title: "of next year" });
+        if (isCorrected) await becomes(b, a, "clock-skew");
+        else await b.replica.waitFor(a.replica.token());
+        b.replica.setPartners([]);
+        return created;
+      },
+      YEAR_MICROS - partnerAheadMicros,
+    );
+    for (const { clock } of [a, b]) clock.micros -= partnerAheadMicros;
+    await pullOnce(a, c);
+    expect(a.replica.serverUuid !== server).toBe(isCorrected);
+    if (!isCorrected) for (const { clock } of [a, b, c]) clock.advance(YEAR_MS + 1_000);
+    await heal([a, b, c]);
+    expect(await shown(c, uuid)).toEqual({ title: "of next year" });
+  },
+);
 
 test("a clock reset to 2020 by a dead battery causes no restamping, and the node reports the skew", async () => {
   const uuid = await a.replica.create({ title: "of today" });

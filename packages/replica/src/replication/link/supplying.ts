@@ -112,7 +112,7 @@ export class Supplying {
   }
 
   async #serve(channel: Channel): Promise<void> {
-    const { heal, limits, links, log, onHello, restamping, storageFailures } = this.context;
+    const { heal, limits, links, log, onHello, partnerClocks, restamping, storageFailures } = this.context;
     const { partner } = channel;
     const site = links.get(partner)?.site;
     const stop = new AbortController();
@@ -130,6 +130,7 @@ export class Supplying {
       const saidCannotStore = hello.features.includes(CANNOT_STORE_FEATURE);
       const consumer = await exchangeHello(conversation, hello, receiving);
       onHello(channel, consumer, false);
+      const partnerClockMicros = partnerClocks.follow(partner);
       if (wasPaused || links.isPaused(partner)) throw paused();
       this.#serving.add(channel);
       await new SupplierSession({
@@ -150,7 +151,7 @@ export class Supplying {
             links.get(partner)?.observeShownFork(evidence);
         },
         onSupplied: (ownMicros, ruv) => {
-          if (!links.mayOnlyRead(partner)) restamping.observeSupplied(partner, database, ownMicros, ruv);
+          if (!links.mayOnlyRead(partner)) restamping.observeSupplied(partnerClockMicros(), database, ownMicros, ruv);
         },
       }).run();
     } catch (error) {
