@@ -103,8 +103,7 @@ const notResolvedBy = ({ id, resolutions, losers }: Conflict, action: string, lo
   const known = losers[loser]
     ? `Conflict ${id} cannot be resolved with ${action}. Use one of: ${resolutions.join(", ")}.`
     : `Conflict ${id} has no losing value at index ${loser}. The index must be from 0 to ${losers.length - 1}.`;
-  const byWriting =
-    `Conflict ${id} can only be resolved by writing to the entry. ` + "See the conflict's message for details.";
+  const byWriting = `Conflict ${id} can only be resolved by writing to the entry. See the conflict's message for details.`;
   return new ReplicaError("invalid_change", resolutions.length === 0 ? byWriting : known);
 };
 
