@@ -105,6 +105,33 @@ test("after a rejoin, an offline write is visible on all nodes, even if one node
   await expectEqual();
 });
 
+test("if a rewritten value wins over a later value in another creation, all nodes list the later value as a conflict", async () => {
+  const [a, b, c] = await begin();
+  const uuid = "00000000-0000-4000-8000-000000000013" as Uuid;
+  const other = await b.replica.create({ title: "to be removed" });
+  await heal(nodes);
+  await c.replica.create({}, { uuid });
+  await pullOnce(b, c);
+  pass(1_000);
+  await c.replica.modify(uuid, { title: "earlier" });
+  pass(1_000);
+  await a.replica.create({ title: "later" }, { uuid });
+  pass(1_000);
+  await b.replica.modify(other, { title: undefined });
+  await both(a, b);
+  await both(a, b);
+  pass(3 * WEEK_MS);
+  expect(await b.replica.purge()).toMatchObject({ kind: "purged", entries: 1 });
+  await pullOnce(c, b);
+  await heal(nodes);
+  for (const node of nodes) {
+    expect(await shownAt(node, uuid)).toEqual({ title: "earlier" });
+    const { conflicts } = await node.replica.conflicts();
+    expect(conflicts).toMatchObject([{ uuid, attribute: "title", losers: [{ value: "later" }] }]);
+  }
+  await expectEqual();
+});
+
 test("two nodes can rejoin when each has missed deletions that the other has purged", async () => {
   const [a, b, c] = await begin();
   const [one, two, three] = (await createEntries(a, 12)) as [Uuid, Uuid, Uuid];

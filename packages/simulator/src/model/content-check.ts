@@ -21,6 +21,7 @@ export const contentProblems = ({ entries, ruv }: ShownContent, history: History
   const claimed: Claimed = {
     isCertain: (change) => (!change.mayBeMissing || change.isWholeIfCovered === true) && claims(ruv, change),
     isPurged: ({ server, ts }) => (ruv.get(server)?.purged ?? 0) >= ts,
+    rewrittenAfterMicros: history.rewrittenAfterMicros,
   };
   const live = new Map<string, Entry>();
   for (const entry of entries) {

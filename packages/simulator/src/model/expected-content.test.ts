@@ -38,6 +38,18 @@ test("a purged removal hides only the writes that its writer had seen", () => {
   expect(whyNotShown(undefined, writes, purged)).toBeUndefined();
 });
 
+test("an older value may win in a UUID with several creations only if a rejoin could have rewritten it", () => {
+  const rejoined = { ...claimed, hasSeveral: true, rewrittenAfterMicros: 2 };
+  const [older, newer] = [at(1, title("a")), at(2, title("b"))];
+  const known = { ruv: new Map([["server-1" as ServerUuid, { seen: 1, purged: 0, lineage: NO_LINEAGE }]]) };
+  const replacing = { ...newer, change: { ...newer.change, before: { ...known, early: new Set<string>() } } };
+  expect(whyNotShown("a", [older, newer], rejoined)).toBeUndefined();
+  expect(whyNotShown("a", [older, replacing], rejoined)).toContain("the newest write was");
+  expect(whyNotShown("a", [older, newer], { ...rejoined, rewrittenAfterMicros: 1 })).toContain("the newest write was");
+  expect(whyNotShown("a", [older, newer], { ...rejoined, hasSeveral: false })).toContain("the newest write was");
+  expect(whyNotShown(undefined, [older, newer], rejoined)).toContain("the newest write was");
+});
+
 test("each element of a set is checked separately", () => {
   const writes = [
     at(1, { kind: "set", present: ["x", "y"], absent: [] }),

@@ -25,6 +25,8 @@ export interface Claimed {
    * its writer had seen in the same instance of the entry, and this model cannot decide which value is visible instead.
    */
   readonly hasSeveral?: boolean;
+  /** A rejoin may have rewritten values with a timestamp just after this time, in microseconds. */
+  readonly rewrittenAfterMicros?: number;
 }
 
 /** A counter is not checked if it has more than this many possible sums. */
@@ -181,8 +183,25 @@ const whyNotNewest = (
   );
   if (couldWin) return undefined;
   if (mayBeRemoved(undefined, writes, newest, claimed)) return undefined;
+  if (newest && mayWinByRejoin(shown, writes, newest, claimed)) return undefined;
   if (leftByPurges(undefined, writes, claimed).some((left) => !whyNotNewest(shown, left, claimed))) return undefined;
   return `has the value ${name}, but the newest write was ${newest ? `${valueName(newest.value)} at ${newest.change.ts}` : "none"}`;
+};
+
+/**
+ * For a UUID that was created several times, returns whether a rejoin may have rewritten `shown` with a later timestamp
+ * than the `newest` write. That is possible only if nobody has replaced `shown`, so that the two writes are concurrent.
+ */
+const mayWinByRejoin = (
+  shown: Value | undefined,
+  writes: readonly Write<Value | undefined>[],
+  newest: Write<Value | undefined>,
+  { hasSeveral, isCertain, rewrittenAfterMicros = 0 }: Claimed,
+): boolean => {
+  if (!hasSeveral || shown === undefined || newest.change.ts > rewrittenAfterMicros) return false;
+  const isReplaced = (write: RecordedChange): boolean =>
+    writes.some(({ change }) => change !== write && isCertain(change) && isKnownTo(change, write));
+  return writes.some(({ change, value }) => valueName(value) === valueName(shown) && !isReplaced(change));
 };
 
 const whyNotElements = (

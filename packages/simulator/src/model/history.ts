@@ -155,6 +155,18 @@ export class History {
   /** The entries that a revert may have written or deleted. Reverts are not recorded either. */
   readonly reverted = new Set<string>();
 
+  /**
+   * The newest timestamp that any node had purged when a rejoin began, in microseconds. A rejoin may rewrite a value
+   * with the next timestamp.
+   */
+  rewrittenAfterMicros = 0;
+
+  /** Records that a rejoin has begun while the nodes had the version vectors `ruvs`. */
+  noteRejoin(ruvs: readonly Ruv[]): void {
+    for (const ruv of ruvs)
+      for (const [, { purged }] of ruv) this.rewrittenAfterMicros = Math.max(this.rewrittenAfterMicros, purged);
+  }
+
   noteReverted(uuid: string): void {
     this.reverted.add(uuid);
     this.settled.add(uuid);

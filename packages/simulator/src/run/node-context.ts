@@ -45,7 +45,10 @@ export const nodeContext = (world: World): NodeContext => ({
   },
   onHealed: (...fork) => noteHealedFork(world, ...fork),
   onRestamped: (server, afterMicros) => world.restamped(server, afterMicros),
-  onRejoin: () => world.count("rejoined"),
+  onRejoin: () => {
+    world.count("rejoined");
+    world.history.noteRejoin(world.nodes.map(({ ruv }) => ruv));
+  },
   onRollbackDetected: (at) => noteDetectedRollback(world, at),
   onDiskFault: (at, fault) => {
     world.count(fault);
