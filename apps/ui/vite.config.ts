@@ -1,7 +1,9 @@
 import { defineConfig } from "vite";
+import { sourceAliases } from "../../scripts/bundle/workspace-sources.mjs";
 
 export default defineConfig({
   root: "src",
+  resolve: { alias: sourceAliases },
   // The base path of the web UI is a secret that is chosen at run time, so all URLs are relative.
   base: "./",
   build: {

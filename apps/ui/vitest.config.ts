@@ -1,3 +1,6 @@
 import { defineConfig } from "vitest/config";
+import { sourceAliases } from "../../scripts/bundle/workspace-sources.mjs";
 
-export default defineConfig({ test: { env: { TZ: "UTC" }, include: ["src/**/*.test.ts", "test/**/*.test.ts"] } });
+export default defineConfig({
+  test: { alias: sourceAliases, env: { TZ: "UTC" }, include: ["src/**/*.test.ts", "test/**/*.test.ts"] },
+});

@@ -10,7 +10,7 @@ import { declare } from "../../scripts/bundle/declarations.mjs";
 import { importedBuiltins } from "../../scripts/bundle/imported-builtins.mjs";
 import { nodeCheck } from "../../scripts/bundle/refuse-old-node.mjs";
 import { noticesOf } from "../../scripts/bundle/third-party-notices.mjs";
-import { root, sources, workspaceSources } from "../../scripts/bundle/workspace-sources.mjs";
+import { root, workspaceSources } from "../../scripts/bundle/workspace-sources.mjs";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
 const dist = join(here, "dist");
@@ -66,11 +66,9 @@ const copyWebUi = async () => {
   const page = join(root, "apps/ui/dist/static/ui");
   if (!existsSync(page)) {
     const ui = join(root, "apps/ui");
-    const alias = [...sources].map(([name, file]) => ({ find: new RegExp(`^${name}$`), replacement: file }));
     await buildPage({
       configFile: join(ui, "vite.config.ts"),
       root: join(ui, "src"),
-      resolve: { alias },
       logLevel: "warn",
     });
   }
