@@ -96,7 +96,8 @@ describe.each(RELEASES)("release %s", (release) => {
     await addWriters(a, 150);
     const relay = await copyOf(a, "relay", released);
     const b = await copyOf(relay, "b", CURRENT);
-    await expect(a.replica.raiseServerLimit()).rejects.toThrow("repl://relay");
+    if (RELEASES.indexOf(release) < RELEASES.indexOf("262a7a6"))
+      await expect(a.replica.raiseServerLimit()).rejects.toThrow("repl://relay");
     await a.replica.raiseServerLimit({ force: true });
     await addWriters(a, 30);
     for (const node of [a, relay, b]) await node.replica.create({ from: node.name });

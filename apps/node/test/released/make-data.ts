@@ -14,6 +14,7 @@ import { concordat, runConcordat, startServer, stopServer } from "./make-command
 import type { MadeDatabase } from "./make-database.js";
 import { makeHistory } from "./make-history.js";
 import { makeNodeFiles } from "./make-node-files.js";
+import { makeSync } from "./make-sync.js";
 import { SCHEMA } from "./released-schema.js";
 import { shownCommands } from "./shown-commands.js";
 import { shownContent } from "./shown-content.js";
@@ -65,6 +66,9 @@ const showNode = async (directory: string, deleted: readonly string[]): Promise<
     await stopServer(server);
   }
 };
+
+write("sync.json", await makeSync(folder("sync-node")));
+archive("sync-node");
 
 write("cluster.json", await makeCluster(folder("cluster")));
 archive("cluster");

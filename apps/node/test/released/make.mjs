@@ -77,9 +77,10 @@ const bundle = (entryPoints, outdir, options) =>
 
 const program = join(work, "program");
 const library = join(work, "library.mjs");
+const exported = ["client", "crdt", "protocol", "replica", "storage", "storage-lmdb", "sync"];
 writeFileSync(
   library,
-  ["crdt", "protocol", "replica", "storage"].map((name) => `export * as ${name} from "@concordat/${name}";\n`).join(""),
+  exported.map((name) => `export * as ${name.replace("storage-", "")} from "@concordat/${name}";\n`).join(""),
 );
 // The built command loads its code from adjacent files, so it cannot be bundled directly.
 const commandLine = join(work, "command-line.mjs");

@@ -9,6 +9,13 @@ export interface ReleasedLibrary {
   readonly storage: typeof import("@concordat/storage");
 }
 
+/** The libraries of a release in `CLIENT_RELEASES`. */
+export interface ReleasedSyncLibrary extends ReleasedLibrary {
+  readonly client: typeof import("@concordat/client");
+  readonly lmdb: typeof import("@concordat/storage-lmdb");
+  readonly sync: typeof import("@concordat/sync");
+}
+
 /** The dependencies that are not bundled, and the workspace packages from which they are linked. */
 const INSTALLED = { lmdb: "storage-lmdb", pg: "storage-postgres" };
 
@@ -23,5 +30,8 @@ export const unpackProgram = async (release: string): Promise<string> => {
 };
 
 export const commandLineOf = (program: string): string => join(program, "dist/cli.mjs");
+
+export const syncLibraryOf = (program: string): Promise<ReleasedSyncLibrary> =>
+  libraryOf(program) as Promise<ReleasedSyncLibrary>;
 
 export const libraryOf = (program: string): Promise<ReleasedLibrary> => import(join(program, "dist/library.mjs"));
