@@ -182,11 +182,15 @@ const TMPFS_MAGIC = 0x01021994;
  * disk contains that directory, but restoring the snapshot requires a reboot, which invalidates the markers. Linux does
  * not fall back to the temporary directory, because a container's files can be restored without a reboot.
  *
+ * The demo and the tests set `CONCORDAT_TEST_MARKERS`, so that their temporary databases leave no markers behind.
+ *
  * @internal
  */
 export const systemMarkerPlace = (): MarkerPlace | undefined => {
   const userId = process.geteuid?.();
   const name = `concordat-${userId ?? "markers"}`;
+  const { CONCORDAT_TEST_MARKERS: scratch } = process.env;
+  if (scratch) return { directory: join(scratch, name), bootSeconds: 0, userId };
   if (isMacos() || isWindows())
     return { directory: join(tmpdir(), name), bootSeconds: Math.round(Date.now() / 1_000 - uptime()), userId };
   const isInMemory = process.platform === "linux" && statfsSync(SHARED_MEMORY).type === TMPFS_MAGIC;
