@@ -1,9 +1,11 @@
 import { copyBatch } from "./batch-copy.js";
 import type { FaultInjector } from "./fault-injector.js";
+import type { StoreIntegrity } from "./integrity.js";
 import type { Batch, KeyRange, Page, PageLimits, Snapshot, Store, StoreSupport } from "./store.js";
 
 export class FaultyStore implements Store {
   readonly supports: StoreSupport;
+  readonly integrity: StoreIntegrity | undefined;
   #lastCommit: Promise<void> = Promise.resolve();
   #closing: Promise<void> | undefined;
 
@@ -13,6 +15,7 @@ export class FaultyStore implements Store {
     private readonly faults: FaultInjector,
   ) {
     this.supports = inner.supports;
+    this.integrity = inner.integrity;
   }
 
   async getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
