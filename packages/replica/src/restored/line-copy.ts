@@ -8,7 +8,7 @@ import {
   type Tombstone,
 } from "@concordat/crdt";
 import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
-import { visibleState } from "../merge-type/visible-state.js";
+import { storableState } from "../merge-type/visible-state.js";
 import { contributionOf, isSource, joinedLine, type Line } from "./entry-line.js";
 import { copiedCounter, isCounterIn, type MemberState, mergedCounter } from "./line-counter.js";
 import { type MemberRole, writtenLineNote } from "./line-note.js";
@@ -62,7 +62,7 @@ export const copyOfLines = (lines: readonly Line[], { changeId, role, merges }: 
 const copiedValues = (partsByLine: readonly (readonly MemberState[])[], declared: DeclaredMerge): AttributeState => {
   const states = partsByLine.map((parts) => mergedStates(parts.map(({ state }) => state)));
   return withoutDroppedNotes(
-    joinedStates(states.length > 1 ? states.map((one) => visibleState(one, declared)) : states),
+    joinedStates(states.length > 1 ? states.map((one) => storableState(one, declared)) : states),
   );
 };
 
