@@ -13,6 +13,10 @@ export interface StampsView {
   /** The time of the newest change by any other node. */
   readonly othersMicros: number;
   readonly partnerClocksMicros: readonly number[];
+  /** The origins of the sites whose clocks are so far ahead of this node's that they would accept its changes. */
+  readonly sitesAhead?: readonly string[];
+  /** The origins of the sites that have been sent changes whose timestamps are now in the future. */
+  readonly sitesSupplied?: readonly string[];
   readonly hasWriters: boolean;
 }
 
@@ -30,8 +34,10 @@ export type StampsAhead =
   | { readonly kind: "unconfirmed"; readonly untilMicros: number }
   /** A partner's clock is ahead of this node's, so the timestamps may be right and this node's clock wrong. */
   | { readonly kind: "clock-behind"; readonly untilMicros: number; readonly partnerMicros: number }
+  /** The clocks of these sites accept the timestamps, so the sites may have the changes. */
+  | { readonly kind: "sites-ahead"; readonly untilMicros: number; readonly sites: readonly string[] }
   /** Other nodes have the changes too, or this node has received such changes from others. */
-  | { readonly kind: "shared"; readonly untilMicros: number };
+  | { readonly kind: "shared"; readonly untilMicros: number; readonly sites?: readonly string[] };
 
 /**
  * Classifies the future timestamps of a node. See section 1 of the data model.
@@ -39,6 +45,9 @@ export type StampsAhead =
  * One partner with a matching clock confirms this node's clock, unless another partner is ahead. A partner whose clock
  * is behind, for example because of a dead battery, is ignored. A partner whose clock is ahead is not ignored, because
  * its clock may be the correct one. A node that never pulls has no partner to compare with, and trusts its own clock.
+ *
+ * A site never confirms this node's clock, but it can prevent a correction. The record of what was sent to the site may
+ * have been lost in a crash, and the site's edits would no longer apply to an entry whose creation was restamped.
  */
 export const stampsAhead = (view: StampsView): StampsAhead => {
   const { nowMicros, skewMicros, ownMicros, sharedMicros, othersMicros, partnerClocksMicros, hasWriters } = view;
@@ -47,7 +56,10 @@ export const stampsAhead = (view: StampsView): StampsAhead => {
   if (untilMicros <= limitMicros) return { kind: "none" };
   const newestMicros = Math.max(0, ...partnerClocksMicros);
   if (newestMicros > limitMicros) return { kind: "clock-behind", untilMicros, partnerMicros: newestMicros };
-  if (Math.max(sharedMicros, othersMicros) > limitMicros) return { kind: "shared", untilMicros };
+  const sites = [...new Set([...(view.sitesAhead ?? []), ...(view.sitesSupplied ?? [])])];
+  if (Math.max(sharedMicros, othersMicros) > limitMicros)
+    return { kind: "shared", untilMicros, ...(sites.length > 0 && { sites }) };
+  if (view.sitesAhead?.length) return { kind: "sites-ahead", untilMicros, sites: view.sitesAhead };
   const isConfirmed = newestMicros >= nowMicros - skewMicros;
   return isConfirmed || !hasWriters
     ? { kind: "restampable", untilMicros, isConfirmed }
@@ -55,6 +67,14 @@ export const stampsAhead = (view: StampsView): StampsAhead => {
 };
 
 const DAY_MICROS = 86_400_000_000;
+
+/** A hub can have thousands of sites, and all of them are ahead if the hub's own clock is behind. */
+const SITES_NAMED_MAX = 3;
+
+const sitesText = (origins: readonly string[]): string => {
+  const named = `the ${origins.length === 1 ? "site" : "sites"} ${origins.slice(0, SITES_NAMED_MAX).join(", ")}`;
+  return origins.length > SITES_NAMED_MAX ? `${named} and ${origins.length - SITES_NAMED_MAX} more` : named;
+};
 
 export const describeStampsAhead = (ahead: Exclude<StampsAhead, { kind: "none" }>, nowMicros: number): StampedAhead => {
   const { untilMicros } = ahead;
@@ -84,12 +104,22 @@ export const describeStampsAhead = (ahead: Exclude<StampsAhead, { kind: "none" }
         message: `${stamped} A partner's clock shows ${localTimeText(ahead.partnerMicros)}.`,
         remedy: "Correct whichever clock is wrong. No timestamps are changed until the clocks agree.",
       };
+    case "sites-ahead":
+      return {
+        untilMicros,
+        mendedBy: "clocks",
+        message: `${stamped} The timestamps are not corrected, because the clock is at least as far ahead on ${sitesText(ahead.sites)}, which may already have the changes.`,
+        remedy: `Check this node's clock. If it is correct, correct the clock on ${sitesText(ahead.sites)}. The timestamps are corrected automatically once every such site has reconnected or has been removed.`,
+      };
     case "shared": {
+      const sites = ahead.sites
+        ? ` The timestamps were acceptable to ${sitesText(ahead.sites)}, so check the clock there too.`
+        : "";
       const days = Math.ceil((untilMicros - nowMicros) / DAY_MICROS);
       return {
         untilMicros,
         mendedBy: "time",
-        message: `${stamped} The timestamps cannot be corrected, because other nodes already have such changes. Nodes that do not have them reject this node's changes until then.`,
+        message: `${stamped} The timestamps cannot be corrected, because other nodes already have such changes. Nodes that do not have them reject this node's changes until then.${sites}`,
         remedy: `Check this node's clock. If it is correct, wait until ${until}. Alternatively, set max_clock_skew = "${days}d" (clockSkewMaxMs in the library) until then on every node that lacks these changes. No data is lost in the meantime.`,
       };
     }

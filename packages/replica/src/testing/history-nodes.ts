@@ -1,4 +1,4 @@
-import { onTestFinished } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import type { HistoryOptions, ReplicaOptions, Transaction } from "../index.js";
 import { closeAll, expectSound, type TestNode, topology } from "./test-topology.js";
 
@@ -40,4 +40,10 @@ export const actorsAt = async ({ replica }: TestNode, options: HistoryOptions = 
 export const purgeAfter = async (nodes: readonly TestNode[], ms: number): Promise<void> => {
   for (const { clock } of nodes) clock.micros += ms * 1_000;
   for (const { replica } of nodes) await replica.purge();
+};
+
+/** Lets time pass on `nodes`, including their estimates of their partners' clocks, and expects each node to purge. */
+export const elapseAndPurge = async (nodes: readonly TestNode[], ms: number): Promise<void> => {
+  for (const { clock } of nodes) clock.advance(ms);
+  for (const { replica } of nodes) expect((await replica.purge()).kind).toBe("purged");
 };
