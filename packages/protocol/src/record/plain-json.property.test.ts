@@ -1,4 +1,12 @@
-import { type LiveEntry, type ServerUuid, type Uuid, type Value, writtenRegister } from "@concordat/crdt";
+import {
+  type AttributeState,
+  type LiveEntry,
+  REMOVED,
+  type ServerUuid,
+  type Uuid,
+  type Value,
+  writtenRegister,
+} from "@concordat/crdt";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodeValue } from "../messagepack/value.js";
@@ -83,3 +91,21 @@ test("returns undefined for a corrupt record, and preserves the JSON that was al
   json.attributes(record, 0, record.length);
   expect(textOf(json)).toBe('é before {"name":"value"}');
 });
+
+test.each<Record<string, string>>([{}, { name: "Tea", zone: "north" }])(
+  "a removal stamp sets only the modification time of %j",
+  (values) => {
+    const removal = writtenRegister(undefined, { ...earlier, ts: 9 }, undefined);
+    const attributes = new Map<string, AttributeState>();
+    attributes.set(REMOVED, { register: removal, named: new Map([[REMOVED, removal]]) });
+    for (const [name, value] of Object.entries<string>(values))
+      attributes.set(name, { register: writtenRegister(undefined, earlier, encodeValue(value)) });
+    const record = encodeEntry(
+      { kind: "live", uuid: UUID, createdAt: earlier, conflictOf: undefined, attributes },
+      () => 0,
+    );
+    const json = new PlainJson(jsonOf);
+    expect(json.attributes(record, 0, record.length)).toEqual({ createdMicros: 5, modifiedMicros: 9 });
+    expect(textOf(json)).toBe(JSON.stringify(values));
+  },
+);

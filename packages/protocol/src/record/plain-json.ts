@@ -7,6 +7,7 @@ import { viewOf } from "../messagepack/views.js";
 import type { WireReader } from "../messagepack/wire-reader.js";
 import { ENTRY_UUID_OFFSET } from "./entry-record.js";
 import { PlainRecord } from "./plain-record.js";
+import { takeRemovalStamp } from "./removal-stamp.js";
 
 /** The creation and last modification time of a plain entry, in microseconds since the Unix epoch. */
 export interface PlainTimes {
@@ -116,15 +117,20 @@ export class PlainJson {
     const objectAt = this.#at;
     const count = entry.attributes();
     if (count === undefined) return undefined;
-    if (count === 0) this.#byte(OPEN_OBJECT);
     for (let left = count; left > 0; left -= 1) {
       const name = entry.next();
+      const removal = name ? undefined : takeRemovalStamp(reader)?.[0];
+      if (removal) {
+        modifiedMicros = Math.max(modifiedMicros, removal.micros);
+        continue;
+      }
       if (name === undefined || !entry.hasValue || isDigit(name.units[0])) return undefined;
       this.piece(name.member);
       modifiedMicros = Math.max(modifiedMicros, entry.micros);
       this.#value(reader, viewOf(bytes));
       entry.end();
     }
+    if (this.#at === objectAt) this.#byte(OPEN_OBJECT);
     // Every member was written with a leading comma, so replace the first comma with the opening brace.
     this.#bytes[objectAt] = OPEN_OBJECT;
     this.#byte(CLOSE_OBJECT);

@@ -8,6 +8,7 @@ import type { WireReader } from "../messagepack/wire-reader.js";
 import { ENTRY_UUID_OFFSET } from "./entry-record.js";
 import { PlainRecord } from "./plain-record.js";
 import type { AttributeName } from "./recurring-attributes.js";
+import { takeRemovalStamp } from "./removal-stamp.js";
 
 /** An entry in the common form: it is live, has no UUID conflict, and has only registers with a single value. */
 export interface PlainEntry {
@@ -32,6 +33,13 @@ export interface PlainEntrySink {
    * one `ChangeId` object.
    */
   attribute(name: AttributeName, changeId: ChangeId, value: Value): void;
+  /**
+   * Receives the changes in the entry's removal stamp, newest first, in the stamp's place among the attributes. If a
+   * sink has this method, an entry with removed attributes counts as plain, and those attributes are skipped.
+   *
+   * @internal
+   */
+  removalStamp?(changeIds: readonly ChangeId[]): void;
 }
 
 /** Decodes a validated record including its values. Returns `undefined` unless the entry is plain. */
@@ -67,7 +75,12 @@ export const readPlainEntryTo = (
   sink.begin(changeId);
   for (let left = count; left > 0; left -= 1) {
     const name = entry.next();
-    if (name === undefined || !entry.hasValue) return false;
+    if (name === undefined || !entry.hasValue) {
+      if (sink.removalStamp === undefined) return false;
+      if (name) entry.end();
+      else if (!readRemovalStampTo(sink, servers, reader)) return false;
+      continue;
+    }
     const server = servers.at(entry.server) as ServerUuid;
     if (entry.micros !== changeId.ts || server !== changeId.server) changeId = { ts: entry.micros, server };
     sink.attribute(name, changeId, isText(bytes[reader.at] as number) ? takeText(reader) : takeValue(reader));
@@ -75,6 +88,13 @@ export const readPlainEntryTo = (
   }
   if (reader.at !== end) malformed("the record does not end at the expected offset", reader.at);
   return true;
+};
+
+const readRemovalStampTo = (sink: PlainEntrySink, servers: ServerList, reader: WireReader): boolean => {
+  const stamp = takeRemovalStamp(reader);
+  if (stamp)
+    sink.removalStamp?.(stamp.map(({ micros, server }) => ({ ts: micros, server: servers.at(server) as ServerUuid })));
+  return stamp !== undefined;
 };
 
 const takeText = (reader: WireReader): string => {

@@ -2,9 +2,12 @@ import type { Value } from "@concordat/crdt";
 import {
   isPlainEntry,
   type LiveEntry,
+  mergeAttributes,
   mergeRegisters,
+  REMOVED,
   type ServerUuid,
   type Uuid,
+  withoutMarks,
   writtenRegister,
 } from "@concordat/crdt";
 import { encodeEntry, encodeValue, readEntry, readPlainEntry } from "@concordat/protocol";
@@ -13,6 +16,7 @@ import { expect, test } from "vitest";
 import { dateOf } from "../api/date-value.js";
 import type { Entry } from "../api/entry.js";
 import { entryKindsOf } from "../api/entry-kinds.js";
+import { removalStamp } from "../batch/removal-stamp.js";
 import { NO_MERGES } from "../database/constraint-index.js";
 import { entryView } from "./entry-view.js";
 import { listedView } from "./kind-view.js";
@@ -65,7 +69,7 @@ test("the fast path matches full decoding for plain entries, and returns undefin
       const record = encodeEntry(state, (server) => SERVERS.indexOf(server));
       buffer.set(record, start);
       const view = plainEntryView(NO_MERGES, SERVERS, buffer, start, start + record.length);
-      expect(view !== undefined).toBe(shownByView(state));
+      expect(view !== undefined).toBe(shownByView(withoutMarks(state) as LiveEntry));
       expect(plainEntryView(NO_MERGES, SERVERS, record)).toEqual(view);
       expect(readPlainEntry(record, SERVERS) !== undefined).toBe(isPlainEntry(state));
       if (view === undefined) return;
@@ -81,6 +85,22 @@ test("the fast path matches full decoding for plain entries, and returns undefin
   );
   expect(plainOnes).toBeGreaterThan(20);
   expect(plainOnes).toBeLessThan(900);
+});
+
+test("an entry with a removal stamp stays on the fast path, even after concurrent removals", () => {
+  const removals = fc.array(fc.record({ server: fc.constantFrom(...SERVERS), knows: fc.boolean() }), { maxLength: 3 });
+  fc.assert(
+    fc.property(entry, changeId, removals, (plain, first, later) => {
+      let stamp = removalStamp(undefined, first);
+      for (const [at, { knows, server }] of later.entries())
+        stamp = mergeAttributes(stamp, removalStamp(knows ? stamp : undefined, { ts: first.ts + at + 1, server }));
+      const state = { ...plain, attributes: new Map(plain.attributes).set(REMOVED, stamp) };
+      const record = encodeEntry(state, (server) => SERVERS.indexOf(server));
+      const isFast = shownByView(withoutMarks(plain) as LiveEntry);
+      const slow = entryView(readEntry(record, SERVERS) as LiveEntry, NO_MERGES);
+      expect(plainEntryView(NO_MERGES, SERVERS, record)).toStrictEqual(isFast ? slow : undefined);
+    }),
+  );
 });
 
 test("rejects a record that is truncated or has trailing bytes", () => {

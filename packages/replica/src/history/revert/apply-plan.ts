@@ -1,4 +1,5 @@
 import type { AttributeState, ChangeId, ElementKey, LiveEntry } from "@concordat/crdt";
+import { withRemovalStamp } from "../../batch/removal-stamp.js";
 import { changeElements, withPlainValue, writeCounts, writeKey } from "../../merge-type/merge-type-writes.js";
 import type { EntryPlan } from "./plan-entry.js";
 
@@ -14,7 +15,7 @@ export const plannedState = (plan: EntryPlan, entry: LiveEntry, changeId: Change
     const state = writeCounts(attributes.get(name), totals, changeId);
     if (state) attributes.set(name, state);
   }
-  return { ...entry, attributes };
+  return withRemovalStamp(entry, { ...entry, attributes }, changeId);
 };
 
 const withFields = (
