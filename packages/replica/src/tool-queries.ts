@@ -7,7 +7,7 @@ import { untypedEntry } from "./filter/filtered-query.js";
 import { type ListOrder, pagingOf } from "./filter/list-order.js";
 import { checkCondition, entryTest } from "./filter/resolve-filter.js";
 import { runFilter } from "./filter/run-filter.js";
-import { nextOf } from "./query/order-position.js";
+import { nextOf, type OrderPosition } from "./query/order-position.js";
 import type { ReplicaHandle } from "./replica-handle.js";
 
 /**
@@ -28,6 +28,8 @@ export interface EntryList {
   readonly entries: readonly Entry[];
   /** The start of the next page: its cursor, and the UUID of the entry just before that page. */
   readonly next: { readonly cursor: string; readonly uuid: Uuid } | undefined;
+  /** Returns the value of `next` for a page that ends with the entry at this index. */
+  readonly nextAfter: (index: number) => EntryList["next"];
   /** The number of entries that were examined for this page. */
   readonly searched: number;
   readonly total: number | undefined;
@@ -45,9 +47,11 @@ export const listEntries = (replica: Replica, options: EntryListOptions): Promis
     const paging = pagingOf(options, constraints, of);
     const { matches, reached } = await query.page(paging);
     const isWhole = paging.after === undefined && reached === undefined;
+    const nextAt = (position?: OrderPosition) => position && { cursor: nextOf(position, paging), uuid: position.uuid };
     return {
       entries: matches.map(({ entry }) => untypedEntry(entry)),
-      next: reached && { cursor: nextOf(reached, paging), uuid: reached.uuid },
+      next: nextAt(reached),
+      nextAfter: (index) => nextAt(matches[index]?.position),
       searched: query.searched,
       total: !options.total ? undefined : isWhole ? matches.length : await query.count(paging),
     };

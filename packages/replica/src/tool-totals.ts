@@ -55,7 +55,7 @@ export const totalsOfEntries = async (replica: Replica, options: EntryTotalsOpti
     ...(filter ? [{ kind: "predicate", accepts: filter.accepts, names: filter.names } as const] : []),
   ];
   const condition = parts.length > 1 ? ({ kind: "and", parts } as const) : parts[0];
-  return runFilter((replica as ReplicaHandle).queries, { kind, condition }, async (query, { schema }, own) => {
+  return runFilter((replica as ReplicaHandle).queries, { kind, condition, names }, async (query, { schema }, own) => {
     const totals = new GroupTotals(of, by, groupsMax);
     await query.scan(names, names.some((name) => name.includes(".")) ? withNestedNames(totals, names) : totals);
     if (of !== undefined)

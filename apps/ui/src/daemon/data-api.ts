@@ -30,6 +30,8 @@ export interface ListQuery {
    * A sort order on metadata, such as `-@createdAt`, to use instead of `sort`. Daemons up to version 0.5.0 reject it.
    */
   readonly orderBy?: string | undefined;
+  /** The language in whose alphabetical order `sort` lists strings. */
+  readonly locale?: string | undefined;
   /** Whether to count all matches. Daemons up to version 0.5.0 reject it. */
   readonly total?: boolean;
   readonly cursor?: string | undefined;
@@ -79,16 +81,20 @@ export interface DataApi {
 export const httpData: DataApi = {
   schema: (signal) => json("api/v1/schema", { signal }),
   kinds: (cursor, signal) => json(`api/v1/kinds${queryOf({ cursor })}`, { signal }),
-  list: ({ limit, total, ...query }, signal) => {
-    const read = (missing?: string): Promise<EntryPage> =>
+  list: ({ limit, total, locale: wanted, ...query }, signal) => {
+    const read = (missing?: string, locale?: string): Promise<EntryPage> =>
       json(
-        `api/v1/entries${queryOf({ ...query, missing, total: total ? "true" : undefined, limit: `${limit}` })}`,
+        `api/v1/entries${queryOf({ ...query, missing, locale, total: total ? "true" : undefined, limit: `${limit}` })}`,
         signal ? { signal } : {},
       );
     if (query.sort === undefined) return read();
+    const retry = (missing?: string) => (error: unknown) =>
+      Object(error).status === 400 ? read(missing) : Promise.reject(error);
+    // A daemon may not know the locale, and daemons up to version 0.6.0 reject the parameter.
+    const sorted = wanted === undefined ? read("last") : read("last", wanted).catch(retry("last"));
     // A daemon of version 0.4.0 rejects the `missing` parameter, so retry without it. The result then omits entries
     // that lack the sort attribute.
-    return read("last").catch((error: unknown) => (Object(error).status === 400 ? read() : Promise.reject(error)));
+    return sorted.catch(retry());
   },
   entries: async (uuids, signal) => {
     const entries: EntryJson[] = [];

@@ -27,7 +27,7 @@ export const BEGINNING: TableReading = {
 };
 
 const RELOADED_EVERY_MS = 100;
-/** A text search scans all entries, so wait longer before repeating it. */
+/** A text search may scan all entries, so wait longer before repeating it. */
 const SEARCH_PAUSES = 20;
 const MARKED_MS = 60_000;
 /** If more rows than this change at once, skip the requests that look up who changed each row. */
@@ -39,7 +39,7 @@ const ASKED_MAX = 20;
  */
 export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | undefined): TableReading => {
   const [reading, setReading] = useState(BEGINNING);
-  const { kind, search, filter, sort, orderBy, cursor, limit = 0 } = query ?? {};
+  const { kind, search, filter, sort, orderBy, locale, cursor, limit = 0 } = query ?? {};
   const isKnown = query !== undefined;
   useEffect(() => {
     setReading(BEGINNING);
@@ -54,7 +54,11 @@ export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | unde
       own = [];
       try {
         let last = BEGINNING;
-        for await (const page of searchedPages(api, { kind, search, filter, sort, orderBy, cursor, limit }, signal)) {
+        for await (const page of searchedPages(
+          api,
+          { kind, search, filter, sort, orderBy, locale, cursor, limit },
+          signal,
+        )) {
           last = { ...BEGINNING, ...page };
           if (rows === undefined) setReading(last);
         }
@@ -84,7 +88,7 @@ export const useTable = (api: DataApi, feed: ChangeFeed, query: ListQuery | unde
     };
     const pauses = search === undefined ? undefined : SEARCH_PAUSES;
     return keepReading(feed, { leastMs: RELOADED_EVERY_MS, pauses, isAffected }, read);
-  }, [api, feed, isKnown, kind, search, filter, sort, orderBy, cursor, limit]);
+  }, [api, feed, isKnown, kind, search, filter, sort, orderBy, locale, cursor, limit]);
   return reading;
 };
 

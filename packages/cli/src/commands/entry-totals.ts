@@ -33,7 +33,7 @@ export const addTotals = (entry: Command): void => {
     const figures = of === undefined ? (["count"] as const) : (["count", "sum", "min", "max"] as const);
     const rows = totals.map(({ group = {}, ...total }) => [
       ...by.map((name) => cellOf(Object.hasOwn(group, name) ? group[name] : undefined)),
-      ...figures.map((figure) => cellOf(total[figure])),
+      ...figures.map((figure) => cellOf(figure === "sum" ? printedSum(total.sum) : total[figure])),
     ]);
     const header = [...by.map(printable), ...figures.map((figure) => figure.toUpperCase())];
     return {
@@ -53,6 +53,10 @@ const missingAttributeLines = (totals: readonly TotalJson[], by: readonly string
     return `No matching entry has a value for ${printable(JSON.stringify(name))}. ${remedy}`;
   });
 };
+
+/** Only 15 digits of a fraction are reliable. Any further digits come from its binary representation. */
+const printedSum = (sum: number | undefined): number | undefined =>
+  typeof sum !== "number" || Number.isSafeInteger(sum) ? sum : Number(sum.toPrecision(15));
 
 const cellOf = (value: Json | undefined): string =>
   value === undefined ? "-" : printable(typeof value === "string" ? value : JSON.stringify(value));

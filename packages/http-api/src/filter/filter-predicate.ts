@@ -13,6 +13,6 @@ import { filterCondition } from "./filter-condition.js";
  * or on referenced entries never match.
  */
 export const filterPredicate = (filter: Filter): ((attributes: Attributes) => boolean) => {
-  const accepts = conditionPredicate(filterCondition(filter), () => false);
+  const accepts = conditionPredicate(filterCondition(filter), () => undefined);
   return (attributes) => accepts(attributes);
 };

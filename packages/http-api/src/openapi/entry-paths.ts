@@ -75,6 +75,11 @@ export const entryPaths = {
           'Comma-separated sort keys, such as `shop,-"unit price",-@createdAt`. Names are written as in a filter, and `-` means descending order. Cannot be combined with `sort`.',
         ),
         inQuery(
+          "locale",
+          "Sort strings in the alphabetical order of this language, such as `de` or `sv`, instead of by code point. " +
+            "The locale applies to all sort keys. No index provides this order.",
+        ),
+        inQuery(
           "missing",
           "With `last`, entries that have no value for the first sort key come last, regardless of the sort " +
             "direction. The default is `omit`, unless the sort key is a required attribute of the kind.",

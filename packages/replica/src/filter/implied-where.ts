@@ -6,8 +6,8 @@ import { metaOperand } from "../query/entry-meta.js";
 import { type ParsedCondition, type ParsedWhere, soughtValues, uuidTest } from "../query/parsed-where.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { FilterComparison, FilterCondition } from "./filter-condition.js";
-import { instantOperand } from "./filter-predicate.js";
-import { isDateName, kindsOf, queriedAttribute } from "./named-values.js";
+import { timeOperand } from "./filter-predicate.js";
+import { kindsOf, queriedAttribute, timeTypeOf } from "./named-values.js";
 import { prefixesOf, spellingsOf } from "./unicode-spellings.js";
 
 export const ANY_ENTRY: ParsedWhere = { conditions: [], tests: [] };
@@ -57,11 +57,11 @@ const comparisonOperands = (
   of: EntryKind | undefined,
 ): Operands | undefined => {
   const kinds = of ? [of] : [undefined, ...kindsOf(constraints)];
-  const instants = kinds.map((kind) => instantOperand(comparison, (name) => isDateName(constraints, kind, name)));
+  const times = kinds.map((kind) => timeOperand(comparison, (name) => timeTypeOf(constraints, kind, name)));
   // In a query across all kinds, the same attribute may be a date in some entries and a string in others.
-  if (new Set(instants).size > 1) return undefined;
+  if (new Set(times).size > 1) return undefined;
   const { operator } = comparison;
-  const operand = instants[0] ?? comparison.operand;
+  const operand = times[0] ?? comparison.operand;
   if (operator === "contains" || operator === "endsWith" || !isStorable(operand)) return undefined;
   if (typeof operand !== "string") return operator === "startsWith" ? undefined : { [operator]: operand };
   const most = REPLICA_LIMITS.indexRangesMax;

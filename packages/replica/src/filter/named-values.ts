@@ -84,6 +84,15 @@ export const queriedAttribute = (
   return kindsOf(constraints).every(isAsStored) ? name : undefined;
 };
 
-/** Returns whether `name` refers to a declared date, or to a value in a map of dates, in the entries of `kind`. */
-export const isDateName = ({ schema }: Constraints, kind: EntryKind | undefined, name: string): boolean =>
-  attributesOfName(name).some((own) => (attributeNamed(kind, own)?.rules.type ?? schema[own]?.type) === "date");
+/** Whether a name holds instants (`date`), calendar days (`day`), or neither. */
+export type TimeType = "date" | "day" | undefined;
+
+/** Returns the time type that the entries of `kind` declare for `name`, or for the map that contains it. */
+export const timeTypeOf = ({ schema }: Constraints, kind: EntryKind | undefined, name: string): TimeType => {
+  for (const own of attributesOfName(name)) {
+    const rules = attributeNamed(kind, own)?.rules;
+    if (rules?.format) return rules.format;
+    if ((rules?.type ?? schema[own]?.type) === "date") return "date";
+  }
+  return undefined;
+};

@@ -1,15 +1,19 @@
 import type { EntryKind } from "../api/entry-kinds.js";
+import type { SortKey } from "../api/query.js";
 import type { Constraints } from "../database/constraint-index.js";
 import type { Queries } from "../query/queries.js";
 import { type QueryContext, readingEntries } from "../query/query-context.js";
+import { valuelessNameError } from "../query/valueless-name.js";
 import { type FilterCondition, leavesOf } from "./filter-condition.js";
 import { FilteredQuery } from "./filtered-query.js";
-import { checkCondition } from "./resolve-filter.js";
+import { checkCondition, selectedKinds } from "./resolve-filter.js";
 
 export interface FilterOptions {
   readonly kind?: string | undefined;
   readonly condition?: FilterCondition | undefined;
-  readonly orderBy?: readonly unknown[] | undefined;
+  readonly orderBy?: readonly SortKey[] | undefined;
+  /** The names that totals are grouped by or computed of. */
+  readonly names?: readonly string[];
 }
 
 /**
@@ -19,13 +23,18 @@ export interface FilterOptions {
  */
 export const runFilter = async <T>(
   queries: Queries,
-  { kind, condition, orderBy = [] }: FilterOptions,
+  { kind, condition, orderBy = [], names = [] }: FilterOptions,
   read: (query: FilteredQuery, constraints: Constraints, of: EntryKind | undefined) => Promise<T>,
 ): Promise<T> => {
   const run = async (context: QueryContext, hasIndexes: boolean): Promise<T> => {
     const { constraints } = context.database.index;
     const of = kind === undefined ? undefined : constraints.declared.byName.get(kind);
     if (condition) checkCondition(condition, constraints, of);
+    for (const name of [...names, ...orderBy.flatMap((key) => ("attribute" in key ? key.attribute : []))]) {
+      const error = valuelessNameError(name, constraints.schema, selectedKinds(condition, constraints, of));
+      const withValue = error && (await FilteredQuery.open(context, of, { kind: "present", name }, false));
+      if (await withValue?.isEmpty()) throw error;
+    }
     return read(await FilteredQuery.open(context, of, condition, hasIndexes), constraints, of);
   };
   // Listing all entries needs no index, so it still works while the indexes are broken or being rebuilt.

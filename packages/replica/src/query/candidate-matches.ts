@@ -5,7 +5,7 @@ import { RECORD_OFFSET } from "../database/rows.js";
 import { inOneBuffer } from "../read/one-buffer.js";
 import { actualValue } from "../view/kind-view.js";
 import { BestPositions, type Match, type MatchPage } from "./match-page.js";
-import { acceptedBy, conditionOn, isMetByNone, meets, positionInResult, sortValue } from "./matching.js";
+import { conditionOn, isMetByNone, meets, positionInResult, sortValue } from "./matching.js";
 import { isMissing } from "./order-position.js";
 import type { ParsedQuery } from "./parsed-query.js";
 import type { ParsedCondition } from "./parsed-where.js";
@@ -19,20 +19,21 @@ export const READ_TOGETHER = 256;
 
 /**
  * Loads the candidates in a single read, and returns the matching candidates in the same order. `rejected` is the
- * number of non-matching entries that count towards the limit for ending a page early.
+ * number of non-matching entries that count towards the limit for ending a page early. `bytes` is the stored size of the
+ * matches.
  */
 export const matchesAmong = async (
   context: QueryContext,
   candidates: readonly Candidate[],
   query: ParsedQuery,
   answered: readonly string[] = [],
-): Promise<{ readonly accepted: readonly Match[]; readonly rejected: number }> => {
+): Promise<{ readonly accepted: readonly Match[]; readonly rejected: number; readonly bytes: number }> => {
   // Nearly all candidates meet the conditions that the index lookup has already applied, so leave those conditions out
   // of the quick test.
   const isOpen = ({ attribute }: ParsedCondition): boolean => !answered.includes(attribute);
   const failsCondition = rowRejection(query, query.conditions.filter(isOpen));
   const rejectsRow = rowRejectionOf(query);
-  let [failed, skipped] = [0, 0];
+  let [failed, skipped, bytes] = [0, 0, 0];
   const left = (await storedRowsOf(context, candidates)).map((row) => {
     if (row === undefined) return undefined;
     if (failsCondition?.(row)) failed += 1;
@@ -43,18 +44,21 @@ export const matchesAmong = async (
   const views = await context.viewsOf(left, query.of);
   const ordering = query.conditions.find(({ attribute }) => attribute === query.orderBy);
   const isExact = ordering === undefined || isRangeExact(ordering);
-  const met: Match[] = [];
+  const accepted: Match[] = [];
   for (const [at, { value }] of candidates.entries()) {
     const entry = views[at];
     const position = entry && positionInResult(entry, query, isExact ? value : undefined);
     if (entry && position === undefined) failed += 1;
     if (entry === undefined || position === undefined || context.isReplaced?.(entry.uuid)) continue;
     // The index lists an entry under each of its values, but the entry may appear in the result only once.
-    if (value === position.value || !value || !position.value || compareKeys(value, position.value) === 0)
-      met.push({ entry, position });
+    if (value && position.value && compareKeys(value, position.value) !== 0) continue;
+    if (query.filter && !query.filter(entry)) skipped += 1;
+    else {
+      accepted.push({ entry, position });
+      bytes += left[at]?.length ?? 0;
+    }
   }
-  const accepted = acceptedBy(query, met);
-  return { accepted, rejected: (query.countsAllRejected ? failed : 0) + skipped + met.length - accepted.length };
+  return { accepted, rejected: (query.countsAllRejected ? failed : 0) + skipped, bytes };
 };
 
 /** Reads all candidates, and returns one sorted page of the matches. */

@@ -34,6 +34,7 @@ export const followTies = async (
   const rows = way?.compound?.source ?? source;
   const matches: Match[] = [];
   let [rejected, lookedAt, gatheredAt] = [0, 0, REPLICA_LIMITS.gatheredEntriesMax];
+  let bytesLeft = query.bytesMax ?? Number.POSITIVE_INFINITY;
   let tied = query.after?.value;
   // The first read is short, because a single long run often fills the page.
   for (let rowsMax = FIRST_ROWS; ; rowsMax = Math.min(Math.max(limit + 1, 2 * rowsMax), READ_TOGETHER)) {
@@ -43,7 +44,7 @@ export const followTies = async (
       for (const match of page.matches) matches.push(match);
       if (matches.length > limit) return pageOfMatches(matches, query);
       if (page.reached) return { matches, reached: page.reached };
-      if (query.mayEndEarly && rejected >= REPLICA_LIMITS.refusedEntriesMax)
+      if (bytesLeft <= 0 || (query.mayEndEarly && rejected >= REPLICA_LIMITS.refusedEntriesMax))
         return { matches, reached: endOfTies(tied, query) };
     }
     if (lookedAt - matches.length >= 2 * gatheredAt) {
@@ -62,6 +63,7 @@ export const followTies = async (
       const found = await matchesAmong(context, complete, query, way?.answered);
       matches.push(...pageOfMatches(found.accepted, query, Number.POSITIVE_INFINITY).matches);
       rejected += found.rejected;
+      bytesLeft -= found.bytes;
     }
     if (last === undefined || matches.length > limit) return pageOfMatches(matches, query);
     lookedAt += candidates.length;

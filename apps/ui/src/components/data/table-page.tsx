@@ -18,7 +18,7 @@ import { firstColumns, namingAttribute, SHOWN_AT_FIRST } from "../../model/data/
 import { countText, listState } from "../../model/data/list-state.js";
 import { type DisplayOf, declaredDisplay, meantFilter } from "../../model/data/meant-filter.js";
 import { addressOf, type TableRoute } from "../../model/data/route.js";
-import { isSortable, parseSort } from "../../model/data/sort-order.js";
+import { isSortable, isSortedByLocale, parseSort } from "../../model/data/sort-order.js";
 import { ownValue } from "../../model/data/value.js";
 import { formatCount } from "../../model/quantity.js";
 import { LinkButton } from "../button.js";
@@ -50,7 +50,8 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   const { kind, search, filter, cursor, page = 1 } = route;
   const schema = useSchemaFor(kind);
   const sort = route.sort && isSortable(rulesOf(schema, parseSort(route.sort).name)) ? route.sort : undefined;
-  const usual = useDefaultOrder(api, whole, kind, total ?? overview.status.totals.liveEntries);
+  const countMax = total ?? overview.status.totals.liveEntries;
+  const usual = useDefaultOrder(api, whole, kind, countMax);
   const order = sort === undefined ? usual : { sort };
   // The URL contains the filter as the user typed it, so convert its displayed values to stored values.
   const declared = declaredDisplay(whole, kind);
@@ -60,7 +61,13 @@ export const TablePage = ({ route, total }: TablePageProps) => {
   // A query on a declared kind can be sorted only by declared attributes. To sort by any other attribute, select the
   // kind with a filter instead.
   const scope = isUndeclared(whole.kinds, kind, order?.sort) ? found : list;
-  const reading = useTable(api, feed, order && { ...scope, sort: order.sort, orderBy, cursor, limit: PAGE_ENTRIES });
+  const isByLocale = order?.sort && isSortedByLocale(rulesOf(schema, parseSort(order.sort).name), countMax);
+  const locale = isByLocale ? navigator.language : undefined;
+  const reading = useTable(
+    api,
+    feed,
+    order && { ...scope, sort: order.sort, orderBy, locale, cursor, limit: PAGE_ENTRIES },
+  );
   const previous = useRef(new Map<string, TableRoute>());
   const { rows, next, isReading, problem, marks } = reading;
   // A row with unsaved input stays visible, even if its entry no longer matches the filter.

@@ -31,6 +31,13 @@ export interface DefaultOrder {
 const UNINDEXED_SORT_MAX = 20_000;
 
 /**
+ * Returns whether a column is sorted in the alphabetical order of the user's language. No index provides that order, so
+ * a kind with many entries keeps the order of the column's index.
+ */
+export const isSortedByLocale = (rules: AttributeRulesJson | undefined, count: number): boolean =>
+  count <= UNINDEXED_SORT_MAX || !(rules?.ordered || rules?.indexWith);
+
+/**
  * Returns the default sort order for a kind: by name if possible, and otherwise newest first. A kind with many entries
  * is sorted only by an indexed attribute.
  *
