@@ -42,8 +42,8 @@ export interface Entry<A = Attributes> extends EntryContent<A> {
   readonly uuid: Uuid;
   readonly createdAt: ChangeId;
   /**
-   * The ID of the newest change whose effect is still present in the entry. Changes that only remove a value are
-   * ignored.
+   * The ID of the newest change to the entry. If several nodes created the entry independently, changes that only remove
+   * values are ignored.
    */
   readonly modifiedAt: ChangeId;
   /** @deprecated Always `undefined`. A UUID identifies one entry, even if several nodes created it. */
