@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { deletesOpenFiles, isWindows } from "../../../scripts/testing/platform-limits.js";
 import { CommitQueue } from "./commit-queue.js";
+import { DamageLatch } from "./damage-latch.js";
 import { type Environment, lastTransactionOf, openEnvironment } from "./environment.js";
 import { packBatch } from "./packed-batch.js";
 import { WriteAheadLog } from "./write-ahead-log.js";
@@ -41,6 +42,8 @@ const openQueue = async (below = environment, wrap = (log: WriteAheadLog) => log
   return new CommitQueue({
     environment: below,
     file,
+    hasChecksums: false,
+    latch: new DamageLatch(file, () => undefined),
     bytesMax: 1 << 30,
     log: wrap(log),
     memtable,

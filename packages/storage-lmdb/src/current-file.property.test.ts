@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { formatCurrent, parseCurrent } from "./current-file.js";
 
 const NAME = "db-0123456789ab";
-const whole = Buffer.from(formatCurrent(NAME));
+const whole = Buffer.from(formatCurrent(NAME, "checksums"));
 
 it("never mistakes a corrupt or truncated CURRENT file for an older format", () => {
   const damage = fc.oneof(
@@ -29,5 +29,5 @@ it("never mistakes a corrupt or truncated CURRENT file for an older format", () 
 
 it("reads a hand-written CURRENT file", () => {
   for (const text of [NAME, `${NAME}\n`, `${NAME}\r\n`, `${NAME} \n\n`])
-    expect(parseCurrent(text)).toEqual({ kind: "database", name: NAME, isOlder: true });
+    expect(parseCurrent(text)).toEqual({ kind: "database", name: NAME, format: "first", isOlder: true });
 });

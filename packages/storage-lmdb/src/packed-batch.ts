@@ -40,6 +40,7 @@ export const withGrowth = (bytes: Uint8Array, bounds: Float64Array): PackedBatch
 };
 
 const PAGE_BYTES = 4096;
+/** An allowance for LMDB's own bytes in a row, and for the checksum. */
 const ROW_HEADER_BYTES = 16;
 
 /**

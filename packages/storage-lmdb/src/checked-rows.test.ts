@@ -1,0 +1,57 @@
+import { describe, expect, it } from "vitest";
+import { DAMAGED, keyOf, rowOf, rowsOf, SampleDatabase, scan } from "./testing/sample-database.js";
+
+const opened = async (format?: "checksums" | "plain") => {
+  const database = await SampleDatabase.of(rowsOf(20), format);
+  return { database, store: await database.open() };
+};
+
+it("rejects a changed value, and then every other read and commit", async () => {
+  const { database, store } = await opened();
+  const earlier = await store.snapshot();
+  database.replace("amount 12.", "amount 92.");
+  await expect(store.getMany([keyOf(12)])).rejects.toMatchObject(DAMAGED);
+  expect(await store.integrity.damaged).toMatchObject(DAMAGED);
+  await expect(store.getMany([keyOf(1)])).rejects.toMatchObject(DAMAGED);
+  await expect(earlier.getMany([keyOf(1)])).rejects.toMatchObject(DAMAGED);
+  await expect(store.commit({ operations: [rowOf(1)] })).rejects.toMatchObject(DAMAGED);
+  await expect(database.open()).rejects.toMatchObject(DAMAGED);
+});
+
+it.each(
+  ["order 00012", "order 00000", "order 00019"].flatMap((key) => [
+    [key, "a"],
+    [key, "z"],
+  ]),
+)("does not report %s as absent after its first letter has become %s", async (key = "", letter = "") => {
+  const { database, store } = await opened();
+  database.replace(key, letter);
+  await expect(store.getMany([Buffer.from(key)])).rejects.toMatchObject(DAMAGED);
+});
+
+describe.each([
+  ["checksums", false],
+  ["checksums", true],
+  ["plain", false],
+  ["plain", true],
+] as const)("a scan in the format %s, with reverse set to %s", (format, reverse) => {
+  const range = { from: keyOf(2), to: keyOf(18), reverse };
+
+  it("does not end at a zeroed row", async () => {
+    const { database, store } = await opened(format);
+    database.overwrite(database.offsetOf(keyOf(12)) - 8, Buffer.alloc(32));
+    await expect(scan(store, range)).rejects.toMatchObject(DAMAGED);
+  });
+
+  it("does not end at a damaged key beyond the range", async () => {
+    const { database, store } = await opened(format);
+    database.replace("order 00012", reverse ? "a" : "z");
+    await expect(scan(store, range)).rejects.toMatchObject(DAMAGED);
+  });
+});
+
+it("does not skip the first row of a range if its key is damaged", async () => {
+  const { database, store } = await opened();
+  database.replace("order 00012", "a");
+  await expect(scan(store, { from: keyOf(12) })).rejects.toMatchObject(DAMAGED);
+});

@@ -1,0 +1,55 @@
+import type { Row } from "@concordat/storage";
+import { openEnvironment } from "./environment.js";
+import { readableRuns } from "./leaf-rows.js";
+import { PageFile } from "./page-file.js";
+import { isLayoutKnown, META_PAGES } from "./page-layout.js";
+import { EMPTY } from "./row-bytes.js";
+import { hasValidChecksum } from "./row-checksum.js";
+import { withSectorFile } from "./sector-file.js";
+import { TreeWalk } from "./tree-walk.js";
+
+/** The number of rows without a valid checksum that prove that a file has no checksums. */
+const SAMPLE_ROWS = 256;
+const FEW_ROWS = 2;
+
+/**
+ * Returns whether the rows of a closed LMDB file have checksums, or `undefined` if it has no readable rows. The rows
+ * themselves decide, so that a lost or hand-written CURRENT file cannot cause them to be misread.
+ *
+ * @param areExpected Decides for a file with so few rows that damage could have spoiled all their checksums.
+ */
+export const detectChecksums = (path: string, areExpected = false): Promise<boolean | undefined> =>
+  withSectorFile(path, async (file) => {
+    if (file.size() === 0) return undefined;
+    if (isLayoutKnown()) return haveChecksums(someRowsOf(new PageFile(file)), areExpected);
+    const environment = await openEnvironment(path);
+    try {
+      return haveChecksums(environment.getRange({ start: EMPTY }), areExpected);
+    } finally {
+      await environment.close();
+    }
+  });
+
+const haveChecksums = (rows: Iterable<Row>, areExpected: boolean): boolean | undefined => {
+  let [seen, valid] = [0, 0];
+  for (const { key, value } of rows) {
+    seen += 1;
+    if (hasValidChecksum(key, value)) valid += 1;
+    // One row in four billion matches by chance, so require a second row.
+    if (valid === 2) return true;
+    if (seen === SAMPLE_ROWS) return false;
+  }
+  return seen === 0 ? undefined : valid > 0 || (areExpected && seen <= FEW_ROWS);
+};
+
+/** Yields the rows of the tree. If the tree is damaged, it continues with the rows of any leaf. */
+function* someRowsOf(pages: PageFile): Generator<Row> {
+  const meta = pages.newestMeta();
+  let isDamaged = meta === undefined;
+  for (const step of meta ? new TreeWalk(pages, meta, false).rows() : []) {
+    if (step.kind === "rows") yield* step.rows;
+    else isDamaged = true;
+  }
+  if (!isDamaged) return;
+  for (let number = META_PAGES; number < pages.pageCount; number += 1) yield* readableRuns(pages, number, false).flat();
+}
