@@ -91,7 +91,7 @@ export class ComparableDeclarations {
    * - The title of a problem becomes a `string`, because it is a message for people.
    * - Methods become properties, so that their parameters are checked contravariantly.
    * - The types in `COMPARED_BY_NAME` are compared by name.
-   * - Private members are removed, because they would make any two classes incompatible.
+   * - Private and protected members are removed, because they would make any two classes incompatible.
    */
   text(released: KnownMembers): string {
     const edits: Edit[] = [];
@@ -202,7 +202,8 @@ const constantMembers = ({ type, id }: Node): readonly Node[] =>
 
 const keyOf = ({ key }: Node): string => key?.value ?? "";
 
-const isPrivate = ({ type, accessibility }: Node): boolean => type === "PrivateProperty" || accessibility === "private";
+const isPrivate = ({ type, accessibility }: Node): boolean =>
+  type === "PrivateProperty" || accessibility === "private" || accessibility === "protected";
 
 const methodsAsProperties = (members: readonly Node[], edits: Edit[]): void => {
   const isMethod = ({ type, kind }: Node): boolean =>

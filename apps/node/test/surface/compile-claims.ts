@@ -41,7 +41,7 @@ export const compileClaims = (
   const messages = compiled((directory) => {
     writeComparable(released, current, directory);
     const entryPoints = released.flatMap((one) => [...one.entryPoints].map((entry) => [one, ...entry] as const));
-    names = entryPoints.map((entry, index) => writeClaims(join(directory, `${index}.ts`), ...entry));
+    names = entryPoints.map((entry, index) => writeClaims(join(directory, `${index}.ts`), released, ...entry));
   });
   return messages.map((message) =>
     message
@@ -106,10 +106,16 @@ const writeComparable = (
 };
 
 /** Writes one type assertion per line, and returns the export that each line checks. */
-const writeClaims = (target: string, one: PackageDeclarations, specifier: string, file: string): string[] => {
+const writeClaims = (
+  target: string,
+  all: readonly PackageDeclarations[],
+  one: PackageDeclarations,
+  specifier: string,
+  file: string,
+): string[] => {
   const path = (version: string): string =>
     JSON.stringify(`./${version}/node_modules/${one.name}/${file.replace(/\.d\.ts$/, ".js")}`);
-  const names = exportsOf(one, file);
+  const names = exportsOf(all, one, file);
   const head = `${PRELUDE.replaceAll("\n", " ")}import * as Old from ${path("old")}; import * as New from ${path("new")};`;
   writeFileSync(target, [head, ...names.map(claimOf)].join("\n"));
   return [specifier, ...names.map(({ name }) => `${specifier}: ${name}`)];
@@ -126,7 +132,7 @@ interface ExportedName {
  * Functions whose types are inferred from an application's kinds. The compiler cannot compare these types between
  * versions, so the test compiles an application that uses the functions instead.
  */
-const GENERIC = ["defineKinds", "openReplica"];
+const GENERIC = ["createSync", "defineKinds", "openClient", "openReplica"];
 
 const claimOf = ({ name, isType, parameters }: ExportedName): string => {
   if (GENERIC.includes(name)) return `{ type O = typeof Old.${name}; type N = typeof New.${name}; }`;
@@ -138,21 +144,28 @@ const claimOf = ({ name, isType, parameters }: ExportedName): string => {
 };
 
 /** Returns the exports of a declaration file. Index files must mark type exports with `type`. */
-const exportsOf = (one: PackageDeclarations, file: string): ExportedName[] => {
+const exportsOf = (all: readonly PackageDeclarations[], one: PackageDeclarations, file: string): ExportedName[] => {
   const text = [...one.files.values()].join("\n");
   return parseSync(one.files.get(file) ?? "", { syntax: "typescript" }).body.flatMap((item) => {
     if (item.type === "ExportAllDeclaration")
-      return exportsOf(one, join(dirname(file), item.source.value.replace(/\.js$/, ".d.ts")));
+      return exportsOf(all, one, join(dirname(file), item.source.value.replace(/\.js$/, ".d.ts")));
     if (item.type === "ExportDeclaration") return declaredNames(item.declaration, text);
     if (item.type !== "ExportNamedDeclaration") {
       if (item.type.startsWith("Export")) throw new Error(`${file}: only named exports can be compared.`);
       return [];
     }
+    const source = item.source?.value ?? "";
+    const owner = all.find(({ entryPoints }) => entryPoints.has(source));
+    // Two files can declare types with the same name, so the file that the export names is searched first.
+    const named = owner
+      ? [...owner.files.values()]
+      : [one.files.get(join(dirname(file), source.replace(/\.js$/, ".d.ts")))];
+    const declarations = [...named, text].join("\n");
     return item.specifiers.flatMap((specifier) => {
       if (specifier.type !== "ExportSpecifier") return [];
       const { value: name } = specifier.exported ?? specifier.orig;
       const isType = specifier.isTypeOnly || ("typeOnly" in item && item.typeOnly === true);
-      return [{ name, isType, parameters: isType ? parametersOf(text, specifier.orig.value) : 0 }];
+      return [{ name, isType, parameters: isType ? parametersOf(declarations, specifier.orig.value) : 0 }];
     });
   });
 };
@@ -168,8 +181,8 @@ const declaredNames = (declaration: Declaration, text: string): ExportedName[] =
 };
 
 const parametersOf = (text: string, name: string): number => {
-  const start = new RegExp(`export (?:declare )?(?:interface|type|class) ${name}<`).exec(text);
-  if (start === null) return 0;
+  const start = new RegExp(`export (?:declare )?(?:interface|type|class) ${name}[< ]`).exec(text);
+  if (!start?.[0].endsWith("<")) return 0;
   let depth = 1;
   let required = 1;
   for (let at = start.index + start[0].length; ; at += 1) {
