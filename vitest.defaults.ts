@@ -7,15 +7,22 @@ import { sourceAliases } from "./scripts/bundle/workspace-sources.mjs";
 const LATE_COMPILATION = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
 
 /** Timeouts exist only to detect hung tests. A busy machine can take ten times as long as an idle one. */
-export const HANG_TIMEOUT_MS = 240_000;
+export const HANG_TIMEOUT_MS = 300_000;
+
+/**
+ * Returns the timeout for a test whose length is chosen with an environment variable. `size` is the variable's value.
+ * A campaign may take hours, but the default sample may not.
+ */
+export const campaignTimeoutMs = (size: string | undefined): number =>
+  size === undefined ? HANG_TIMEOUT_MS : 8 * 3_600_000;
 
 /** The test settings that all packages share. Paths are relative to the package's folder. */
 export const TEST_DEFAULTS = {
   setupFiles: ["../../scripts/testing/property-seed.mjs", "../../scripts/testing/wait-timeout.mjs"],
-  // Sibling packages are imported from source, so a change can be tested without a build.
-  alias: sourceAliases,
-  // Each run and each package would otherwise compile those sources again.
-  experimental: { fsModuleCache: true },
+  // Sibling packages are imported from source, so a change can be tested without a build. The slower tiers build every
+  // package anyway. They import those builds, which run faster and are what users install.
+  alias: process.env.CONCORDAT_TEST_BUILT === "true" ? [] : sourceAliases,
+  experimental: { fsModuleCache: true, fsModuleCachePath: "node_modules/.cache/vitest" },
   execArgv: LATE_COMPILATION,
   testTimeout: HANG_TIMEOUT_MS,
   hookTimeout: HANG_TIMEOUT_MS,

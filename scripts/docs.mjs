@@ -2,11 +2,12 @@
 //
 //     npm run docs                                  builds the site and serves it
 //     npm run docs -- [--base PATH] [--source URL]  only builds the site, to be deployed
+import { buildAll, install } from "./lib/build.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 
 const options = process.argv.slice(2);
 
-pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
-pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only");
+install();
+buildAll();
 pnpm("--filter", "@concordat/docs", "run", "site", ...options);
 if (options.length === 0) pnpm("--filter", "@concordat/docs", "run", "preview");

@@ -27,18 +27,6 @@ const isStale = ({ name, file, find, suite, test }) => {
   return places !== 1;
 };
 
-/**
- * Aliases to the packages' sources. Tests normally import other packages as built, so a mutant in another package needs
- * these aliases. All four are aliased together, because any built package would load the built versions of the other
- * packages.
- */
-const SOURCES = Object.fromEntries(
-  ["crdt", "protocol", "storage", "replica"].map((name) => [
-    `@concordat/${name}`,
-    path(`packages/${name}/src/index.ts`),
-  ]),
-);
-
 /** The simulator detects its mutants within this number of seeds. */
 const env = { CONCORDAT_SIMULATION_SEEDS: "60", CONCORDAT_FIRST_FAILURE: "true" };
 
@@ -50,11 +38,19 @@ const failureWith = async ({ suite, test, file, find, replace }) => {
     transform: (code, id) =>
       id.split("?")[0] === path(file) ? { code: code.replace(find, () => replace), map: null } : undefined,
   };
-  const alias = packageOf(file) === packageOf(suite) ? {} : SOURCES;
   const vitest = await createVitest(
     "test",
-    { root: path(packageOf(suite)), watch: false, reporters: [{}], testNamePattern: `${test}$`, env, maxWorkers: 1 },
-    { logLevel: "silent", plugins: [mistake], resolve: { alias } },
+    {
+      root: path(packageOf(suite)),
+      watch: false,
+      reporters: [{}],
+      testNamePattern: `${test}$`,
+      env,
+      maxWorkers: 1,
+      // A cached module would hide the mutant, or outlive it.
+      experimental: { fsModuleCache: false },
+    },
+    { logLevel: "silent", plugins: [mistake] },
   );
   try {
     const { testModules } = await vitest.start([path(suite)]);

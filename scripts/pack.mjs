@@ -1,22 +1,32 @@
 // Builds and packs the npm packages, and prints the command that installs them.
 //
-//     npm run pack                        prints the command for `concordat`
+//     npm run pack:concordat              packs only `concordat`, which is much quicker
+//     npm run pack                        packs all packages, and prints the command for `concordat`
 //     npm run pack -- @concordat/crdt     prints the command for these packages and their dependencies
 //     npm run pack -- DIRECTORY --built   writes to DIRECTORY, and skips installing and building
 import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { install, node } from "./lib/build.mjs";
 import { npm } from "./lib/npm.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 import { withDependencies, workspacePackages } from "./lib/workspace.mjs";
 
-const { values, positionals } = parseArgs({ options: { built: { type: "boolean" } }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { built: { type: "boolean" }, "only-concordat": { type: "boolean" } },
+  allowPositionals: true,
+});
 const requested = positionals.filter((word) => word.startsWith("@"));
 const directory = resolve(positionals.find((word) => !word.startsWith("@")) ?? "tarballs");
 const packages = new Map([...workspacePackages("packages", "apps")].filter(([, { manifest }]) => !manifest.private));
 
 for (const name of requested.filter((one) => !packages.has(one))) {
   process.stderr.write(`Unknown package "${name}". Choose from: ${[...packages.keys()].join(", ")}\n`);
+  process.exit(2);
+}
+
+if (values["only-concordat"] && requested.length > 0) {
+  process.stderr.write(`pack:concordat packs no other package. Run: npm run pack -- ${requested.join(" ")}\n`);
   process.exit(2);
 }
 
@@ -32,11 +42,18 @@ const packConcordat = () => {
   return stdout.trim();
 };
 
-mkdirSync(directory, { recursive: true });
-if (!values.built) {
-  pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
+const build = () => {
+  if (values["only-concordat"]) {
+    install(["{.}"]);
+    node("packages/concordat/build.mjs");
+    return;
+  }
+  install();
   pnpm("exec", "turbo", "run", "build", ...filters, "--output-logs=errors-only");
-}
-pnpm(...filters, "pack", "--pack-destination", directory);
+};
+
+mkdirSync(directory, { recursive: true });
+if (!values.built) build();
+if (!values["only-concordat"]) pnpm(...filters, "pack", "--pack-destination", directory);
 const tarballs = (requested.length > 0 ? names.map(tarballOf) : [packConcordat()]).map((file) => join(directory, file));
 process.stdout.write(`\nnpm install ${tarballs.map((path) => (/\s/.test(path) ? `"${path}"` : path)).join(" ")}\n`);

@@ -9,6 +9,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { install } from "./lib/build.mjs";
 import { npm } from "./lib/npm.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 import { isPublished, newPackages, planTrust, trustWorkflow } from "./lib/trusted-publishing.mjs";
@@ -102,7 +103,7 @@ if (git("rev-parse", "--is-shallow-repository") === "true")
 if (trust !== undefined && !/^[\w.-]+\/[\w.-]+$/.test(trust))
   fail(`--trust must name a GitHub repository as OWNER/REPOSITORY, but got "${trust}".`);
 
-pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
+install();
 if (registry) process.env.npm_config_registry = registry;
 if (inWorkflow === "true") expectNoNewPackages();
 commitReadmes();

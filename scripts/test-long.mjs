@@ -1,11 +1,12 @@
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { buildAll, install } from "./lib/build.mjs";
 import { installedNodes, newestNode } from "./lib/newest-node.mjs";
 import { packageFolders } from "./lib/package-folders.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 
 /**
- * Runs the tests that are too slow for `npm test`. Run them before a release.
+ * Runs the tests that are too slow for `npm run test:all`. Run them before a release.
  *
  *     npm run test:long                          runs all parts
  *     npm run test:long -- mutants seeds=20000   runs selected parts, optionally with a number of repetitions
@@ -62,7 +63,7 @@ const testFleet = (sites) => {
   delete process.env.CONCORDAT_FLEET_SITES;
 };
 
-/** Runs the property tests with more cases than `npm test` does (see `property-seed.mjs`). */
+/** Runs the property tests with more cases than usual (see `property-seed.mjs`). */
 const testProperties = (cases) => {
   process.env.CONCORDAT_PROPERTY_RUNS = cases;
   pnpm("--filter", "./packages/*", "--workspace-concurrency=1", "exec", "vitest", ...PROPERTIES);
@@ -97,8 +98,9 @@ for (const [name] of asked) {
   process.exit(2);
 }
 
-pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
-pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only");
+// This tier also installs the other versions of Node.js.
+install([]);
+buildAll();
 for (const [name, times] of asked.length > 0 ? asked : Object.keys(PARTS).map((part) => [part])) {
   const startedAt = performance.now();
   PARTS[name].run(times ? Number(times) : PARTS[name].times);

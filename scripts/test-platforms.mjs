@@ -10,8 +10,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { buildAll, install as installWorkspace } from "./lib/build.mjs";
 import { npm } from "./lib/npm.mjs";
-import { pnpm } from "./lib/pnpm.mjs";
 import { testBun } from "./platforms/bun.mjs";
 import { install, nativeRuntime } from "./platforms/runtime.mjs";
 import { testWindows } from "./platforms/windows.mjs";
@@ -26,8 +26,8 @@ for (const name of positionals.filter((one) => !(one in PARTS))) {
   process.exit(2);
 }
 if (!values.built) {
-  pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
-  pnpm("exec", "turbo", "run", "build", "--output-logs=errors-only");
+  installWorkspace();
+  buildAll();
 }
 
 const directory = mkdtempSync(join(tmpdir(), "concordat-platforms-"));

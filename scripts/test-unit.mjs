@@ -1,6 +1,6 @@
-// `npm run test:unit` is the fast loop for contributors. It runs the unit tests of the libraries, and needs only
-// Node.js and npm. `npm test` adds lint, types, property tests, scenarios, simulations and the tests with real nodes.
+// `npm run test:unit` builds the libraries and runs their unit tests. These tests also run on Windows and macOS.
 import { availableParallelism } from "node:os";
+import { install } from "./lib/build.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 import { EXCLUDED_PACKAGES, VITEST_OPTIONS } from "./lib/unit-tests.mjs";
 
@@ -10,7 +10,7 @@ delete process.env.CI;
 const filters = ["./packages/*", ...EXCLUDED_PACKAGES.map((name) => `!@concordat/${name}`)];
 // Avoid "100%", because on Windows the argument passes through a batch file, where a percent sign is special.
 const concurrency = `--concurrency=${availableParallelism()}`;
-pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
+install();
 pnpm(
   ...["exec", "turbo", "run", "build", "--output-logs=errors-only"],
   ...filters.map((filter) => `--filter=${filter}`),

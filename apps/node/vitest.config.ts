@@ -47,8 +47,8 @@ export default defineConfig({
           include: ["test/**/*.test.ts"],
           exclude: [...WITHOUT_NODES, ...withoutOpenssl("test/deployment/kubernetes.test.ts")],
           setupFiles: [...TEST_DEFAULTS.setupFiles, "test/testing/setup.ts"],
-          // A busy machine can make a correct test time out. `npm test` lists every test that needed a retry.
-          retry: 1,
+          // A busy machine can make a correct test time out. Only `.ci/run` asks for a retry, and lists each one.
+          retry: Number(process.env.CONCORDAT_TEST_RETRIES ?? 0),
         },
       },
     ],

@@ -1,16 +1,16 @@
 // Bundles this repository's packages into `dist/`: the command, the web UI, the library and its type declarations. It
 // reads only source files, so that it works in a clone in which only `npm install` has run.
-import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { build as buildPage } from "vite";
 import { buildCommand } from "../../scripts/bundle/command.mjs";
 import { declare } from "../../scripts/bundle/declarations.mjs";
 import { importedBuiltins } from "../../scripts/bundle/imported-builtins.mjs";
 import { nodeCheck } from "../../scripts/bundle/refuse-old-node.mjs";
 import { noticesOf } from "../../scripts/bundle/third-party-notices.mjs";
-import { root, workspaceSources } from "../../scripts/bundle/workspace-sources.mjs";
+import { buildWebUi } from "../../scripts/bundle/web-ui.mjs";
+import { workspaceSources } from "../../scripts/bundle/workspace-sources.mjs";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
 const dist = join(here, "dist");
@@ -61,22 +61,8 @@ const withoutBuiltins = {
     onResolve({ filter: /^node:/ }, ({ path }) => ({ errors: [{ text: `Browsers do not have ${path}.` }] })),
 };
 
-/** Copies the web UI into `dist/`, building it first if necessary. */
-const copyWebUi = async () => {
-  const page = join(root, "apps/ui/dist/static/ui");
-  if (!existsSync(page)) {
-    const ui = join(root, "apps/ui");
-    await buildPage({
-      configFile: join(ui, "vite.config.ts"),
-      root: join(ui, "src"),
-      logLevel: "warn",
-    });
-  }
-  cpSync(page, join(dist, "ui"), { recursive: true });
-};
-
 rmSync(dist, { recursive: true, force: true });
-await copyWebUi();
+await buildWebUi(dist);
 const ofLibrary = [...(await bundle()), ...(await bundleClient())];
 declare(entryPoints, clientEntryPoints, join(dist, "types"));
 const ofCommand = await buildCommand(dist);

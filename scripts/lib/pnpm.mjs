@@ -1,8 +1,6 @@
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { text } from "node:stream/consumers";
 
 const root = new URL("../..", import.meta.url);
 const { packageManager } = JSON.parse(readFileSync(new URL("package.json", root), "utf8"));
@@ -40,7 +38,7 @@ let folder;
 /**
  * Returns the spawn arguments for a pnpm command. It runs `npx` at most once, because that takes a second of CPU time.
  */
-const processOf = (args, stdio) => {
+export const pnpmCommand = (args, stdio) => {
   folder ??= folderIn(process.env.PATH) ?? folderIn(pathWithPnpm()) ?? "";
   const env = environment();
   // npx may find an installed pnpm that is not on the PATH.
@@ -54,31 +52,9 @@ const processOf = (args, stdio) => {
 
 /** Runs the pinned pnpm, downloading it if necessary. Exits this process if the command fails. */
 export const pnpm = (...args) => {
-  const { status, error } = spawnSync(...processOf(args, "inherit"));
+  const { status, error } = spawnSync(...pnpmCommand(args, "inherit"));
   if (error) throw error;
   if (status === 0) return;
-  reportFailure(args, status);
+  process.stderr.write(`\npnpm ${args.join(" ")} failed (exit ${status}).\n`);
   process.exit(status ?? 1);
 };
-
-/**
- * Runs commands in order, `atOnce` at a time, and prints each command's output when it finishes. All commands run even
- * if one fails, and this process then exits with an error.
- */
-export const pnpmAll = async (commands, atOnce) => {
-  const waiting = [...commands];
-  const failed = [];
-  const runNext = async () => {
-    for (let args = waiting.shift(); args; args = waiting.shift()) {
-      const child = spawn(...processOf(args, ["ignore", "pipe", "inherit"]));
-      const [[status], said] = await Promise.all([once(child, "close"), text(child.stdout)]);
-      process.stdout.write(said);
-      if (status !== 0) failed.push({ args, status });
-    }
-  };
-  await Promise.all(Array.from({ length: atOnce }, runNext));
-  for (const { args, status } of failed) reportFailure(args, status);
-  if (failed.length > 0) process.exit(failed[0].status ?? 1);
-};
-
-const reportFailure = (args, status) => process.stderr.write(`\npnpm ${args.join(" ")} failed (exit ${status}).\n`);

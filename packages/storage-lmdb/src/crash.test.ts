@@ -62,10 +62,8 @@ const rowsByNumber = async (): Promise<Map<number, number>> => {
   return counts;
 };
 
-it("loses no acknowledged batch on kill -9, and keeps all batches complete and in order", {
-  timeout: 900_000,
-}, async () => {
-  const seed = Number(process.env.CONCORDAT_SEED ?? Math.floor(Math.random() * 1e6));
+it("loses no acknowledged batch on kill -9, and keeps all batches complete and in order", async () => {
+  const seed = Number(process.env.CONCORDAT_SEED ?? 1);
   const replay = `again with CONCORDAT_SEED=${seed}`;
   const acknowledged: number[] = [];
   let first = 0;

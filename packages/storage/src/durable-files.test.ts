@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -21,8 +21,9 @@ it.runIf(hasFileModes)(
   async () => {
     await ensureDirectory(join(directory, "a/b"));
     expect([await rightsOf(join(directory, "a")), await rightsOf(join(directory, "a/b"))]).toEqual([0o700, 0o700]);
-    await ensureDirectory(tmpdir());
-    expect(await rightsOf(tmpdir())).not.toBe(0o700);
+    await chmod(directory, 0o755);
+    await ensureDirectory(directory);
+    expect(await rightsOf(directory)).toBe(0o755);
   },
 );
 

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ConflictPageJson } from "@concordat/http-api/json";
 import { afterEach, expect, it } from "vitest";
+import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { Random } from "../fuzz/random.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode, useProcesses } from "../testing/node.js";
@@ -31,7 +32,7 @@ interface Subjects {
 }
 
 it("a node that was offline longer than the tombstone retention period rejoins, even if killed while rejoining", {
-  timeout: 8 * 3_600_000,
+  timeout: campaignTimeoutMs(process.env.CONCORDAT_CHAOS_CYCLES),
 }, async () => {
   const random = new Random(seed);
   const [a, b, c] = await createLine();

@@ -1,6 +1,7 @@
 import { readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, it } from "vitest";
+import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { Random } from "../fuzz/random.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode, useProcesses } from "../testing/node.js";
@@ -31,7 +32,7 @@ const tokenOf = async (node: TestNode, ...options: string[]): Promise<string> =>
   (await node.json<{ token: string }>("invite", ...options)).token;
 
 it("three nodes behind NAT join and keep replicating despite reboots, dropped connections and a failed partner", {
-  timeout: 8 * 3_600_000,
+  timeout: campaignTimeoutMs(process.env.CONCORDAT_CHAOS_CYCLES),
 }, async ({ skip }) => {
   const random = new Random(seed);
   const hubs = await createPair();

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, it } from "vitest";
+import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { Random } from "../fuzz/random.js";
 import { eventually } from "../testing/eventually.js";
 import { fetchOnce } from "../testing/http.js";
@@ -24,7 +25,7 @@ afterEach(async () => {
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 it("kill -9 at random moments under load causes no data loss or corruption, and the nodes converge", {
-  timeout: 8 * 3_600_000,
+  timeout: campaignTimeoutMs(process.env.CONCORDAT_CHAOS_CYCLES),
 }, async () => {
   const random = new Random(seed);
   say(`chaos: ${cycles} cycles, seed ${seed}`);

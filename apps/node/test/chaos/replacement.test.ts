@@ -2,6 +2,7 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, it } from "vitest";
+import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { Random } from "../fuzz/random.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode, useProcesses } from "../testing/node.js";
@@ -32,7 +33,7 @@ afterEach(async () => {
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 it("no write is lost or applied twice across refreshes, restores, disk losses and kills under load", {
-  timeout: 8 * 3_600_000,
+  timeout: campaignTimeoutMs(process.env.CONCORDAT_CHAOS_CYCLES),
 }, async () => {
   const random = new Random(seed);
   const [a, b] = await createPair();

@@ -1,6 +1,7 @@
 import { readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, it } from "vitest";
+import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { Random } from "../fuzz/random.js";
 import { eventually } from "../testing/eventually.js";
 import { converge, type TestNode, useProcesses } from "../testing/node.js";
@@ -28,7 +29,7 @@ afterEach(async () => {
 const arrives = (uuid: string, at: TestNode): Promise<unknown> => eventually(() => at.has(uuid), Boolean, WITHIN_MS);
 
 it("three sites behind NAT retain their data and lose no writes despite reboots, dropped connections and a failed full node", {
-  timeout: 8 * 3_600_000,
+  timeout: campaignTimeoutMs(process.env.CONCORDAT_CHAOS_CYCLES),
 }, async ({ skip }) => {
   const random = new Random(seed);
   const wholeNodes = await createPair();

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { campaignTimeoutMs } from "../../../../vitest.defaults.js";
 import { openBackupTarget } from "./backup-targets.js";
 import { CERTIFICATE_TARGETS } from "./certificate-targets.js";
 import { CONFIG_TARGETS } from "./config-targets.js";
@@ -12,7 +13,7 @@ const environment = process.env;
 /** The default number of cases, which is enough for every parser to both accept and reject some inputs. */
 const CASES = 20_000;
 const cases = Number(environment.CONCORDAT_FUZZ_CASES ?? CASES);
-/** Without an explicit number of cases, the seed is fixed, so that `npm test` always runs the same cases. */
+/** Without an explicit number of cases, the seed is fixed, so that CI always runs the same cases. */
 const chosen = environment.CONCORDAT_FUZZ_CASES === undefined ? 1 : Math.floor(Math.random() * 2 ** 31);
 const seed = Number(environment.CONCORDAT_FUZZ_SEED ?? chosen);
 const first = Number(environment.CONCORDAT_FUZZ_FIRST ?? 0);
@@ -34,7 +35,7 @@ const table = (figures: readonly FuzzFigures[]): string =>
     .join("\n");
 
 it("every parser accepts or rejects any input without crashing, hanging or using excessive memory", {
-  timeout: 6 * 3_600_000,
+  timeout: campaignTimeoutMs(environment.CONCORDAT_FUZZ_CASES),
 }, async () => {
   const opened = [...(await openRequestTargets()), await openBackupTarget(), await openSyncTarget()];
   say(`fuzz: ${cases} cases from ${first} on, seed ${seed}`);

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { eventually } from "../testing/eventually.js";
-import { converge } from "../testing/node.js";
+import { converge, useProcesses } from "../testing/node.js";
 import { createPair } from "../testing/nodes.js";
+
+useProcesses();
 
 describe("the manual setup from the deployment guide", () => {
   it("exchanges certificates, rejects a different domain, refreshes, and then converges in both directions", async () => {

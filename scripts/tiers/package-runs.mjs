@@ -1,0 +1,31 @@
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const root = fileURLToPath(new URL("../..", import.meta.url));
+
+/** The slowest packages start first, so that the faster ones fill the remaining time. */
+const SLOWEST = ["apps/node", "packages/replica", "packages/concordat", "packages/simulator", "packages/storage-lmdb"];
+
+/**
+ * Returns one Vitest command for each package that has some of `files`, with the path of the report that the command
+ * will write. Removes the reports of earlier runs.
+ */
+export const packageRuns = (files) => {
+  const folders = new Set([...SLOWEST, ...files.map((file) => file.split("/", 2).join("/"))]);
+  return [...folders].flatMap((folder) => {
+    const own = files.filter((file) => file.startsWith(`${folder}/`)).map((file) => file.slice(folder.length + 1));
+    if (own.length === 0) return [];
+    const cwd = join(root, folder);
+    const report = join(cwd, "node_modules/.cache/test-report.json");
+    rmSync(report, { force: true });
+    // Vitest is started directly with the options of the package's script, because pnpm takes a second to start.
+    const [, ...options] = JSON.parse(readFileSync(join(cwd, "package.json"), "utf8")).scripts.test.split(" ");
+    const args = [
+      ...[join(root, "node_modules/vitest/vitest.mjs"), ...options, "--passWithNoTests"],
+      `--reporter=${join(root, "scripts/tiers/progress-reporter.mjs")}`,
+      ...["--reporter=json", `--outputFile.json=${report}`, ...own],
+    ];
+    return [{ name: `the tests of ${folder}`, command: [process.execPath, args, { cwd }], report }];
+  });
+};
