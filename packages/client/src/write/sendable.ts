@@ -1,0 +1,39 @@
+import { type Json, mapMembers } from "@concordat/json/portable";
+import { ClientError } from "../api/client-error.js";
+import { type Operation, PROTOCOL_LIMITS, type ValueChange } from "../api/messages.js";
+import { digestOf } from "../api/value-digest.js";
+import { decodeValue } from "../local/prediction.js";
+
+/** A value with less JSON than this is hardly longer than its digest. */
+const DIGESTED_LENGTH_MIN = 100;
+
+/** Returns the number of bytes that the operations take up in a request. */
+export const bytesOf = (operations: readonly Operation[]): number =>
+  new TextEncoder().encode(JSON.stringify(operations)).length;
+
+/**
+ * Returns the operations of a transaction in a form that fits into a request. The overwritten values are replaced by
+ * their digests only if necessary, because an older server rejects digests.
+ *
+ * @throws ClientError `transaction_too_large`.
+ */
+export const sendable = (operations: readonly Operation[]): readonly Operation[] => {
+  const { operationsMax, writeBytesMax } = PROTOCOL_LIMITS;
+  const fits = (form: readonly Operation[]): boolean => form.length <= operationsMax && bytesOf(form) <= writeBytesMax;
+  if (fits(operations)) return operations;
+  const digested = operations.map((one) => ({ ...one, changes: mapMembers(one.changes, withDigests) }));
+  if (fits(digested)) return digested;
+  const remedy = operations.length > 1 ? "Split it into smaller transactions." : "Keep large files in object storage.";
+  throw new ClientError(
+    "transaction_too_large",
+    `The transaction has ${operations.length} writes and ${bytesOf(digested)} bytes, but the limits are ${operationsMax} writes and ${writeBytesMax} bytes. ${remedy}`,
+  );
+};
+
+const withDigests = (change: ValueChange): ValueChange => {
+  if (change.merge === "map") return { ...change, seen: mapMembers(change.seen, shortened) };
+  return change.merge === "register" && change.seen ? { ...change, seen: shortened(change.seen) } : change;
+};
+
+const shortened = (seen: Json): Json =>
+  JSON.stringify(seen).length < DIGESTED_LENGTH_MIN ? seen : digestOf(decodeValue(seen));
