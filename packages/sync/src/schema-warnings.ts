@@ -19,3 +19,9 @@ export const schemaWarnings = (kinds: readonly EntryKind[], common: Schema, area
       return `${kind.name}.${name} is unique across all areas, so users can find out which values exist in areas that they may not read. Declare it with uniqueWith: ${key}, or leave "${kind.name}" out of the "kinds" option of createSync.`;
     });
   });
+
+/** Returns the warning for a kind whose entries cannot be found by area. */
+export const indexWarning = (kind: EntryKind, areaAttribute: string): string => {
+  const area = kind.byStored.get(areaAttribute)?.name ?? areaAttribute;
+  return `${kind.name}.${area} has no index, so loading one area reads the entries of all areas. Declare ${area}: { type: "string", index: true } in the kind "${kind.name}".`;
+};

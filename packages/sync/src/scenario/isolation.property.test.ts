@@ -1,7 +1,7 @@
 // Two databases get the same writes to the data that Ann may access, and different writes to all other data. Ann, whose
 // client may have been tampered with, sends the same requests to both, and must get the same responses.
 
-import type { SyncResponse } from "@concordat/client/protocol";
+import { bucketSums, partialTag, type SyncResponse } from "@concordat/client/protocol";
 import type { Uuid } from "@concordat/replica";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -47,10 +47,33 @@ const secretWrite = fc.record({
   code,
 });
 
+/** Asks for a page, with arbitrary cursors and bucket sums, even for parts that Ann may not read. */
+const comparison = fc
+  .tuple(
+    fc.constantFrom(0, 1, 3_000, 100_000),
+    fc.array(
+      fc.tuple(
+        area,
+        fc.constantFrom("task", "task", "salary"),
+        fc.option(anyUuid, { nil: "", freq: 2 }),
+        fc.integer({ min: 1, max: 5 }),
+      ),
+      { minLength: 1, maxLength: 4 },
+    ),
+  )
+  .map(([pageBytes, parts]) => ({
+    pageBytes,
+    tags: parts.map(([one, kind, cursor]) => [one, kind, partialTag(cursor)]),
+    sums: parts.map(([one, kind, , count]) => [one, kind, bucketSums([], count)]),
+  }));
+
 const steps = fc.array(
   fc.oneof(
     fc.record({ secret: secretWrite }),
-    fc.record({ operations: fc.array(operation, { minLength: 1, maxLength: 2 }) }),
+    fc.record({
+      operations: fc.array(operation, { minLength: 1, maxLength: 2 }),
+      paging: fc.option(comparison, { nil: undefined, freq: 2 }),
+    }),
   ),
   { minLength: 20, maxLength: 40 },
 );
@@ -74,12 +97,15 @@ const openSide = async () => {
   const { task, project } = node.db.kinds;
   await task.create({ area: "north", title: "x" }, { uuid: shared(0) });
   await task.create({ area: "all", title: "x" }, { uuid: shared(1) });
+  // A small part is sent whole instead of being compared.
+  for (const at of [3, 4, 5]) await task.create({ area: "north", title: "x".repeat(1_000) }, { uuid: shared(at) });
   await project.create({ area: "north" }, { uuid: shared(2) });
   await task.create({ area: "secret", title: "x" }, { uuid: hashedUuid("secret task") });
   return { world, node };
 };
 
 test("a user gets the same responses from two databases that differ only in data that the user cannot access", async () => {
+  const responses: SyncResponse[] = [];
   const property = fc.asyncProperty(steps, async (all) => {
     const sides = [await openSide(), await openSide()] as const;
     const tags = new Map<string, readonly string[]>();
@@ -91,7 +117,9 @@ test("a user gets the same responses from two databases that differ only in data
           await writeSecret(sides[step.secret.side as 0 | 1].node, step.secret);
           continue;
         }
-        const request = { last, tags: [...tags.values()], writes: [{ number: last + 1, nonce: 1, ...step }] };
+        const { operations, paging } = step;
+        const writes = [{ number: last + 1, nonce: 1, operations }];
+        const request = { ...paging, last, tags: [...tags.values(), ...(paging?.tags ?? [])], writes };
         const answerOf = async ({ node }: (typeof sides)[number]) => {
           const response = await node.post("ann", request);
           // A documented exception to isolation: the token reveals when the cluster was last written to, but not what
@@ -101,6 +129,7 @@ test("a user gets the same responses from two databases that differ only in data
         const [one, other] = [await answerOf(sides[0]), await answerOf(sides[1])];
         expect([one, one.status]).toEqual([other, 200]);
         for (const part of one.parts) tags.set(`${part.area} ${part.kind}`, [part.area, part.kind, part.tag]);
+        responses.push(one);
         ({ last } = one);
       }
     } finally {
@@ -108,4 +137,5 @@ test("a user gets the same responses from two databases that differ only in data
     }
   });
   await fc.assert(property, { numRuns: Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) / 5) });
+  expect(responses.some(({ more, parts }) => more && parts.some(({ replaces }) => replaces?.until))).toBe(true);
 });

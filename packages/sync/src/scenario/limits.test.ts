@@ -41,6 +41,9 @@ test("a malformed or oversized request is rejected", async () => {
     { writes: numbered(2).slice(1) },
     { tags: Array.from({ length: PROTOCOL_LIMITS.partsMax + 1 }, () => ["a", "b", "c"]) },
     { token: "?" },
+    { sums: [["ann", "task", "short"]] },
+    { sums: [["ann", "task", "A".repeat(12 * (PROTOCOL_LIMITS.sumsMax + 1))]] },
+    { pageBytes: -1 },
     { floor: 2 },
     { last: -1 },
   ];
@@ -77,6 +80,31 @@ test("the total body size of open requests is limited", async () => {
   expect((await node.post("bob", large)).status).toBe(200);
 });
 
+test("one user's requests can take only half of the memory for requests", async () => {
+  const { node, startWaiting } = await setUp({ bodyBytesMax: 7_000 });
+  const large = { padding: "x".repeat(2_000) } as object;
+  await startWaiting("ann", large);
+  expect([(await node.post("ann", large)).status, (await node.post("bob", large)).status]).toEqual([503, 200]);
+});
+
+test("a download counts as an open request until it is read or cancelled", async () => {
+  const { node } = await setUp({ requestsPerUserMax: 1 });
+  await node.db.kinds.task.create({ area: "ann", title: "x".repeat(100_000) });
+  for (const isRead of [true, false, true]) {
+    const download = await node.post("ann", {});
+    expect([download.status, (await node.post("ann", {})).status]).toEqual([200, 429]);
+    await (isRead ? download.text() : download.body?.cancel());
+  }
+});
+
+test("an area that is larger than the cache is delivered in pages", async () => {
+  const { world, node } = await setUp({ cacheBytesMax: 100_000 });
+  for (let at = 0; at < 40; at += 1) await node.db.kinds.task.create({ area: "ann", title: "茶".repeat(3_000) });
+  const db = await new Device(world, "ann").openTab();
+  await db.sync();
+  expect([await db.kinds.task.count({ title: "茶".repeat(3_000) }), world.logged]).toEqual([40, []]);
+});
+
 test("a user may write from only a limited number of clients per day", async () => {
   const { world, node } = await setUp({ clientsPerUserMax: 2 });
   const write = async (user: string, client: string) => (await node.post(user, { client, writes: numbered(1) })).status;
@@ -91,7 +119,7 @@ test("the cache evicts unused response parts, and rejects an oversized part with
   for (const [area, length] of [
     ["ann", 10_000],
     ["bob", 10_000],
-    ["cy", 20_000],
+    ["cy", 30_000],
   ] as const)
     await node.db.kinds.task.create({ area, title: "x".repeat(length) });
   for (const user of ["ann", "bob", "ann"]) expect((await node.post(user, {})).status).toBe(200);
@@ -113,11 +141,15 @@ test("a large response part is delivered in full, and is compressed if the clien
   expect(parts[0]?.entries).toHaveLength(1_100);
 });
 
-test.for([{ rightsOf: undefined }, { limit: {} }, { limits: { requestsMax: 0 } }, { kinds: ["tsak"] }])(
-  "createSync rejects the options %o",
-  async (mistake) => {
-    const { node } = await setUp();
-    const create = () => createSync(node.db, { rightsOf: () => undefined, ...(mistake as object) });
-    expect(create).toThrow(expect.objectContaining({ code: "invalid_argument" }));
-  },
-);
+test.for([
+  { rightsOf: undefined },
+  { limit: {} },
+  { limits: { requestsMax: 0 } },
+  { kinds: ["tsak"] },
+  { longPollMs: 0 },
+  { signal: true },
+])("createSync rejects the options %o", async (mistake) => {
+  const { node } = await setUp();
+  const create = () => createSync(node.db, { rightsOf: () => undefined, ...(mistake as object) });
+  expect(create).toThrow(expect.objectContaining({ code: "invalid_argument" }));
+});

@@ -1,0 +1,24 @@
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { unpackFolder } from "../../../../apps/node/test/released/folder-archive.js";
+import type { Library } from "./sync-world.js";
+
+const ARCHIVE = new URL("../../../../apps/node/test/released/262a7a6/program.br", import.meta.url);
+
+/** The release's bundle does not contain `lmdb`. */
+const DEPENDENCIES = new URL("../../../storage-lmdb/node_modules", import.meta.url);
+
+/** Loads the client, the sync route and the replica of version 0.6.0. */
+export const loadReleasedLibrary = async (): Promise<Library> => {
+  const directory = mkdtempSync(join(tmpdir(), "concordat-test-"));
+  try {
+    unpackFolder(ARCHIVE, directory);
+    symlinkSync(fileURLToPath(DEPENDENCIES), join(directory, "node_modules"), "junction");
+    const { client, replica, sync } = await import(join(directory, "dist/library.mjs"));
+    return { createSync: sync.createSync, openClient: client.openClient, openReplica: replica.openReplica };
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+};
