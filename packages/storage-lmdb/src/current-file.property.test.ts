@@ -31,3 +31,7 @@ it("reads a hand-written CURRENT file", () => {
   for (const text of [NAME, `${NAME}\n`, `${NAME}\r\n`, `${NAME} \n\n`])
     expect(parseCurrent(text)).toEqual({ kind: "database", name: NAME, format: "first", isOlder: true });
 });
+
+it("does not mistake a flipped bit in the format line for a newer version", () => {
+  expect(parseCurrent(whole.toString().replace("row", "rov"))).toMatchObject({ kind: "database", format: "checksums" });
+});
