@@ -33,7 +33,7 @@ export const TIER_RULES = [
       "apps/node/test/import/import-spreadsheet",
       "packages/concordat/test/container",
       "packages/storage-lmdb/src/directory-lock.property",
-      "packages/storage-lmdb/src/lock-file-space",
+      "packages/storage-lmdb/src/{copy-on-write,lock-file-space}",
     ],
   ],
   ["package", ["packages/concordat/test/**", "apps/docs/test/**"]],

@@ -1,6 +1,7 @@
 import { rm } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { HISTORY_RELEASES } from "../released/releases.js";
+import { CLI } from "../testing/command.js";
 import { createNode } from "../testing/nodes.js";
 import { commandLineOf, unpackProgram } from "../testing/released-program.js";
 
@@ -21,6 +22,11 @@ describe.each(HISTORY_RELEASES)("release %s", (release) => {
   it("an older release can read and write a database that this version has compacted", async () => {
     const node = await createNode();
     await node.editConfig((text) => `${text}\n[attributes.name]\nunique = true\n[attributes.city]\nindex = true\n`);
+    // A directory keeps the format of the version that created it.
+    node.program = commandLineOf(directory);
+    await node.start();
+    await node.stop();
+    node.program = CLI;
     await node.start();
     const lines = Array.from({ length: ENTRIES }, (_, at) =>
       JSON.stringify({ attributes: { name: `person ${at}`, city: `city ${at % 20}`, note: "x".repeat(100) } }),

@@ -36,6 +36,11 @@ test.each(EARLY_RELEASES)(
     const directory = await unpackProgram(release);
     const [a, middle] = await createPair();
     const c = await createNode();
+    // A directory keeps the format of the version that created it.
+    c.program = commandLineOf(directory);
+    await c.start();
+    await c.stop();
+    c.program = CLI;
     middle.program = commandLineOf(directory);
     await a.addPartner(middle);
     await middle.addPartner(a, { automaticRefresh: true });
