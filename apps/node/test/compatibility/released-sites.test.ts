@@ -55,7 +55,9 @@ describe.each(EARLY_RELEASES)("a node running release %s in a cluster with sites
     await converge(released, hq);
     await holdsItsPart(shop, released);
     expect((await released.status()).totals.liveEntries).toBe(5);
-    expect(await released.linkIs(hq, "in-sync")).toMatchObject({ refusedConnections: [] });
+    // Stopping headquarters can interrupt one of its handshakes. A site would be refused for its certificate instead.
+    const { refusedConnections } = await released.linkIs(hq, "in-sync");
+    expect(refusedConnections.filter(({ code }) => code !== "connection_lost")).toEqual([]);
     if (hasMembers) expect((await released.run("members", "--json")).stdout).not.toContain("shop-1");
   });
 
