@@ -9,6 +9,9 @@ import { beforeAll, describe, expect, it } from "vitest";
 const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
 const SITE = join(PACKAGE, "dist/site");
 
+/** The build takes two minutes of CPU time, while other tests are running. */
+const BUILD_TIMEOUT_MS = 600_000;
+
 let files: string[] = [];
 const read = (file: string): string => readFileSync(join(SITE, file), "utf8");
 
@@ -17,7 +20,7 @@ beforeAll(async () => {
   const env = { ...process.env, NODE_ENV: "production" };
   await promisify(execFile)(process.execPath, ["src/build-site.mjs"], { cwd: PACKAGE, env });
   files = readdirSync(SITE, { recursive: true, encoding: "utf8" }).map((file) => file.replaceAll("\\", "/"));
-});
+}, BUILD_TIMEOUT_MS);
 
 it("every link and image on the documentation site points to an existing file and anchor", () => {
   const pages = new Map(files.filter((file) => file.endsWith(".html")).map((file) => [`/${file}`, read(file)]));
@@ -40,6 +43,11 @@ it("the documentation site loads no external resources", () => {
   const external =
     /<(?:script|link|img|iframe)\b[^>]*? (?:href|src)="(?:https?:)?\/\/|(?:@import|url\()\s*["']?https?:/;
   expect(files.filter((file) => /\.(html|css)$/.test(file) && external.test(read(file)))).toEqual([]);
+});
+
+it("every card on the front page is a link, and ends with a whole sentence", () => {
+  const cards = [...read("index.html").matchAll(/<(\w+) class="[^"]*\bVPFeature".*?<p class="details"[^>]*>([^<]*)/g)];
+  expect(cards.map(([, tag, details]) => [tag, details?.at(-1)])).toEqual(Array(6).fill(["a", "."]));
 });
 
 it("diagrams are rendered", () => {
