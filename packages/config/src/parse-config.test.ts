@@ -200,6 +200,14 @@ test("reports wrong_type for a table where a boolean is expected", () => {
   expect(result.ok ? [] : result.errors.map(({ code }) => code)).toEqual(["wrong_type"]);
 });
 
+test("reads search_index_mib, and rejects a negative size", () => {
+  const parse = (size: number) =>
+    parseConfig(`search_index_mib = ${size}\n`, { file: "server.toml", directory: resolve("/srv") });
+  expect(parse(2)).toMatchObject({ config: { searchIndexBytesMax: 2_097_152 } });
+  expect(parse(0)).toMatchObject({ config: { searchIndexBytesMax: 0 } });
+  expect(parse(-1)).not.toHaveProperty("config");
+});
+
 test("reads area_attribute, and rejects an empty name", () => {
   const parse = (name: string) =>
     parseConfig(`area_attribute = "${name}"\n`, { file: "server.toml", directory: resolve("/srv") });

@@ -65,6 +65,11 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
    * version vector.
    */
   readonly writerBudget?: number | false | undefined;
+  /**
+   * The memory that the text indexes of all kinds may use together. The default is 64 MiB. Searches of a kind whose
+   * index does not fit scan its entries. Pass 0 to turn the indexes off.
+   */
+  readonly searchIndexBytesMax?: number | undefined;
   /** The size of the chunks in which changes are sent to partners. The default is 512 entries or 256 KiB. */
   readonly chunk?: ChunkLimits | undefined;
   /**
@@ -113,6 +118,7 @@ export const DEFAULTS = {
   certificates: undefined,
   limits: DEFAULT_LIMITS,
   writerBudget: WRITER_BUDGET,
+  searchIndexBytesMax: 64 * 1024 * 1024,
   chunk: DEFAULT_CHUNK,
   keepReplacedDatabase: true,
   onDiscard: undefined,

@@ -66,6 +66,7 @@ export const openNodeReplica = async ({
     partners: partners.replace(replication?.partners ?? []),
     ...liveSettings(config),
     area: config.areaAttribute,
+    searchIndexBytesMax: config.searchIndexBytesMax,
     ...(replication && { uniqueConflict: replication.uniqueConflict, writerBudget: replication.writerBudget }),
     ...(certificates && { certificates }),
     software: SOFTWARE,

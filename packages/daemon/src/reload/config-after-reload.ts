@@ -5,13 +5,14 @@ import type { Config, ReplicationConfig } from "@concordat/config";
  * restart.
  */
 export const configAfterReload = (running: Config, file: Config): Config => {
-  const { dbPath, adminBindPath, areaAttribute, bindAddress, storage } = running;
+  const { dbPath, adminBindPath, areaAttribute, bindAddress, searchIndexBytesMax, storage } = running;
   return {
     ...file,
     dbPath,
     adminBindPath,
     areaAttribute,
     bindAddress,
+    searchIndexBytesMax,
     storage,
     // Renewed certificate files apply immediately. Turning TLS on or off needs a restart.
     api: { ...file.api, tls: running.api.tls && (file.api.tls ?? running.api.tls) },

@@ -20,7 +20,7 @@ For a declared date, a complete time with an offset is compared as an instant.`;
 
 const SEARCH =
   "Words to search for in the strings, numbers and dates of an entry, ignoring case and accents. At most 100 " +
-  "different words are accepted. A search scans the entries, so it may return a partial page with `searched` and " +
+  "different words are accepted. A search that has to scan the entries may return a partial page with `searched` and " +
   "`next`.";
 
 const LATE =

@@ -13,6 +13,7 @@ import { type QueryContext, storedRowsOf } from "./query-context.js";
 import { rowProjection } from "./row-projection.js";
 import { rowRejectionOf } from "./row-rejection.js";
 import type { Candidate } from "./sorted-source.js";
+import { observeMisses } from "./text-way.js";
 
 /** The maximum number of entries that are read at once. The size of the first read depends on the page size. */
 export const READ_TOGETHER = 256;
@@ -33,7 +34,7 @@ export const matchesAmong = async (
   const isOpen = ({ attribute }: ParsedCondition): boolean => !answered.includes(attribute);
   const failsCondition = rowRejection(query, query.conditions.filter(isOpen));
   const rejectsRow = rowRejectionOf(query);
-  let [failed, skipped, bytes] = [0, 0, 0];
+  let [failed, skipped, filtered, bytes] = [0, 0, 0, 0];
   const left = (await storedRowsOf(context, candidates)).map((row) => {
     if (row === undefined) return undefined;
     if (failsCondition?.(row)) failed += 1;
@@ -52,13 +53,14 @@ export const matchesAmong = async (
     if (entry === undefined || position === undefined || context.isReplaced?.(entry.uuid)) continue;
     // The index lists an entry under each of its values, but the entry may appear in the result only once.
     if (value && position.value && compareKeys(value, position.value) !== 0) continue;
-    if (query.filter && !query.filter(entry)) skipped += 1;
+    if (query.filter && !query.filter(entry)) filtered += 1;
     else {
       accepted.push({ entry, position });
       bytes += left[at]?.length ?? 0;
     }
   }
-  return { accepted, rejected: (query.countsAllRejected ? failed : 0) + skipped, bytes };
+  if (query.filter) await observeMisses(context, query, failed + skipped, filtered);
+  return { accepted, rejected: (query.countsAllRejected ? failed : 0) + skipped + filtered, bytes };
 };
 
 /** Reads all candidates, and returns one sorted page of the matches. */
