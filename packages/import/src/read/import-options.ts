@@ -15,6 +15,8 @@ export interface ImportOptions {
   readonly text?: readonly string[] | undefined;
   /** The columns to convert to ISO dates, each with the pattern of its dates, as in `issued=DD/MM/YYYY`. */
   readonly date?: readonly string[] | undefined;
+  /** The columns of foreign keys, each with the kind and attribute that it refers to, as in `buyer=customer.number`. */
+  readonly reference?: readonly string[] | undefined;
   readonly decimal?: DecimalSign | undefined;
   /** The unquoted CSV cell values that represent a missing value. The defaults are `NULL` and `\N`. */
   readonly null?: readonly string[] | undefined;
