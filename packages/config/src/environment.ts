@@ -14,6 +14,7 @@ const overridable = [
   "log_level",
   "read_only",
   "area_attribute",
+  "search_index_mib",
   acknowledgementKey,
 ] as const;
 
