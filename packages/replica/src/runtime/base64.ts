@@ -1,5 +1,8 @@
-/** Browsers have no `Buffer`. In Node.js, `Buffer` is many times faster than `btoa` and `atob`. */
-const { Buffer: NodeBuffer } = globalThis as Partial<Pick<typeof globalThis, "Buffer">>;
+/**
+ * In Node.js, `Buffer` is many times faster than `btoa` and `atob`. Browsers have no `Buffer`, or a polyfill that lacks
+ * the URL-safe form.
+ */
+const NodeBuffer = globalThis.Buffer?.isEncoding("base64url") ? globalThis.Buffer : undefined;
 
 /** Encodes bytes in base64. The URL-safe form has no padding. */
 export const base64Of = (bytes: Uint8Array, form: "base64" | "base64url" = "base64"): string => {
