@@ -38,6 +38,13 @@ export interface Channel {
   compress?(bytesPerSecondMax?: number): void;
 
   /**
+   * Enables progress reports, after both sides have announced that they support them. The channel then tells the
+   * partner how much it has read, so that the sender of a slow transfer does not time out. `receive` never returns a
+   * report.
+   */
+  reportProgress?(): void;
+
+  /**
    * Releases the payload that contains `bytes`, so that its memory can be reused. Calling this is optional, because the
    * garbage collector also frees payloads.
    */

@@ -1,4 +1,4 @@
-import { DEFLATE_FEATURE, type ProtocolLimits, serversMaxFor } from "../limits.js";
+import { DEFLATE_FEATURE, PROGRESS_FEATURE, type ProtocolLimits, serversMaxFor } from "../limits.js";
 import { decodeMessage } from "../messages/decode-message.js";
 import { encodeMessage } from "../messages/encode-message.js";
 import type { MessageLimits } from "../messages/field.js";
@@ -83,6 +83,7 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
   #isReceiving = false;
   /** The features that this side has announced. */
   #features: readonly string[] = [];
+  #partnerFeatures: readonly string[] = [];
 
   constructor(channel: Channel, role: R, limits: ConversationLimits) {
     this.#channel = channel;
@@ -111,6 +112,7 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
       // Flush now, because the partner is waiting for `End` and other work in this event loop tick may be slow.
       if (message.type === "end") this.#channel.flush?.();
       await sending;
+      if (message.type === "hello") this.#reportProgressIfAgreed();
     } catch (error) {
       if (error instanceof ProtocolError && error.code === "connection_lost") await this.#throwLastError();
       throw error;
@@ -127,8 +129,18 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
   }
 
   #announcing(hello: Hello): Hello {
-    this.#features = this.#channel.compress ? [...hello.features, DEFLATE_FEATURE] : hello.features;
+    this.#features = [
+      ...hello.features,
+      ...(this.#channel.compress ? [DEFLATE_FEATURE] : []),
+      ...(this.#channel.reportProgress ? [PROGRESS_FEATURE] : []),
+    ];
     return { ...hello, features: this.#features };
+  }
+
+  /** Called after each hello, because either side's hello may come first. */
+  #reportProgressIfAgreed(): void {
+    if (this.#features.includes(PROGRESS_FEATURE) && this.#partnerFeatures.includes(PROGRESS_FEATURE))
+      this.#channel.reportProgress?.();
   }
 
   async receive(options?: { readonly idle?: boolean }): Promise<RoleMessages[R]["receives"] | undefined> {
@@ -143,6 +155,8 @@ class ChannelConversation<R extends Role> implements Conversation<R> {
       const common = message.features.filter((feature) => this.#features.includes(feature));
       this.#limits = { ...this.#limits, serversMax: serversMaxFor(this.#limits, common) };
       if (message.features.includes(DEFLATE_FEATURE)) this.#channel.compress?.();
+      this.#partnerFeatures = message.features;
+      this.#reportProgressIfAgreed();
     }
     if (message === undefined || message.type === "hello") return message;
     return this.#refuse(unexpected(`Expected hello as the partner's first message, but got ${message.type}.`));

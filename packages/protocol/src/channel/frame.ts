@@ -22,7 +22,7 @@ export const frameHeader = (payloadBytes: number): Uint8Array => {
 export class FrameReader {
   readonly #frameBytesMax: number;
   readonly #pool = new FrameBufferPool();
-  readonly #payloads: Uint8Array[] = [];
+  #payloads: Uint8Array[] = [];
   readonly #header = new DataView(new ArrayBuffer(FRAME_HEADER_BYTES));
   #headerBytes = 0;
   #payloadBytes = 0;
@@ -64,6 +64,19 @@ export class FrameReader {
     if (payload === undefined) this.#assertFramed();
     else this.#pendingBytes -= FRAME_HEADER_BYTES + payload.length;
     return payload;
+  }
+
+  /**
+   * Removes the complete frames for whose payload `isRemoved` returns true, so that `next` does not return them.
+   *
+   * @internal
+   */
+  removeWhere(isRemoved: (payload: Uint8Array) => boolean): void {
+    this.#payloads = this.#payloads.filter((payload) => {
+      if (!isRemoved(payload)) return true;
+      this.#pendingBytes -= FRAME_HEADER_BYTES + payload.length;
+      return false;
+    });
   }
 
   /** Releases the payload that contains `bytes`, so that its memory can be reused. */

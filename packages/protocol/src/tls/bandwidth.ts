@@ -44,6 +44,7 @@ class Pace {
 class PacedChannel implements Channel {
   readonly #closing = new AbortController();
   readonly compress?: () => void;
+  readonly reportProgress?: () => void;
 
   constructor(
     private readonly channel: Channel,
@@ -52,6 +53,7 @@ class PacedChannel implements Channel {
     private readonly receiving: Pace,
   ) {
     if (channel.compress) this.compress = () => channel.compress?.(bandwidth.bytesPerSecond);
+    if (channel.reportProgress) this.reportProgress = () => channel.reportProgress?.();
   }
 
   get partner(): string {

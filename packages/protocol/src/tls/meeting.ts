@@ -37,7 +37,7 @@ export class TlsMeeting extends TlsChannel implements Meeting {
   readonly #tls: TLSSocket;
 
   constructor(options: TlsChannelOptions) {
-    super(options);
+    super({ ...options, hasFixedDeadlines: true });
     this.isPeerValidNow = options.pin.validFromMs <= options.nowMs();
     this.#tls = options.socket;
   }

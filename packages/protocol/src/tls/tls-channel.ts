@@ -4,10 +4,12 @@ import { FrameReader, frameHeader } from "../channel/frame.js";
 import type { ProtocolLimits } from "../limits.js";
 import { ProtocolError } from "../protocol-error.js";
 import { CompressionGauge } from "./compression-gauge.js";
+import { BYTES_PER_SECOND_MIN, Deadline } from "./deadline.js";
 import { endSocket } from "./end-socket.js";
 import { compress, decompress, isCompressed } from "./frame-compression.js";
 import { certificateExpired } from "./peer-refusal.js";
 import type { Pin } from "./pin.js";
+import { ProgressReports } from "./progress-reports.js";
 import type { ReceivedBytes } from "./received-bytes.js";
 import { connectionFailure } from "./socket-failure.js";
 
@@ -22,6 +24,8 @@ const KEEP_ALIVE_MS = 30_000;
 const HELD_FRAME_BYTES_MAX = 16 << 10;
 /** Once this many bytes are buffered, sending a small frame also waits for the socket. */
 const HELD_BYTES_MAX = 64 << 10;
+/** The number of unread bytes at which a pending `send` stops reading ahead in search of progress reports. */
+const READ_AHEAD_BYTES_MAX = 4 << 10;
 
 /**
  * Frames of at least this size are slow to process, so the channel yields to the event loop before delivering each one.
@@ -33,7 +37,12 @@ interface Receiver {
   readonly reject: (error: ProtocolError) => void;
   /** Whether the receiver is waiting for the first byte of a frame while no reply is outstanding. */
   idle: boolean;
-  timer: NodeJS.Timeout;
+  deadline: Deadline;
+}
+
+interface Sender {
+  readonly reject: (error: ProtocolError) => void;
+  readonly deadline: Deadline;
 }
 
 /**
@@ -55,13 +64,17 @@ export interface TlsChannelOptions {
   readonly frameBytesMax: number;
   readonly limits: ProtocolLimits;
   readonly nowMs: () => number;
+  /** Whether a whole frame must arrive within the frame timeout, because the peer is not a known partner. */
+  readonly hasFixedDeadlines?: boolean;
 }
 
 /**
  * A channel over an authenticated TLS connection.
  *
- * The channel reads from the socket only during `receive`, so it buffers at most one frame plus the data that arrived
- * with it. For a large frame, `send` resolves once the kernel has accepted it, so at most one large frame is in memory.
+ * The channel reads from the socket only during `receive`, and for progress reports during `send`. It therefore buffers
+ * at most one frame plus the data that arrived with it.
+ *
+ * For a large frame, `send` resolves once the kernel has accepted it, so at most one large frame is in memory.
  * For a small frame, `send` resolves immediately unless the write buffer is full, and the frame is sent at the end of
  * the event loop tick or on `flush`.
  */
@@ -75,9 +88,12 @@ export class TlsChannel implements Channel {
   readonly #reader: FrameReader;
   /** Decides which frames to compress. It is `undefined` unless the partner supports compression. */
   #gauge: CompressionGauge | undefined;
+  /** This is `undefined` unless the partner supports progress reports. */
+  #reports: ProgressReports | undefined;
+  readonly #hasFixedDeadlines: boolean;
   readonly #traffic = { bytesSent: 0, bytesReceived: 0 };
   #receiver: Receiver | undefined;
-  #rejectSend: ((error: ProtocolError) => void) | undefined;
+  #sender: Sender | undefined;
   #peerEnded = false;
   #isHolding = false;
   #failure: ProtocolError | undefined;
@@ -90,6 +106,7 @@ export class TlsChannel implements Channel {
     this.#limits = options.limits;
     this.#nowMs = options.nowMs;
     this.#frameBytesMax = options.frameBytesMax;
+    this.#hasFixedDeadlines = options.hasFixedDeadlines ?? false;
     this.#reader = new FrameReader({ frameBytesMax: options.frameBytesMax });
     this.#listen(options.received);
     this.#watchExpiry();
@@ -107,6 +124,11 @@ export class TlsChannel implements Channel {
     this.#gauge ??= new CompressionGauge(bytesPerSecondMax);
   }
 
+  reportProgress(): void {
+    this.#reports ??= new ProgressReports(this.#limits.frameTimeoutMs, performance.now());
+    this.#readReports();
+  }
+
   async send(parts: readonly Uint8Array[]): Promise<void> {
     const payloadBytes = parts.reduce((sum, part) => sum + part.length, 0);
     assertPayloadLength(payloadBytes);
@@ -119,11 +141,12 @@ export class TlsChannel implements Channel {
   /** Sends one frame. `measuredBytes` is the size of the payload before compression. */
   async #sendPayload(parts: readonly Uint8Array[], payloadBytes: number, measuredBytes = payloadBytes): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#rejectSend !== undefined) throw new TypeError("send() was called while another send() was pending.");
+    if (this.#sender !== undefined) throw new TypeError("send() was called while another send() was pending.");
     if (!this.#socket.writable) throw this.#endedByPeer();
     const header = frameHeader(payloadBytes);
     const pieces = [header, ...parts];
     const startedAtMs = performance.now();
+    this.#reports?.observeSent(header.length + payloadBytes, startedAtMs);
     if (payloadBytes <= HELD_FRAME_BYTES_MAX && this.#socket.writableLength < HELD_BYTES_MAX) this.#hold(pieces);
     else {
       await this.#write(pieces);
@@ -131,7 +154,7 @@ export class TlsChannel implements Channel {
     }
     this.#traffic.bytesSent += header.length + payloadBytes;
     // A connection is not idle while this side is sending, even if a `receive` has been pending all along.
-    if (this.#receiver?.idle) this.#receiver.timer.refresh();
+    if (this.#receiver?.idle) this.#receiver.deadline.restart();
   }
 
   flush(): void {
@@ -161,7 +184,7 @@ export class TlsChannel implements Channel {
     if (this.#peerEnded) return this.#atEnd();
     return new Promise((resolve, reject) => {
       const idle = options.idle === true && this.#reader.pendingBytes === 0;
-      this.#receiver = { resolve, reject, idle, timer: this.#receiveTimer(idle) };
+      this.#receiver = { resolve, reject, idle, deadline: this.#receiveDeadline(idle) };
       this.#socket.resume();
     });
   }
@@ -195,21 +218,54 @@ export class TlsChannel implements Channel {
     this.#traffic.bytesReceived += bytes.length;
     const payload = this.#tryRead(() => {
       this.#reader.push(bytes);
+      this.#readReports();
       return this.#receiver === undefined ? undefined : this.#reader.next();
     });
+    this.#sendReportIfDue(bytes.length);
     const receiver = this.#receiver;
-    if (receiver === undefined) return;
+    if (receiver === undefined) {
+      this.#adjustReading();
+      return;
+    }
     if (payload !== undefined) {
       this.#takeReceiver();
       deliver(payload, receiver.resolve);
       return;
     }
+    if (this.#reader.pendingBytes === 0) return;
     if (receiver.idle) {
       // A frame has started to arrive, so switch from the idle timeout to the frame timeout.
-      clearTimeout(receiver.timer);
+      receiver.deadline.cancel();
       receiver.idle = false;
-      receiver.timer = this.#receiveTimer(false);
-    }
+      receiver.deadline = this.#receiveDeadline(false);
+    } else if (!this.#hasFixedDeadlines) receiver.deadline.observeProgress(bytes.length);
+  }
+
+  /** A report also postpones a pending `receive`, because the partner cannot answer before it has read everything. */
+  #readReports(): void {
+    this.#reader.removeWhere((payload) => {
+      const bytes = this.#reports?.read(payload);
+      if (bytes === undefined) return false;
+      this.#sender?.deadline.observeProgress(bytes);
+      this.#receiver?.deadline.observeProgress(bytes);
+      return true;
+    });
+  }
+
+  #sendReportIfDue(receivedBytes: number): void {
+    const report = this.#reports?.observeReceived(receivedBytes, performance.now());
+    if (report === undefined || !this.#socket.writable) return;
+    const header = frameHeader(report.length);
+    this.#hold([header, report]);
+    this.#traffic.bytesSent += header.length + report.length;
+  }
+
+  /** Pauses the socket unless a call is waiting for input. A closed channel's socket is left to `endSocket`. */
+  #adjustReading(): void {
+    if (this.#failure !== undefined) return;
+    const awaitsReports = this.#sender && this.#reports && this.#reader.pendingBytes < READ_AHEAD_BYTES_MAX;
+    if (this.#receiver || awaitsReports) this.#socket.resume();
+    else this.#socket.pause();
   }
 
   #onEnd(): void {
@@ -221,7 +277,7 @@ export class TlsChannel implements Channel {
 
   #onClose(): void {
     clearTimeout(this.#expiryTimer);
-    if (this.#peerEnded) this.#rejectSend?.(this.#endedByPeer());
+    if (this.#peerEnded) this.#sender?.reject(this.#endedByPeer());
     else this.#fail(connectionFailure(undefined, this.partner));
   }
 
@@ -248,18 +304,28 @@ export class TlsChannel implements Channel {
     });
   }
 
-  #receiveTimer(idle: boolean): NodeJS.Timeout {
-    const timeoutMs = idle ? this.#limits.idleTimeoutMs : this.#limits.frameTimeoutMs;
-    const what = idle ? `${this.partner} sent nothing for` : `${this.partner} did not send a complete frame within`;
-    return setTimeout(() => this.#fail(timedOut(`${what} ${timeoutMs} ms.`)), timeoutMs);
+  #receiveDeadline(idle: boolean): Deadline {
+    if (idle) return this.#deadline(this.#limits.idleTimeoutMs, "sent nothing for");
+    const silence = this.#hasFixedDeadlines ? "did not send a complete frame within" : "sent nothing for";
+    return this.#deadline(this.#limits.frameTimeoutMs, silence);
+  }
+
+  /** Starts a deadline that closes the channel. `silence` describes the partner's failure in the error message. */
+  #deadline(timeoutMs: number, silence: string): Deadline {
+    return new Deadline(timeoutMs, (isTooSlow) => {
+      const message = isTooSlow
+        ? `The connection to ${this.partner} carried less than the minimum of ${BYTES_PER_SECOND_MIN} bytes per second.`
+        : `${this.partner} ${silence} ${timeoutMs} ms.`;
+      this.#fail(timedOut(message));
+    });
   }
 
   #takeReceiver(): Receiver | undefined {
     const receiver = this.#receiver;
     if (receiver === undefined) return undefined;
     this.#receiver = undefined;
-    clearTimeout(receiver.timer);
-    this.#socket.pause();
+    receiver.deadline.cancel();
+    this.#adjustReading();
     return receiver;
   }
 
@@ -274,22 +340,21 @@ export class TlsChannel implements Channel {
   }
 
   async #write(pieces: readonly Uint8Array[]): Promise<void> {
-    const timeoutMs = this.#limits.frameTimeoutMs;
-    const timer = setTimeout(
-      () => this.#fail(timedOut(`${this.partner} did not read a frame within ${timeoutMs} ms.`)),
-      timeoutMs,
-    );
+    const silence = this.#reports ? "read nothing for" : "did not read a frame within";
+    const deadline = this.#deadline(this.#limits.frameTimeoutMs, silence);
     try {
       await new Promise<void>((resolve, reject) => {
-        this.#rejectSend = reject;
+        this.#sender = { reject, deadline };
+        this.#adjustReading();
         this.#writeCorked(pieces, (error) => {
           if (error) reject(this.#failure ?? connectionFailure(error, this.partner));
           else resolve();
         });
       });
     } finally {
-      clearTimeout(timer);
-      this.#rejectSend = undefined;
+      deadline.cancel();
+      this.#sender = undefined;
+      this.#adjustReading();
     }
   }
 
@@ -313,7 +378,7 @@ export class TlsChannel implements Channel {
     this.#failure = error;
     clearTimeout(this.#expiryTimer);
     this.#takeReceiver()?.reject(error);
-    if (!isClean) this.#rejectSend?.(error);
+    if (!isClean) this.#sender?.reject(error);
   }
 
   #endedByPeer(): ProtocolError {
