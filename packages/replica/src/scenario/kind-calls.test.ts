@@ -142,6 +142,61 @@ test("modifyAll and deleteAll each run as one transaction", async () => {
   expect(await order.count()).toBe(2);
 });
 
+test("with batchSize, every match is written once, in transactions of that size", async () => {
+  const { product } = shop.kinds;
+  for (let price = 0; price < 25; price += 1) await product.create({ name: `p${price}`, price });
+  const cheap = { price: { lt: 22 } };
+  expect(await product.modifyAll(cheap, { stock: { increment: 1 } }, { batchSize: 5 })).toBe(22);
+  const { entries } = await product.query({ where: cheap });
+  expect(entries.map(({ attributes }) => attributes.stock)).toEqual(Array(22).fill(1));
+  expect(new Set(entries.map(({ modifiedAt }) => JSON.stringify(modifiedAt))).size).toBe(5);
+  expect(await product.deleteAll(cheap, { batchSize: 11 })).toBe(22);
+  expect(await product.count()).toBe(3);
+});
+
+test("other writes run between batches, and an entry that no longer matches is kept", async () => {
+  const { order } = shop.kinds;
+  const uuids = await Promise.all(Array.from({ length: 10 }, () => order.create({ status: "paid" })));
+  const deleting = order.deleteAll({ status: "paid" }, { batchSize: 2 });
+  await order.modify(uuids.sort().at(-1) as Uuid, { status: "returned" });
+  expect([await deleting, await order.count()]).toEqual([9, 1]);
+});
+
+test("batches select the same entries as one query if a validator converts the operand", async () => {
+  const validate = (value: unknown) => ({ value: String(value).toLowerCase() });
+  const type = { "~standard": { version: 1, vendor: "test", validate } } as const;
+  const storage = memoryStorage();
+  const earlier = await openReplica({ storage });
+  for (const [at, city] of ["BERN", "bern", "bern", "bern"].entries())
+    await earlier.create({ kind: "shop", city }, { uuid: `00000000-0000-4000-8000-00000000000${at}` as Uuid });
+  await earlier.close();
+  const later = await openReplica({ storage, kinds: { shop: { city: { type } } } });
+  const remove = (): Promise<number> => later.kinds.shop.deleteAll({ city: "BERN" }, { batchSize: 1 });
+  expect([await remove(), await remove()]).toEqual([1, 3]);
+  await later.close();
+});
+
+test("a failed batch is rolled back, and earlier batches are kept", async () => {
+  const { product } = shop.kinds;
+  for (const name of ["a", "b", "c"]) await product.create({ name });
+  await expect(product.modifyAll({}, { code: "same" }, { batchSize: 2 })).rejects.toThrow();
+  expect(await product.count({ code: "same" })).toBe(0);
+  await expect(product.modifyAll({}, { code: "same" }, { batchSize: 1 })).rejects.toThrow();
+  expect(await product.count({ code: "same" })).toBe(1);
+});
+
+test("batches reject invalid options, missing conditions and a surrounding transaction", async () => {
+  const { order } = shop.kinds;
+  await order.create({});
+  const invalid = { code: "invalid_argument" };
+  for (const options of [{ batchSize: 0 }, { batchSize: 1.5 }, { batchSize: "5" }, { limit: 5 }])
+    await expect(order.deleteAll({}, options as never)).rejects.toMatchObject(invalid);
+  await expect(order.deleteAll(undefined as never, { batchSize: 5 })).rejects.toMatchObject(invalid);
+  // @ts-expect-error A transaction has no batches.
+  await expect(shop.transact((tx) => tx.kinds.order.deleteAll({}, { batchSize: 5 }))).rejects.toMatchObject(invalid);
+  expect(await Promise.all([{}].map(order.deleteAll))).toEqual([1]);
+});
+
 test("search matches the visible values, ignoring case and accents", async () => {
   const { order, product } = shop.kinds;
   await product.create({ name: "Käsekuchen Straße Łódź", price: 1234.5, tags: ["Süß", "Über"] });
