@@ -14,6 +14,7 @@ import { freshPagesIn, pagesIn, pagesOf, removalsOfRows } from "../database/snap
 import { stateOf } from "../database/stored-state.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { allRowsOf, checkedRowsOf } from "../view/derived-rows.js";
+import { nextAffected } from "./affected-entries.js";
 import { BulkRows } from "./bulk-rows.js";
 import { appliedOperations, reinterpretedAttributes, VIEWS, viewSchemaOf } from "./view-schema.js";
 
@@ -88,6 +89,9 @@ const makeRows = async (database: Database, signal?: AbortSignal): Promise<void>
  */
 export const expectSpaceForRows = async (database: Database, index = database.index): Promise<void> => {
   const { state, store } = database;
+  const { former } = database.index.constraints;
+  const affected = former && (await nextAffected(database, former));
+  if (affected?.total !== undefined) return expectSpaceForSome(database, index, affected.rows, affected.total);
   for await (const states of shownStates(database, index.constraints.named)) {
     const ofEntry = bytesOf(states.flatMap((one) => allRowsOf(one, index))) / states.length;
     const neededBytes = WRITTEN_SHARE * ofEntry * state.totals.liveEntries;
@@ -100,6 +104,21 @@ export const expectSpaceForRows = async (database: Database, index = database.in
     for (const range of ROWS_OF_SCHEMA) for await (const rows of pagesIn(store, range)) presentBytes += bytesOf(rows);
     return expectRoom(store, Math.max(0, neededBytes - presentBytes), "building the additional indexes", true);
   }
+};
+
+/** Checks the disk space for an index change that affects only `total` entries, of which `rows` are a sample. */
+const expectSpaceForSome = async (
+  database: Database,
+  next: Database["index"],
+  rows: readonly Row[],
+  total: number,
+): Promise<void> => {
+  const { index, store } = database;
+  const states = rows.map(({ value }) => stateOf(database, value, index.constraints.named));
+  const bytesUnder = (rules: typeof index): number => bytesOf(states.flatMap((state) => allRowsOf(state, rules)));
+  const sampledBytes = WRITTEN_SHARE * bytesUnder(next) - bytesUnder(index);
+  if (sampledBytes > 0)
+    await expectRoom(store, (sampledBytes / states.length) * total, "building the additional indexes", true);
 };
 
 /**
