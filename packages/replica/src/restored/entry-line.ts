@@ -8,12 +8,13 @@ import {
   isKnownTo,
   knownTo,
   type Seen,
+  sameCreation,
   type Tombstone,
   unseenAttribute,
   versionsOf,
 } from "@concordat/crdt";
 import { type CreationKey, creationKeyOf } from "../database/creation-key.js";
-import { isCopy, lineNoteOf, type MemberName } from "./line-note.js";
+import { lineNoteOf, type MemberName } from "./line-note.js";
 
 /**
  * A line is the sequence of creations of one UUID: the original entry, and each copy that was made to restore the entry
@@ -96,7 +97,8 @@ export const contributionOf = (member: EntryState, line: Line): EntryState["attr
  */
 export const copiedFrom = (source: Tombstone, { members }: Line): Seen => {
   const all = versionsOf(source.deletion);
-  const copies = members.filter((one) => one.createdAt.ts > source.createdAt.ts && isCopy(one));
+  // A later member may be a concurrent copy. A deletion that follows such a copy has not copied anything from `source`.
+  const copies = members.filter((one) => lineNoteOf(one)?.sources.some((name) => sameCreation(name, source)));
   const copying = all.filter((deletion) => copies.some(({ createdAt }) => isKnownTo(deletion, createdAt)));
   const known = (copying.length > 0 ? copying : all).map(knownTo);
   return (server) => Math.max(...known.map((seen) => seen(server)));

@@ -276,3 +276,25 @@ describe("a restore", () => {
     },
   );
 });
+
+it("a write to one of two concurrent copies survives when its writer then deletes both", async () => {
+  const [a, b] = await historyNodes(2);
+  const remove = (node: TestNode): Promise<string> => writeAs(node, "job", (tx) => tx.delete(uuid));
+  const uuid = await a.replica.create({ tags: ["old"], hits: 1 });
+  const first = await remove(a);
+  await heal([a, b]);
+  // Node a makes the later copy, so its next write goes to the copy of node b.
+  a.clock.advance(1);
+  for (const { replica } of [b, a]) await replica.revert({ transactions: [first] });
+  await heal([a, b]);
+
+  await a.replica.modify(uuid, { tags: { add: ["new"] }, hits: { increment: 1 } });
+  const second = await remove(a);
+  b.clock.advance(2);
+  await b.replica.revert({ transactions: [await remove(b)] });
+  const third = await remove(b);
+  await heal([a, b]);
+  await a.replica.revert({ transactions: [second, third] });
+  await heal([a, b]);
+  expect((await b.replica.get(uuid))?.attributes).toEqual({ tags: ["new", "old"], hits: 2 });
+});
