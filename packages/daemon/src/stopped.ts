@@ -6,6 +6,7 @@ export { compactStopped, type NodeCompactOutcome } from "./database/compact-node
 export { discardedPaths, keptPath } from "./database/discarded-files.js";
 export { identityBackupOptions, identityToRestore, writeIdentityFiles } from "./database/identity-files.js";
 export { openStoppedReplica } from "./database/node-replica.js";
+export { lacksDataChecksums } from "./database/node-storage.js";
 export { openFolder } from "./database/open-folder.js";
 export { restoreNode } from "./database/restore-node.js";
 export { networkDisk } from "./files/network-disk.js";

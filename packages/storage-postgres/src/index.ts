@@ -1,3 +1,4 @@
+export { hasDataChecksums } from "./data-checksums.js";
 export {
   DEFAULTS_UUID,
   type EntryProjection,

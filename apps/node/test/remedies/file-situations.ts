@@ -11,14 +11,13 @@ import { startPostgres } from "@concordat/storage-postgres/testing";
 import { expect, onTestFinished } from "vitest";
 import { smallDisk } from "../chaos/small-disk.js";
 import { CLI, runProcess } from "../testing/command.js";
+import { createWithoutChecksums, dataOf } from "../testing/damaged-files.js";
 import type { TestNode } from "../testing/node.js";
 import { createNode, createPair } from "../testing/nodes.js";
 import type { Situation } from "./follow-remedy.js";
 import { strangers, synced } from "./link-situations.js";
 import { joined } from "./member-situations.js";
 import type { Plants } from "./plant.js";
-
-const dataOf = (node: TestNode): string => join(node.directory, "data");
 
 /** A preload script that makes directories named `data` appear to be on NFS. */
 const NFS = `
@@ -252,6 +251,14 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
     },
   ],
   "database-damaged": [damaged, damaged],
+  "checksums-off": [
+    async () => {
+      const node = await createNode();
+      await createWithoutChecksums(node);
+      await node.start();
+      return { node, precious: [await node.put({ title: "precious" })] };
+    },
+  ],
   "database-denied": [
     async () => {
       // Only root can create files that another user cannot open.

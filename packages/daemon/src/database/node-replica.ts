@@ -5,6 +5,7 @@ import {
   type CertificateExchange,
   hasReplica,
   openReplica,
+  openUnmaintained,
   type Replica,
   type ReplicaOptions,
 } from "@concordat/replica";
@@ -118,7 +119,7 @@ export const openStoppedReplica = async (config: Config): Promise<Replica | unde
       storage.close = () => close().finally(copy.remove);
     }
     if (isThere)
-      return await openReplica({
+      return await openUnmaintained({
         storage,
         attributes,
         rules: "domain",

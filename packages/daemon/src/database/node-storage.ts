@@ -20,3 +20,18 @@ export const nodeStorage = async ({ storage, dbPath }: Config): Promise<Storage>
     }
   }
 };
+
+/**
+ * Returns whether the node uses a PostgreSQL server that is known to have `data_checksums` turned off.
+ *
+ * @internal
+ */
+export const lacksDataChecksums = async ({ storage }: Config): Promise<boolean> => {
+  if (storage.type !== "postgres") return false;
+  try {
+    const { hasDataChecksums } = await import("@concordat/storage-postgres");
+    return !(await hasDataChecksums(storage.url));
+  } catch {
+    return false;
+  }
+};

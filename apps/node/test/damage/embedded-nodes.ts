@@ -1,0 +1,133 @@
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { channelPair } from "@concordat/protocol";
+import type { PartnerOptions, Replica, ReplicaOptions, SiteOptions, Uuid } from "@concordat/replica";
+import * as replica from "@concordat/replica";
+import type { Storage } from "@concordat/storage";
+import * as lmdb from "@concordat/storage-lmdb";
+import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
+import { WITHOUT_CHECKSUMS } from "../testing/damaged-files.js";
+import { eventually } from "../testing/eventually.js";
+import { type ReleasedSyncLibrary, syncLibraryOf, unpackProgram } from "../testing/released-program.js";
+
+export type Version = "current" | "0.6.0";
+
+export const SHOP: SiteOptions = { reads: ["north"], writes: ["north"] };
+export const DAY_MS = 86_400_000;
+export const CORRUPT = { code: "database_corrupt" };
+
+let released: ReleasedSyncLibrary;
+
+/** Loads the libraries of version 0.6.0 for the tests of one file. */
+export const useReleasedLibrary = (): void => {
+  let program: string;
+  beforeAll(async () => {
+    program = await unpackProgram(WITHOUT_CHECKSUMS);
+    released = await syncLibraryOf(program);
+  });
+  afterAll(() => rmSync(program, { recursive: true }));
+};
+
+/** An embedded replica in a temporary directory, which replicates only when the test connects it. */
+export class EmbeddedNode {
+  db!: Replica;
+  aheadMs = 0;
+  /** Wraps the storage the next time the replica is opened. */
+  wrap = (storage: Storage): Storage => storage;
+  readonly directory = mkdtempSync(join(tmpdir(), "concordat-test-"));
+  readonly origin: string;
+
+  constructor(
+    readonly name: string,
+    public version: Version = "current",
+    readonly options: Partial<ReplicaOptions> = {},
+    /** Set if the node is a site. */
+    readonly site?: SiteOptions,
+  ) {
+    this.origin = `repl://${name}`;
+    onTestFinished(async () => {
+      await this.db?.close();
+      rmSync(this.directory, { recursive: true });
+    });
+  }
+
+  async open(): Promise<this> {
+    await this.db?.close();
+    const library = this.version === "current" ? { replica, lmdb } : released;
+    this.db = (await library.replica.openReplica({
+      storage: this.wrap(library.lmdb.lmdbStorage(this.directory)),
+      attributes: { sold: { merge: "counter" } },
+      clock: { ...replica.systemClock, wallMicros: () => (Date.now() + this.aheadMs) * 1_000 },
+      pollIntervalMs: 50,
+      ...this.options,
+    })) as Replica;
+    return this;
+  }
+
+  /** Closes the replica, applies `harm` to its directory, and opens it again. */
+  async damage(harm: (directory: string) => void): Promise<void> {
+    await this.db.close();
+    harm(this.directory);
+    await this.open();
+  }
+
+  /** Returns an unopened node with a copy of this closed node's files. */
+  copy(): EmbeddedNode {
+    const copy = new EmbeddedNode(this.name, this.version, this.options, this.site);
+    cpSync(this.directory, copy.directory, { recursive: true });
+    return copy;
+  }
+
+  /** Creates entries with the names `label-0.`, `label-1.` and so on, each in its own transaction. */
+  fill(label: string, count = 20): Promise<Uuid[]> {
+    return Promise.all(
+      Array.from({ length: count }, (_, at) => this.db.create({ area: "north", name: `${label}-${at}.` })),
+    );
+  }
+
+  /** Adds `other` as a partner, and returns the function that removes it. */
+  link(other: EmbeddedNode, options: Partial<PartnerOptions> = {}): () => void {
+    const connect = async () => {
+      const [near, far] = channelPair({ partners: [other.origin, this.origin] });
+      void other.db.accept(far);
+      return near;
+    };
+    return this.db.addPartner({
+      origin: other.origin,
+      type: "mutual-pull",
+      automaticRefresh: false,
+      site: other.site,
+      connect,
+      ...options,
+    });
+  }
+
+  async entries(): Promise<unknown[]> {
+    return (await this.db.query({})).entries.map(({ attributes, uuid }) => ({ uuid, attributes }));
+  }
+}
+
+export const until = (isDone: () => unknown): Promise<unknown> => eventually(isDone, Boolean, 30_000);
+
+/** Replicates in both directions until each node has the other's changes. `node` may refresh from `hub`. */
+export const meet = async (node: EmbeddedNode, hub: EmbeddedNode): Promise<void> => {
+  const ends = [hub.link(node), node.link(hub, { automaticRefresh: true })];
+  const linksOf = () => [node, hub].flatMap(({ db }) => db.status().partners);
+  await eventually(linksOf, (links) => links.every(({ state }) => state === "in-sync"), 30_000);
+  expect(await node.db.waitUntilSent({ timeoutMs: 30_000 })).toEqual({ kind: "sent" });
+  for (const end of ends) end();
+};
+
+export const expectSameEntries = async (first: EmbeddedNode, ...others: EmbeddedNode[]): Promise<void> => {
+  for (const node of [first, ...others]) {
+    expect(await node.entries(), node.name).toEqual(await first.entries());
+    expect((await node.db.verify()).problems, node.name).toEqual([]);
+  }
+};
+
+export const collect = async <T>(items: AsyncIterable<T>): Promise<T[]> => {
+  const all: T[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+};
