@@ -24,7 +24,6 @@ const OF_FILES = {
     "The node cannot start because there are several databases and none is marked as current.",
   ),
   "database-denied": degrading("The node cannot start because it lacks permission to open its own files."),
-  "database-damaged": degrading("The node cannot start with this database."),
   "checksums-off": noteworthy("A value that the disk has damaged can go unnoticed, and replicate to other nodes."),
   "database-directory-open": degrading("Other users of this machine can read or replace the node's data."),
   "identity-unusable": degrading("The node has no usable certificate, so no partner will accept it."),

@@ -1,14 +1,7 @@
 import { stat } from "node:fs/promises";
 import type { PartnerSet } from "@concordat/cluster/node";
 import type { Config } from "@concordat/config";
-import {
-  type CertificateExchange,
-  hasReplica,
-  openReplica,
-  openUnmaintained,
-  type Replica,
-  type ReplicaOptions,
-} from "@concordat/replica";
+import { type CertificateExchange, hasReplica, openReplica, openUnmaintained, type Replica, type ReplicaOptions, whenDamaged } from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
 import { ensureDirectory } from "@concordat/storage/durable-files";
 import { formatEntries } from "@concordat/system";
@@ -60,7 +53,8 @@ export const openNodeReplica = async ({
     storage: timedStorage(await nodeStorage(config), (seconds, error, batch) => {
       metrics.observeCommit(seconds, error);
       if (batch) room.note(batch, error);
-      if (error instanceof StorageError && error.isFinal) onStorageLost(error);
+      // The replica reports damage itself, and only if it affects the database that is being served.
+      if (error instanceof StorageError && error.isFinal && !error.isDamage) onStorageLost(error);
     }),
     attributes,
     rules: "domain",
@@ -75,6 +69,7 @@ export const openNodeReplica = async ({
     log: replicaLog(logger, tellOfLink),
     onDiscard: keepDiscarded(discardedFiles, logger),
   });
+  void whenDamaged(replica).then(onStorageLost);
   // Do not pass the `history` option to `openReplica`, because that would also turn history on in any cluster that this
   // node joins later.
   if (isNewCluster && !config.readOnly)

@@ -1,6 +1,6 @@
 import { entryToJson, isoMicros, valueToJson } from "@concordat/json";
 import { PlainJson } from "@concordat/protocol";
-import { type Entry, type EntryVisitor, entryMatcher, type Replica, visitEntries } from "@concordat/replica";
+import { type Entry, type EntryVisitor, entryMatcher, type Replica, visitEntries, ReplicaError } from "@concordat/replica";
 import type { Filter } from "../filter/filter.js";
 import { filterCondition } from "../filter/filter-condition.js";
 import { queryProblem } from "../filter/filter-parameter.js";
@@ -16,6 +16,9 @@ const CHUNK_BYTES = 64 * 1024;
  * @throws Problem `invalid_parameter` for a filter that cannot be run, before the stream starts.
  */
 export const entryLines = (replica: Replica, filter: Filter | undefined): AsyncGenerator<Uint8Array> => {
+  // Fail before the stream starts, so that the client receives an error status.
+  const { damage } = replica.status();
+  if (damage) throw new ReplicaError("database_corrupt", damage.message);
   try {
     return matchingLines(replica, filter && entryMatcher(replica, filterCondition(filter)));
   } catch (error) {

@@ -89,6 +89,7 @@ export class WaitingCount {
 
   async #count(): Promise<void> {
     const database = this.context.database();
+    if (database.damage) return;
     const [entries, sites] = [new Set<Uuid>(), new Set<string>()];
     const stored = new Map<string, StoredWrite>();
     await withSnapshot(database.store, async (snapshot) => {
