@@ -9,5 +9,6 @@ export { openStoppedReplica } from "./database/node-replica.js";
 export { lacksDataChecksums } from "./database/node-storage.js";
 export { openFolder } from "./database/open-folder.js";
 export { restoreNode } from "./database/restore-node.js";
+export { openSalvagedReplica } from "./database/salvaged-replica.js";
 export { networkDisk } from "./files/network-disk.js";
 export { type PartnersOfFiles, partnersOfFiles } from "./membership/partners-of-files.js";

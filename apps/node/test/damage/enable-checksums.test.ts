@@ -6,7 +6,12 @@ useReleasedLibrary();
 
 it("released directories keep their format until checksums are enabled, and a site converts once it has space", async () => {
   const warnings: string[] = [];
-  const log = { debug: () => undefined, info: () => undefined, warn: (event: string) => void warnings.push(event) };
+  const log = {
+    debug: () => undefined,
+    info: () => undefined,
+    error: () => undefined,
+    warn: (event: string) => void warnings.push(event),
+  };
   const hub = await new EmbeddedNode("hub", "0.6.0").open();
   const relay = await new EmbeddedNode("relay", "0.6.0").open();
   const shop = await new EmbeddedNode("shop", "0.6.0", { log }, SHOP).open();

@@ -1,7 +1,6 @@
 import { execFile } from "node:child_process";
-import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { appendFile, chmod, chown, cp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { appendFile, chmod, chown, cp, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -50,18 +49,6 @@ const misconfigured = async (right: string | RegExp, wrong: string): Promise<Sit
   const before = await node.config();
   await node.editConfig((text) => text.replace(right, wrong));
   return { node, acts: { "edit-configuration": () => node.writeConfig(before) } };
-};
-
-const damaged = async (): Promise<Situation> => {
-  const situation = await synced();
-  const { node } = situation;
-  const backup = join(node.directory, "kept.concordat");
-  const made = await node.run("backup", backup);
-  if (made.exitCode !== 0) throw new Error(made.stderr);
-  await node.stop();
-  for (const name of await readdir(dataOf(node), { recursive: true }))
-    if (/\.mdb$/.test(name)) await writeFile(join(dataOf(node), name), randomBytes(64 * 1_024));
-  return { ...situation, words: { FILE: backup } };
 };
 
 const withoutIdentity = async (): Promise<Situation> => {
@@ -250,7 +237,6 @@ export const FILE_SITUATIONS: Readonly<Record<FileCode, Plants>> = {
       return { ...situation, acts: { "replace-file": () => writeFile(current, name) } };
     },
   ],
-  "database-damaged": [damaged, damaged],
   "checksums-off": [
     async () => {
       const node = await createNode();

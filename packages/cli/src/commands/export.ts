@@ -2,11 +2,12 @@ import type { Command } from "@commander-js/extra-typings";
 import type { StatusJson } from "@concordat/http-api/json";
 import { entryLines, filterParameter } from "@concordat/http-api/json";
 import { tableOf } from "@concordat/import";
+import { type Replica } from "@concordat/replica";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";
-import { defineCommand, withDaemonOr, withStoppedReplica } from "./command-context.js";
+import { type CommandContext, defineCommand, withDaemonOr, withStoppedReplica } from "./command-context.js";
 
 export const addExport = (program: Command): void => {
   const command = program
@@ -16,6 +17,10 @@ export const addExport = (program: Command): void => {
     )
     .option("--filter <filter>", "Export only matching entries. The syntax is the same as for `concordat entry list`.")
     .option("--csv", "Print CSV for a spreadsheet. `concordat import` can read this format too.")
+    .option(
+      "--salvage",
+      "Export the entries that are still readable in a damaged database. The export may be incomplete. It is read from a temporary copy, and the database is not changed.",
+    )
     .addOption(
       program
         .createOption("--decimal <sign>", "The decimal separator for --csv. Use comma for locales that write 1,5.")
@@ -23,10 +28,22 @@ export const addExport = (program: Command): void => {
         .default("point"),
     );
   const example = `concordat export > entries.ndjson\nconcordat export --csv > entries.csv`;
-  defineCommand(command, example, async (context, { filter, csv, decimal }) => {
+  defineCommand(command, example, async (context, { filter, csv, decimal, salvage }) => {
     const formed = (lines: () => AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> =>
       csv ? tableOf(lines, decimal) : lines();
     const parsed = filter === undefined ? undefined : usableFilter(filter);
+    const printFrom = (replica: Replica, signal: AbortSignal): Promise<void> =>
+      print(
+        context.terminal,
+        formed(() => entryLines(replica, parsed)),
+        replica.status().totals.liveEntries,
+        signal,
+      );
+    if (salvage) {
+      await interruptible((signal) => withSalvagedReplica(context, (replica) => printFrom(replica, signal)));
+      context.terminal.say(INCOMPLETE);
+      return EXIT_CODE.ok;
+    }
     await interruptible((signal) =>
       withDaemonOr(
         context,
@@ -36,15 +53,33 @@ export const addExport = (program: Command): void => {
           const lines = () => daemon.bytes({ method: "GET", path: `/v1/admin/export${query}`, signal });
           return print(context.terminal, formed(lines), filter === undefined ? totals.liveEntries : undefined, signal);
         },
-        () =>
-          withStoppedReplica(context, (replica) => {
-            const lines = () => entryLines(replica, parsed);
-            return print(context.terminal, formed(lines), replica.status().totals.liveEntries, signal);
-          }),
+        () => withStoppedReplica(context, (replica) => printFrom(replica, signal)),
       ),
     );
     return EXIT_CODE.ok;
   });
+};
+
+const INCOMPLETE =
+  "warning: Treat this export as incomplete. Unreadable entries are missing, and others may be outdated or may have been deleted.";
+
+const withSalvagedReplica = async (
+  context: CommandContext,
+  work: (replica: Replica) => Promise<void>,
+): Promise<void> => {
+  const status = await withDaemonOr<StatusJson | undefined>(
+    context,
+    (daemon) => daemon.json({ method: "GET", path: "/v1/status" }),
+    async () => undefined,
+  );
+  if (status && !status.conditions?.some(({ code }) => code === "database-damaged"))
+    throw new CommandError("The node is running, and has found no damage.", {
+      code: "refused",
+      remedy: "Export without --salvage, or stop the node first.",
+    });
+  const { openSalvagedReplica } = await import("@concordat/daemon/stopped");
+  const replica = await openSalvagedReplica(await context.loadConfig(), status !== undefined);
+  await work(replica).finally(() => replica.close());
 };
 
 const print = async (

@@ -1,12 +1,17 @@
 import type { ReloadOutcome } from "@concordat/daemon";
 import { doing, oneWay, run } from "@concordat/http-api/json";
+import { codeOf } from "@concordat/system";
 import type { DaemonClient } from "../client/daemon-client.js";
 import { CORRECTED_FILE, type Found, found, RESTART } from "./finding.js";
 
 /** Runs the checks for a running node that are not covered by its status, and returns the findings. */
 export const runningFindings = async (daemon: DaemonClient): Promise<Found[]> => [
   ...differences(await daemon.json<ReloadOutcome>({ method: "POST", path: "/v1/admin/reload?dry-run=true" })),
-  ...(await conflictFindings(daemon)),
+  ...(await conflictFindings(daemon).catch((error: unknown) => {
+    // The status reports a damaged database.
+    if (codeOf(error) !== "database_corrupt") throw error;
+    return [];
+  })),
 ];
 
 const differences = (outcome: ReloadOutcome): Found[] => {

@@ -66,6 +66,7 @@ export class PartnerSet {
       formerOrigins: this.formerOrigins(partner.origin.text),
       type: partner.type,
       automaticRefresh: partner.type !== "allow-pull" && partner.automaticRefresh,
+      automaticRepair: partner.automaticRepair,
       calls: isCaller(partner.origin),
       site: partner.site,
       connect: async (signal) => this.limited(await this.#dial(partner, signal)),

@@ -13,7 +13,10 @@ import { holdsValues, type Replica } from "@concordat/replica";
  */
 export const leaveIfRetired = async (service: MembershipService, replica: Replica, name: string): Promise<boolean> => {
   const isRetired = (): boolean => [service.site, replica.status().site].every((site) => site && isRetiring(site));
-  if (!isRetired() || (await holdsValues(replica))) return false;
+  if (!isRetired()) return false;
+  // The damaged or replaced files are the last trace of lost writes, so keep them until an operator has seen the loss.
+  const { damage, losses } = replica.status();
+  if (damage || losses || (await holdsValues(replica))) return false;
   // Compaction also removes the database from before the last refresh, which still has all of the site's data.
   const { kind } = await replica.compact();
   // Leave only while a full node is connected and can be notified, because members refuse connections from a node that

@@ -12,7 +12,9 @@ export const memberConfigs = (members: readonly MemberPartner[], ownOrigin: stri
     const certificates = claimed.filter(isCertificate);
     if (!parsed.ok || text === ownOrigin || certificates.length === 0) return [];
     const identity = { origin: parsed.origin, certificates, acceptRenewedCertificates: true, ...(site && { site }) };
-    return [type === "allow-pull" ? { ...identity, type } : { ...identity, type, automaticRefresh }];
+    // Unlike a refresh, a repair is also safe from a member that joined later, because a damaged node supplies nothing.
+    const automatic = { automaticRefresh, automaticRepair: true };
+    return [type === "allow-pull" ? { ...identity, type } : { ...identity, type, ...automatic }];
   });
 
 /**

@@ -41,7 +41,7 @@ export class OwnHealth {
       this.#countUnsent(replica).catch(() => undefined),
     ]);
     this.#current = {
-      conditions: this.#lasting(findings.conditions?.() ?? linkConditions(replica.status()), isInTouch),
+      conditions: this.#lasting(findings.conditions?.() ?? embeddedConditions(replica.status()), isInTouch),
       omittedConditions: 0,
       warnings: findings.warnings?.list() ?? [],
       diskFreeBytes: disk?.blocks ? Math.min(disk.bavail * disk.bsize, Number.MAX_SAFE_INTEGER) : undefined,
@@ -82,9 +82,25 @@ const WORKING: readonly LinkState[] = [
 ];
 
 /**
- * Returns the conditions for a site that is embedded in an application. Such a site reports only problems with its
- * links.
+ * Returns the conditions for a site that is embedded in an application. Such a site reports only damage, lost writes
+ * and problems with its links.
  */
+const embeddedConditions = (status: ReplicaStatus): readonly ReportedCondition[] => {
+  const { damage, losses = [], site } = status;
+  const ofDamage: ReportedCondition[] = damage
+    ? [{ code: "database-damaged", severity: "unready", message: damage.message, remedies: [] }]
+    : [];
+  const ofLosses = losses.map(
+    ({ id, message }): ReportedCondition => ({
+      code: "writes-lost",
+      severity: "degraded",
+      message,
+      remedies: [{ steps: [{ act: "run", on: site?.follows, args: ["acknowledge-loss", id] }] }],
+    }),
+  );
+  return [...ofDamage, ...ofLosses, ...linkConditions(status)];
+};
+
 const linkConditions = ({ partners }: ReplicaStatus): readonly ReportedCondition[] =>
   partners
     .filter(({ state }) => !WORKING.includes(state))

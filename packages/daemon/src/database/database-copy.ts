@@ -28,14 +28,16 @@ export const copyOfDatabase = async (
     endUnfinished(path);
   };
   try {
-    const names = (await readdir(dbPath)).filter((name) => /^(db-|CURRENT)/.test(name));
+    const names = (await readdir(dbPath)).filter(
+      (name) => /^(db-|CURRENT)/.test(name) && !/\.damaged-|-lock$/.test(name),
+    );
     const how = { recursive: true, mode: constants.COPYFILE_FICLONE };
     for (const name of names) await cp(join(dbPath, name), join(path, name), how);
     return { path, remove };
   } catch (cause) {
     await remove();
     throw new CommandError(
-      `${dbPath} is on a read-only disk, and copying it to ${path} failed: ${systemReason(cause)}.`,
+      `${dbPath} has to be read from a copy, but copying it to ${path} failed: ${systemReason(cause)}.`,
       {
         remedy: "Set TMPDIR to a directory with enough free space for the database.",
         cause,

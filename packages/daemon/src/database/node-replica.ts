@@ -1,7 +1,15 @@
 import { stat } from "node:fs/promises";
 import type { PartnerSet } from "@concordat/cluster/node";
 import type { Config } from "@concordat/config";
-import { type CertificateExchange, hasReplica, openReplica, openUnmaintained, type Replica, type ReplicaOptions, whenDamaged } from "@concordat/replica";
+import {
+  type CertificateExchange,
+  hasReplica,
+  openReplica,
+  openUnmaintained,
+  type Replica,
+  type ReplicaOptions,
+  whenDamaged,
+} from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
 import { ensureDirectory } from "@concordat/storage/durable-files";
 import { formatEntries } from "@concordat/system";

@@ -1,6 +1,13 @@
 import { entryToJson, isoMicros, valueToJson } from "@concordat/json";
 import { PlainJson } from "@concordat/protocol";
-import { type Entry, type EntryVisitor, entryMatcher, type Replica, visitEntries, ReplicaError } from "@concordat/replica";
+import {
+  type Entry,
+  type EntryVisitor,
+  entryMatcher,
+  type Replica,
+  ReplicaError,
+  visitEntries,
+} from "@concordat/replica";
 import type { Filter } from "../filter/filter.js";
 import { filterCondition } from "../filter/filter-condition.js";
 import { queryProblem } from "../filter/filter-parameter.js";

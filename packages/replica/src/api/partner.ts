@@ -19,6 +19,8 @@ export interface PartnerOptions {
    * refresh would discard are passed to `onDiscard` first.
    */
   readonly automaticRefresh: boolean;
+  /** Whether to repair a damaged database from this partner automatically. The default is `automaticRefresh`. */
+  readonly automaticRepair?: boolean | undefined;
   /**
    * Whether the partner is outbound-only, for example behind NAT. The partner opens all connections, and `connect`
    * waits for the next one.

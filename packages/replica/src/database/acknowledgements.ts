@@ -1,4 +1,4 @@
-import { differingRows, type Ruv, type ServerUuid } from "@concordat/crdt";
+import { differingRows, type Ruv, type Seen, type ServerUuid } from "@concordat/crdt";
 import type { Operation } from "@concordat/storage";
 import { CommitSignal } from "../runtime/commit-signal.js";
 import { jsonRow } from "./meta.js";
@@ -46,12 +46,20 @@ const STORED_EVERY_MICROS = 1_000_000;
 
 const NOTHING_SENT: SentPosition = { sequence: 0, serverCount: 0, sentMicros: {} };
 
+/** Returns the operation that marks the changes of `writers` beyond `theirs` as unsent, in a repaired database. */
+export const unsentOperation = (writers: Iterable<ServerUuid>, theirs: Seen): Operation => {
+  const sentMicros = Object.fromEntries(Array.from(writers, (writer) => [writer, theirs(writer)]));
+  return ACKNOWLEDGEMENTS.write({ sent: { ...NOTHING_SENT, sentMicros }, partners: [] });
+};
+
 /** The database fields that determine which changes were made locally. */
 export interface OwnChanges {
   readonly ruv: Ruv;
   readonly sequence: number;
   /** The writer UUIDs that this node may use again, now or after a restart. */
   readonly writers: readonly ServerUuid[];
+  /** The servers with stored changes that the version vector does not cover. */
+  readonly uncovered?: ReadonlyMap<ServerUuid, number>;
   readonly isOwn: (server: ServerUuid) => boolean;
   /** Returns the position of a server in the server table, or `undefined` if it is not there. */
   readonly indexOf: (server: ServerUuid) => number | undefined;
@@ -84,6 +92,11 @@ export const advanceSent = (position: SentPosition, own: OwnChanges, theirs: Ruv
     if (through >= seen) continue;
     sentMicros[server] = through;
     hasUnsent = true;
+  }
+  // No version vector shows whether salvaged changes have arrived, but they precede every later change in the feed.
+  for (const server of hasUnsent ? (own.uncovered?.keys() ?? []) : []) {
+    const listed = position.sentMicros[server];
+    if (listed !== undefined) sentMicros[server] ??= listed;
   }
   return { sequence: hasUnsent ? position.sequence : own.sequence, serverCount: own.ruv.size, sentMicros };
 };

@@ -9,6 +9,7 @@ import { isWriterOf } from "./writer-uuid.js";
  */
 export const ownChangesOf = ({ latestWriter, serverUuid, site, state, table, writerUuid }: Database): OwnChanges => ({
   ruv: state.ruv,
+  uncovered: state.uncovered,
   sequence: state.head.sequence,
   writers: [writerUuid, latestWriter],
   isOwn: (server) => isWriterOf(serverUuid, server) || (site !== undefined && isServerOf(site.rights, server)),

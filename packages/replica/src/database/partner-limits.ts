@@ -3,13 +3,14 @@ import type { Operation, Snapshot } from "@concordat/storage";
 import { jsonRow } from "./meta.js";
 
 /** The partners that support fewer servers than this node. Earlier versions read this row too. */
-const LOWER_LIMITS = jsonRow<readonly (readonly [origin: string, serversMax: number])[]>("partner-limits");
+export const LOWER_LIMITS = jsonRow<readonly (readonly [origin: string, serversMax: number])[]>("partner-limits");
 
 /**
  * The partners that are not in `LOWER_LIMITS`. If such a partner has reported a node with a lower limit, the report is
  * stored too.
  */
-const PARTNER_REPORTS = jsonRow<readonly (readonly [origin: string, report?: LimitingNode])[]>("partner-reports");
+export const PARTNER_REPORTS =
+  jsonRow<readonly (readonly [origin: string, report?: LimitingNode])[]>("partner-reports");
 
 /** The limit on the size of version vectors that a partner reported in its last hello message. */
 export interface PartnerLimit {

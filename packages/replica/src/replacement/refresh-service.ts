@@ -99,12 +99,14 @@ export class RefreshService {
     const { log, replacing, mayDiscard } = this.context;
     try {
       const context = { ...this.context, mayDiscard: options.mayDiscard ?? mayDiscard };
+      const { damage } = context.database();
       const outcome = await refresh({ ...context, partner, signal, onAsk, onProgress }, options);
       this.#failed = outcome.kind === "refused" ? { origin, entries: Number.POSITIVE_INFINITY } : undefined;
       if (outcome.kind !== "refreshed") return outcome;
       const { kind: _, ...fields } = outcome;
       log.info("refresh_done", `Copied ${entriesText(outcome.entries)} from ${origin}.`, fields);
-      await replacing.finish("stays");
+      // A salvaged database holds nothing that its damaged original lacks.
+      await replacing.finish(damage ? "goes" : "stays");
       return outcome;
     } catch (error) {
       const isOffline = error instanceof ProtocolError && error.blame === "network";

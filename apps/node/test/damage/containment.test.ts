@@ -1,0 +1,127 @@
+import { type Uuid, visitEntries } from "@concordat/replica";
+import { expect, it } from "vitest";
+import { editDatabase, flipBitIn, offsetsOf } from "../testing/damaged-files.js";
+import {
+  CORRUPT,
+  collect,
+  EmbeddedNode,
+  expectSameEntries,
+  meet,
+  SHOP,
+  until,
+  useReleasedLibrary,
+} from "./embedded-nodes.js";
+
+useReleasedLibrary();
+
+it.each(["reopen", "manual"])("a damaged replica answers no reader, writer or partner (repair: %s)", async (repair) => {
+  const hub = await new EmbeddedNode("hub").open();
+  const partners = [await new EmbeddedNode("shop", "0.6.0", {}, SHOP).open(), await new EmbeddedNode("full").open()];
+  const [uuid] = (await hub.fill("shared")) as [Uuid];
+  for (const partner of partners) await meet(partner, hub);
+  await hub.fill("late");
+  await hub.open();
+  const token = hub.db.token();
+  const waiting = collect(hub.db.changes()).catch((error: unknown) => error);
+  flipBitIn(hub.directory, "shared-7.");
+  await expect(hub.entries()).rejects.toMatchObject({ code: "store_corrupt" });
+  expect(await waiting).toMatchObject(CORRUPT);
+  if (repair === "manual") await hub.open();
+
+  const { db } = hub;
+  expect(db.status().damage?.repair).toBe(repair);
+  expect((await db.verify()).problems).toHaveLength(1);
+  const calls: (() => unknown)[] = [
+    () => db.get(uuid),
+    () => db.getMany([uuid]),
+    () => db.lookup(uuid),
+    () => db.list(),
+    () => db.count(),
+    () => db.query({}),
+    () => collect(db.live({})),
+    () => collect(db.entries()),
+    () => collect(db.changes()),
+    () => collect(db.backup()),
+    () => db.conflicts(),
+    () => db.history(),
+    () => db.digest(),
+    () => db.token(),
+    () => db.waitFor(token),
+    () => db.unsent(),
+    () => db.waitUntilSent(),
+    () => db.create({ area: "north" }),
+    () => db.announce(),
+    () => db.purge(),
+    () => db.compact(),
+  ];
+  for (const call of calls) await expect(async () => call(), String(call)).rejects.toMatchObject(CORRUPT);
+
+  for (const partner of partners) {
+    await partner.fill("sale", 1);
+    hub.link(partner);
+    partner.link(hub, { automaticRefresh: true });
+    await until(() => partner.db.status().partners[0]?.message.includes("being refreshed"));
+    expect(await partner.db.refresh()).toMatchObject({ kind: "refused" });
+    expect(await partner.db.count()).toBe(21);
+    expect(await partner.db.unsent()).toMatchObject({ entries: 1 });
+  }
+  expect(db.status().damage?.repair).toBe(repair);
+});
+
+const WHOLE_READS: Readonly<Record<string, (node: EmbeddedNode) => Promise<unknown>>> = {
+  "a backup": ({ db }) => collect(db.backup()),
+  "an export": ({ db }) => collect(visitEntries(db, { record: () => true, entry: () => undefined })),
+  "a compaction": ({ db }) => db.compact(),
+  "a full copy": async (node) => {
+    const other = await new EmbeddedNode("other", "0.6.0").open();
+    other.link(node);
+    return other.db.refresh();
+  },
+};
+
+it.each(Object.entries(WHOLE_READS))("%s fails if a page hides a row from the scan", async (_, read) => {
+  const node = await new EmbeddedNode("node").open();
+  await node.fill("entry", 300);
+  await node.open();
+  editDatabase(node.directory, (bytes) => {
+    // This field of a page header is twice the number of rows.
+    const fields = offsetsOf(bytes, "entry-150.").map((at) => at - (at % 4_096) + 20);
+    for (const at of fields) bytes.writeUInt16LE(bytes.readUInt16LE(at) - 2, at);
+  });
+  await expect(read(node)).rejects.toThrow();
+  expect(node.db.status().damage).toBeDefined();
+});
+
+it("an undecodable entry in a file without checksums counts as damage, and is repaired", async () => {
+  const hub = await new EmbeddedNode("hub", "0.6.0").open();
+  const node = await new EmbeddedNode("node", "0.6.0").open();
+  await hub.fill("shared");
+  await meet(node, hub);
+  await node.fill("own");
+  node.version = "current";
+  await node.damage((directory) =>
+    editDatabase(directory, (bytes) => {
+      for (const at of offsetsOf(bytes, "shared-7.")) bytes.fill(0xff, at - 8, at);
+    }),
+  );
+  await expect(node.entries()).rejects.toMatchObject(CORRUPT);
+  await meet(await node.open(), hub);
+  expect(await hub.db.count()).toBe(40);
+  node.version = "0.6.0";
+  await expectSameEntries(hub, await node.open());
+});
+
+it("a site leaves a damaged hub for a healthy one", async () => {
+  const [hub, other] = [await new EmbeddedNode("hub").open(), await new EmbeddedNode("other").open()];
+  const shop = await new EmbeddedNode("shop", "0.6.0", { switchAfterMs: 100 }, SHOP).open();
+  await hub.fill("shared");
+  for (const node of [other, shop]) await meet(node, hub);
+  await shop.fill("sale");
+  await hub.damage((directory) => flipBitIn(directory, "shared-7."));
+  for (const node of [hub, other]) {
+    node.link(shop);
+    shop.link(node, { automaticRefresh: true });
+  }
+  await until(async () => (await other.db.count()) === 40);
+  await expectSameEntries(other, shop);
+});
