@@ -1,6 +1,6 @@
 // Tests the packed tarball on other platforms, from a Linux x64 machine.
 //
-//     npm run test:platforms                          builds the package and runs `windows` and `bun`
+//     npm run test:platforms                          builds the package and runs `windows`, `bun` and `react-native`
 //     npm run test:platforms -- windows bun --built   runs selected parts with the existing build
 //     npm run test:platforms -- windows-unit          runs the unit tests under Wine
 //
@@ -13,12 +13,13 @@ import { parseArgs } from "node:util";
 import { buildAll, install as installWorkspace } from "./lib/build.mjs";
 import { npm } from "./lib/npm.mjs";
 import { testBun } from "./platforms/bun.mjs";
+import { testReactNative } from "./platforms/react-native.mjs";
 import { install, nativeRuntime } from "./platforms/runtime.mjs";
 import { testWindows } from "./platforms/windows.mjs";
 import { testWindowsUnit } from "./platforms/windows-unit.mjs";
 
-const PARTS = { windows: testWindows, bun: testBun, "windows-unit": testWindowsUnit };
-const DEFAULT_PARTS = ["windows", "bun"];
+const PARTS = { windows: testWindows, bun: testBun, "react-native": testReactNative, "windows-unit": testWindowsUnit };
+const DEFAULT_PARTS = ["windows", "bun", "react-native"];
 
 const { values, positionals } = parseArgs({ options: { built: { type: "boolean" } }, allowPositionals: true });
 for (const name of positionals.filter((one) => !(one in PARTS))) {

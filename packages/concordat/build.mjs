@@ -15,7 +15,9 @@ import { workspaceSources } from "../../scripts/bundle/workspace-sources.mjs";
 const here = fileURLToPath(new URL(".", import.meta.url));
 const dist = join(here, "dist");
 const entryPoints = ["http", "index", "parts", "postgres"].map((name) => join(here, "src", `${name}.ts`));
-const clientEntryPoints = ["conformance", "index", "react"].map((name) => join(here, "src/client", `${name}.ts`));
+const clientEntryPoints = ["conformance", "index", "react", "sqlite"].map((name) =>
+  join(here, "src/client", `${name}.ts`),
+);
 
 /** Bundles the library, and returns the source files that went into it. */
 const bundle = async () => {
@@ -49,6 +51,8 @@ const bundleClient = async () => {
     platform: "browser",
     target: "es2022",
     external: ["react"],
+    // The shared code has fast paths for Node.js, which must not pick up an application's polyfill.
+    define: { "globalThis.Buffer": "undefined" },
     logLevel: "warning",
     plugins: [withoutBuiltins, workspaceSources],
   });

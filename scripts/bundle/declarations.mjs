@@ -17,6 +17,7 @@ const ENTRY_POINTS = {
   client: "concordat/client",
   "client/conformance": "concordat/client/conformance",
   "client/react": "concordat/client/react",
+  "client/sqlite": "concordat/client/sqlite",
   sync: "concordat/http",
   "http-api": "concordat/http",
   identity: "concordat/parts",

@@ -1,0 +1,1 @@
+export { type SqliteDatabase, sqliteClientStorage } from "./storage/sqlite-storage.js";
