@@ -54,7 +54,7 @@ it("following the guide rolls back a cluster with sites without losing the sites
 
   for (const hub of hubs) await follow(hub, "concordat pause --all");
   for (const hub of hubs) {
-    const line = "concordat restore /var/backups/nightly.concordat --discard-local-changes";
+    const line = "concordat restore /var/backups/nightly.concordat --discard-local-changes --reject-replays";
     const { stderr } = await follow(hub, line, { "/var/backups/nightly.concordat": backup });
     expect(stderr).toContain("3 sites, which will send back the changes");
   }
