@@ -2,13 +2,16 @@ import type { Kinds, Replica, Schema } from "@concordat/replica";
 import { SITE_SCHEMA, siteKinds } from "./model/site-schema.js";
 import { SiteWrites } from "./model/site-writes.js";
 import { boot } from "./run/boot.js";
-import { checkAll } from "./run/final-checks.js";
+import { measureCorruptions } from "./run/corruptions.js";
+import { checkAll, expectAtRest } from "./run/final-checks.js";
 import { heal } from "./run/heal.js";
 import { checkHistory } from "./run/history-checks.js";
+import { checkLiveQuery } from "./run/live-check.js";
 import { perform } from "./run/perform.js";
 import { beginIncident, checkSites } from "./run/site-checks.js";
 import { World } from "./run/world.js";
 import type { Action } from "./schedule/action.js";
+import { withDeletionRaces } from "./schedule/deletion-races.js";
 import { drawActions, drawLastActions } from "./schedule/draw-actions.js";
 import type { FaultKind, FaultProbabilities } from "./schedule/fault-profile.js";
 import { withHistory } from "./schedule/history-plan.js";
@@ -61,6 +64,11 @@ export interface SimulationOptions {
   readonly history?: boolean | undefined;
   /** A check that is called at the end, when all replicas have converged. If it throws, the outcome is a violation. */
   readonly check?: (replicas: readonly Replica[]) => void | Promise<void>;
+  /**
+   * Whether to measure the checker's blind spots. Each value that a node returns at the end is corrupted in turn, and
+   * is checked again. The outcome has the result in `corruptions`.
+   */
+  readonly corrupt?: boolean | undefined;
   /** The exact actions to perform, instead of generating them from the seed. */
   readonly actions?: readonly Action[];
 }
@@ -73,6 +81,10 @@ export interface SimulationReport {
   readonly steps: number;
   /** How often each fault was triggered. */
   readonly faults: Readonly<Record<string, number>>;
+  /** For each exemption that the checks used, the number of attributes, entries, changes or nodes that it covered. */
+  readonly exemptions?: Readonly<Record<string, number>>;
+  /** With the `corrupt` option, how often each type of corruption was tried, and how often the checker missed it. */
+  readonly corruptions?: Readonly<Record<string, { readonly tried: number; readonly missed: number }>>;
   /** The number of acknowledged changes. */
   readonly changes: number;
   /** The number of bytes that were delivered over the network. */
@@ -138,9 +150,12 @@ export const simulate = async (options: SimulationOptions): Promise<SimulationOu
     await play(world, options, actions);
     const { held, ...healed } = await heal(world);
     await (siteWrites ? checkSites(world, siteWrites) : checkAll(world, held));
+    await expectAtRest(world);
+    const measured = options.corrupt && { corruptions: await measureCorruptions(world) };
     await world.until(Promise.resolve(options.check?.(world.running)), "the `check` callback").catch(asViolation);
     if (plan.history) await checkHistory(world);
-    return { kind: "converged", ...healed, ...report() };
+    await checkLiveQuery(world);
+    return { kind: "converged", ...healed, ...measured, ...report() };
   } catch (error) {
     const violation =
       error instanceof Violation ? error : new Violation("unexpected-error", String(error), { cause: error });
@@ -155,7 +170,8 @@ const planOf = (options: SimulationOptions): Plan => {
   const drawn = drawPlan(options, SeededRandom.of(seed, 1));
   const plan = (sites ?? (isPlain && seed % 10 === 9)) ? withSites(drawn, SeededRandom.of(seed, 16)) : drawn;
   const askedProbability = drawn.faults.reverted ?? 0;
-  return withHistory(plan, { history, isPlain, askedProbability }, SeededRandom.of(seed, 22));
+  const raced = withDeletionRaces(plan, isPlain, drawn.faults["deletion-raced"] ?? 0, SeededRandom.of(seed, 24));
+  return withHistory(raced, { history, isPlain, askedProbability }, SeededRandom.of(seed, 22));
 };
 
 const asViolation = (error: unknown): never => {
@@ -209,10 +225,19 @@ const reportOf = (world: World, actions: readonly Action[], siteWrites?: SiteWri
   plan: world.plan,
   actions,
   steps: world.steps,
-  faults: Object.fromEntries([...world.counts].sort()),
+  faults: faultCountsOf(world),
+  exemptions: world.history.exemptions.counts,
   changes:
     siteWrites?.ledger.acknowledged ?? world.history.changes.filter(({ status }) => status === "acknowledged").length,
   bytes: world.bytes,
   traceHash: world.trace.hash,
   virtualMs: world.time.nowMs,
 });
+
+/** The exemptions that `faults` also counts, because released versions report them there. */
+const COUNTED_AS_FAULTS = ["child-left-behind", "fork-hidden", "removal-forgotten", "removal-left"];
+
+const faultCountsOf = ({ counts, history }: World): Record<string, number> => {
+  const exemptions = Object.entries(history.exemptions.counts).filter(([name]) => COUNTED_AS_FAULTS.includes(name));
+  return Object.fromEntries([...counts, ...exemptions].sort());
+};

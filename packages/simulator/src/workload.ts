@@ -59,6 +59,9 @@ const uuidOf = (index: number): Uuid => `00000000-0000-4000-8000-0000000000${(in
 /** The entries that the workload writes to repeatedly. Each is absent at first and sometimes deleted. */
 export const WORKLOAD_UUIDS: readonly Uuid[] = Array.from({ length: ENTRIES }, (_, index) => uuidOf(index));
 
+/** Returns the UUID of an entry whose deletion races with a write. */
+export const racedUuid = (entry: number): Uuid => `00000000-0000-4000-a000-${String(entry).padStart(12, "0")}` as Uuid;
+
 /**
  * The default workload. It repeatedly creates, changes and deletes a few entries, so that concurrent writes collide.
  */

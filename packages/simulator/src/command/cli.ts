@@ -34,6 +34,7 @@ const program = new Command("simulate")
     wholeNumber(0, 1e9),
     0,
   )
+  .option("--corrupt", "Corrupt each returned value in turn, and print the share that the checker misses.")
   .option("--figures <file>", "Write the statistics to this file as JSON, every 30 seconds.")
   .option("--workers <number>", "Number of worker processes.", wholeNumber(1, 256), availableParallelism())
   .option("--scenario <file>", "Load options such as schema, workload and check from a module that exports `scenario`.")

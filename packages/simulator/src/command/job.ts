@@ -3,7 +3,7 @@ import type { SimulationOptions, SimulationOutcome } from "../simulate.js";
 import type { CommandOptions } from "./options.js";
 
 /** A seed together with the options for running it. */
-export type Job = Pick<CommandOptions, "steps" | "nodes" | "scenario" | "with" | "only" | "sites"> & {
+export type Job = Pick<CommandOptions, "steps" | "nodes" | "scenario" | "with" | "only" | "sites" | "corrupt"> & {
   readonly seed: number;
 };
 
@@ -26,12 +26,14 @@ export const optionsOf = async ({
   with: alsoFaults,
   only,
   sites,
+  corrupt,
 }: Job): Promise<SimulationOptions> => ({
   ...(scenario === undefined ? {} : await loadScenario(scenario)),
   seed,
   steps,
   alsoFaults,
   sites,
+  corrupt,
   ...(only.length === 0 ? {} : { faults: Object.fromEntries(only.map((kind) => [kind, ALONE_PROBABILITY])) }),
   ...(nodes === undefined ? {} : { nodes }),
 });

@@ -1,5 +1,6 @@
 import { shrinkSchedule } from "../shrink-schedule.js";
 import { type SimulationOutcome, simulate } from "../simulate.js";
+import { blindSpotLines } from "./blind-spot-lines.js";
 import { optionsOf } from "./job.js";
 import type { CommandOptions } from "./options.js";
 
@@ -15,6 +16,7 @@ export const replaySeed = async (options: CommandOptions, seed: number, signal: 
   const say = (line: string): boolean => process.stdout.write(`${line}\n`);
   if (failed === undefined || json) {
     say(json ? JSON.stringify(outcome) : `Seed ${seed}: all guarantees held (trace ${outcome.traceHash}).`);
+    if (!json) for (const line of blindSpotLines(outcome)) say(line);
     return failed ? 1 : 0;
   }
   sayFailure(failed, options, say);

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { FAULTS_SEEN } from "../run/faults-seen.js";
 import { ALL_ACTS } from "../schedule/fault-profile.js";
+import { blindSpotLines, countLine } from "./blind-spot-lines.js";
 import type { Job } from "./job.js";
 import type { CommandOptions } from "./options.js";
 import { replaySeed } from "./replay-seed.js";
@@ -126,7 +127,8 @@ const report = (options: CommandOptions, totals: Totals, seconds: number): void 
   const lines = [
     `${seeds} seeds, ${steps} steps, ${changes} acknowledged changes, ${Math.round(bytes / 2 ** 20)} MiB over the network, ${(virtualMs / 3_600_000).toFixed(1)} simulated hours`,
     `${(seconds / 60).toFixed(1)} minutes in ${workers} processes; up to ${nodesMax} nodes; at most ${roundsMax} rounds to converge`,
-    ...Object.entries(faults).map(([fault, count]) => `  ${fault.padEnd(24)}${String(count).padStart(9)}`),
+    ...Object.entries(faults).map(([fault, count]) => countLine(fault, count)),
+    ...blindSpotLines(figures),
     ...failures.map(({ seed, checker, message }) => `Seed ${seed} failed the "${checker}" check: ${message}`),
     ...rareFaults(options, totals).map(
       (fault) =>

@@ -1,3 +1,5 @@
+import { EXEMPTIONS } from "../model/exemptions.js";
+import type { CorruptionCounts } from "../run/corruptions.js";
 import { FAULTS_SEEN } from "../run/faults-seen.js";
 import type { JobOutcome, JobResult } from "./job.js";
 
@@ -17,13 +19,31 @@ export class Totals {
   roundsMax = 0;
   nodesMax = 0;
   readonly faults = new Map<string, number>(FAULTS_SEEN.map((fault) => [fault, 0]));
+  readonly exemptions: Record<string, number> = Object.fromEntries(Object.keys(EXEMPTIONS).map((name) => [name, 0]));
+  readonly corruptions: CorruptionCounts = {};
   readonly failures: Failure[] = [];
   readonly hashes = new Map<number, string>();
 
   figures(seconds: number, workers: number) {
-    const { seeds, steps, changes, bytes, virtualMs, rounds, roundsMax, nodesMax, failures } = this;
+    const { seeds, steps, changes, bytes, virtualMs, rounds, roundsMax, nodesMax, exemptions, corruptions, failures } =
+      this;
     const faults = Object.fromEntries([...this.faults].sort());
-    return { seeds, steps, changes, bytes, virtualMs, rounds, roundsMax, nodesMax, seconds, workers, faults, failures };
+    return {
+      seeds,
+      steps,
+      changes,
+      bytes,
+      virtualMs,
+      rounds,
+      roundsMax,
+      nodesMax,
+      seconds,
+      workers,
+      faults,
+      exemptions,
+      corruptions,
+      failures,
+    };
   }
 
   add(result: JobResult): void {
@@ -34,6 +54,7 @@ export class Totals {
     }
     const { outcome } = result;
     this.#addReport(outcome);
+    this.#addBlindSpots(outcome);
     if (outcome.kind === "violation") {
       const { seed, checker, message } = outcome;
       this.failures.push({ seed, checker, message });
@@ -41,6 +62,15 @@ export class Totals {
     }
     this.rounds += outcome.rounds;
     this.roundsMax = Math.max(this.roundsMax, outcome.rounds);
+  }
+
+  #addBlindSpots({ corruptions = {}, exemptions = {} }: JobOutcome): void {
+    for (const [name, count] of Object.entries(exemptions))
+      this.exemptions[name] = (this.exemptions[name] ?? 0) + count;
+    for (const [type, { missed, tried }] of Object.entries(corruptions)) {
+      const sum = this.corruptions[type] ?? { tried: 0, missed: 0 };
+      this.corruptions[type] = { tried: sum.tried + tried, missed: sum.missed + missed };
+    }
   }
 
   #addReport({ seed, steps, changes, bytes, virtualMs, plan, faults, traceHash }: JobOutcome): void {

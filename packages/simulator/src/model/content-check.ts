@@ -1,102 +1,149 @@
-import type { Ruv } from "@concordat/crdt";
+import type { ChangeId, Ruv, Value } from "@concordat/crdt";
 import type { Entry } from "@concordat/replica";
-import { type Claimed, whyNotShown } from "./expected-content.js";
-import { type CreationHistory, type History, nameOfCreation, type RecordedChange } from "./history.js";
+import type { AttributeHistory, Claimed } from "./attribute-history.js";
+import { entryExemption, mayRepeatWrites } from "./entry-exemption.js";
+import { whyNotShown } from "./expected-content.js";
+import { withHiddenValues } from "./hidden-values.js";
+import {
+  type CreationHistory,
+  claims,
+  effectiveOperations,
+  type History,
+  isLater,
+  kindsWritten,
+  nameOfCreation,
+  type RecordedChange,
+} from "./history.js";
+import { whyNotWritten } from "./written-values.js";
 
-export interface ShownContent {
-  readonly entries: readonly Entry[];
-  readonly ruv: Ruv;
+/** The recorded history of one UUID, and the changes that the replica has. */
+interface Expected {
+  readonly uuid: string;
+  readonly creations: readonly CreationHistory[];
+  /** The creation that the replica returns, which is the earliest live one. */
+  readonly first: ChangeId | undefined;
+  readonly history: History;
+  readonly claimed: Omit<Claimed, "exempt">;
 }
 
-/** Returns whether `ruv` covers `change`. */
-export const claims = (ruv: Ruv, { server, ts }: Pick<RecordedChange, "server" | "ts">): boolean =>
-  (ruv.get(server)?.seen ?? 0) >= ts;
-
 /**
- * Checks invariants 2, 3 and 4 against the history alone. Every change that `ruv` covers must be visible or
- * overwritten, no deleted entry may be live, and every visible value must come from a recorded write.
+ * Checks invariants 2, 3 and 4 for one UUID, against the history alone. Every change that `ruv` covers must be visible
+ * or overwritten, no deleted entry may be live, and every visible value must come from a recorded write.
+ *
+ * @param entry The entry that the replica returns for `uuid`, if any.
  */
-export const contentProblems = ({ entries, ruv }: ShownContent, history: History): string[] => {
-  const problems: string[] = [];
-  const claimed: Claimed = {
+export const contentProblem = (
+  uuid: string,
+  entry: Entry | undefined,
+  ruv: Ruv,
+  history: History,
+): string | undefined => {
+  const claimed: Expected["claimed"] = {
     isCertain: (change) => (!change.mayBeMissing || change.isWholeIfCovered === true) && claims(ruv, change),
+    hasRestamped: ({ restampedAs }) =>
+      restampedAs !== undefined && !history.restamps.mayRepeat(uuid) && claims(ruv, { server: restampedAs, ts: 1 }),
     isPurged: ({ server, ts }) => (ruv.get(server)?.purged ?? 0) >= ts,
     rewrittenAfterMicros: history.rewrittenAfterMicros,
   };
-  const live = new Map<string, Entry>();
-  for (const entry of entries) {
-    if (live.has(entry.uuid)) problems.push(`two live entries have the UUID ${entry.uuid}`);
-    live.set(entry.uuid, entry);
-    if (history.settled.has(entry.uuid)) continue;
-    const name = nameOfCreation({ uuid: entry.uuid, ...entry.createdAt });
-    // If a forked server created the entry, fork recovery may have moved the entry's creation to a different server
-    // UUID.
-    if (!history.creations.has(name) && !history.hasForks && history.untoldCopies === 0)
-      problems.push(`entry ${entry.uuid} is live, but the history has no creation ${name}`);
-  }
-  for (const [uuid, creations] of creationsByUuid(history)) {
-    // A forked server's changes may reappear under a new server UUID, but the history records only the old UUID.
-    const isUnclear = ({ creates }: CreationHistory): boolean =>
-      creates.length === 0 || creates.some((change) => history.isForked(change));
-    if (history.settled.has(uuid) || (history.hasForks && creations.some(isUnclear))) continue;
-    const why = whyNotOf(creations, live.get(uuid), claimed, history);
-    if (why) problems.push(`entry ${uuid} ${why}`);
-  }
-  return problems;
+  const expected = { uuid, creations: history.creationsOf(uuid), first: entry?.createdAt, history, claimed };
+  const why = entry ? whyNotLive(entry, expected) : whyNotMissing(expected);
+  return why && `entry ${uuid} ${why}`;
 };
 
-const creationsByUuid = (history: History): ReadonlyMap<string, readonly CreationHistory[]> => {
-  const all = new Map<string, CreationHistory[]>();
-  for (const of of history.creations.values()) {
-    const { uuid } = of.creation;
-    all.set(uuid, [...(all.get(uuid) ?? []), of]);
-  }
-  return all;
+/** Checks only that every value of `entry` comes from a recorded write, whichever changes the replica has. */
+export const inventedValueProblem = (entry: Entry, history: History): string | undefined => {
+  const { uuid } = entry;
+  const never = (): boolean => false;
+  const claimed = { isCertain: never, hasRestamped: never, isPurged: never, rewrittenAfterMicros: 0 };
+  const expected = { uuid, creations: history.creationsOf(uuid), first: undefined, history, claimed };
+  const why = whyNotAttributes(entry, expected, true);
+  return why && `entry ${uuid} ${why}`;
 };
 
-/**
- * Returns why `entry` cannot result from `creations`, or `undefined` if it can. If a UUID was created several times,
- * readers still see a single entry.
- */
-const whyNotOf = (
-  creations: readonly CreationHistory[],
-  entry: Entry | undefined,
-  claimed: Claimed,
-  history: History,
-): string | undefined => {
-  const { isCertain } = claimed;
-  if (entry === undefined) {
-    const isDue = creations.some(({ creates, deletes }) => creates.some(isCertain) && deletes.length === 0);
-    return isDue ? "is missing, although the version vector covers its creation and nobody deleted it" : undefined;
-  }
-  const left = creations.filter(({ deletes }) => !deletes.some(isCertain));
-  if (left.length === 0) return "is live, although the version vector covers its deletion";
-  // If a UUID was created twice, a value that a writer replaced in both instances of the entry may reappear. This
-  // happens when one instance is deleted, or when fork recovery replicates an instance again under a new server UUID.
-  const isDeleted = ({ deletes }: CreationHistory): boolean => deletes.length > 0;
-  const mayReturn =
-    history.hasForks || left.some(isDeleted) || (creations.some(isDeleted) && haveCommonWriter(creations));
-  if (creations.length > 1 && mayReturn) return undefined;
-  const names = new Set([
-    ...left.flatMap(({ attributes }) => [...attributes.keys()]),
-    ...Object.keys(entry.attributes),
-  ]);
-  for (const name of names) {
-    if (entry.hidden.includes(name)) continue;
-    const operations = left.flatMap(({ attributes }) => attributes.get(name) ?? []);
-    // Increments from a forked server may be counted twice (docs/internals/data-model.md, section 6).
-    if (history.forkedWriter && operations.some(({ effect }) => effect.kind === "counter")) continue;
-    const why = whyNotShown(entry.attributes[name], operations, { ...claimed, hasSeveral: left.length > 1 });
+const livenessOf = (
+  { creates, creation, deletes }: CreationHistory,
+  { claimed, first }: Expected,
+): AttributeHistory["liveness"] => {
+  const isDue = (change: RecordedChange): boolean => claimed.isCertain(change) || claimed.hasRestamped(change);
+  if (deletes.some(isDue)) return "deleted";
+  if (deletes.length === 0 && creates.some(isDue)) return "live";
+  if (first === undefined || isLater(creation, first)) return "uncertain";
+  return isLater(first, creation) ? "deleted" : "live";
+};
+
+const whyNotMissing = (expected: Expected): string | undefined => {
+  const { creations, history, uuid } = expected;
+  if (!creations.some((one) => livenessOf(one, expected) === "live")) return undefined;
+  const exemption = entryExemption(history, uuid, creations);
+  const mayBeDeleted = history.rewrites.reverted.has(uuid) || creations.some(({ deletes }) => deletes.length > 0);
+  if (exemption && mayBeDeleted && history.exemptions.grant(exemption, uuid)) return undefined;
+  return "is missing, although the version vector covers its creation and nobody deleted it";
+};
+
+const whyNotLive = (entry: Entry, expected: Expected): string | undefined => {
+  const { creations, history, uuid } = expected;
+  const creation = nameOfCreation({ uuid: entry.uuid, ...entry.createdAt });
+  const isRecorded = history.creations.has(creation);
+  const exemption =
+    entryExemption(history, uuid, creations) ?? (isRecorded ? undefined : entryExemption(history, uuid, []));
+  if (exemption && history.exemptions.grant(exemption, uuid)) return whyNotAttributes(entry, expected, true);
+  if (!isRecorded) return `is live, but the history has no creation ${creation}`;
+  if (creations.every((one) => livenessOf(one, expected) === "deleted"))
+    return "is live, although the version vector covers its deletion";
+  return whyNotAttributes(entry, expected, false) ?? whyNotModifiedAt(entry, expected);
+};
+
+const whyNotAttributes = (entry: Entry, expected: Expected, isEntryExempt: boolean): string | undefined => {
+  const values = withHiddenValues(entry);
+  const written = expected.creations.flatMap(({ attributes }) => [...attributes.keys()]);
+  for (const name of new Set([...written, ...Object.keys(values)])) {
+    const why = whyNotAttribute(name, values[name], expected, isEntryExempt);
     if (why) return `attribute ${name} ${why}`;
   }
   return undefined;
 };
 
-const haveCommonWriter = (creations: readonly CreationHistory[]): boolean => {
-  const changes = creations.flatMap(({ attributes }) => [
-    ...new Set([...attributes.values()].flatMap((operations) => operations.map(({ change }) => change))),
-  ]);
-  return new Set(changes).size < changes.length;
+const whyNotAttribute = (
+  name: string,
+  shown: Value | undefined,
+  expected: Expected,
+  isEntryExempt: boolean,
+): string | undefined => {
+  const { creations, history, uuid } = expected;
+  const { exemptions, rewrites } = history;
+  const claimed: Claimed = {
+    ...expected.claimed,
+    exempt: (exemption) => exemptions.grant(exemption, `${uuid} ${name}`),
+  };
+  // An entry that no writer has created is a copy of some other entry.
+  const sources = creations.some(({ creates }) => creates.length > 0) ? creations : [...history.creations.values()];
+  const histories = sources.map((one) => ({
+    ...one,
+    operations: one.attributes.get(name) ?? [],
+    liveness: livenessOf(one, expected),
+  }));
+  const operations = histories.flatMap((one) => one.operations);
+  const mayRepeat = (): boolean => mayRepeatWrites(history, uuid);
+  if (isEntryExempt || (rewrites.hasAttribute(uuid, name) && claimed.exempt("rewritten-attribute")))
+    return whyNotWritten(shown, operations, claimed, mayRepeat);
+  const why = whyNotShown(shown, histories, claimed);
+  // Healing splits the forked node's counter totals, and may replicate a creation again under a new server UUID.
+  const isForked = operations.some(({ change }) => history.isForked(change));
+  const dependsOnHealing = kindsWritten(operations).has("counter") ? isForked : creations.length > 1;
+  return why && dependsOnHealing && mayRepeat() ? whyNotWritten(shown, operations, claimed, mayRepeat) : why;
+};
+
+/** Checks that `modifiedAt` is no earlier than any write that the replica must have, even if the write was a removal. */
+const whyNotModifiedAt = ({ modifiedAt }: Entry, expected: Expected): string | undefined => {
+  const { claimed, creations, history, uuid } = expected;
+  const later = creations
+    .filter((one) => livenessOf(one, expected) === "live")
+    .flatMap(({ attributes }) => [...attributes.values()].flat())
+    .filter(({ change }) => change.ts > modifiedAt.ts && claimed.isCertain(change))
+    .find(({ change }) => effectiveOperations(change).some(({ creation }) => creation.uuid === uuid));
+  if (later === undefined) return undefined;
+  if (creations.length > 1 && history.exemptions.grant("modified-at-combined", uuid)) return undefined;
+  return `has the modification time ${modifiedAt.ts}, but was modified at ${later.change.ts}`;
 };
 
 /**

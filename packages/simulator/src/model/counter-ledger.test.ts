@@ -1,6 +1,7 @@
 import type { EntryState, ServerUuid, Uuid } from "@concordat/crdt";
 import { expect, test } from "vitest";
 import { CounterLedger } from "./counter-ledger.js";
+import { History } from "./history.js";
 
 const writer = "00000000-0000-4000-8000-000000000001" as ServerUuid;
 
@@ -16,7 +17,7 @@ const disk = (ts: number, increments: number): EntryState[] => [
 ];
 
 const problemAfter = (survived: EntryState[], final: EntryState[]): string | undefined => {
-  const ledger = new CounterLedger();
+  const ledger = new CounterLedger(new History());
   ledger.note(survived);
   return ledger.problemIn(final, () => false);
 };
@@ -30,8 +31,17 @@ test("rejects an outdated counter total, a missing entry, and a later total from
 });
 
 test("does not require increments whose only copy was on a lost disk", () => {
-  const ledger = new CounterLedger();
+  const ledger = new CounterLedger(new History());
   ledger.note(disk(5, 2));
   ledger.recount([disk(4, 1)]);
   expect(ledger.problemIn(disk(4, 1), () => false)).toBeUndefined();
+});
+
+test("requires a total to keep its amount when its timestamp is corrected", () => {
+  const history = new History();
+  const ledger = new CounterLedger(history);
+  ledger.note(disk(900, 2));
+  history.restamps.add(0, writer, 50, []);
+  expect(ledger.problemIn(disk(6, 2), () => false)).toBeUndefined();
+  expect(ledger.problemIn(disk(6, 1), () => false)).toMatch(/surviving disk/);
 });

@@ -1,10 +1,13 @@
-import type { CounterTotal, EntryState } from "@concordat/crdt";
-import { nameOfCreation } from "./history.js";
+import type { ChangeId, CounterTotal, EntryState, ServerUuid } from "@concordat/crdt";
+import { mayRepeatWrites } from "./entry-exemption.js";
+import { type History, nameOfCreation } from "./history.js";
 
 /** One writer's running total for one counter. */
 interface LedgerRow {
   readonly uuid: string;
   readonly creation: string;
+  readonly createdAt: ChangeId;
+  readonly writer: ServerUuid;
   readonly total: CounterTotal;
 }
 
@@ -17,15 +20,16 @@ interface LedgerRow {
 export class CounterLedger {
   /** The totals, keyed by creation, attribute and writer. */
   readonly #rows = new Map<string, LedgerRow>();
-  /** The first contradiction between two totals from the same writer. */
-  #contradiction: string | undefined;
+  /** The pairs of totals from one writer that cannot belong to the same history, with the same keys. */
+  readonly #contradictions = new Map<string, readonly [LedgerRow, CounterTotal]>();
+
+  constructor(private readonly history: History) {}
 
   /** Records the counter totals found in one node's stored entries. */
   note(states: readonly EntryState[]): void {
     for (const [name, row] of rowsOf(states)) {
       const known = this.#rows.get(name);
-      if (known && !areOfOneHistory(known.total, row.total))
-        this.#contradiction ??= `The counter ${name} has two histories: ${JSON.stringify([known.total, row.total])}.`;
+      if (known && !areOfOneHistory(known.total, row.total)) this.#contradictions.set(name, [row, known.total]);
       if (known === undefined || row.total.ts > known.total.ts) this.#rows.set(name, row);
     }
   }
@@ -44,14 +48,34 @@ export class CounterLedger {
   problemIn(states: readonly EntryState[], mayBeGone: (uuid: string) => boolean): string | undefined {
     const final = new Map(rowsOf(states));
     const kinds = new Map(states.map((state) => [creationOf(state), state.kind]));
-    for (const [name, { uuid, creation, total }] of this.#rows) {
+    for (const [name, row] of this.#rows) {
+      const { uuid, creation, total } = row;
       const kind = kinds.get(creation);
       if (kind === "tombstone" || (kind === undefined && mayBeGone(uuid))) continue;
       const found = final.get(name)?.total;
-      if (found === undefined || found.ts < total.ts || !areOfOneHistory(total, found))
+      const isKept = found !== undefined && found.ts >= total.ts && areOfOneHistory(total, found);
+      if (!isKept && !this.#isRestampedAs(row, found) && !this.#isExempt(row))
         return `The counter ${name} was ${JSON.stringify(total)} on a surviving disk, but its final value is ${JSON.stringify(found)}.`;
     }
-    return this.#contradiction;
+    for (const [name, [row, other]] of this.#contradictions) {
+      const isRestamped = this.#isRestampedAs(row, other) || this.#isRestampedAs({ ...row, total: other }, row.total);
+      if (!isRestamped && !this.#isExempt(row))
+        return `The counter ${name} has two histories: ${JSON.stringify([other, row.total])}.`;
+    }
+    return undefined;
+  }
+
+  /** Correcting a writer's timestamps changes the time of its totals, but must preserve their amounts. */
+  #isRestampedAs({ total, writer }: LedgerRow, found: CounterTotal | undefined): boolean {
+    const { increments = 0, decrements = 0 } = found ?? {};
+    return this.history.restamps.hasWriter(writer) && increments >= total.increments && decrements >= total.decrements;
+  }
+
+  #isExempt({ createdAt, uuid }: LedgerRow): boolean {
+    const { exemptions, restamps } = this.history;
+    return (
+      (restamps.has(createdAt) && exemptions.grant("restamped-entry", uuid)) || mayRepeatWrites(this.history, uuid)
+    );
   }
 }
 
@@ -64,7 +88,10 @@ function* rowsOf(states: readonly EntryState[]): Generator<[name: string, row: L
     const [uuid, creation] = [state.conflictOf ?? state.uuid, creationOf(state)];
     for (const [attribute, { counter }] of state.attributes)
       for (const [writer, total] of counter?.totals ?? [])
-        yield [`"${attribute}" of writer ${writer} in ${creation}`, { uuid, creation, total }];
+        yield [
+          `"${attribute}" of writer ${writer} in ${creation}`,
+          { uuid, creation, createdAt: state.createdAt, writer, total },
+        ];
   }
 }
 

@@ -1,5 +1,6 @@
-import { NO_LINEAGE, type ServerUuid } from "@concordat/crdt";
+import { NO_LINEAGE, type ServerUuid, type Uuid, type Value } from "@concordat/crdt";
 import { describe, expect, test } from "vitest";
+import type { AttributeHistory, Claimed } from "./attribute-history.js";
 import { whyNotShown } from "./expected-content.js";
 import type { AttributeOperation, Effect, RecordedChange } from "./history.js";
 
@@ -7,47 +8,95 @@ const at = (ts: number, effect: Effect, mayBeMissing = false): AttributeOperatio
   change: { ts, server: `server-${ts}` as ServerUuid, node: 0, operations: [], status: "acknowledged", mayBeMissing },
   effect,
 });
-const isCertain = ({ mayBeMissing }: RecordedChange): boolean => !mayBeMissing;
-const claimed = { isCertain, isPurged: () => false };
 const title = (value: string | undefined): Effect => ({ kind: "register", value });
+
+/** Returns the same operation by a writer that had seen the `earlier` operations. */
+const knowing = ({ change, effect }: AttributeOperation, ...earlier: AttributeOperation[]): AttributeOperation => {
+  const ruv = new Map(
+    earlier.map(({ change }) => [change.server, { seen: change.ts, purged: 0, lineage: NO_LINEAGE }]),
+  );
+  return { change: { ...change, before: { ruv, early: new Set() } }, effect };
+};
+
+const claimed: Claimed = {
+  isCertain: ({ mayBeMissing }) => !mayBeMissing,
+  hasRestamped: () => false,
+  isPurged: () => false,
+  rewrittenAfterMicros: 0,
+  exempt: () => true,
+};
+const purged = { ...claimed, isPurged: () => true };
+
+const creation = (operations: readonly AttributeOperation[], ...deletes: RecordedChange[]): AttributeHistory => ({
+  creation: { uuid: "entry" as Uuid, ts: 0, server: "creator" as ServerUuid },
+  operations,
+  deletes,
+  liveness: deletes.length > 0 ? "deleted" : "live",
+});
+
+const whyNot = (shown: Value | undefined, operations: readonly AttributeOperation[], known = claimed) =>
+  whyNotShown(shown, [creation(operations)], known);
 
 describe("a register", () => {
   test("a register must contain the value of the newest write", () => {
     const writes = [at(1, title("a")), at(2, title("b"))];
-    expect(whyNotShown("b", writes, claimed)).toBeUndefined();
-    expect(whyNotShown("a", writes, claimed)).toContain("the newest write was");
-    expect(whyNotShown("c", writes, claimed)).toContain("the newest write was");
+    expect(whyNot("b", writes)).toBeUndefined();
+    expect(whyNot("a", writes)).toContain("the newest write was");
+    expect(whyNot("c", writes)).toContain("the newest write was");
   });
 
   test("a register may have the value of a newer write whose outcome is uncertain", () => {
     const writes = [at(1, title("a")), at(2, title(undefined), true)];
-    expect(whyNotShown("a", writes, claimed)).toBeUndefined();
-    expect(whyNotShown(undefined, writes, claimed)).toBeUndefined();
+    expect(whyNot("a", writes)).toBeUndefined();
+    expect(whyNot(undefined, writes)).toBeUndefined();
   });
 });
 
 test("a purged removal hides only the writes that its writer had seen", () => {
-  const purged = { isCertain, isPurged: () => true };
-  const removal = at(3, title(undefined));
-  const known = { ruv: new Map([["server-1" as ServerUuid, { seen: 1, purged: 0, lineage: NO_LINEAGE }]]) };
-  const knowing = { ...removal, change: { ...removal.change, before: { ...known, early: new Set<string>() } } };
-  const writes = [at(1, title("a")), at(2, title("b")), knowing];
-  expect(whyNotShown("b", writes, purged)).toBeUndefined();
-  expect(whyNotShown("b", writes, claimed)).toContain("the newest write was");
-  expect(whyNotShown("a", writes, purged)).toContain("the newest write was");
-  expect(whyNotShown(undefined, writes, purged)).toBeUndefined();
+  const first = at(1, title("a"));
+  const writes = [first, at(2, title("b")), knowing(at(3, title(undefined)), first)];
+  expect(whyNot("b", writes, purged)).toBeUndefined();
+  expect(whyNot("b", writes)).toContain("the newest write was");
+  expect(whyNot("a", writes, purged)).toContain("the newest write was");
+  expect(whyNot(undefined, writes, purged)).toBeUndefined();
 });
 
-test("an older value may win in a UUID with several creations only if a rejoin could have rewritten it", () => {
-  const rejoined = { ...claimed, hasSeveral: true, rewrittenAfterMicros: 2 };
+test("a write with a corrected timestamp replaces the values that its writer had seen", () => {
+  const first = at(1, title("a"));
+  const writes = [first, at(2, title("b")), knowing(at(900, title("c"), true), first)];
+  const restamped: Claimed = { ...claimed, hasRestamped: ({ ts }) => ts === 900 };
+  expect(whyNot("b", writes, restamped)).toBeUndefined();
+  expect(whyNot("c", writes, restamped)).toBeUndefined();
+  expect(whyNot("a", writes.toSpliced(1, 1), restamped)).toBeDefined();
+});
+
+describe("a UUID with several creations", () => {
   const [older, newer] = [at(1, title("a")), at(2, title("b"))];
-  const known = { ruv: new Map([["server-1" as ServerUuid, { seen: 1, purged: 0, lineage: NO_LINEAGE }]]) };
-  const replacing = { ...newer, change: { ...newer.change, before: { ...known, early: new Set<string>() } } };
-  expect(whyNotShown("a", [older, newer], rejoined)).toBeUndefined();
-  expect(whyNotShown("a", [older, replacing], rejoined)).toContain("the newest write was");
-  expect(whyNotShown("a", [older, newer], { ...rejoined, rewrittenAfterMicros: 1 })).toContain("the newest write was");
-  expect(whyNotShown("a", [older, newer], { ...rejoined, hasSeveral: false })).toContain("the newest write was");
-  expect(whyNotShown(undefined, [older, newer], rejoined)).toContain("the newest write was");
+  const write = knowing(at(3, title("c")), older, newer);
+  const emptied = creation([newer, { ...write, effect: title(undefined) }]);
+  const { change: deletion } = knowing(at(4, title(undefined)), older);
+
+  test("an older value may win only if a rejoin could have rewritten it", () => {
+    const both = [creation([older]), creation([newer])];
+    const rejoined = { ...claimed, rewrittenAfterMicros: 2 };
+    expect(whyNotShown("a", both, rejoined)).toBeUndefined();
+    expect(whyNotShown("a", both, { ...rejoined, rewrittenAfterMicros: 1 })).toBeDefined();
+    expect(whyNotShown(undefined, both, rejoined)).toBeDefined();
+    expect(whyNot("a", [older, newer], rejoined)).toBeDefined();
+  });
+
+  test.each([
+    ["both creations are live", [creation([older, write]), emptied]],
+    ["a concurrent deletion covers only the first creation", [creation([older, write], deletion), emptied]],
+  ])("a write that replaced both values is the only possible result if %s", (_, creations) => {
+    expect([undefined, "a", "b", "c", "d"].filter((value) => !whyNotShown(value, creations, claimed))).toEqual(["c"]);
+  });
+
+  test("a counter excludes the increments of a deleted creation", () => {
+    const [two, five] = [at(1, { kind: "counter", amount: 2 }), at(2, { kind: "counter", amount: 5 })];
+    const creations = [creation([two], deletion), creation([five])];
+    expect([2, 5, 7].filter((value) => !whyNotShown(value, creations, claimed))).toEqual([5]);
+  });
 });
 
 test("each element of a set is checked separately", () => {
@@ -55,10 +104,10 @@ test("each element of a set is checked separately", () => {
     at(1, { kind: "set", present: ["x", "y"], absent: [] }),
     at(2, { kind: "set", present: [], absent: ["x"] }),
   ];
-  expect(whyNotShown(["y"], writes, claimed)).toBeUndefined();
-  expect(whyNotShown(["x", "y"], writes, claimed)).toContain("removed at 2");
-  expect(whyNotShown(undefined, writes, claimed)).toContain("added at 1");
-  expect(whyNotShown(["y", "z"], writes, claimed)).toContain("nobody added");
+  expect(whyNot(["y"], writes)).toBeUndefined();
+  expect(whyNot(["x", "y"], writes)).toContain("nothing at 2");
+  expect(whyNot(undefined, writes)).toContain("at 1");
+  expect(whyNot(["y", "z"], writes)).toContain("was none");
 });
 
 test("each key of a map is checked separately", () => {
@@ -66,8 +115,8 @@ test("each key of a map is checked separately", () => {
     at(1, { kind: "map", values: { k: 1 }, removed: [] }),
     at(3, { kind: "map", values: {}, removed: ["k"] }),
   ];
-  expect(whyNotShown(undefined, writes, claimed)).toBeUndefined();
-  expect(whyNotShown({ k: 1 }, writes, claimed)).toContain("key k");
+  expect(whyNot(undefined, writes)).toBeUndefined();
+  expect(whyNot({ k: 1 }, writes)).toContain("key k");
 });
 
 test("a counter must equal the sum of all guaranteed increments plus any subset of the uncertain increments", () => {
@@ -76,12 +125,16 @@ test("a counter must equal the sum of all guaranteed increments plus any subset 
     at(2, { kind: "counter", amount: -2 }),
     at(3, { kind: "counter", amount: 7 }, true),
   ];
-  expect(whyNotShown(3, writes, claimed)).toBeUndefined();
-  expect(whyNotShown(10, writes, claimed)).toBeUndefined();
-  expect(whyNotShown(5, writes, claimed)).toContain("add up to 3");
+  expect(whyNot(3, writes)).toBeUndefined();
+  expect(whyNot(10, writes)).toBeUndefined();
+  expect(whyNot(5, writes)).toContain("add up to 3");
 });
 
-test("an attribute with two merge types may have any value, but an attribute that was never written must be absent", () => {
-  expect(whyNotShown("a", [at(1, title("b")), at(2, { kind: "counter", amount: 1 })], claimed)).toBeUndefined();
-  expect(whyNotShown("a", [], claimed)).toContain("nobody wrote");
+test("an attribute with two merge types may have only values that were written", () => {
+  const writes = [at(1, title("b")), at(2, { kind: "counter", amount: 1 })];
+  expect(["a", "b", 1, 2].filter((value) => !whyNot(value, writes))).toEqual(["b", 1]);
+});
+
+test("an attribute that was never written must be absent", () => {
+  expect(whyNot("a", [])).toContain("nobody wrote");
 });

@@ -1,4 +1,7 @@
-import type { MergeKind, Ruv, RuvRow, ServerUuid, Uuid, Value } from "@concordat/crdt";
+import type { ChangeId, MergeKind, Ruv, RuvRow, ServerUuid, Uuid, Value } from "@concordat/crdt";
+import { Exemptions } from "./exemptions.js";
+import { Restamps } from "./restamps.js";
+import { Rewrites } from "./rewrites.js";
 
 /**
  * A change, as recorded at the time of the write. The checks derive the expected content from these records alone, and
@@ -21,6 +24,8 @@ export interface RecordedChange {
    * change must still have the change.
    */
   isWholeIfCovered?: boolean;
+  /** The server UUID to which the change moved when its timestamp was corrected, unless it may have been lost. */
+  restampedAs?: ServerUuid | undefined;
   /** The changes that the writer had seen, if they were recorded. */
   readonly before?: Knowledge;
 }
@@ -40,6 +45,12 @@ export interface Knowledge {
 export const nodeKeyOf = (server: ServerUuid): string => server.slice(-17);
 
 export const nameOfChange = ({ ts, server }: Pick<RecordedChange, "ts" | "server">): string => `${ts} by ${server}`;
+
+export const isLater = (left: ChangeId, right: ChangeId): boolean =>
+  left.ts > right.ts || (left.ts === right.ts && left.server > right.server);
+
+/** Returns whether `ruv` covers `change`. */
+export const claims = (ruv: Ruv, { server, ts }: ChangeId): boolean => (ruv.get(server)?.seen ?? 0) >= ts;
 
 export const nameInCreation = (change: Pick<RecordedChange, "ts" | "server">, creation: Creation): string =>
   `${nameOfChange(change)} in ${nameOfCreation(creation)}`;
@@ -108,13 +119,19 @@ export interface CreationHistory {
 }
 
 export class History {
+  readonly exemptions = new Exemptions();
+  readonly restamps = new Restamps();
+  readonly rewrites = new Rewrites();
+  /** The entries that contain a change from either branch of a fork, or a change that healing has moved. */
+  readonly forkedEntries = new Set<string>();
+  /** The servers that wrote in another domain, whose content was then merged into this domain. */
+  readonly joinedServers = new Set<ServerUuid>();
   readonly changes: RecordedChange[] = [];
   readonly creations = new Map<string, CreationHistory>();
   /** The changes whose writer has not received a result yet. */
   readonly pending = new Set<RecordedChange>();
   /**
-   * Maps each node key to a timestamp. That node's later changes, under any of its writer UUIDs, were forked or given
-   * new IDs.
+   * Maps each node key to a timestamp. That node's later changes, under any of its writer UUIDs, were forked.
    */
   readonly #forked = new Map<string, number>();
   /**
@@ -149,12 +166,6 @@ export class History {
    */
   untoldCopies = 0;
 
-  /** The entries whose content depends on how a conflict was resolved. Resolutions are not recorded. */
-  readonly settled = new Set<string>();
-
-  /** The entries that a revert may have written or deleted. Reverts are not recorded either. */
-  readonly reverted = new Set<string>();
-
   /**
    * The newest timestamp that any node had purged when a rejoin began, in microseconds. A rejoin may rewrite a value
    * with the next timestamp.
@@ -167,9 +178,13 @@ export class History {
       for (const [, { purged }] of ruv) this.rewrittenAfterMicros = Math.max(this.rewrittenAfterMicros, purged);
   }
 
-  noteReverted(uuid: string): void {
-    this.reverted.add(uuid);
-    this.settled.add(uuid);
+  creationsOf(uuid: string): CreationHistory[] {
+    return [...this.creations.values()].filter(({ creation }) => creation.uuid === uuid);
+  }
+
+  /** Whether a fork or a timestamp correction has given some changes new IDs. */
+  get hasNewIds(): boolean {
+    return this.hasForks || this.restamps.entries.size > 0;
   }
 
   get hasForks(): boolean {
@@ -188,7 +203,8 @@ export class History {
 
   add(change: RecordedChange): void {
     const isForked = this.isForked(change);
-    change.mayBeMissing ||= change.status !== "acknowledged" || isForked;
+    change.mayBeMissing ||= change.status !== "acknowledged" || isForked || this.restamps.has(change);
+    if (isForked) this.#addForkedEntries(change);
     this.isForkInterleaved ||= isForked && change.ts <= this.#forkedUntil;
     this.changes.push(change);
     if (change.status !== "refused") this.#note(change);
@@ -237,8 +253,13 @@ export class History {
       if (!this.isForked(change)) continue;
       change.mayBeMissing = true;
       change.isWholeIfCovered = false;
+      this.#addForkedEntries(change);
       this.#forkedUntil = Math.max(this.#forkedUntil, change.ts);
     }
+  }
+
+  #addForkedEntries({ operations }: RecordedChange): void {
+    for (const { creation } of operations) this.forkedEntries.add(creation.uuid);
   }
 
   /** Records that a machine resumed from a memory snapshot, and continues to write as `writer`. */
@@ -305,3 +326,11 @@ export const changesAnything = (effect: Effect): boolean => {
       return false;
   }
 };
+
+/** Returns the operations of a change that have an effect which its other operations cannot have cancelled. */
+export const effectiveOperations = ({ operations }: RecordedChange): RecordedOperation[] =>
+  operations.filter((one) => {
+    const others = operations.filter((other) => other !== one && other.creation.uuid === one.creation.uuid);
+    if (one.kind === "create") return others.every(({ kind }) => kind !== "delete");
+    return others.length === 0 && (one.kind === "delete" || changesAnything(one.effect));
+  });

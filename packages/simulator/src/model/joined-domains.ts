@@ -16,6 +16,7 @@ export interface JoinedNode {
 /** Merges the histories of two domains. Returns whether any entry moved from the old domain. */
 export const joinDomains = (history: History, joined: JoinedNode): boolean => {
   const { servers, states } = joined;
+  for (const server of servers) history.joinedServers.add(server);
   const kept = states.filter((state) => [...changesIn(state)].some(({ server }) => servers.has(server)));
   for (const state of kept) noteRepeatedWrites(history, state, joined);
   return kept.length > 0;

@@ -1,5 +1,4 @@
-import { isLater } from "./expected-content.js";
-import type { AttributeOperation, Effect, RecordedChange } from "./history.js";
+import { type AttributeOperation, type Effect, isLater, type RecordedChange } from "./history.js";
 import { elementPlace, writesOf } from "./places.js";
 import { valueName } from "./value-name.js";
 

@@ -1,7 +1,8 @@
 import type { ChangeId, Ruv, Uuid } from "@concordat/crdt";
 import type { Entry } from "@concordat/replica";
-import { claims } from "./content-check.js";
-import { isLater } from "./expected-content.js";
+import { EPOCH_MICROS } from "../clock/node-clock.js";
+import { mayRepeatWrites } from "./entry-exemption.js";
+import { claims, type History, isLater } from "./history.js";
 
 const UUID_PREFIX = "00000000-0000-4000-9000-";
 
@@ -31,6 +32,9 @@ export interface Product {
   /** The correct writes. The first one is the creation. */
   readonly edits: ProductWrite[];
   readonly mistakes: ProductWrite[];
+  readonly area: string | undefined;
+  /** Whether all or part of a write or revert may have been lost with a disk, or discarded by an operator. */
+  hasLoss: boolean;
 }
 
 /**
@@ -40,26 +44,40 @@ export interface Product {
 const FIRST_MISTAKE_AMOUNT = 1_000;
 const MISTAKES_MAX = 10;
 
-/** Records the writes to the products, and checks their state after all mistakes have been reverted. */
+/** A write or a revert. */
+interface TrackedChange {
+  /** The affected products. It is `undefined` while a revert is running, because a revert can affect any product. */
+  products: readonly Product[] | undefined;
+  /** The node's version vector afterwards. It stays `undefined` if the change failed or was interrupted. */
+  ruv?: Ruv;
+}
+
+/** The outcome of reverting the faulty job at the end of a run. */
+export interface FinalRevert {
+  /** The IDs of the mistakes that the revert found. */
+  readonly reverted: ReadonlySet<unknown>;
+  /** History records up to this time, in microseconds, may have expired. */
+  readonly expiredMicros: number;
+}
+
+/** Records the writes to the products, and checks their state before and after all mistakes are reverted. */
 export class ProductLedger {
   readonly #products = new Map<string, Product>();
-  /**
-   * The number of writes and reverts that have started but not finished. A write interrupted by a crash is counted
-   * forever.
-   */
-  #unfinished = 0;
-  /** The node's version vector after each finished write or revert. */
-  readonly #vectors: Ruv[] = [];
-  /** Whether all or part of a write or revert may have been lost with a disk, or discarded by an operator. */
-  hasLoss = false;
+  readonly #changes: TrackedChange[] = [];
+
+  constructor(private readonly history: History) {}
+
+  get all(): readonly Product[] {
+    return [...this.#products.values()];
+  }
 
   product(uuid: string): Product | undefined {
     return this.#products.get(uuid);
   }
 
-  addProduct(turn: number, isDeletable: boolean): Product {
+  addProduct(turn: number, isDeletable: boolean, area: string | undefined): Product {
     const uuid = `${UUID_PREFIX}${String(turn).padStart(12, "0")}` as Uuid;
-    const product = { uuid, isDeletable, edits: [], mistakes: [] };
+    const product = { uuid, isDeletable, edits: [], mistakes: [], area, hasLoss: false };
     this.#products.set(uuid, product);
     return product;
   }
@@ -82,44 +100,62 @@ export class ProductLedger {
    * Runs a write or a revert, and then saves the node's version vector, so that `noteLoss` can tell whether the change
    * survived.
    */
-  async track<T>(replica: { ruv(): Ruv }, work: () => Promise<T>): Promise<T> {
-    this.#unfinished += 1;
-    const result = await work();
-    this.#vectors.push(replica.ruv());
-    this.#unfinished -= 1;
-    return result;
+  async track<T>(replica: { ruv(): Ruv }, work: () => Promise<T>, products?: readonly Product[]): Promise<T> {
+    const change: TrackedChange = { products };
+    this.#changes.push(change);
+    try {
+      const result = await work();
+      change.ruv = replica.ruv();
+      return result;
+    } finally {
+      change.products ??= this.#damaged;
+    }
+  }
+
+  get #damaged(): readonly Product[] {
+    return this.all.filter(({ mistakes }) => mistakes.length > 0);
   }
 
   /** Records that a disk has lost changes. `surviving` holds the full nodes' version vectors after the loss. */
   noteLoss(surviving: readonly Ruv[]): void {
     const isKept = (vector: Ruv): boolean =>
       surviving.some((ruv) => [...vector].every(([server, { seen }]) => claims(ruv, { server, ts: seen })));
-    this.hasLoss ||= this.#unfinished > 0 || !this.#vectors.every(isKept);
+    for (const { products = this.#damaged, ruv } of this.#changes)
+      if (ruv === undefined || !isKept(ruv)) for (const product of products) product.hasLoss = true;
   }
 
   /**
-   * Describes the first product whose state is incorrect.
-   *
-   * @param reverted the IDs of the mistakes that the last revert found.
-   * @param mayHaveExpired whether records may have been purged, in which case some mistakes cannot be reverted.
+   * Describes what is wrong with a product on a node that has converged. Without `revert`, the product may still have
+   * any of its mistakes.
    */
-  problemIn(entries: readonly Entry[], reverted: ReadonlySet<unknown>, mayHaveExpired: boolean): string | undefined {
-    const isWhole = !this.hasLoss && !mayHaveExpired;
-    for (const product of this.#products.values()) {
-      const attributes = entries.find(({ uuid }) => uuid === product.uuid)?.attributes;
-      const isDue = product.edits[0]?.transactionId !== undefined && (product.isDeletable ? isWhole : !this.hasLoss);
-      if (attributes === undefined && isDue) return `The product ${product.uuid} is missing.`;
-      if (attributes === undefined) continue;
-      const { price, tags = [], hits = 0 } = attributes as Partial<Values>;
-      const isReverted = ({ transactionId }: ProductWrite): boolean => isWhole || reverted.has(transactionId);
-      const wrong = product.mistakes.find((one) => isReverted(one) && (tags.includes(one.tag) || price === one.price));
-      const why = wrong
-        ? `still has the mistake "${wrong.tag}"`
-        : (product.isDeletable ? isWhole : !this.hasLoss) &&
-          whyWrong(product, { price, tags, hits }, isReverted, isWhole);
-      if (why) return `After the revert, the product ${product.uuid} ${why}: ${JSON.stringify(attributes)}.`;
-    }
-    return undefined;
+  problemOf(product: Product, entry: Entry | undefined, revert?: FinalRevert): string | undefined {
+    const { edits, hasLoss, isDeletable, mistakes, uuid } = product;
+    const { exemptions, restamps } = this.history;
+    const mayRepeat = mayRepeatWrites(this.history, uuid);
+    const isIntact = !hasLoss && !mayRepeat;
+    // A corrected timestamp may be as early as the start of the run.
+    const hasRecord = ({ changeId }: ProductWrite, { expiredMicros }: FinalRevert): boolean =>
+      changeId === undefined || (restamps.has(changeId) ? EPOCH_MICROS : changeId.ts) > expiredMicros;
+    const hasRecords = revert !== undefined && [...edits, ...mistakes].every((write) => hasRecord(write, revert));
+    const isWhole = isIntact && (mistakes.length === 0 || hasRecords);
+    if (revert && !isWhole) exemptions.grant("revert-incomplete", uuid);
+    const hasAllEdits = isDeletable ? isWhole : isIntact;
+    if (entry === undefined)
+      return hasAllEdits && edits[0]?.transactionId !== undefined ? `The product ${uuid} is missing.` : undefined;
+
+    const { price, tags = [], hits = 0 } = entry.attributes as Partial<Values>;
+    const values = { price, tags, hits };
+    const isReverted = ({ transactionId }: ProductWrite): boolean =>
+      isWhole || (!mayRepeat && revert?.reverted.has(transactionId) === true);
+    const wrong = mistakes.find((one) => isReverted(one) && (tags.includes(one.tag) || price === one.price));
+    const isOrdered = (): boolean =>
+      !(restamps.entries.has(uuid) && exemptions.grant("restamped-write", `${uuid} price`));
+    const why =
+      (wrong && `still has the mistake "${wrong.tag}"`) ||
+      whyInvented(product, values, mayRepeat) ||
+      (hasAllEdits && whyWrong(product, values, isReverted, isWhole)) ||
+      (isWhole && isOrdered() && whyOutdated(product, values));
+    return why ? `The product ${uuid} ${why}: ${JSON.stringify(entry.attributes)}.` : undefined;
   }
 }
 
@@ -129,12 +165,27 @@ interface Values {
   readonly hits: number;
 }
 
+/** Checks that every value comes from a write. This holds even if writes or history records were lost. */
+const whyInvented = (
+  { edits, mistakes }: Product,
+  { price, tags, hits }: Values,
+  mayRepeat: boolean,
+): string | undefined => {
+  const writes = [...edits, ...mistakes];
+  if (price !== undefined && !writes.some((write) => write.price === price)) return "has a price that nobody wrote";
+  if (!tags.every((tag) => writes.some((write) => write.tag === tag))) return "has a tag that nobody added";
+  // Each edit after the creation adds a tag that is never removed.
+  const present = 1 + edits.slice(1).filter(({ tag }) => tags.includes(tag)).length;
+  const counted = hits - FIRST_MISTAKE_AMOUNT * Math.floor(hits / FIRST_MISTAKE_AMOUNT);
+  return counted === present || mayRepeat ? undefined : `has the tags of ${present} edits, but counts ${counted}`;
+};
+
 /**
  * Checks that all correct writes are present, and that each mistake is counted once, or not at all if it was reverted.
  */
 const whyWrong = (
   { edits, mistakes }: Product,
-  { price, tags, hits }: Values,
+  { tags, hits }: Values,
   isReverted: (mistake: ProductWrite) => boolean,
   isWhole: boolean,
 ): string | undefined => {
@@ -146,10 +197,12 @@ const whyWrong = (
   const counted = hits % FIRST_MISTAKE_AMOUNT;
   if (hits < 0 || counted < certain.length || counted > edits.length) return `miscounts ${certain.length} increments`;
   const miscounted = mistakes.find((one) => Math.floor(hits / one.amount) % 10 > (isReverted(one) ? 0 : 1));
-  if (miscounted) return `miscounts the increment of the mistake "${miscounted.tag}"`;
+  return miscounted && `miscounts the increment of the mistake "${miscounted.tag}"`;
+};
 
+const whyOutdated = ({ edits }: Product, { price }: Values): string | undefined => {
   const shown = edits.find((edit) => edit.price === price)?.changeId;
-  if (shown === undefined) return isWhole ? "has a price that no clerk wrote" : undefined;
-  const newer = certain.find(({ changeId }) => changeId && isLater(changeId, shown));
-  return newer && isWhole ? `lacks the newer price ${newer.price}` : undefined;
+  if (shown === undefined) return "has a price that no clerk wrote";
+  const newer = edits.find(({ changeId, transactionId }) => transactionId && changeId && isLater(changeId, shown));
+  return newer && `lacks the newer price ${newer.price}`;
 };

@@ -8,6 +8,7 @@ const EMPTY_AREA = "x.concordat/retired";
 /** The current rights of each site, as set by its operator, and all the rights that the site had earlier. */
 export class SiteRights {
   readonly #current = new Map<number, SiteOptions>();
+  readonly #changed = new Set<number>();
   readonly #everRead = new Map<number, ReadonlySet<unknown>>();
 
   /** @param limitsMoves whether sites are restricted to moving entries into other sites' areas. */
@@ -37,9 +38,15 @@ export class SiteRights {
   }
 
   #set(site: number, reads: readonly string[], writes: readonly string[]): void {
+    if (this.#current.has(site)) this.#changed.add(site);
     const was = [...new Set([...(this.#current.get(site)?.was ?? []), ...writes])];
     this.#current.set(site, { reads, writes, was, ...(this.limitsMoves && { gives: ["site-*"] }) });
     this.#everRead.set(site, new Set([...(this.#everRead.get(site) ?? []), ...reads]));
+  }
+
+  /** Returns whether some site has had write access to `area`, and has had its rights changed. */
+  hasChangedFor(area: string): boolean {
+    return [...this.#changed].some((site) => this.of(site).was?.includes(area));
   }
 
   hasLostArea(site: number): boolean {

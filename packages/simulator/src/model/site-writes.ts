@@ -1,5 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
 import type { AttributeChanges, Entry, KindReplica, Kinds, Replica } from "@concordat/replica";
+import type { ActionOf } from "../schedule/action.js";
 import type { SiteFeatures } from "../schedule/plan.js";
 import type { SeededRandom } from "../seeded-random.js";
 import type { WorkloadContext } from "../workload.js";
@@ -8,6 +9,8 @@ import { areaOfSite, SiteRights } from "./site-rights.js";
 
 /** The keys that are saved and imported in every area. */
 export const SKUS = ["k0", "k1", "k2"] as const;
+
+type Writer = Pick<WorkloadContext, "replica" | "node" | "turn">;
 
 /** The workload of a run with sites. It records each write in the ledger before it begins. */
 export class SiteWrites {
@@ -36,6 +39,17 @@ export class SiteWrites {
     const parent = random.pick(items).uuid;
     this.ledger.item(uuid)?.parents.add(parent);
     return replica.modify(uuid, { parent });
+  }
+
+  /** Creates, changes or deletes the item `uuid`, if the node may do so. Only a site creates the item. */
+  async writeItem(writer: Writer, uuid: Uuid, step: ActionOf<"write-entry">["step"]): Promise<void> {
+    const { replica, node, turn } = writer;
+    const item = this.ledger.item(uuid);
+    const area = replica.status().site?.writes[0];
+    if (step === "create") return item || area === undefined ? undefined : this.#create(writer, { area }, uuid);
+    if (item === undefined || this.#isAwaitingCopy(replica, node) || !(await replica.get(uuid))) return;
+    if (step === "delete") return tallied(item.deletions, replica.delete(uuid));
+    return this.ledger.tagged(item, turn, () => replica.modify(uuid, { tags: { add: [turn] } }));
   }
 
   /** Deletes one of the items that the node may write, chosen by `number`. */
@@ -72,16 +86,16 @@ export class SiteWrites {
   }
 
   async #save(replica: Replica, area: string, sku: string, turn: number): Promise<void> {
-    await (replica as KindReplica<Kinds>).kinds.stock?.save({ area, sku, label: labelFor(area, turn) });
-    this.ledger.noteStock(area, sku);
+    const row = { area, sku, label: labelFor(area, turn) };
+    await this.ledger.stock.saved(area, [row], () => (replica as KindReplica<Kinds>).kinds.stock?.save(row));
   }
 
   #create(
-    { replica, node, turn }: WorkloadContext,
+    { replica, node, turn }: Writer,
     place: { readonly area?: string | undefined; readonly parent?: Uuid },
+    uuid = `00000000-0000-4000-8000-${String(turn).padStart(12, "0")}` as Uuid,
   ): Promise<void> {
-    const uuid = `00000000-0000-4000-8000-${String(turn).padStart(12, "0")}` as Uuid;
-    const item = this.ledger.addItem(uuid);
+    const item = this.ledger.addItem(uuid, turn);
     const { area, parent } = place;
     item.areas.add(area);
     if (parent) item.parents.add(parent);
@@ -98,7 +112,10 @@ export class SiteWrites {
     const draw = random.fraction();
     if (draw < 0.06) return tallied(item.deletions, replica.delete(uuid));
     if (draw < 0.3) return tallied(item.counts, modify({ hits: { increment: 1 } }));
-    if (draw < 0.42) return modify({ note: random.chance(0.3) ? undefined : turn });
+    if (draw < 0.42) {
+      item.notes.add(turn);
+      return modify({ note: random.chance(0.3) ? undefined : turn });
+    }
     if (draw < 0.68) return this.ledger.tagged(item, turn, () => modify({ tags: { add: [turn] } }));
     const area = this.#drawArea(random);
     item.areas.add(area);

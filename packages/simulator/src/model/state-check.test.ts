@@ -114,3 +114,13 @@ test("accepts a removal that was rewritten by a recovery, even under a different
   expect(problemsOf(history, stored([7, left]))).toBe("");
   expect(problemsOf(history, stored([7, left, "x"]))).toContain("did not write this attribute");
 });
+
+test("still checks the other attributes after a timestamp correction and a conflict resolution", () => {
+  const history = historyOf({ ts: 5, server: left, effect: title("a") });
+  history.restamps.add(0, left, 50, [uuid]);
+  history.rewrites.addAttribute(uuid, "name");
+  expect(problemsOf(history, stored())).toContain("lacks title");
+  history.rewrites.addAttribute(uuid, "title");
+  expect(problemsOf(history, stored())).toBe("");
+  expect(history.exemptions.counts).toEqual({ "rewritten-attribute": 1 });
+});

@@ -3,12 +3,9 @@ import { stateProblems } from "../model/state-check.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 import type { World } from "./world.js";
 
-/**
- * Checks the stored states of a running node against the history. Runs with a fork are skipped, because forked changes
- * reappear under different IDs.
- */
+/** Checks the stored states of a running node against the history. */
 export const expectStates = (world: World, node: SimulatedNode): void => {
-  if (world.history.hasForks || node.replica === undefined) return;
+  if (node.replica === undefined) return;
   const [problem] = stateProblems({ states: storedStates(node.disk), ruv: node.replica.ruv() }, world.history);
   if (problem) world.violate("states", `node ${node.index}: ${problem}`);
 };

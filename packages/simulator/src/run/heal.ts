@@ -27,7 +27,7 @@ export interface Healed {
    * the nodes have restarted, and simulated time has caught up with any future timestamps.
    */
   readonly equalAfterMs: number;
-  /** The entries that existed on any node when all faults ended. Empty unless a history forked. */
+  /** The entries that existed on any node when all faults ended. Empty unless some changes have new IDs. */
   readonly held: ReadonlySet<string>;
 }
 
@@ -132,12 +132,13 @@ const allowStampsAhead = (world: World): void => {
   if (world.isUnattended || !world.nodes.some(({ isStampedAhead }) => isStampedAhead)) return;
   world.say("an operator configures all nodes to accept changes with future timestamps");
   world.count("skew-raised");
+  for (const { isStampedAhead, origin } of world.nodes) if (isStampedAhead) world.exempt("skew-raised", origin);
   world.clockSkewMaxMs = SKEW_RAISED_MS;
   for (const replica of world.running) replica.adjust({ clockSkewMaxMs: SKEW_RAISED_MS });
 };
 
 /** Returns whether the nodes have converged. Equal version vectors are not enough while a link still reports a fork. */
-const isEqual = (world: World): boolean => areVectorsEqual(world) && !(world.history.hasForks && isHealing(world));
+const isEqual = (world: World): boolean => areVectorsEqual(world) && !(world.history.hasNewIds && isHealing(world));
 
 const isHealing = ({ running }: World): boolean =>
   running.some((replica) =>
@@ -233,6 +234,7 @@ const refreshTogether = async (world: World): Promise<void> => {
   for (const node of world.nodes) {
     if (node === source || node.replica === undefined) continue;
     node.replica.setPartners([partnerOptions(world, node, source, "pull")]);
+    world.exempt("refreshed-together", node.origin);
     await refresh(world, node, source.origin);
     node.replica.setPartners([]);
   }

@@ -1,14 +1,13 @@
-import type { Value } from "@concordat/crdt";
 import type { Attributes, Entry, Replica } from "@concordat/replica";
-import { changesAnything, nameOfChange, type RecordedChange } from "../model/history.js";
+import { withHiddenValues } from "../model/hidden-values.js";
+import { effectiveOperations, nameOfChange } from "../model/history.js";
+import { isProduct } from "../model/product-ledger.js";
 import type { RecordedWriter } from "../model/recording-replica.js";
 import { valueName } from "../model/value-name.js";
-import { isPurging } from "../schedule/plan.js";
 import { SeededRandom } from "../seeded-random.js";
 import { defaultWorkload, isNothingToDo } from "../workload.js";
 import { JOB } from "./actions/reverts.js";
 import { entriesOf, members, replicaOf } from "./members.js";
-import { SETTINGS } from "./settings.js";
 import type { World } from "./world.js";
 
 /**
@@ -17,32 +16,17 @@ import type { World } from "./world.js";
 export const checkHistory = async (world: World): Promise<void> => {
   const node = members(world).find(({ index }) => index !== world.plan.pullOnly);
   if (node === undefined) return;
-  await expectAtRest(world);
   for (const check of [missingRecord, wrongProduct, wrongRoundTrip]) {
     const problem = await world.until(check(world, replicaOf(node)), `checking the history of node ${node.index}`);
     if (problem) world.fail("history", `node ${node.index}: ${problem}`);
   }
 };
 
-/**
- * Checks that no node writes again after the nodes have converged. Such writes would be possible, because full nodes
- * copy restored entries automatically.
- */
-const expectAtRest = async (world: World): Promise<void> => {
-  const newestChanges = (): number[] =>
-    members(world).map((node) => Math.max(0, ...[...replicaOf(node).ruv().values()].map(({ seen }) => seen)));
-  const before = Math.max(...newestChanges());
-  await world.pass(2 * SETTINGS.pollIntervalMs);
-  const writer = newestChanges().findIndex((micros) => micros > before);
-  if (writer >= 0)
-    world.fail("history", `node ${members(world)[writer]?.index} has a new change after all writes stopped`);
-};
-
 type Check = (world: World, replica: Replica) => Promise<string | undefined>;
 
 /** Every acknowledged change has a history record, unless the record has expired or belonged to another domain. */
-const missingRecord: Check = async ({ plan, history, counts }, replica) => {
-  if (isPurging(plan) || history.hasForks || counts.has("disk-emptied")) return undefined;
+const missingRecord: Check = async (world, replica) => {
+  const { history } = world;
   const recorded = new Set<string>();
   let after: string | undefined;
   do {
@@ -50,32 +34,33 @@ const missingRecord: Check = async ({ plan, history, counts }, replica) => {
     for (const { changeId } of page.transactions) recorded.add(nameOfChange(changeId));
     after = page.next;
   } while (after !== undefined);
-  const missing = history.changes.find(
-    (change) => !change.mayBeMissing && !recorded.has(nameOfChange(change)) && surelyChanges(change),
-  );
-  return missing && `The change ${nameOfChange(missing)} has no record.`;
+  for (const change of history.changes) {
+    const name = nameOfChange(change);
+    if (change.mayBeMissing || recorded.has(name) || effectiveOperations(change).length === 0) continue;
+    if (change.ts > expiredMicrosOf(world) && !history.joinedServers.has(change.server))
+      return `The change ${name} has no record.`;
+    world.exempt("record-expired", name);
+  }
+  return undefined;
 };
 
-/** Returns whether a change has at least one effect that its other operations cannot have cancelled. */
-const surelyChanges = ({ operations }: RecordedChange): boolean =>
-  operations.some((one) => {
-    const others = operations.filter((other) => other !== one && other.creation.uuid === one.creation.uuid);
-    if (one.kind === "create") return others.every(({ kind }) => kind !== "delete");
-    return others.length === 0 && (one.kind === "delete" || changesAnything(one.effect));
-  });
+/** Returns the time up to which some node may have purged history records, in microseconds. */
+const expiredMicrosOf = ({ latestClockMicros, plan }: World): number =>
+  latestClockMicros - plan.changelogMaxAgeMs * 1_000;
 
 /**
  * Checks that reverting the faulty job once more repairs every product, regardless of which reverts ran earlier and on
  * which nodes.
  */
 const wrongProduct: Check = async (world, replica) => {
-  const { plan, history, counts, products } = world;
+  const { products } = world;
   const { transactions } = await replica.revert({ by: JOB }, { by: "repair" });
-  // After a fork, changes have new IDs, and may be counted twice.
-  if (history.hasForks) return undefined;
-  // An operator may have rejected a site's writes, or only the history records for those writes.
-  products.hasLoss ||= counts.has("rights-changed") || counts.has("waiting-rejected");
-  return products.problemIn(await entriesOf(replica), new Set(transactions.map(({ id }) => id)), isPurging(plan));
+  const revert = { reverted: new Set(transactions.map(({ id }) => id)), expiredMicros: expiredMicrosOf(world) };
+  for (const product of products.all) {
+    const problem = products.problemOf(product, await replica.get(product.uuid), revert);
+    if (problem) return `The faulty job was reverted. ${problem}`;
+  }
+  return undefined;
 };
 
 const ROUND_TRIP_WRITES = 6;
@@ -95,19 +80,22 @@ const wrongRoundTrip: Check = async (world, replica) => {
     await defaultWorkload({ writer, replica, random, node: 0, turn }).catch((error: unknown) => {
       if (!isNothingToDo(error)) throw error;
     });
-  const all = new Set([...before.keys(), ...(await valuesByUuid(replica)).keys()]);
+  const all = new Set([...before.keys(), ...(await valuesByUuid(replica)).keys()].filter((uuid) => !isProduct(uuid)));
   // An earlier revert may have overridden a concurrent write. The next revert makes that write visible.
-  const uuids = [...all].filter((uuid) => !world.history.settled.has(uuid));
+  const uuids = [...all].filter(
+    (uuid) => !(world.history.rewrites.affects(uuid) && world.exempt("rewritten-entry", uuid)),
+  );
   for (const uuid of uuids) {
     const past = await replica.get(uuid, { at });
     const values = past && valuesText(past.attributes);
-    if (values !== before.get(uuid) && past?.isComplete !== false)
+    if (values !== before.get(uuid) && !(past?.isComplete === false && world.exempt("revert-incomplete", uuid)))
       return `Entry ${uuid} was ${before.get(uuid)}, but a read as of that time returns ${values}.`;
   }
   const { skippedEntries } = await replica.revert({ by: "app round-trip" });
   const after = await valuesByUuid(replica);
   // Nobody else has written since, so only the schema can prevent the revert from restoring a value.
   const excused = skippedEntries.filter(({ reason }) => reason === "rejected" || reason === "referenced");
+  for (const { uuid } of excused) world.exempt("revert-incomplete", uuid);
   const wrong = uuids.find((uuid) => before.get(uuid) !== after.get(uuid) && !excused.some((one) => one.uuid === uuid));
   if (wrong === undefined) return undefined;
   const reason = skippedEntries.find(({ uuid }) => uuid === wrong)?.reason;
@@ -117,16 +105,6 @@ const wrongRoundTrip: Check = async (world, replica) => {
 
 const valuesByUuid = async (replica: Replica): Promise<ReadonlyMap<Entry["uuid"], string>> =>
   new Map((await entriesOf(replica)).map((entry) => [entry.uuid, valuesText(withHiddenValues(entry))]));
-
-/** Whether a value is hidden depends on other entries, and on when the values were written. */
-const withHiddenValues = ({ attributes, hiddenValues = {} }: Entry): Attributes => {
-  const all: Record<string, Value> = { ...attributes };
-  for (const [name, hidden] of Object.entries(hiddenValues)) {
-    const shown = all[name];
-    all[name] = Array.isArray(shown) && Array.isArray(hidden) ? [...shown, ...hidden] : hidden;
-  }
-  return all;
-};
 
 /**
  * Serializes values. A zero counter and an empty set or map are treated as absent, and the order of set elements is

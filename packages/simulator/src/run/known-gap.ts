@@ -1,6 +1,10 @@
 import { isOfFork } from "./observer.js";
 import type { World } from "./world.js";
 
+/** Returns whether an undetected fork explains a wrong state of the entry `uuid`, and counts the exemption if so. */
+export const isHiddenByFork = (world: World, uuid: string): boolean =>
+  world.history.forkedEntries.has(uuid) && isForkHidden(world) && world.exempt("fork-hidden", uuid);
+
 /**
  * Returns whether the run may have a fork that cannot be detected. This is a known gap (docs/internals/testing.md): the
  * nodes may then differ, or lack changes that their version vectors cover.

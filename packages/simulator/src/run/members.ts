@@ -26,10 +26,10 @@ export const workloadEntriesOf = async (replica: Replica): Promise<Entry[]> =>
 /** Returns the UUID under which an entry was created. */
 export const rootUuid = ({ uuid, conflictOf }: Entry): string => conflictOf ?? uuid;
 
-/** Returns the entries that are visible on any member. Returns an empty set if the run has no fork. */
+/** Returns the entries that are visible on any member. Returns an empty set unless some changes have new IDs. */
 export const heldByAnybody = async (world: World): Promise<ReadonlySet<string>> => {
   const held = new Set<string>();
-  if (!world.history.hasForks) return held;
+  if (!world.history.hasNewIds) return held;
   for (const node of members(world)) {
     const entries = await world.until(entriesOf(replicaOf(node)), `reading the entries of node ${node.index}`);
     for (const entry of entries) held.add(rootUuid(entry));

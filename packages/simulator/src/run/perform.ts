@@ -14,6 +14,7 @@ import {
   mergeDomains,
   restoreOld,
   writeBack,
+  writeEntry,
 } from "./actions/people.js";
 import { recover } from "./actions/recoveries.js";
 import { editProduct, makeMistake, revert } from "./actions/reverts.js";
@@ -26,6 +27,7 @@ import {
   importStock,
   resolveAtSites,
   undoStockImport,
+  writeItem,
 } from "./actions/sites.js";
 import { fill, shrink } from "./actions/sizes.js";
 import type { World } from "./world.js";
@@ -81,6 +83,7 @@ const ACTIONS: { readonly [Kind in ActionKind["kind"]]: Perform<Kind> } = {
   "merge-domains": mergeDomains,
   recover,
   delete: deleteEntry,
+  "write-entry": writeEntry,
   "bring-back": bringEntryBack,
   add: addOrWrite,
   fill,
@@ -115,6 +118,7 @@ const ACTIONS: { readonly [Kind in ActionKind["kind"]]: Perform<Kind> } = {
 const SITE_ACTIONS: Partial<typeof ACTIONS> = {
   schema: changeSiteSchema,
   delete: deleteItem,
+  "write-entry": writeItem,
   settle: resolveAtSites,
   "import-list": importStock,
   "import-export": importStock,

@@ -1,29 +1,39 @@
-import type { Uuid } from "@concordat/crdt";
+import type { EntryState } from "@concordat/crdt";
 import { storedRecords, storedStates } from "../disk/stored-states.js";
 import type { SimulatedNode } from "../node/simulated-node.js";
 
-/** An entry or a history record whose stored state differs between nodes. */
-export interface StateDifference {
-  readonly uuid: Uuid;
-  /** One line of text per node, describing that node's state. */
-  readonly lines: readonly string[];
-}
-
-/** Finds the first stored state in which the nodes differ, to explain a failed check. */
-export const firstStateDifference = (nodes: readonly SimulatedNode[]): StateDifference | undefined => {
+/**
+ * Finds the entries and history records whose stored states differ between `nodes`. For each UUID, the result has one
+ * line of text per node.
+ *
+ * @param compared Returns the part of a state to compare.
+ */
+export const stateDifferences = (
+  nodes: readonly SimulatedNode[],
+  compared = (state: EntryState): EntryState | undefined => state,
+): ReadonlyMap<string, readonly string[]> => {
   const held = nodes.map(({ index, disk }) => {
     const states = [...storedStates(disk), ...storedRecords(disk).map(({ state }) => state)];
-    return { index, texts: new Map(states.map((state) => [state.uuid, JSON.stringify(state, readable)])) };
+    const texts = new Map<string, string>();
+    for (const state of states.flatMap((one) => compared(one) ?? [])) {
+      const uuid = state.conflictOf ?? state.uuid;
+      texts.set(uuid, (texts.get(uuid) ?? "") + JSON.stringify(state, readable));
+    }
+    return { index, texts };
   });
-  const uuid = held
-    .flatMap(({ texts }) => [...texts.keys()])
-    .find((one) => new Set(held.map(({ texts }) => texts.get(one))).size > 1);
-  if (uuid === undefined) return undefined;
-  return { uuid, lines: held.map(({ index, texts }) => `node ${index} stores ${texts.get(uuid) ?? "nothing"}`) };
+  const differences = new Map<string, readonly string[]>();
+  for (const uuid of new Set(held.flatMap(({ texts }) => [...texts.keys()]))) {
+    if (new Set(held.map(({ texts }) => texts.get(uuid))).size === 1) continue;
+    differences.set(
+      uuid,
+      held.map(({ index, texts }) => `node ${index} stores ${texts.get(uuid) ?? "nothing"}`),
+    );
+  }
+  return differences;
 };
 
 function readable(this: Record<string, unknown>, key: string, value: unknown): unknown {
   const original = this[key];
   if (original instanceof Uint8Array) return Buffer.from(original).toString("hex");
-  return original instanceof Map ? Object.fromEntries(original) : value;
+  return original instanceof Map ? [...original] : value;
 }

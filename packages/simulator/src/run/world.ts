@@ -1,9 +1,10 @@
-import type { DomainUuid, EntryState, ServerUuid } from "@concordat/crdt";
+import type { DomainUuid, EntryState } from "@concordat/crdt";
 import type { Kinds, Replica, Schema } from "@concordat/replica";
 import { isOfDisk } from "../disk/disk-error.js";
 import { storedStates } from "../disk/stored-states.js";
 import { historyOf } from "../model/content-check.js";
 import { CounterLedger } from "../model/counter-ledger.js";
+import type { ExemptionName } from "../model/exemptions.js";
 import { History } from "../model/history.js";
 import { ProductLedger } from "../model/product-ledger.js";
 import type { SiteWrites } from "../model/site-writes.js";
@@ -41,8 +42,8 @@ export class World {
   readonly time = new VirtualTime();
   readonly trace = new Trace();
   readonly history = new History();
-  readonly counters = new CounterLedger();
-  readonly products = new ProductLedger();
+  readonly counters = new CounterLedger(this.history);
+  readonly products = new ProductLedger(this.history);
   /** The running clones of sites, keyed by the original site. Clones are not in `nodes`, because they are temporary. */
   readonly siteCopies = new Map<SimulatedNode, SimulatedNode>();
   readonly network: Network;
@@ -51,7 +52,7 @@ export class World {
   /** How often each fault was triggered. */
   readonly counts = new Map<string, number>();
   readonly observer: Observer;
-  /** The time at which a memory snapshot was restored or copied, or at which a node last corrected its timestamps. */
+  /** The time at which a memory snapshot was restored or copied. */
   forkedAtMs: number | undefined;
   /** The time up to which a partner had confirmed the forked node's changes, according to that node's disk. */
   agreedAtForkMicros = Number.POSITIVE_INFINITY;
@@ -73,6 +74,8 @@ export class World {
   isUnattended = false;
   /** Callbacks that run each time a node's process starts. */
   readonly onStarted = new Map<SimulatedNode, () => void>();
+  /** The latest time that any node's clock has shown, in microseconds. */
+  latestClockMicros = 0;
   steps = 0;
   bytes = 0;
   turns = 0;
@@ -108,9 +111,7 @@ export class World {
   get mayLoseWrites(): boolean {
     const { counts, history, plan } = this;
     const hasLosingFaults = LOSING.some((kind) => (plan.faults[kind] ?? 0) > 0);
-    // A timestamp correction is treated as a fork, but it must not lose any writes during an incident.
-    const hasForks = history.hasForks && plan.incident === undefined;
-    return hasForks || hasLosingFaults || counts.has("refreshed-by-operator") || counts.has("rebuild");
+    return history.hasForks || hasLosingFaults || counts.has("refreshed-by-operator") || counts.has("rebuild");
   }
 
   /** Rebuilds the counter ledger from the surviving disks at the end of this step. */
@@ -138,6 +139,11 @@ export class World {
 
   count(what: string): void {
     this.counts.set(what, (this.counts.get(what) ?? 0) + 1);
+  }
+
+  /** Counts an exemption for `subject`, and returns true. */
+  exempt(name: ExemptionName, subject: string): true {
+    return this.history.exemptions.grant(name, subject);
   }
 
   say(line: string): void {
@@ -177,7 +183,10 @@ export class World {
   async settle(): Promise<void> {
     await quiescence();
     this.steps += 1;
-    for (const node of this.nodes) this.observer.observe(node);
+    for (const node of this.nodes) {
+      this.observer.observe(node);
+      this.latestClockMicros = Math.max(this.latestClockMicros, node.clock.wallMicros());
+    }
     if (this.#hasLoss) {
       const disks = this.survivingStates();
       this.counters.recount(disks);
@@ -246,15 +255,5 @@ export class World {
    */
   isSite(index: number): boolean {
     return this.hasBooted && this.plan.sites?.includes(index) === true;
-  }
-
-  /**
-   * Records that changes were given new timestamps. The history identifies the changes by their old IDs, so it treats
-   * the new IDs as a fork.
-   */
-  restamped(server: ServerUuid, afterMicros: number): void {
-    this.history.fork(server, afterMicros);
-    this.forkedAtMs = this.time.nowMs;
-    this.count("restamped");
   }
 }

@@ -1,13 +1,8 @@
 import type { SeededRandom } from "../seeded-random.js";
-import type { ActionKind } from "./action.js";
+import type { ActionKind, LaterAction } from "./action.js";
+import { drawDeletionRace } from "./deletion-races.js";
 import type { ActKind } from "./fault-profile.js";
 import type { Plan } from "./plan.js";
-
-/** An action, with its delay in milliseconds after the start of its multi-step procedure. */
-export interface LaterAction {
-  readonly afterMs: number;
-  readonly action: ActionKind;
-}
 
 /** The maximum time that a procedure keeps a node offline. Runs are too short for longer outages. */
 const AWAY_MS_MAX = 30_000;
@@ -48,6 +43,8 @@ export const drawAct = (kind: ActKind, plan: Plan, random: SeededRandom): readon
       return drawImports(node, plan, random);
     case "reverted":
       return drawReverted(node, plan, random);
+    case "deletion-raced":
+      return drawDeletionRace(plan, random);
     case "written-back":
       return [{ afterMs: 0, action: { kind: "write-back", node, seed: random.word() } }];
     case "conflicts-settled":

@@ -68,6 +68,9 @@ const IMPORTED = ["imported", 0.15, 0.02] as const;
 /** The revert procedure, which requires history. Its probability is set in `history-plan.ts`. */
 const REVERTED = "reverted";
 
+/** The procedure in which a deletion races with a write. Its probability is set in `deletion-races.ts`. */
+const DELETION_RACED = "deletion-raced";
+
 type KindsOf<Table extends readonly (readonly [string, ...number[]])[]> = {
   readonly [Row in keyof Table]: Table[Row][0];
 };
@@ -80,7 +83,8 @@ export type ActKind =
   | (typeof ACT_KINDS)[number]
   | (typeof LATER_ACTS)[number][0]
   | (typeof IMPORTED)[0]
-  | typeof REVERTED;
+  | typeof REVERTED
+  | typeof DELETION_RACED;
 
 /** The name of a fault class. Each class has its own probability. */
 export type FaultKind = TroubleKind | ActKind;
@@ -89,6 +93,7 @@ export const ALL_ACTS: readonly ActKind[] = [
   ...ACT_KINDS,
   ...[...LATER_ACTS, IMPORTED].map(([kind]) => kind),
   REVERTED,
+  DELETION_RACED,
 ];
 export const ALL_KINDS: readonly FaultKind[] = [...FAULT_KINDS, ...ALL_ACTS];
 

@@ -63,6 +63,11 @@ export const expectFollowed = async (world: World): Promise<void> => {
         "feed",
         `the follower of node ${node.index} has ${told(copy.get(wrong.uuid))} in entry ${wrong.uuid}, but the node has ${told(wrong.attributes)}`,
       );
+    for (const { uuid, attributes } of entries) {
+      const copied = copy.get(uuid) ?? {};
+      for (const name of Object.keys({ ...copied, ...attributes }))
+        if (valueName(copied[name]) !== valueName(attributes[name])) world.exempt("feed-derived", `${uuid} ${name}`);
+    }
   }
 };
 

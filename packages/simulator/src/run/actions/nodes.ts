@@ -1,15 +1,14 @@
 import { ReplicaError } from "@concordat/replica";
 import { isForRoom } from "../../disk/disk-faults.js";
 import { storedStates } from "../../disk/stored-states.js";
-import { contentProblems } from "../../model/content-check.js";
 import { recordingWriter } from "../../model/recording-replica.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
 import { isNothingToDo, NEXT_SCHEMA } from "../../workload.js";
+import { recordedContentProblem } from "../content-problems.js";
 import { restartAfterDiskError } from "../disk-failures.js";
 import { expectStates } from "../expect-states.js";
-import { isForkHidden } from "../known-gap.js";
 import { refreshNode } from "../replace-content.js";
 import type { World } from "../world.js";
 
@@ -90,7 +89,9 @@ export const verify = (world: World, node: SimulatedNode): boolean =>
     const report = await replica?.verify();
     // While the disk is full, some rows are missing, and `verify` reports them as problems. The final checks require
     // all rows to be present.
-    if (report === undefined || process?.isGivenUp || report.problems.some(isForRoom)) return;
+    if (report === undefined) return;
+    if ((process?.isGivenUp || report.problems.some(isForRoom)) && world.exempt("verify-interrupted", node.origin))
+      return;
     if (report.problems.length > 0) world.violate("verify", `node ${node.index}: ${report.problems[0]}`);
   });
 
@@ -101,8 +102,8 @@ export const compare = (world: World, node: SimulatedNode): boolean =>
     const ruv = replica.ruv();
     const entries = [];
     for await (const entry of replica.entries()) entries.push(entry);
-    const [problem] = contentProblems({ entries, ruv }, world.history);
-    if (problem && !isForkHidden(world)) world.violate("content", `node ${node.index}: ${problem}`);
+    const problem = recordedContentProblem(world, { entries, ruv });
+    if (problem) world.violate("content", `node ${node.index}: ${problem}`);
     expectStates(world, node);
   });
 

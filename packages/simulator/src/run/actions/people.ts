@@ -3,7 +3,7 @@ import { recordingWriter } from "../../model/recording-replica.js";
 import type { KeptBackup, SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
-import { bringBack, isNothingToDo, NEXT_SCHEMA, WORKLOAD_UUIDS } from "../../workload.js";
+import { bringBack, isNothingToDo, NEXT_SCHEMA, racedUuid, WORKLOAD_UUIDS } from "../../workload.js";
 import { workloadEntriesOf } from "../members.js";
 import { joinDomain, restoreBackup } from "../replace-content.js";
 import type { World } from "../world.js";
@@ -26,6 +26,7 @@ export const restoreOld = (
   const backups = node.backups.filter(({ domain }) => domain === world.domain);
   if (backups.length === 0 || !world.isInDomain(node) || world.history.hasForks) return false;
   const backup = backups[age % backups.length] as KeptBackup;
+  world.history.restamps.copiedNodes.add(node.index);
   return watched(world, node, "restore", async () => {
     await restoreBackup(world, node, backup, isAsking !== true);
     world.count("backup-restored");
@@ -74,6 +75,20 @@ export const deleteEntry = (world: World, node: SimulatedNode, { entry: at }: Ac
     world.count("written-while-away");
     return { write: (transaction) => transaction.delete(entry.uuid) };
   });
+
+export const writeEntry = (world: World, node: SimulatedNode, { entry, step }: ActionOf<"write-entry">): boolean => {
+  if (!world.hasOwnWorkload) return false;
+  world.turns += 1;
+  const uuid = racedUuid(entry);
+  const values = { title: `t${world.turns}`, tags: [`t${world.turns}`], settings: { k0: world.turns } };
+  const write = async (transaction: Transaction): Promise<unknown> => {
+    if (step === "create") return transaction.create(values, { uuid });
+    if (step === "change") return transaction.modify(uuid, values);
+    await transaction.delete(uuid);
+    return world.count("deletion-raced");
+  };
+  return written(world, node, "write to one entry", async () => ({ write }));
+};
 
 export const bringEntryBack = (world: World, node: SimulatedNode, { entry: at }: ActionOf<"bring-back">): boolean => {
   world.turns += 1;

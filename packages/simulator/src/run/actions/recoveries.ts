@@ -39,6 +39,8 @@ const recoverOne = async (
   discarded: DiscardedEntry,
 ): Promise<void> => {
   for (const change of possibleRecovery(discarded, world.history)) world.history.allow(change);
+  // The history has the corrected changes only under their old IDs, so it cannot tell which of them are recovered.
+  if (world.history.restamps.entries.has(discarded.uuid)) world.history.rewrites.entries.add(discarded.uuid);
   world.history.untoldCopies += 1;
   const recovering = replica.transact((transaction) => recoverDiscarded(transaction, discarded.state));
   const { changeId } = await recovering.finally(() => {

@@ -8,6 +8,7 @@ import { SeededRandom } from "../../seeded-random.js";
 import { isNothingToDo } from "../../workload.js";
 import { entriesOf } from "../members.js";
 import type { World } from "../world.js";
+import { overrule } from "./sites.js";
 
 /** The actor name under which the history records the faulty job. */
 export const JOB = "app job";
@@ -29,15 +30,17 @@ export const editProduct = (world: World, node: SimulatedNode, { seed }: ActionO
     if (products.length === 0 || (products.length < 4 && random.chance(0.25))) return createProduct(desk);
     const product = random.pick(products);
     const edit = world.products.addEdit(product, turn);
-    await write(desk, "clerk", [edit], (transaction) => transaction.modify(product.uuid, changesOf(edit)));
+    await write(desk, "clerk", new Map([[product, edit]]), (transaction) =>
+      transaction.modify(product.uuid, changesOf(edit)),
+    );
   });
 
 const createProduct = async (desk: Desk): Promise<void> => {
   const { world, node, replica, random, turn } = desk;
   const area = world.siteWrites?.drawOwnArea(replica, node.index, random);
   if (world.siteWrites && area === undefined) return;
-  const product = world.products.addProduct(turn, random.chance(0.35));
-  world.history.noteReverted(product.uuid);
+  const product = world.products.addProduct(turn, random.chance(0.35), area);
+  world.history.rewrites.reverted.add(product.uuid);
   const edit = world.products.addEdit(product, turn);
   const attributes = {
     price: edit.price,
@@ -45,7 +48,9 @@ const createProduct = async (desk: Desk): Promise<void> => {
     hits: 1,
     ...(area && { area, label: labelFor(area, turn) }),
   };
-  await write(desk, "clerk", [edit], (transaction) => transaction.create(attributes, { uuid: product.uuid }));
+  await write(desk, "clerk", new Map([[product, edit]]), (transaction) =>
+    transaction.create(attributes, { uuid: product.uuid }),
+  );
 };
 
 /** Simulates a faulty job that corrupts or deletes several products in one transaction. */
@@ -56,7 +61,7 @@ export const makeMistake = (world: World, node: SimulatedNode, { seed }: ActionO
       const mistake = random.chance(0.7) ? world.products.addMistake(product, turn) : undefined;
       return mistake ? [{ product, mistake, deletes: product.isDeletable && random.chance(0.5) }] : [];
     });
-    const mistakes = damaged.map(({ mistake }) => mistake);
+    const mistakes = new Map(damaged.map(({ product, mistake }) => [product, mistake]));
     await write(desk, "job", mistakes, async (transaction) => {
       for (const { product, mistake, deletes } of damaged) {
         const firstTag = product.edits.slice(0, 1).map(({ tag }) => tag);
@@ -88,16 +93,14 @@ export const revert = (world: World, node: SimulatedNode, { seed, target }: Acti
     if (outcome.revert) world.count(chosen.revert ? "revert-reverted" : "workload-reverted");
   });
 
-/**
- * The models cannot predict what a revert writes, so for these entries the checks only compare the nodes with each
- * other.
- */
-const excuseEntries = ({ history, siteWrites }: World, { entries }: RecordedTransaction): void => {
-  for (const { uuid } of entries) {
-    history.noteReverted(uuid);
-    const item = siteWrites?.ledger.item(uuid);
-    if (item) item.isOverruled = true;
-    else if (siteWrites) siteWrites.ledger.mayLackStock = true;
+/** Records what a revert of the transaction may write, because the models cannot predict the resulting values. */
+const excuseEntries = (world: World, { entries }: RecordedTransaction): void => {
+  const { rewrites } = world.history;
+  for (const { action, merges, uuid } of entries) {
+    rewrites.reverted.add(uuid);
+    if (action === "changed") for (const attribute of Object.keys(merges)) rewrites.addAttribute(uuid, attribute);
+    else rewrites.entries.add(uuid);
+    overrule(world, uuid);
   }
 };
 
@@ -118,17 +121,18 @@ const writableProducts = async ({ world, replica }: Desk): Promise<Product[]> =>
 const write = async (
   { world, replica }: Desk,
   by: "clerk" | "job",
-  writes: readonly ProductWrite[],
+  writes: ReadonlyMap<Product, ProductWrite>,
   work: (transaction: Transaction) => Promise<Uuid> | Promise<void>,
 ): Promise<void> => {
   const noting = async (transaction: Transaction): Promise<void> => {
-    for (const one of writes) one.changeId = transaction.changeId;
+    for (const one of writes.values()) one.changeId = transaction.changeId;
     await work(transaction);
   };
-  const { changeId, transactionId } = await world.products.track(replica, () => replica.transact(noting, { by }));
+  const writing = () => replica.transact(noting, { by });
+  const { changeId, transactionId } = await world.products.track(replica, writing, [...writes.keys()]);
   if (changeId !== undefined && transactionId === undefined)
     world.violate("history", `A write of the ${by} was acknowledged without a record, although history is on.`);
-  for (const one of writes) one.transactionId = transactionId;
+  for (const one of writes.values()) one.transactionId = transactionId;
 };
 
 const atDesk = (world: World, node: SimulatedNode, seed: number, work: (desk: Desk) => Promise<void>): boolean => {

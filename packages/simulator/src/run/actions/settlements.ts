@@ -1,5 +1,7 @@
+import type { Conflict, ConflictResolution } from "@concordat/replica";
 import { storedStates } from "../../disk/stored-states.js";
 import { isProduct } from "../../model/product-ledger.js";
+import type { Rewrites } from "../../model/rewrites.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
 import type { ActionOf } from "../../schedule/action.js";
 import { SeededRandom } from "../../seeded-random.js";
@@ -8,7 +10,7 @@ import type { World } from "../world.js";
 
 /**
  * Resolves a random conflict, or all conflicts with the same cause, using one of the conflict's available resolutions.
- * The simulator's history does not record the resulting content, which is checked by `settling.property.test.ts` in the
+ * The simulator's history does not record the resulting content, which is checked by `resolutions.property.test.ts` in the
  * replica package instead.
  */
 export const settle = (world: World, node: SimulatedNode, { seed }: ActionOf<"settle">): boolean => {
@@ -25,16 +27,16 @@ export const settle = (world: World, node: SimulatedNode, { seed }: ActionOf<"se
     if (offering.length === 0) return;
     const { id, cause = id, losers, resolutions, target } = random.pick(offering);
     const asked = random.chance(0.3) ? cause : id;
-    for (const one of conflicts.filter((other) => other.id === asked || other.cause === asked))
-      for (const side of [one.winner, one.target, ...one.losers]) if (side) history.settled.add(side.uuid);
     history.untoldCopies += 1;
     const action = random.pick(target ? [...resolutions, "bring-back" as const] : resolutions);
+    for (const one of conflicts)
+      if (one.id === asked || one.cause === asked) addRewrites(history.rewrites, one, action);
     const resolving = replica.resolveConflict(asked, { action, loser: random.below(losers.length) });
     const { changeId } = await resolving.finally(() => {
       if (node.process === process) history.untoldCopies -= 1;
     });
     for (const { uuid, createdAt, conflictOf } of storedStates(node.disk))
-      if (createdAt.ts === changeId?.ts) history.settled.add(conflictOf ?? uuid);
+      if (createdAt.ts === changeId?.ts) history.rewrites.entries.add(conflictOf ?? uuid);
     world.count("conflicts-settled");
   };
   const done = settling().finally(() => {
@@ -42,4 +44,15 @@ export const settle = (world: World, node: SimulatedNode, { seed }: ActionOf<"se
   });
   world.watch(`resolving a conflict at node ${index}`, done, isNothingToDo);
   return true;
+};
+
+/** Records the attributes or entries that resolving `conflict` with `action` writes. */
+const addRewrites = (rewrites: Rewrites, conflict: Conflict, action: ConflictResolution["action"]): void => {
+  const { attribute, losers, target, winner } = conflict;
+  if (action === "bring-back" && target) rewrites.entries.add(target.uuid);
+  for (const { uuid } of winner ? [winner, ...losers] : losers) {
+    if (attribute !== undefined) rewrites.addAttribute(uuid, attribute);
+    else if (action === "keep-winner") rewrites.confirmedDeletions.add(uuid);
+    else rewrites.entries.add(uuid);
+  }
 };

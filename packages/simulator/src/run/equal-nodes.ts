@@ -1,0 +1,136 @@
+import type { Conflict, Entry, Replica } from "@concordat/replica";
+import { storedRecords } from "../disk/stored-states.js";
+import { constraintProblems } from "../model/constraint-check.js";
+import { withHiddenValues } from "../model/hidden-values.js";
+import { isPurging } from "../schedule/plan.js";
+import { Violation } from "../violation.js";
+import { isForkHidden, isHiddenByFork } from "./known-gap.js";
+import { entriesOf, members, replicaOf } from "./members.js";
+import { lastingState } from "./removals-left.js";
+import { SETTINGS } from "./settings.js";
+import { stateDifferences } from "./state-difference.js";
+import type { World } from "./world.js";
+
+/** Invariant 1: the merged states are equal byte for byte, once all nodes have purged up to the same time. */
+export const expectEqual = async (world: World): Promise<void> => {
+  if (await areDigestsEqual(world)) return;
+  if (isPurging(world.plan)) {
+    await purgeAll(world);
+    if (await areDigestsEqual(world)) return;
+  }
+  // A node without partners also purges if its clock jumps ahead, regardless of the retention period for deletions.
+  const hasPurged =
+    isPurging(world.plan) || members(world).some(({ ruv }) => [...ruv.values()].some(({ purged }) => purged > 0));
+  const differences = stateDifferences(members(world));
+  const lasting = hasPurged ? stateDifferences(members(world), lastingState) : differences;
+  if (differences.size === 0) throw new Violation("convergence", "the merged states are equal, but the digests differ");
+  for (const [uuid, lines] of differences) {
+    if (!lasting.has(uuid) && world.exempt("removal-left", uuid)) continue;
+    if (isHiddenByFork(world, uuid) || isRecordOfHiddenFork(world, uuid)) continue;
+    for (const line of lines) world.say(line);
+    world.fail("convergence", `the version vectors are equal, but the merged states differ in ${uuid}`);
+  }
+};
+
+const isRecordOfHiddenFork = (world: World, uuid: string): boolean =>
+  isForkHidden(world) &&
+  members(world)
+    .flatMap(({ disk }) => storedRecords(disk))
+    .some(({ state }) => (state.conflictOf ?? state.uuid) === uuid && world.history.isForked(state.createdAt)) &&
+  world.exempt("fork-hidden", uuid);
+
+const purgeAll = async (world: World): Promise<void> => {
+  await world.pass(world.plan.changelogMaxAgeMs + 2 * SETTINGS.clockSkewMaxMs);
+  for (const node of members(world)) await world.until(replicaOf(node).purge(), `the purge of node ${node.index}`);
+};
+
+const areDigestsEqual = async (world: World): Promise<boolean> => {
+  const digests = new Set<string>();
+  for (const node of members(world)) {
+    const { sha256 } = await world.until(replicaOf(node).digest(), `the digest of node ${node.index}`);
+    digests.add(sha256);
+  }
+  return digests.size === 1;
+};
+
+/**
+ * Invariant 7: all members return the same entries, conflicts and references, once they have all purged up to the same
+ * time.
+ */
+export const expectSameViews = async (world: World): Promise<void> => {
+  let difference = await differenceInViews(world);
+  if (difference !== undefined && isPurging(world.plan)) {
+    await purgeAll(world);
+    difference = await differenceInViews(world);
+  }
+  if (difference !== undefined) throw new Violation("same-views", difference);
+};
+
+interface View {
+  readonly entries: readonly Entry[];
+  readonly conflicts: readonly Conflict[];
+}
+
+const differenceInViews = async (world: World): Promise<string | undefined> => {
+  // Views differ between application versions, because a value that a version's schema rejects is listed as a conflict.
+  const firstByVersion = new Map<unknown, View>();
+  for (const node of members(world)) {
+    const replica = replicaOf(node);
+    const entries = await world.until(entriesOf(replica), `reading the entries of node ${node.index}`);
+    const conflicts = await world.until(conflictsOf(replica), `reading the conflicts of node ${node.index}`);
+    const [problem] = constraintProblems(entries, node.schema);
+    if (problem) world.fail("same-views", `node ${node.index}: ${problem}`);
+    const view = { entries, conflicts };
+    const first = firstByVersion.get(node.kinds) ?? view;
+    firstByVersion.set(node.kinds, first);
+    const [actual, expected] = [comparableText(world, view, first), comparableText(world, first, view)];
+    if (actual !== expected) return `node ${node.index} returns ${firstDifference(actual, expected)}`;
+  }
+  return undefined;
+};
+
+/** Serializes a view, without the parts that may differ from `other` because `expectEqual` has exempted an entry. */
+const comparableText = (world: World, view: View, other: View): string => {
+  const forked = world.history.exemptions.subjectsOf("fork-hidden");
+  const left = world.history.exemptions.subjectsOf("removal-left");
+  // Constraints span entries, so an entry that differs can hide a value of another entry.
+  const constrained = [...view.conflicts, ...other.conflicts]
+    .filter(({ losers, winner }) =>
+      [winner, ...losers].some((side) => side && (forked.has(side.uuid) || forked.has(String(side.value)))),
+    )
+    .flatMap(({ losers, winner }) => [winner, ...losers].map((side) => side?.uuid));
+  const comparable = (entry: Entry): unknown => {
+    if (constrained.includes(entry.uuid)) return Object.keys(withHiddenValues(entry)).sort();
+    return left.has(entry.uuid) ? { ...entry, modifiedAt: undefined, version: undefined } : entry;
+  };
+  const removalsIn = ({ conflicts }: View, id: string): string =>
+    JSON.stringify(conflicts.find((one) => one.id === id)?.losers.filter(({ value }) => value === undefined) ?? []);
+  const isExempt = ({ id, kind, uuid }: Conflict): boolean => {
+    if (forked.has(uuid) || constrained.includes(uuid)) return true;
+    const differsInRemovals = kind === "overwrite" && left.has(uuid) && removalsIn(view, id) !== removalsIn(other, id);
+    return differsInRemovals && world.exempt("removal-conflict", id);
+  };
+  return JSON.stringify({
+    entries: view.entries.filter(({ uuid }) => !forked.has(uuid)).map(comparable),
+    // A conflict includes its deleted target only until the target is purged.
+    conflicts: view.conflicts.filter((one) => !isExempt(one)).map(({ target: _, ...rest }) => rest),
+  });
+};
+
+const conflictsOf = async (replica: Replica): Promise<Conflict[]> => {
+  const all: Conflict[] = [];
+  let after: string | undefined;
+  do {
+    const page = await replica.conflicts(after === undefined ? { limit: 1_000 } : { limit: 1_000, after });
+    all.push(...page.conflicts);
+    after = page.next;
+  } while (after !== undefined);
+  return all;
+};
+
+const firstDifference = (left: string, right: string): string => {
+  let at = 0;
+  while (at < left.length && left[at] === right[at]) at += 1;
+  const from = Math.max(0, at - 80);
+  return `…${left.slice(from, at + 80)}…, but another node returns …${right.slice(from, at + 80)}…`;
+};
