@@ -22,6 +22,7 @@ const PARTS = {
   },
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },
   kills: { times: 200, run: (cycles) => pnpm("run", "chaos", "--cycles", String(cycles), "--cuts", String(cycles)) },
+  damage: { times: 1_000, run: (trials) => pnpm("run", "damage", "--trials", String(trials)) },
   failover: { run: () => testFailover() },
   conditions: { run: () => testSiteConditions() },
   fleet: { times: 1_000, run: (sites) => testFleet(String(sites)) },
