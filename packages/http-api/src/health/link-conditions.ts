@@ -150,7 +150,8 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
   paused: ({ partner }) => oneWay(run("resume", partner.origin)),
   "name-not-resolved": ({ partner }) =>
     oneWay(doing("edit-configuration", `correct ${partner.origin} in server.toml`), run("reload")),
-  unreachable: ({ partner: { origin } }) => {
+  unreachable: ({ partner: { origin, reason } }) => {
+    if (reason === "stalled") return KEEP_CONNECTIONS_OPEN;
     const words = `check that ${origin} is running and still has this origin, and that its bindaddress and firewall allow this node to connect`;
     return oneWay(doing("make-reachable", words, origin));
   },
@@ -179,6 +180,13 @@ const REMEDIES: Readonly<Record<Trouble, (link: Link) => Remedy>> = {
       origin,
     ),
 };
+
+export const KEEP_CONNECTIONS_OPEN = oneWay(
+  doing(
+    "make-reachable",
+    "check the network for a proxy or firewall that limits the size or duration of connections (a connection must last long enough to carry the largest entry)",
+  ),
+);
 
 export const FREE_DISK_SPACE = oneWay(
   doing("make-room", "free up disk space or enlarge the disk (the node recovers automatically, and no data is lost)"),

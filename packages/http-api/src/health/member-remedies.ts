@@ -1,6 +1,7 @@
 import type { Condition } from "./condition.js";
 import type { ConditionCode } from "./condition-kinds.js";
 import type { PinFacts } from "./health-facts.js";
+import { KEEP_CONNECTIONS_OPEN } from "./link-conditions.js";
 import { doing, oneWay, type Remedy, run, runOn } from "./remedy.js";
 
 /** Members exchange their certificates automatically, unless one of them has lost its membership. */
@@ -60,7 +61,9 @@ const OF_LEFT_ORIGINS: readonly ConditionCode[] = ["unreachable", "name-not-reso
 
 /** Adapts a condition's remedy if the partner is a member or has been renamed. */
 export const forItsPartner = (condition: Condition, pins: ReadonlyMap<string, PinFacts>, me: string): Condition => {
-  const { code, partner = "" } = condition;
+  const { code, partner = "", remedy } = condition;
+  // A stalled link does connect, so the partner's address is not the problem.
+  if (remedy === KEEP_CONNECTIONS_OPEN) return condition;
   const { isMember, movedTo } = pins.get(partner) ?? {};
   if (movedTo !== undefined && OF_LEFT_ORIGINS.includes(code)) {
     const words = `replace ${partner} with ${movedTo} in server.toml`;

@@ -54,13 +54,15 @@ export class RefreshService {
   ): Promise<(RefusedRefresh & { isBusy: boolean }) | undefined> {
     const { links, log, replacing } = this.context;
     if (replacing.isRunning) return { ...BUSY, origin, isBusy: true };
-    const reason = links.get(origin)?.record.copyReason ?? "automatic_refresh is set";
+    const link = links.get(origin);
+    const reason = link?.record.copyReason ?? "automatic_refresh is set";
     log.info("refresh_started", `Replacing this node's data with a copy from ${origin}, because ${reason}.`, {
       origin,
     });
+    const isRejoin = link?.rejoinPlan.method === "refresh";
     const scope = new AbortScope([signal]);
     this.#attempt = { scope, hasAsked: false };
-    const outcome = await this.#begin({ from: origin, isAutomatic: true, signal: scope.signal })
+    const outcome = await this.#begin({ from: origin, isAutomatic: true, isRejoin, signal: scope.signal })
       .catch((error: unknown) => {
         if (scope.signal.aborted && !signal.aborted) return undefined;
         throw error;
@@ -90,6 +92,7 @@ export class RefreshService {
     let entries = 0;
     const onProgress = (progress: RefreshProgress, isFirst: boolean): void => {
       entries = progress.entries;
+      if (options.isAutomatic) this.context.links.get(origin)?.record.interruptions.observeCopy(progress);
       if (entries > before) this.progress = progress;
       if (!isFirst) options.onProgress?.(progress);
     };

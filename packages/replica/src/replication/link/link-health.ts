@@ -21,7 +21,7 @@ export class LinkHealth {
    * The states that have been logged since the last recovery. Messages cannot be used for deduplication, because they
    * contain timestamps.
    */
-  readonly #logged = new Set<LinkState>();
+  readonly #logged = new Set<LinkState | "stalled">();
   #takenByLast = 0;
 
   constructor(
@@ -73,9 +73,10 @@ export class LinkHealth {
   complain(event: string, report: LinkReport): void {
     const { state, message, remedy } = report;
     this.complaints += 1;
-    const level = this.#logged.has(state) ? "debug" : "warn";
+    const problem = report.reason === "stalled" ? report.reason : state;
+    const level = this.#logged.has(problem) ? "debug" : "warn";
     this.report = this.#explained?.state === state ? this.#explained : report;
-    this.#logged.add(state);
+    this.#logged.add(problem);
     this.log[level](event, message, { origin: this.origin, state, remedy, failures: this.failures });
   }
 }

@@ -24,6 +24,15 @@ export interface StreamLimits extends ChunkLimits {
  */
 export const DEFAULT_CHUNK: ChunkLimits = { entriesMax: 512, bytesMax: 256 * 1024 };
 
+/**
+ * Lowers the chunk size for a link to or from a site, which is often slow or unreliable. An interrupted transfer
+ * repeats up to two chunks, and a partner without progress reports allows 30 seconds for each.
+ */
+export const siteChunk = (chunk: ChunkLimits): ChunkLimits => ({
+  ...chunk,
+  bytesMax: Math.min(chunk.bytesMax, 64 * 1024),
+});
+
 export const WHOLE_ENTRIES: StreamLimits = {
   ...DEFAULT_CHUNK,
   recordBytesMax: Number.POSITIVE_INFINITY,
