@@ -105,6 +105,16 @@ bench
   });
 
 bench
+  .command("search")
+  .description("Compare the text index with a scan, and with the FTS5 trigram index of better-sqlite3.")
+  .option("--entries <number>", "The number of entries.", Number, 100_000)
+  .action(async ({ entries }: { readonly entries: number }) => {
+    const { installed } = await import("./sqlite/compare-sqlite.js");
+    const { measureSearch } = await import("./sqlite/measure-search.js");
+    process.stdout.write(`${await measureSearch(installed(), entries)}\n`);
+  });
+
+bench
   .command("sites")
   .description("Measure the CPU time of joining as a site, and of writes with twenty connected sites.")
   .option("--entries <number>", "The total number of entries across all sites.", Number, 100_000)

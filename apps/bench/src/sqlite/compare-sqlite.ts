@@ -63,7 +63,7 @@ export const compareReports = async (sizes: readonly number[]): Promise<string> 
  * Returns the folder that contains better-sqlite3. The package is installed on the first run, so that installing this
  * repository's dependencies does not require compiling it.
  */
-const installed = (): string => {
+export const installed = (): string => {
   const folder = fileURLToPath(new URL("../node_modules/.cache/sqlite", import.meta.url));
   if (existsSync(join(folder, "node_modules", "better-sqlite3"))) return folder;
   mkdirSync(folder, { recursive: true });

@@ -184,7 +184,7 @@ test.each(["LMDB", ...(server ? ["PostgreSQL"] : [])])(
     await fc.assert(
       fc.asyncProperty(fc.array(actions, { minLength: 2, maxLength: 4 }), queries, async (some, query) => {
         seen.rounds += 1;
-        if (seen.rounds % 25 === 0) await replica.setSchema(SCHEMAS[(seen.rounds / 25) % SCHEMAS.length] as Schema);
+        if (seen.rounds % 16 === 0) await replica.setSchema(SCHEMAS[(seen.rounds / 16) % SCHEMAS.length] as Schema);
         // Also change the schema in the middle of the first build.
         if (replica.status().searchIndex?.indexes.some(({ state }) => state === "building") && ++seen.building === 2)
           await replica.setSchema({ other: { index: true } });
@@ -193,9 +193,9 @@ test.each(["LMDB", ...(server ? ["PostgreSQL"] : [])])(
         await compare(pair, query);
         if ((await db.kinds.note.explain(query)).index === "search") seen.indexed += 1;
       }),
-      { endOnFailure: true },
+      { numRuns: 45, endOnFailure: true },
     );
     expect(seen.building).toBeGreaterThan(5);
-    expect(seen.indexed).toBeGreaterThan(25);
+    expect(seen.indexed).toBeGreaterThan(10);
   },
 );

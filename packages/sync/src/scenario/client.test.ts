@@ -63,6 +63,7 @@ describe("reads", () => {
         }),
         await comment.query({ where: { task: { where: { status: "done" } } }, total: true }),
         await task.query({ orderBy: ["status", { attribute: "votes", direction: "desc" }], limit: 5 }),
+        await comment.query({ orderBy: { attribute: "text", locale: "de-u-kn" }, limit: 5 }),
         await task.getMany([id]),
         await task.first({ where: { title: { startsWith: "Café 2" } } }),
         [await comment.count(), await task.sum("votes"), await task.max("due"), [...(await task.countBy("tags"))]],
