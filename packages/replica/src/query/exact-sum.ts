@@ -9,7 +9,7 @@ export interface ExactSum {
   millionths: number;
   /** The millionths that did not fit into `millionths`. */
   carried: bigint;
-  /** The sum of all other fractions, as numbers whose bits do not overlap (Shewchuk's expansion). */
+  /** The sum of all other fractions, in parts. Each part collects the rounding errors of the part before it. */
   readonly fractions: number[];
   /** The sum of the terms that are NaN or infinite. */
   nonFinite: number;
@@ -23,16 +23,20 @@ const MILLIONTHS_MAX = 1e15;
 
 export const createSum = (): ExactSum => ({ millionths: 0, carried: 0n, fractions: [], nonFinite: 0 });
 
-export const addTerm = (sum: ExactSum, term: number | bigint): void => {
-  const millionths = Math.round(Number(term) * MILLION);
+export const addTerm = (sum: ExactSum, term: number): void => {
+  const millionths = Math.floor(term * MILLION + 0.5);
   if (Math.abs(millionths) < MILLIONTHS_MAX && millionths / MILLION === term) {
     sum.millionths += millionths;
     if (Math.abs(sum.millionths) < MILLIONTHS_MAX) return;
     sum.carried += BigInt(sum.millionths);
     sum.millionths = 0;
-  } else if (typeof term === "bigint" || Number.isInteger(term)) sum.carried += BigInt(term) * BigInt(MILLION);
+  } else if (Number.isInteger(term)) addInteger(sum, BigInt(term));
   else if (Number.isFinite(term)) addFraction(sum.fractions, term);
   else sum.nonFinite += term;
+};
+
+export const addInteger = (sum: ExactSum, term: bigint): void => {
+  sum.carried += term * BigInt(MILLION);
 };
 
 export const mergeSum = (sum: ExactSum, other: ExactSum): void => {
@@ -61,16 +65,15 @@ export const roundedSum = ({ millionths, carried, fractions, nonFinite }: ExactS
 export const integerSum = ({ millionths, carried }: ExactSum): bigint =>
   (carried + BigInt(millionths)) / BigInt(MILLION);
 
-/** Adds `term` to each part in turn, and keeps the rounding error of each addition as a new part. */
 const addFraction = (parts: number[], term: number): void => {
-  let running = term;
-  let kept = 0;
-  for (const part of parts) {
-    const rounded = running + part;
-    const error = Math.abs(running) < Math.abs(part) ? running - (rounded - part) : part - (rounded - running);
-    if (error !== 0) parts[kept++] = error;
-    running = rounded;
+  let rest = term;
+  for (let at = 0; rest !== 0; at += 1) {
+    if (at === parts.length) parts.push(0);
+    const part = parts[at] as number;
+    const rounded = part + rest;
+    // Knuth's TwoSum computes the exact error of the addition.
+    const added = rounded - part;
+    rest = part - (rounded - added) + (rest - added);
+    parts[at] = rounded;
   }
-  parts[kept] = running;
-  while (parts.length > kept + 1) parts.pop();
 };
