@@ -1,4 +1,4 @@
-import { cpSync } from "node:fs";
+import { cpSync, existsSync, readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { defineKinds, openReplica } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
@@ -81,6 +81,12 @@ const load = async (sqliteFolder: string, entries: number) => {
   return { directory, sqlite, words };
 };
 
+const SCHEDSTAT = "/proc/thread-self/schedstat";
+
+/** Returns the CPU time of the event loop's thread, which other processes cannot inflate, or else the elapsed time. */
+const threadMs = (): number =>
+  existsSync(SCHEDSTAT) ? Number.parseInt(readFileSync(SCHEDSTAT, "utf8"), 10) / 1e6 : performance.now();
+
 const measureBuild = async (replica: Catalogue): Promise<string> => {
   const index = () => replica.status().searchIndex?.indexes[0];
   for (let pages = 0, after: string | undefined; index() === undefined; pages += 1) {
@@ -90,10 +96,9 @@ const measureBuild = async (replica: Catalogue): Promise<string> => {
   let stallMs = 0;
   const buildMs = await cpuMs(async () => {
     while (index()?.state === "building") {
-      const startMs = performance.now();
-      // The CPU time includes other threads, and the elapsed time includes other processes. Both are upper bounds.
-      const usedMs = await cpuMs(() => setTimeout(1));
-      stallMs = Math.max(stallMs, Math.min(usedMs, performance.now() - startMs));
+      const startMs = threadMs();
+      await setTimeout(1);
+      stallMs = Math.max(stallMs, threadMs() - startMs);
     }
   });
   const [seconds, mebibytes] = [buildMs / 1_000, (index()?.bytes ?? 0) / MIB].map((figure) => figure.toFixed(1));

@@ -35,7 +35,7 @@ const UNINDEXED_SORT_MAX = 20_000;
  * a kind with many entries keeps the order of the column's index.
  */
 export const isSortedByLocale = (rules: AttributeRulesJson | undefined, count: number): boolean =>
-  count <= UNINDEXED_SORT_MAX || !(rules?.ordered || rules?.indexWith);
+  count <= UNINDEXED_SORT_MAX || !rules?.ordered;
 
 /**
  * Returns the default sort order for a kind: by name if possible, and otherwise newest first. A kind with many entries
