@@ -1,8 +1,10 @@
 // Damages the files of embedded replicas, and checks what their repair keeps, claims and reports.
+
 import { readdirSync, statSync } from "node:fs";
 import { Readable } from "node:stream";
-import type { SiteOptions, Uuid } from "@concordat/replica";
-import { StorageError } from "@concordat/storage";
+import { openUnmaintained, type SiteOptions, salvagedCopy, type Uuid } from "@concordat/replica";
+import { type Storage, StorageError } from "@concordat/storage";
+import { lmdbStorage } from "@concordat/storage-lmdb";
 import { describe, expect, it } from "vitest";
 import { databaseFile, editDatabase, flipBitIn } from "../testing/damaged-files.js";
 import {
@@ -269,6 +271,11 @@ it("a site survives the loss of any one page, including the pages of the server 
   for (let at = 0; at < statSync(databaseFile(node.directory)).size; at += 4_096) {
     const [damaged, partner] = [node.copy(), hub.copy()];
     editDatabase(damaged.directory, (bytes) => bytes.fill(0, at, at + 4_096));
+    const exported = await openUnmaintained({
+      storage: (await salvagedCopy(lmdbStorage(damaged.directory))) as Storage,
+    });
+    expect((await collect(exported.entries())).length, `offset ${at}`).toBeGreaterThan(25);
+    await exported.close();
     await meet(await damaged.open(), await partner.open());
     const found = await totals(partner);
     if (damaged.db.status().losses) expect(found.entries, `offset ${at}`).toBeGreaterThan(25);

@@ -1,10 +1,11 @@
 import { join } from "node:path";
 import { dataOf, flipBitIn } from "../testing/damaged-files.js";
+import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
 import type { Situation } from "./follow-remedy.js";
 import { synced } from "./link-situations.js";
 import type { Plants } from "./plant.js";
-import { type SitePlant, startChain } from "./site-situation.js";
+import { conditionAt, hurry, type SitePlant, startChain } from "./site-situation.js";
 
 /** Stops a node, and damages the entry that contains `text`. */
 const damage = async (node: TestNode, text: string): Promise<void> => {
@@ -56,6 +57,10 @@ export const SITE_DAMAGE_SITUATIONS = {
   "writes-lost": async () => {
     const chain = await startChain();
     await loseUnsentWrite(chain.shop, chain.hub);
+    await eventually(() => {
+      hurry(chain.shop);
+      return conditionAt(chain.hub, "writes-lost");
+    }, Boolean);
     return { ...chain, acts: NOTHING_TO_ENTER };
   },
 } satisfies Readonly<Record<string, SitePlant>>;

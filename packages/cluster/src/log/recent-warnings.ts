@@ -26,6 +26,7 @@ const QUOTABLE: ReadonlySet<string> = new Set([
   "server_limit_near",
   "server_uuid_renewed",
   "unwilling",
+  "writes_lost",
 ]);
 
 /**

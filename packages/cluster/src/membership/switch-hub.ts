@@ -11,7 +11,10 @@ export const switchHub = async (
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> => {
-  const from = replica.status().site?.follows;
+  const { damage, site } = replica.status();
+  // The copy would be a repair, and the links decide whether a repair may start without an operator.
+  if (damage) return;
+  const from = site?.follows;
   const failure = await replica.refresh({ from: origin, mayDiscard: false, signal }).then(
     (outcome) => (outcome.kind === "refreshed" ? undefined : outcome.kind),
     (error: unknown) => (error instanceof Error ? error.message : String(error)),

@@ -34,6 +34,8 @@ const troubleOf = (
 ): TroubledSite | undefined => {
   const isSaid = (code: string): boolean =>
     said.has(`${name} ${code}`) ||
+    // This node tracks losses itself, because an offline site's report still lists a loss that has been acknowledged.
+    code === "writes-lost" ||
     // A site reports `unwilling` when this node has paused the link, and `partner-behind` while the site's writes are
     // waiting to be accepted or rejected.
     (code === "unwilling" && said.has(`${name} paused`)) ||
