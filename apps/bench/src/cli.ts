@@ -126,22 +126,33 @@ bench
 bench
   .command("fleet")
   .description("Measure the load that sites put on their hub over TLS, and the overhead of a large version vector.")
-  .option("--sites <numbers>", "The numbers of sites, in ascending order, or `none`.", "20,100,1000")
+  .option("--sites <numbers>", "The numbers of sites, in ascending order, or `none`. The default is 20,100,1000.")
+  .addOption(
+    new Option("--orders <number>", "Instead, measure a hub with this many orders, and by default 100 sites.")
+      .argParser(Number)
+      .conflicts(["rows", "vectorRows", "busyShare"]),
+  )
   .option("--rows <number>", "Add this many former writers to the version vector.", Number, 0)
   .option("--vector-rows <numbers>", "The sizes of the version vector to measure, or `none`.", "50000,365000,3650000")
   .option("--busy-share <fraction>", "The fraction of a CPU core that the hub gets on a busy machine.", Number, 0.5)
   .action(
     async ({
-      sites,
+      orders,
+      sites = orders === undefined ? "20,100,1000" : "100",
       rows,
       busyShare,
       vectorRows,
     }: {
-      readonly sites: string;
+      readonly orders?: number;
+      readonly sites?: string;
       readonly rows: number;
       readonly busyShare: number;
       readonly vectorRows: string;
     }) => {
+      if (orders !== undefined) {
+        const { measureLargeHub } = await import("./fleet/measure-large-hub.js");
+        return measureLargeHub(orders, Number(sites), (line) => process.stdout.write(`${line}\n`));
+      }
       const { measureFleet } = await import("./fleet/measure-fleet.js");
       const { measureRows } = await import("./fleet/measure-rows.js");
       const numbersIn = (list: string): number[] => list.split(",").map(Number);

@@ -1,6 +1,17 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { claimedRows, diffRuv, NO_LINEAGE, PartedRuv, type Ruv, type RuvRow, type ServerUuid } from "./index.js";
+import {
+  claimedRows,
+  diffRuv,
+  emptyRuvOver,
+  NO_LINEAGE,
+  PartedRuv,
+  type Ruv,
+  type RuvRow,
+  rowsAhead,
+  ServerTable,
+  type ServerUuid,
+} from "./index.js";
 
 /** Generates a few server UUIDs, some of which belong to the same part of the version vector. */
 const server = fc
@@ -25,6 +36,19 @@ describe("PartedRuv", () => {
         expect(sorted(after)).toEqual(sorted(new Map([...first, ...then])));
         expect(after.size).toBe(new Map([...first, ...then]).size);
         for (const [of] of [...first, ...then]) expect(after.get(of)).toEqual(new Map([...first, ...then]).get(of));
+      }),
+    );
+  });
+
+  test("rowsAhead skips the rows that differ but are not ahead", () => {
+    fc.assert(
+      fc.property(rows, rows, fc.constantFrom("seen", "purged"), (ours, theirs, time) => {
+        const table = new ServerTable();
+        for (const [of] of [...ours, ...theirs]) table.indexOf(of);
+        const empty = emptyRuvOver(table);
+        const other = empty.with(theirs);
+        const ahead = [...new Map(ours)].filter(([of, one]) => one[time] > (other.get(of)?.seen ?? -1));
+        expect(new Map(rowsAhead(empty.with(ours), other, time))).toEqual(new Map(ahead));
       }),
     );
   });

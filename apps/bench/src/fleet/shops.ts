@@ -51,6 +51,25 @@ export const showPrice = async (product: Uuid, price: number): Promise<void> => 
     );
 };
 
+/** Resolves when every shop has the full node at `origin` as a partner. */
+export const learnOf = async (origin: string): Promise<void> => {
+  for (const [name, replica] of shops)
+    await until(replica, `${name} does not know ${origin}.`, async () =>
+      replica.status().partners.some((partner) => partner.origin === origin),
+    );
+};
+
+/** Shortens the shops' wait for their stopped hub, and resolves when all of them have a copy from `origin`. */
+export const switchTo = async (origin: string): Promise<void> => {
+  for (const replica of shops.values()) replica.adjust({ switchAfterMs: 5_000 });
+  for (const [name, replica] of shops)
+    await until(
+      replica,
+      `${name} has not switched to ${origin}.`,
+      async () => replica.status().site?.follows === origin,
+    );
+};
+
 const until = async (replica: Replica, problem: string, isSo: () => Promise<boolean>): Promise<void> => {
   const deadline = Date.now() + PATIENCE.timeoutMs;
   while (!(await isSo())) {

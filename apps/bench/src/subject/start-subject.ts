@@ -12,8 +12,11 @@ export type Remote<Functions> = {
 const running = new Set<ChildProcess>();
 
 /** Starts a benchmark subject in its own process, so that other code does not affect its results. */
-export const startSubject = <Kind extends keyof Subjects>(kind: Kind): Remote<Subjects[Kind]> => {
-  const execArgv = process.env.CONCORDAT_BENCH_NODE_OPTIONS?.split(" ") ?? [];
+export const startSubject = <Kind extends keyof Subjects>(
+  kind: Kind,
+  nodeOptions: readonly string[] = [],
+): Remote<Subjects[Kind]> => {
+  const execArgv = [...nodeOptions, ...(process.env.CONCORDAT_BENCH_NODE_OPTIONS?.split(" ") ?? [])];
   const child = fork(new URL("subject.js", import.meta.url), [kind], { serialization: "advanced", execArgv });
   running.add(child);
   const waiting = new Map<number, (reply: Reply) => void>();

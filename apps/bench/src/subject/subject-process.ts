@@ -17,6 +17,7 @@ export interface Reply {
 const SUBJECTS = {
   concordat: () => import("./concordat.js"),
   hub: () => import("../fleet/hub.js"),
+  "large-hub": () => import("../fleet/large-hub.js"),
   "merge-alone": () => import("./merge-alone.js"),
   orders: () => import("../sqlite/measure-orders.js"),
   peer: () => import("../peer/peer-replica.js"),

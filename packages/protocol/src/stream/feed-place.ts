@@ -73,6 +73,11 @@ export class PlacesOfStream {
     return comparePlaces(between, next) < 0 && !this.#isIncomplete ? this.#named(between, true) : this.#unreached();
   }
 
+  /** Returns the cursor position for an empty chunk that is sent before the next entry of a scan is known. */
+  waiting(): NamedPlace {
+    return this.#unreached();
+  }
+
   #unreached(): NamedPlace {
     const { sequence, scanned } = this.#last;
     const isWhole = scanned === undefined;

@@ -1,5 +1,6 @@
 import { alignedRuv, differingRows, type PartedRuv } from "@concordat/crdt";
 import type { Snapshot } from "@concordat/storage";
+import { type AreaFeedState, readAreaFeed } from "./area-feed-state.js";
 import type { Database } from "./database.js";
 import { ruvKey } from "./key-space.js";
 import { type Head, ruvRowOf } from "./rows.js";
@@ -11,6 +12,7 @@ export interface StatedSnapshot {
   readonly snapshot: Snapshot;
   readonly ruv: PartedRuv;
   readonly head: Head;
+  readonly areaFeed: AreaFeedState | undefined;
 }
 
 /**
@@ -22,12 +24,14 @@ export const takeStatedSnapshot = async (database: Database): Promise<StatedSnap
   const snapshot = await database.store.snapshot();
   const isKnown = !isInDoubt && !database.isInDoubt;
   const isSettled = !runningCommit && !database.runningCommit && state === database.state;
-  if (isKnown && isSettled) return { snapshot, ruv: state.ruv, head: state.head };
+  if (isKnown && isSettled) return { snapshot, ruv: state.ruv, head: state.head, areaFeed: state.areaFeed };
   try {
     const ruv = isKnown
       ? await readMovedRows(database, snapshot, state.ruv)
       : alignedRuv((await readStoredRuv(snapshot)).ruv, state.ruv);
-    return { snapshot, ruv, head: await readHead(snapshot) };
+    const isSameFeed = isKnown && state.areaFeed === (database.runningCommit ?? database).state.areaFeed;
+    const areaFeed = isSameFeed ? state.areaFeed : await readAreaFeed(snapshot);
+    return { snapshot, ruv, head: await readHead(snapshot), areaFeed };
   } catch (error) {
     await snapshot.close();
     throw error;

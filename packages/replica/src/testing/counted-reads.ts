@@ -3,8 +3,8 @@ import { SPACES } from "../database/key-space.js";
 
 const reads = { entries: 0, others: 0 };
 
-/** A storage whose snapshots count the rows that they read. */
-export const countingStorage = (): Storage => {
+/** A storage whose snapshots count the rows that they read. `onScan` is called for each page. */
+export const countingStorage = (onScan?: () => void): Storage => {
   const storage = memoryStorage();
   const count = (key: Uint8Array): number => (key[0] === SPACES.entry.byte ? reads.entries++ : reads.others++);
   const counting = (snapshot: Snapshot): Snapshot => ({
@@ -15,6 +15,7 @@ export const countingStorage = (): Storage => {
     scan: async (range, limits) => {
       const page = await snapshot.scan(range, limits);
       for (const { key } of page.rows) count(key);
+      onScan?.();
       return page;
     },
     close: () => snapshot.close(),

@@ -6,8 +6,7 @@ export interface ExposedStorage extends Storage {
   readonly store: Store;
 }
 
-export const exposedStorage = (): ExposedStorage => {
-  const inner = memoryStorage();
+export const exposedStorage = (inner: Storage = memoryStorage()): ExposedStorage => {
   const opened = new Map<string, Store>();
   let current: string | undefined;
   return {

@@ -96,14 +96,24 @@ test("a client never shows half of a transaction, even while the server commits 
   await Promise.all([write(), read(async () => db), read(() => new Device(world, "ann").openTab())]);
 });
 
-test.for([false, true])("a child kind causes a warning unless its area is indexed (index: %s)", async (isIndexed) => {
-  const comment = { ...KINDS.comment, ...(isIndexed && { area: KINDS.task.area }) };
-  const { world, node, id, db } = await oneDevice(1, { replica: { kinds: { ...KINDS, comment } } });
+test("loading a child kind does not read the children in other areas", async () => {
+  const { world, node, id, db } = await oneDevice(1);
   await node.db.transact(async ({ kinds }) => {
     const other = await kinds.task.create({ area: "west", title: "x" });
     for (let at = 0; at < 300; at += 1) await kinds.comment.create({ task: at === 0 ? id : other });
   });
   await db.sync();
   expect(await db.kinds.comment.count()).toBe(1);
-  expect(world.logged).toEqual(isIndexed ? [] : [expect.stringContaining("comment.area")]);
+  expect(world.logged).toEqual([]);
+});
+
+test("on a node without an area feed, a kind whose area has no index causes a warning", async () => {
+  const task = { ...KINDS.task, area: { type: "string" } } as const;
+  const withoutChildren = { ...KINDS, task, comment: KINDS.project, review: KINDS.project };
+  const { world, node, db } = await oneDevice(1, { replica: { kinds: withoutChildren } });
+  await node.db.transact(async ({ kinds }) => {
+    for (let at = 0; at < 300; at += 1) await kinds.task.create({ area: "west", title: "x" });
+  });
+  await db.sync();
+  expect(world.logged).toEqual([expect.stringContaining("task.area")]);
 });
