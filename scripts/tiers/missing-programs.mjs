@@ -5,11 +5,12 @@ import { findChromium } from "../chromium.mjs";
 /** The programs that each tier uses, and the Debian packages that contain them. */
 const PROGRAMS = {
   quick: {},
-  integration: { openssl: "openssl", curl: "curl", jq: "jq", script: "bsdutils" },
+  integration: { openssl: "openssl", curl: "curl", jq: "jq", script: "bsdutils", sqlite3: "sqlite3" },
   browser: { chromium: "chromium", "firefox-esr": "firefox-esr" },
   postgres: { initdb: "postgresql", pgbouncer: "pgbouncer", patroni: "patroni python3-etcd", etcd: "etcd-server" },
   system: {
     caddy: "caddy",
+    "mkfs.btrfs": "btrfs-progs",
     nginx: "nginx-light",
     openssl: "openssl",
     promtool: "prometheus",
