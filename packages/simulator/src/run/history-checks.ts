@@ -44,9 +44,14 @@ const missingRecord: Check = async (world, replica) => {
   return undefined;
 };
 
-/** Returns the time up to which some node may have purged history records, in microseconds. */
-const expiredMicrosOf = ({ latestClockMicros, plan }: World): number =>
-  latestClockMicros - plan.changelogMaxAgeMs * 1_000;
+/**
+ * Returns the time up to which some node may have purged history records, in microseconds. A node removes all records
+ * up to its newest purge horizon, which a rejoin can advance ahead of time.
+ */
+const expiredMicrosOf = ({ latestClockMicros, nodes, plan }: World): number => {
+  const horizons = nodes.flatMap(({ ruv }) => [...ruv.values()].map(({ purged }) => purged));
+  return Math.max(latestClockMicros - plan.changelogMaxAgeMs * 1_000, ...horizons);
+};
 
 /**
  * Checks that reverting the faulty job once more repairs every product, regardless of which reverts ran earlier and on
