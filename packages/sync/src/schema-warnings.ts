@@ -20,8 +20,12 @@ export const schemaWarnings = (kinds: readonly EntryKind[], common: Schema, area
     });
   });
 
-/** Returns the warning for a kind whose entries cannot be found by area. */
-export const indexWarning = (kind: EntryKind, areaAttribute: string): string => {
-  const area = kind.byStored.get(areaAttribute)?.name ?? areaAttribute;
+/**
+ * Returns the warning for a kind that was scanned to load one area. An indexed kind gets no warning, because it is scanned
+ * only if the area has most of its entries.
+ */
+export const indexWarning = (kind: EntryKind, areaAttribute: string): string | undefined => {
+  const { name: area = areaAttribute, rules } = kind.byStored.get(areaAttribute) ?? {};
+  if (rules?.index || rules?.ordered) return undefined;
   return `${kind.name}.${area} has no index, so loading one area reads the entries of all areas. Declare ${area}: { type: "string", index: true } in the kind "${kind.name}".`;
 };

@@ -105,6 +105,14 @@ test("an area that is larger than the cache is delivered in pages", async () => 
   expect([await db.kinds.task.count({ title: "茶".repeat(3_000) }), world.logged]).toEqual([40, []]);
 });
 
+test("an indexed area that has most of a kind's entries causes no warning", async () => {
+  const { world, node } = await setUp();
+  await node.db.transact(async ({ kinds }) => {
+    for (let at = 0; at < 2_600; at += 1) await kinds.task.create({ area: at % 10 ? "ann" : "bob", title: "x" });
+  });
+  expect([(await node.post("ann", { pageBytes: 0 })).status, world.logged]).toEqual([200, []]);
+});
+
 test("a user may write from only a limited number of clients per day", async () => {
   const { world, node } = await setUp({ clientsPerUserMax: 2 });
   const write = async (user: string, client: string) => (await node.post(user, { client, writes: numbered(1) })).status;
