@@ -7,12 +7,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { memoryClientStorage, openClient, type SyncRequestInit } from "@concordat/client";
-import { defineKinds, type KindReplica, openReplica, type Uuid } from "@concordat/replica";
+import { type Clock, defineKinds, type KindReplica, openReplica, systemClock, type Uuid } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { createSync } from "@concordat/sync";
 import { serve } from "@hono/node-server";
 import { build } from "esbuild";
 import { chromium } from "playwright-core";
+import { measureBytesAtRest, measureReturning } from "./measure-route.js";
 
 const kinds = defineKinds({
   task: {
@@ -31,6 +32,12 @@ type Row = readonly [measurement: string, result: string];
 const WAITING_CLIENTS = 1_000;
 const STARTS = 9;
 
+/** Background timers never fire, so that an earlier route frees no memory while a later route is being measured. */
+const WITHOUT_CLEANUP: Clock = {
+  ...systemClock,
+  sleep: (ms, signal, isBackground) => (isBackground ? new Promise(() => undefined) : systemClock.sleep(ms, signal)),
+};
+
 /** Benchmarks the browser client and its sync route, and prints a table. */
 export const measureClient = async (browserPath: string, print: (text: string) => void): Promise<void> => {
   const directory = await mkdtemp(join(process.env.CONCORDAT_BENCH_DIRECTORY ?? tmpdir(), "concordat-client-"));
@@ -45,9 +52,9 @@ export const measureClient = async (browserPath: string, print: (text: string) =
     for (const size of [1, 5_000]) await fill(db, size);
     show(await measureStarts(site, browserPath, join(directory, "profile")));
     show(await measureWaiting(site));
-    show(await measureTraffic(site, "5000"));
+    show(await measureTraffic(site, "5000", directory));
     await fill(db, 50_000);
-    show(await measureTraffic(site, "50000"));
+    show(await measureTraffic(site, "50000", directory));
   } finally {
     site.stop();
     await db.close();
@@ -101,18 +108,20 @@ class Site {
     readonly db: Db,
     private readonly script: string,
   ) {
-    this.forgetParts();
+    this.restartRoute();
   }
 
-  /** Recreates the sync route, which discards its in-memory state as a server restart would. */
-  forgetParts(): void {
-    this.#sync = createSync(this.db, {
+  /** Replaces the sync route with a new route on `db`, as a server restart or a failover would. */
+  restartRoute(db = this.db, clock: Clock = WITHOUT_CLEANUP): ReturnType<typeof createSync> {
+    this.#sync = createSync(db, {
+      clock,
       rightsOf: ({ url }) => {
         const user = new URL(url).search.slice(1);
         const areas = user.split("-", 1);
         return { user, reads: areas, writes: areas, kinds: ["task"] };
       },
     });
+    return this.#sync;
   }
 
   async start(): Promise<void> {
@@ -179,30 +188,47 @@ const measureStarts = async ({ url }: Site, executablePath: string, profile: str
 };
 
 /** Measures the size of the request and response bodies that deliver one change to a client. */
-const measureTraffic = async (site: Site, user: string): Promise<Row[]> => {
+const measureTraffic = async (site: Site, user: string, directory: string): Promise<Row[]> => {
   const rows: Row[] = [];
+  const report = (what: string, result: string) =>
+    rows.push([`${Number(user).toLocaleString("en")} entries: ${what}`, result]);
+  const bodies: string[] = [];
   let bytes = 0;
   const counting = async (url: string, init: SyncRequestInit): Promise<Response> => {
     const response = await fetch(url, { ...init, headers: { ...init.headers, connection: "close" } });
     const text = await response.text();
+    bodies.push(init.body);
     bytes += init.body.length + (response.headers.has("content-encoding") ? gzipSync(text) : text).length;
     return new Response(text);
   };
   const options = { url: `${site.url}/sync?${user}`, user, kinds, fetch: counting, autoSync: false };
   const client = await openClient({ ...options, storage: memoryClientStorage() });
-  const measure = async (what: string, isRestarted: boolean, isChanged: boolean): Promise<void> => {
+  /** Syncs once, and returns the bodies of the requests. */
+  const measure = async (what: string, isRestarted: boolean, isChanged: boolean): Promise<string[]> => {
     if (isChanged) await site.vote(user);
-    if (isRestarted) site.forgetParts();
+    if (isRestarted) site.restartRoute();
     bytes = 0;
     // On a busy machine, the request can time out while the server loads a large area. The server keeps loading, so the
     // retry succeeds.
     await client.sync().catch(() => client.sync());
-    rows.push([`${Number(user).toLocaleString("en")} entries: ${what}`, kilobytes(bytes)]);
+    report(what, kilobytes(bytes));
+    return bodies.splice(0);
   };
-  await measure("the first download", false, false);
+  const download = await measure("the first download", false, false);
+  const held = await measureBytesAtRest((clock) => site.restartRoute(site.db, clock), user, download);
+  report("the server's memory at rest", `${(held / Number(user)).toFixed(0)} bytes for each entry`);
   await measure("one change", false, true);
   await measure("a restart of the server", true, false);
-  await measure("a restart, and one change that the client has missed", true, true);
+  const returning = await measure("a restart, and one change that the client has missed", true, true);
+  report("the same for 1,000 clients at once", await measureReturning(site.restartRoute(), user, returning));
+
+  await site.vote(user);
+  const other = await openReplica({ storage: lmdbStorage(join(directory, `copy-${user}`)), kinds });
+  await other.restore({ backup: site.db.backup(), discardLocalChanges: true });
+  site.restartRoute(other);
+  await measure("another server, and one change that the client has missed", false, false);
+  site.restartRoute();
+  await other.close();
   await client.close();
   return rows;
 };
