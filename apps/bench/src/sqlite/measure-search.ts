@@ -40,7 +40,7 @@ export const measureSearch = async (sqliteFolder: string, entries: number): Prom
     ["The fifth most common word, first 20", words[4], 20],
   ] as const) {
     const inReplica = (replica: Catalogue) => async () => {
-      const found = [];
+      const found: unknown[] = [];
       let after: string | undefined;
       do {
         const page = await replica.kinds.article.query({ search, limit: limit && limit - found.length, after });

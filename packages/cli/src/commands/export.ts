@@ -2,7 +2,7 @@ import type { Command } from "@commander-js/extra-typings";
 import type { StatusJson } from "@concordat/http-api/json";
 import { entryLines, filterParameter } from "@concordat/http-api/json";
 import { tableOf } from "@concordat/import";
-import { type Replica } from "@concordat/replica";
+import type { Replica } from "@concordat/replica";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
