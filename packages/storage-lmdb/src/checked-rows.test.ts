@@ -43,6 +43,22 @@ describe.each([
     await expect(scan(store, range)).rejects.toMatchObject(DAMAGED);
   });
 
+  it("checks the keys if the values are not needed", async () => {
+    const { database, store } = await opened(format);
+    const snapshot = await store.snapshot();
+    const keys: string[] = [];
+    const visit = () =>
+      snapshot.visit?.(
+        range,
+        { rowsMax: 100, bytesMax: 1e6, keysOnly: true },
+        (key) => keys.push(`${Buffer.from(key)}`) > 0,
+      );
+    await visit();
+    expect(keys).toEqual((await scan(store, range)).map((line) => line.split("=")[0]));
+    database.replace("order 00012", "z");
+    await expect(visit()).rejects.toMatchObject(DAMAGED);
+  });
+
   it("does not end at a damaged key beyond the range", async () => {
     const { database, store } = await opened(format);
     database.replace("order 00012", reverse ? "a" : "z");
