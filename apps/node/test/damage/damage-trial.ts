@@ -31,10 +31,10 @@ export interface TrialPlan {
 const STARTS_MAX = 3;
 
 /** Replication is polled instead of timed, so that a busy machine gets longer. */
-const POLL_MS = 15;
+const POLL_MS = 40;
 const POLLS_MAX = 600;
 /** The number of polls for a node that may be unable to replicate. */
-const POLLS_MIN = 30;
+const POLLS_MIN = 12;
 
 const ORDERS_OF_C1 = Object.fromEntries(Object.entries(EVERYTHING).filter(([, { customer }]) => customer === "c1"));
 

@@ -67,7 +67,8 @@ export class NodeProcess {
 
   #start() {
     const child = fork(new URL("campaign-node.mjs", import.meta.url), this.ports.map(String), {
-      execArgv: [],
+      // Parallel garbage collection would only add CPU time.
+      execArgv: ["--single-threaded-gc"],
       serialization: "advanced",
       stdio: ["ignore", "ignore", "pipe", "ipc"],
     });
