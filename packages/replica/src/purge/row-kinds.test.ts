@@ -22,6 +22,7 @@ const DAY_MS = 86_400_000;
  * may remain two months after a busy replica has lost its partners.
  */
 const ROW_KINDS: Readonly<Record<string, { readonly goesWith: string; readonly leftMax: number }>> = {
+  A: { goesWith: "nothing: a file with checksums has one row, and one more for every 64 servers", leftMax: 2 },
   a: {
     goesWith: "newer ones, beyond a thousand",
     leftMax: 3,
@@ -137,7 +138,8 @@ test("the rows of every key space are eventually removed or bounded in number", 
   await a.replica.delete(gone);
 
   const full = await countsOf(a);
-  expect(Object.keys(full).sort()).toEqual(Object.keys(ROW_KINDS).sort());
+  // The memory storage has no checksums, and therefore no spare rows.
+  expect(["A", ...Object.keys(full)].sort()).toEqual(Object.keys(ROW_KINDS).sort());
 
   for (const uuid of [counted, ...others]) await a.replica.delete(uuid);
   for (let month = 0; month < 2; month += 1) {
