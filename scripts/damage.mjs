@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { install } from "./lib/build.mjs";
 import { pnpm } from "./lib/pnpm.mjs";
 
 /**
@@ -14,6 +15,6 @@ const { values } = parseArgs({
 });
 for (const [name, value] of Object.entries(values)) process.env[`CONCORDAT_DAMAGE_${name.toUpperCase()}`] = value;
 
-pnpm("install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn");
+install();
 pnpm("exec", "turbo", "run", "build", "--filter=@concordat/node", "--output-logs=errors-only");
 pnpm("--filter", "@concordat/node", "exec", "vitest", "run", "--retry=0", "test/damage/campaign");

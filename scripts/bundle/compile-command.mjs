@@ -38,6 +38,7 @@ const run = (...words) => {
 // pnpm sets TMPDIR to a directory inside the package, whose path is too long for the node's socket.
 const directory = mkdtempSync(join(process.platform === "win32" ? tmpdir() : "/tmp", "concordat-build-"));
 process.chdir(directory);
+process.env.CONCORDAT_TEST_MARKERS = directory;
 writeFileSync("server.toml", 'db_path = "./data"\n');
 // Write the cache on exit, because the server exits the process itself.
 process.on("exit", () => {

@@ -29,7 +29,7 @@ const startMachines = async (): Promise<Machines> => {
   return { victim, partner, ports };
 };
 
-it("contains random damage to a node's files", { timeout: 240_000 + 30_000 * TRIALS }, async () => {
+it("contains random damage to a node's files", { timeout: Math.max(600_000, 10_000 * TRIALS) }, async () => {
   const base = await (IS_RELEASED
     ? unpackProgram(LAST_RELEASE_WITHOUT_CHECKSUMS)
     : mkdtemp(join(tmpdir(), "concordat-damage-")));
