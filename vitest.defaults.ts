@@ -6,8 +6,11 @@ import { sourceAliases } from "./scripts/bundle/workspace-sources.mjs";
  */
 const LATE_COMPILATION = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
 
-/** Timeouts exist only to detect hung tests. A busy machine can take ten times as long as an idle one. */
-export const HANG_TIMEOUT_MS = 300_000;
+/**
+ * Timeouts exist only to detect hung tests. A busy machine can take ten times as long as an idle one, and some tests of
+ * the slower tiers need a minute.
+ */
+export const HANG_TIMEOUT_MS = process.env.CONCORDAT_TEST_BUILT === "true" ? 600_000 : 300_000;
 
 /**
  * Returns the timeout for a test whose length is chosen with an environment variable. `size` is the variable's value.

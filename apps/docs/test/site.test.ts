@@ -10,7 +10,7 @@ const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
 const SITE = join(PACKAGE, "dist/site");
 
 /** The build takes two minutes of CPU time, while other tests are running. */
-const BUILD_TIMEOUT_MS = 600_000;
+const BUILD_TIMEOUT_MS = 900_000;
 
 let files: string[] = [];
 const read = (file: string): string => readFileSync(join(SITE, file), "utf8");

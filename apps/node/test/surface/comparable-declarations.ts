@@ -41,13 +41,26 @@ export type KnownMembers = ReadonlyMap<string, ReadonlySet<string>>;
  * The types that applications receive and pass back but never construct. These types may gain required members, whereas
  * a type that applications construct may only gain optional members.
  */
-export const MADE_BY_LIBRARIES = ["Replica", "Transaction", "Identity", "Certificate", "DeclaredKind", "RowSearch"];
+export const MADE_BY_LIBRARIES = [
+  "Replica",
+  "Transaction",
+  "Identity",
+  "Certificate",
+  "DeclaredKind",
+  "RowSearch",
+  "RowKey",
+  "SentRows",
+  "Database",
+];
 
 /**
  * The types that are compared by name. The compiler cannot compare two copies of `TotalsRow`, because its keys are
  * computed from type parameters. `totals-program.ts` uses that type instead.
  */
 const COMPARED_BY_NAME = [...MADE_BY_LIBRARIES, "TotalsRow"];
+
+/** The exported lists that grow with a protocol. */
+const GROWING_LISTS = [".FEATURES", ".REJECTION_CODES"];
 
 /** The exported limits that have been raised since a release. */
 const RAISED_LIMITS = [".MEMBERS_MAX", ".STATEMENTS_MAX"];
@@ -86,7 +99,7 @@ export class ComparableDeclarations {
    * Returns the declarations in a form that the compiler can compare with a release:
    *
    * - New members of unions and constants are removed, because unions may grow and a constant's keys may form a union.
-   * - New features are removed from `FEATURES`, which grows with the protocol.
+   * - New items are removed from the lists in `GROWING_LISTS`.
    * - A limit in `RAISED_LIMITS` becomes a `number`.
    * - The title of a problem becomes a `string`, because it is a message for people.
    * - Methods become properties, so that their parameters are checked contravariantly.
@@ -103,7 +116,7 @@ export class ComparableDeclarations {
       }
       for (const member of constantMembers(node))
         if (released.get(place)?.has(keyOf(member)) === false) edits.push({ ...member.span, text: "" });
-      if (node.type === "TsTupleType" && place === ".FEATURES") {
+      if (node.type === "TsTupleType" && GROWING_LISTS.includes(place)) {
         const features = node.elemTypes?.map((one) => this.#textOf(one)) ?? [];
         const kept = features.filter((feature) => released.get(`${place}[]`)?.has(feature) ?? true);
         edits.push({ ...node.span, text: `[${kept.join(", ")}]` });
