@@ -1,9 +1,9 @@
 import type { Value } from "@concordat/crdt";
 import type { EntryKind } from "../api/entry-kinds.js";
 import type { Constraints } from "../database/constraint-index.js";
-import { hasOneValue } from "../query/candidates.js";
 import { metaOperand } from "../query/entry-meta.js";
 import { type ParsedCondition, type ParsedWhere, soughtValues, uuidTest } from "../query/parsed-where.js";
+import { hasOneValue } from "../query/single-values.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import type { FilterComparison, FilterCondition } from "./filter-condition.js";
 import { timeOperand } from "./filter-predicate.js";

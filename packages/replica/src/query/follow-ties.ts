@@ -4,7 +4,6 @@ import { decodedExactly, orderedEnd } from "../constraint/ordered-value.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { actualValue } from "../view/kind-view.js";
 import { matchesAmong, READ_TOGETHER, sortedAmong } from "./candidate-matches.js";
-import { hasOneValue } from "./candidates.js";
 import { type Match, type MatchPage, NO_MATCHES, pageOfMatches } from "./match-page.js";
 import { conditionOn, meets, sortableTest, sortValue } from "./matching.js";
 import { isMissing, MISSING, type OrderPosition } from "./order-position.js";
@@ -13,6 +12,7 @@ import type { ParsedQuery } from "./parsed-query.js";
 import type { ParsedTest, ParsedWhere } from "./parsed-where.js";
 import type { FollowPlan } from "./plan-query.js";
 import type { QueryContext } from "./query-context.js";
+import { hasOneValue } from "./single-values.js";
 
 type RunQuery = (query: ParsedQuery) => Promise<MatchPage>;
 
