@@ -1,21 +1,32 @@
-import { AbortScope } from "@concordat/replica/portable";
+import { AbortScope, onAbort } from "@concordat/replica/portable";
 import { browser } from "./browser.js";
 
 /**
  * Implements `ClientStore.lock` with a Web Lock. A browser may freeze a background tab while it holds the lock, so a
  * visible tab steals the lock after waiting for `patienceMs`. Where Web Locks are not available, every tab proceeds
  * without a lock.
+ *
+ * @param suspension releases the lock, or ends the wait for it.
  */
-export const webLock = (name: string, patienceMs: number, signal: AbortSignal): Promise<() => void> => {
+export const webLock = (
+  name: string,
+  patienceMs: number,
+  signal: AbortSignal,
+  suspension: AbortSignal,
+): Promise<() => void> => {
   const locks = browser.navigator?.locks;
   if (locks === undefined) return Promise.resolve(() => undefined);
   return new Promise((resolve) => {
-    const waiting = new AbortScope([signal]);
+    const waiting = new AbortScope([signal, suspension]);
     let isStealing = false;
     const grant = (release: () => void): void => {
       clearInterval(timer);
       waiting.release();
-      resolve(release);
+      const stopListening = onAbort(suspension, release);
+      resolve(() => {
+        stopListening();
+        release();
+      });
     };
     const hold = (): Promise<void> => new Promise((release) => grant(release));
     const goAhead = (): void => grant(() => undefined);

@@ -219,7 +219,7 @@ export class ClientHistory {
       expect([accounts.entries.length, balance], "half a transaction").toEqual([24, 0]);
       const votes = tallies.entries.find(({ uuid }) => uuid === member.tally)?.attributes.votes ?? 0;
       expect(member.sign * votes, "counted twice").toBeLessThanOrEqual(markers.entries.length);
-      const known = [...markers.entries, ...rejected.map(({ writes }) => writes[0])].map((one) => one?.uuid);
+      const known = [...markers.entries, ...rejected.flatMap(({ writes }) => writes)].map((one) => one?.uuid);
       expect(
         member.recent.filter((marker) => !known.includes(marker)),
         "flicker",
@@ -309,7 +309,8 @@ export class ClientHistory {
   }
 
   #noteRejections({ rejected, tabs }: Member): void {
-    for (const one of tabs.flatMap((tab) => tab.status().rejected)) rejected.set(one.writes[0]?.uuid as Uuid, one);
+    for (const one of tabs.flatMap((tab) => tab.status().rejected))
+      for (const { uuid } of one.writes) rejected.set(uuid, one);
   }
 
   async #checkCounts(member: Member, { db }: TestNode): Promise<void> {
