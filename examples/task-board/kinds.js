@@ -5,6 +5,7 @@ export const kinds = defineKinds({
   task: {
     area: { type: "string", required: true, index: true },
     title: { type: "string", required: true },
+    notes: { type: "string", default: "" },
     status: { type: "string", default: "todo" },
     author: { type: "string", required: true },
     addedAt: { type: "date", required: true },

@@ -1,4 +1,4 @@
-import { useLiveQuery } from "concordat/client/react";
+import { useDraft, useLiveQuery } from "concordat/client/react";
 import { useState } from "react";
 import { Indicator, Rejections } from "./status.jsx";
 
@@ -57,7 +57,7 @@ export const Board = ({ db, account, onLogOut, onLogInAgain }) => {
                   {heading} <span>{entries.length}</span>
                 </h2>
                 {entries.map((entry) => (
-                  <Card key={entry.uuid} task={db.kinds.task} entry={entry} report={report} />
+                  <Card key={entry.uuid} db={db} entry={entry} report={report} />
                 ))}
               </section>
             );
@@ -68,12 +68,25 @@ export const Board = ({ db, account, onLogOut, onLogInAgain }) => {
   );
 };
 
-const Card = ({ task, entry: { uuid, attributes }, report }) => {
+const Card = ({ db, entry, report }) => {
+  const { task } = db.kinds;
+  const { uuid, attributes } = entry;
   const { author, status, title, votes } = attributes;
+  const draft = useDraft(db, "task", entry);
+  // Every keystroke is saved. If somebody else has changed the same field, the list of rejections asks the user.
+  const field = (name) => ({
+    value: draft.values[name],
+    "aria-invalid": draft.rejected.some(({ writes }) => writes.some(({ changes }) => name in changes)),
+    onChange: (event) => {
+      draft.set({ [name]: event.target.value });
+      report(draft.save());
+    },
+  });
   const modify = (changes) => report(task.modify(uuid, changes));
   return (
     <article aria-label={title}>
-      <h3>{title}</h3>
+      <input aria-label="Title" {...field("title")} />
+      <textarea aria-label="Notes" placeholder="Add notes" rows={1} {...field("notes")} />
       <p>Added by {author}</p>
       <footer>
         <button type="button" title="Vote" onClick={() => modify({ votes: { increment: 1 } })}>

@@ -1,11 +1,11 @@
 import { useState } from "react";
+import { startSession } from "./session.js";
 
 export const Login = ({ onLogin }) => {
   const [error, setError] = useState();
   const submit = async (event) => {
     event.preventDefault();
-    const body = JSON.stringify(Object.fromEntries(new FormData(event.target)));
-    const response = await fetch("/session", { method: "POST", body }).catch(() => undefined);
+    const response = await startSession(Object.fromEntries(new FormData(event.target))).catch(() => undefined);
     if (response?.ok) onLogin(await response.json());
     else setError(response ? "The name or the password is wrong." : "You need a connection to log in.");
   };

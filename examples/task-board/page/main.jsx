@@ -3,6 +3,7 @@ import { createRoot } from "react-dom/client";
 import { kinds } from "../kinds.js";
 import { Board } from "./board.jsx";
 import { Login } from "./login.jsx";
+import { endSession } from "./session.js";
 
 const root = createRoot(document.getElementById("root"));
 
@@ -21,8 +22,8 @@ const showBoard = async (account) => {
   const logOut = async () => {
     const { unsent, rejected } = db.status();
     if (unsent + rejected.length > 0 && !confirm("Some changes are not saved on the server. Discard them?")) return;
-    await fetch("/session", { method: "DELETE" });
     await db.close({ erase: true, discardUnsent: true });
+    endSession();
     showLogin();
   };
   root.render(<Board db={db} account={account} onLogOut={logOut} onLogInAgain={logInAgain} />);

@@ -18,12 +18,20 @@ export const Indicator = ({ status: { hasData, problem, unsent }, onLogInAgain }
   );
 };
 
+/** Keeps the last write to each field, because every keystroke is a write. */
+const latestOf = (writes) => [
+  ...new Map(writes.map((write) => [`${write.op} ${write.uuid} ${Object.keys(write.changes)}`, write])).values(),
+];
+
 export const Rejections = ({ db, rejected, report }) => {
   const tasks = useLiveQuery(() => db.kinds.task.live(), [db]);
   const describe = ({ op, uuid, changes }) => {
-    const title = changes.title ?? tasks?.entries.find((entry) => entry.uuid === uuid)?.attributes.title;
+    const current = tasks?.entries.find((entry) => entry.uuid === uuid)?.attributes;
+    const title = current?.title ?? changes.title;
     const task = title ? `“${title}”` : "a task";
     if (op !== "modify") return `${op === "create" ? "Adding" : "Deleting"} ${task}`;
+    if ("title" in changes) return `Renaming ${task} to “${changes.title}”`;
+    if ("notes" in changes) return `Changing the notes of ${task} from “${current?.notes ?? ""}” to “${changes.notes}”`;
     return changes.votes ? `Voting for ${task}` : `Moving ${task}`;
   };
   if (rejected.length === 0) return null;
@@ -34,7 +42,7 @@ export const Rejections = ({ db, rejected, report }) => {
         {rejected.map(({ id, mayHaveBeenApplied, message, writes }) => (
           <li key={id}>
             <p>
-              <strong>{writes.map(describe).join(", ")}.</strong> {message}
+              <strong>{latestOf(writes).map(describe).join(", ")}.</strong> {message}
               {mayHaveBeenApplied && " An earlier attempt may have been saved."}
             </p>
             <button type="button" onClick={() => report(db.retry(id))}>

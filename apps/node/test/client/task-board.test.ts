@@ -58,23 +58,26 @@ it.runIf(hasChromium)("the task board syncs two users, works offline, and lists 
 
   await cardOf(bob).getByTitle("Vote").click();
   await cardOf(bob).getByLabel("Status").selectOption("done");
-  await bob.getByRole("region", { name: "Done" }).getByText("Sketch").waitFor();
+  await bob.getByRole("region", { name: "Done" }).getByLabel("Sketch").waitFor();
   await bob.getByText("Up to date").waitFor();
   await ann.context().setOffline(false);
   await ann.getByText("Somebody else has changed the same value.").waitFor();
-  await bob.getByText("Print the posters").waitFor();
+  await bob.getByLabel("Print the posters").waitFor();
   for (const page of [ann, bob]) await cardOf(page).getByText("▲ 5").waitFor();
   await photograph(ann, "task-board");
   await ann.getByRole("button", { name: "Try again" }).click();
-  await bob.getByRole("region", { name: "In progress" }).getByText("Sketch").waitFor();
+  await bob.getByRole("region", { name: "In progress" }).getByLabel("Sketch").waitFor();
 
   await cardOf(bob).getByRole("button", { name: "Delete" }).click();
   await bob.getByText("You are not allowed to make this change.").waitFor();
   await bob.getByRole("button", { name: "Support" }).click();
-  await bob.getByText("Answer the open tickets").waitFor();
+  await bob.getByLabel("Answer the open tickets").waitFor();
   await photograph(bob, "task-board-phone");
   expect(await cardOf(bob).count()).toBe(0);
 
+  await ann.context().setOffline(true);
   await ann.getByRole("button", { name: "Log out" }).click();
   await ann.getByLabel("Password").waitFor();
+  await ann.context().setOffline(false);
+  await expect.poll(() => ann.context().cookies()).toEqual([]);
 });
