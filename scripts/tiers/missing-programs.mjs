@@ -6,7 +6,13 @@ import { findChromium } from "../chromium.mjs";
 const PROGRAMS = {
   quick: {},
   integration: { openssl: "openssl", curl: "curl", jq: "jq", script: "bsdutils", sqlite3: "sqlite3" },
-  browser: { chromium: "chromium", "firefox-esr": "firefox-esr" },
+  browser: {
+    chromium: "chromium",
+    "firefox-esr": "firefox-esr",
+    WebKitWebDriver: "webkit2gtk-driver",
+    "xvfb-run": "xvfb",
+    xauth: "xauth",
+  },
   postgres: { initdb: "postgresql", pgbouncer: "pgbouncer", patroni: "patroni python3-etcd", etcd: "etcd-server" },
   system: {
     caddy: "caddy",

@@ -10,6 +10,7 @@ import { memoryStorage } from "@concordat/storage";
 import { createSync } from "@concordat/sync";
 import { type HttpBindings, serve } from "@hono/node-server";
 import { expect } from "vitest";
+import { bundleForm } from "./form-page.js";
 
 const area = { type: "string", index: true } as const;
 
@@ -46,6 +47,8 @@ export interface Line {
   session: string;
   /** Decides whether to drop the response to a request that contains writes. */
   losesResponse?: (() => boolean) | undefined;
+  /** The address to which the device's requests are redirected. */
+  redirect?: string | undefined;
   readonly heard: string[];
   readonly open: Set<() => void>;
 }
@@ -62,6 +65,7 @@ export class SyncSite {
   readonly lines = new Map<string, Line>();
   /** The size limits for each chunk of a pull. */
   readonly chunk = { entriesMax: 1_000, bytesMax: 1_000_000 };
+  readonly #pages = new Map<string, string>();
   #server: Server | undefined;
 
   async start(): Promise<void> {
@@ -110,6 +114,13 @@ export class SyncSite {
     return [url, line];
   }
 
+  /** Adds a page that runs a module script, and returns its path. */
+  addPage(script: string): string {
+    const path = `/${randomUUID()}`;
+    this.#pages.set(path, `<!doctype html><p>Tasks</p><script type="module">${script}</script>`);
+    return path;
+  }
+
   async #openNode(): Promise<SiteNode> {
     const db = await openReplica({ storage: memoryStorage(), kinds, chunk: this.chunk });
     const sync = createSync(db, {
@@ -130,7 +141,11 @@ export class SyncSite {
       return new Response(await readFile(new URL(`.${pathname}`, BUNDLE)), {
         headers: { "content-type": "text/javascript" },
       });
-    if (line === undefined) return new Response("<!doctype html>", { headers: { "content-type": "text/html" } });
+    if (pathname === "/form.js")
+      return new Response(await bundleForm(), { headers: { "content-type": "text/javascript" } });
+    if (line?.redirect) return new Response(null, { status: 307, headers: { location: line.redirect } });
+    if (line === undefined)
+      return new Response(this.#pages.get(pathname) ?? "<!doctype html>", { headers: { "content-type": "text/html" } });
     // A browser silently repeats a request whose connection was reset, so simulate a failure with a 502 response
     // instead.
     const failure = new Response(null, { status: 502 });
@@ -155,7 +170,7 @@ const channelTo = ({ db }: SiteNode) => {
   return near;
 };
 
-/** The methods that the Chromium and Firefox drivers have in common. */
+/** The methods that the browsers' drivers have in common. */
 export interface TestPage {
   evaluate(expression: string): Promise<unknown>;
   goto(url: string): Promise<unknown>;
@@ -179,10 +194,14 @@ export class Tab {
     return `concordat ${JSON.stringify([this.url, this.user])}`;
   }
 
+  /** The source code of the options for `openClient`. */
+  get options(): string {
+    return JSON.stringify({ url: this.url, user: this.user, kinds });
+  }
+
   async open(): Promise<this> {
-    const options = JSON.stringify({ url: this.url, user: this.user, kinds });
     await this.page.evaluate(`import("/index.js").then(async ({ openClient }) => {
-      (globalThis.clients ??= {})[${JSON.stringify(this.url)}] = await openClient(${options});
+      (globalThis.clients ??= {})[${JSON.stringify(this.url)}] = await openClient(${this.options});
     })`);
     return this;
   }
@@ -197,6 +216,11 @@ export class Tab {
     return this.page.evaluate(
       `(${work})(clients[${JSON.stringify(this.url)}], ${JSON.stringify(given)})`,
     ) as Promise<T>;
+  }
+
+  /** Calls a function that the form in `form-page.ts` exports. */
+  form(name: "show" | "read" | "type", ...given: unknown[]): Promise<unknown> {
+    return this.page.evaluate(`import("/form.js").then((form) => form.${name}(...${JSON.stringify(given)}))`);
   }
 
   read(uuid: Uuid) {
