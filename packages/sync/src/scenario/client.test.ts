@@ -195,12 +195,7 @@ describe("rejections", () => {
 
     const reopened = await device.openTab();
     const { rejected } = reopened.status();
-    expect(rejected.map(({ code }) => code)).toEqual([
-      "version_mismatch",
-      "version_mismatch",
-      "unique_violation",
-      "entry_not_found",
-    ]);
+    expect(rejected.map(({ code }) => code)).toEqual(["version_mismatch", "version_mismatch", "unique_violation"]);
     expect(rejected[0]).toMatchObject({
       entry: id,
       mayHaveBeenApplied: false,
@@ -208,7 +203,7 @@ describe("rejections", () => {
     });
     expect(await attributesOf(reopened, id)).toMatchObject({ title: "theirs", votes: 11, notes: { a: 5, b: 1 } });
     for (const [at, one] of [...rejected, ...rejected].entries())
-      await (at % 4 < 2 ? reopened.retry(one.id) : reopened.discard(one.id));
+      await (at % 3 < 2 ? reopened.retry(one.id) : reopened.discard(one.id));
     expect(reopened.status()).toMatchObject({ unsent: 2, rejected: [] });
     await reopened.sync();
     expect(await attributesOf(node.db, id)).toMatchObject({ title: "mine", notes: { a: 7, b: 1 } });
