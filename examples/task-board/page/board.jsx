@@ -85,7 +85,7 @@ const Card = ({ db, entry, report }) => {
   const modify = (changes) => report(task.modify(uuid, changes));
   return (
     <article aria-label={title}>
-      <input aria-label="Title" {...field("title")} />
+      <input className="title" aria-label="Title" {...field("title")} />
       <textarea aria-label="Notes" placeholder="Add notes" rows={1} {...field("notes")} />
       <p>Added by {author}</p>
       <footer>
