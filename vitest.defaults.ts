@@ -25,7 +25,6 @@ export const TEST_DEFAULTS = {
   // Sibling packages are imported from source, so a change can be tested without a build. The slower tiers build every
   // package anyway. They import those builds, which run faster and are what users install.
   alias: process.env.CONCORDAT_TEST_BUILT === "true" ? [] : sourceAliases,
-  experimental: { fsModuleCache: true, fsModuleCachePath: "node_modules/.cache/vitest" },
   execArgv: LATE_COMPILATION,
   testTimeout: HANG_TIMEOUT_MS,
   hookTimeout: HANG_TIMEOUT_MS,

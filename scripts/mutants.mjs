@@ -47,8 +47,6 @@ const failureWith = async ({ suite, test, file, find, replace }) => {
       testNamePattern: `${test}$`,
       env,
       maxWorkers: 1,
-      // A cached module would hide the mutant, or outlive it.
-      experimental: { fsModuleCache: false },
     },
     { logLevel: "silent", plugins: [mistake] },
   );
