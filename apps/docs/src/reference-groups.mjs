@@ -18,7 +18,18 @@ export const REPLICA_MEMBERS = {
     ...["setPartners", "addPartner", "pausePartner", "resumePartner", "reconnectPartner", "pullNow"],
     ...["attach", "accept", "pullFrom"],
   ],
-  Maintenance: ["backup", "restore", "refresh", "compact", "purge", "renewServerUuid", "raiseServerLimit", "close"],
+  Maintenance: [
+    "backup",
+    "restore",
+    "refresh",
+    "compact",
+    "purge",
+    "renewServerUuid",
+    "raiseServerLimit",
+    "enableChecksums",
+    "acknowledgeLoss",
+    "close",
+  ],
 };
 
 export const DEPRECATED = "Deprecated";
