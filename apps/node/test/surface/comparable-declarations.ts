@@ -51,6 +51,7 @@ export const MADE_BY_LIBRARIES = [
   "RowKey",
   "SentRows",
   "Database",
+  "Constraints",
 ];
 
 /**

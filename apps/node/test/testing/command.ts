@@ -130,7 +130,9 @@ export interface RunningCommand {
 /** Returns the environment without the developer's own settings. */
 export const cleanEnvironment = (more: Readonly<Record<string, string>> = {}): NodeJS.ProcessEnv => ({
   ...Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^(CONCORDAT_(?!TEST_MARKERS$)|NO_COLOR$|NODE_OPTIONS$)/.test(name)),
+    Object.entries(process.env).filter(
+      ([name]) => !/^(CONCORDAT_(?!TEST_MARKERS$)|NO_COLOR$|NODE_OPTIONS$)/.test(name),
+    ),
   ),
   ...more,
 });
