@@ -469,20 +469,26 @@ describe("records", () => {
   });
 });
 
-it("a late write to a deleted entry appears neither in the past nor in a revert of the recreated entry", async () => {
-  const [a, b] = await historyNodes(2);
-  const uuid = await a.replica.create({ title: "Tea" });
-  await heal([a, b]);
-  await a.replica.delete(uuid);
-  await a.replica.create({ title: "Coffee" }, { uuid, again: true });
-  b.clock.advance(1_000);
-  await b.replica.modify(uuid, { title: "Green tea" });
-  await heal([a, b]);
-  expect((await a.replica.get(uuid))?.attributes).toEqual({ title: "Coffee" });
+// The server UUIDs break the tie, so each node takes both roles.
+it.each([0, 1])(
+  "reads and reverts ignore a write to a deleted entry in the microsecond of its recreation (%i)",
+  async (role) => {
+    const [first, second] = await historyNodes(2);
+    const [a, b] = role === 0 ? [first, second] : [second, first];
+    const uuid = await a.replica.create({ title: "Tea" });
+    await heal([a, b]);
+    await a.replica.delete(uuid);
+    a.clock.advance(1_000);
+    b.clock.micros = a.clock.micros;
+    await a.replica.create({ title: "Coffee" }, { uuid, again: true });
+    await b.replica.modify(uuid, { title: "Green tea" });
+    await heal([a, b]);
+    expect((await a.replica.get(uuid))?.attributes).toEqual({ title: "Coffee" });
 
-  const at = await a.replica.announce();
-  await writeAs(a, "job", (tx) => tx.modify(uuid, { title: "Wrong" }));
-  expect.soft((await a.replica.get(uuid, { at }))?.attributes).toEqual({ title: "Coffee" });
-  await a.replica.revert({ by: "app job" });
-  expect((await a.replica.get(uuid))?.attributes).toEqual({ title: "Coffee" });
-});
+    const at = await a.replica.announce();
+    await writeAs(a, "job", (tx) => tx.modify(uuid, { title: "Wrong" }));
+    expect.soft((await a.replica.get(uuid, { at }))?.attributes).toEqual({ title: "Coffee" });
+    await a.replica.revert({ by: "app job" });
+    expect((await a.replica.get(uuid))?.attributes).toEqual({ title: "Coffee" });
+  },
+);
