@@ -42,7 +42,9 @@ export const testReactNative = async ({ directory, tarball }) => {
   await node.run(pathOf("../../node_modules/typescript/bin/tsc"), ...options, "typed.ts");
   await node.run("check-sqlite.mjs");
 
-  await node.run("bundle.mjs");
+  // Applications use `hermes-stable`. The profile `default` also rewrites the syntax that the older VM lacks. Each needs
+  // its own process, because a second build keeps the Babel configuration of the first.
+  for (const profile of ["hermes-stable", "default"]) await node.run("bundle.mjs", profile);
   const hermesc = new Runtime(directory, [join(directory, "node_modules/hermes-compiler/hermesc/linux64-bin/hermesc")]);
   await hermesc.run("-w", "-emit-binary", "-out", "app.hbc", "hermes-stable.js");
   await node.run("sync-in-hermes.mjs");

@@ -1,4 +1,4 @@
-// Bundles the application with Metro and React Native's Babel preset, once for each of the preset's profiles.
+// Bundles the application with Metro and React Native's Babel preset. Usage: node bundle.mjs PROFILE
 import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
@@ -16,14 +16,12 @@ const config = await Metro.loadConfig(
   },
 );
 
-// Applications use `hermes-stable`. The profile `default` also rewrites the syntax that the older VM lacks.
-for (const profile of ["hermes-stable", "default"]) {
-  const options = {
-    entry: "app.mjs",
-    platform: "android",
-    dev: false,
-    minify: false,
-    unstable_transformProfile: profile,
-  };
-  writeFileSync(`${profile}.js`, (await Metro.runBuild(config, options)).code);
-}
+const [profile] = process.argv.slice(2);
+const options = {
+  entry: "app.mjs",
+  platform: "android",
+  dev: false,
+  minify: false,
+  unstable_transformProfile: profile,
+};
+writeFileSync(`${profile}.js`, (await Metro.runBuild(config, options)).code);
