@@ -31,7 +31,9 @@ database.unknownMethod();
 
 const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 
-/** Tests the client with React Native's tools, and the SQLite adapter on real SQLite. No phone or emulator is involved. */
+/**
+ * Tests the client with React Native's tools, and the SQLite adapter on real SQLite. No phone or emulator is involved.
+ */
 export const testReactNative = async ({ directory, tarball }) => {
   await install(directory, "--legacy-peer-deps", tarball, ...PACKAGES);
   cpSync(pathOf("react-native"), directory, { recursive: true });

@@ -62,7 +62,9 @@ for (let isComplete = false; !isComplete; ) {
   isComplete = more === undefined;
 }
 
-/** A token for a write that never arrives. Once the node has marked it, a request with the token waits for replication. */
+/**
+ * A token for a write that never arrives. Once the node has marked it, a request with the token waits for replication.
+ */
 const { token } = await (
   await sync(requestOf({ token: Buffer.alloc(24, 1).toString("base64url"), pageBytes: 0 }))
 ).json();

@@ -11,7 +11,9 @@ import {
   storedRejection,
 } from "./stored-rows.js";
 
-/** Returns the row updates that add the rescued transactions to a store. The result is empty once the store has them. */
+/**
+ * Returns the row updates that add the rescued transactions to a store. The result is empty once the store has them.
+ */
 export type Rescue = (stored: Rows) => Rows;
 
 /**

@@ -133,7 +133,9 @@ const whyNotAttribute = (
   return why && dependsOnHealing && mayRepeat() ? whyNotWritten(shown, operations, claimed, mayRepeat) : why;
 };
 
-/** Checks that `modifiedAt` is no earlier than any write that the replica must have, even if the write was a removal. */
+/**
+ * Checks that `modifiedAt` is no earlier than any write that the replica must have, even if the write was a removal.
+ */
 const whyNotModifiedAt = ({ modifiedAt }: Entry, expected: Expected): string | undefined => {
   const { claimed, creations, history, uuid } = expected;
   const later = creations

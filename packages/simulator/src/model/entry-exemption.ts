@@ -18,7 +18,9 @@ export const entryExemption = (
   return untoldCopies > 0 ? "rewritten-entry" : undefined;
 };
 
-/** Returns whether a fork or a repeated timestamp correction may have duplicated writes to an entry, and counts that. */
+/**
+ * Returns whether a fork or a repeated timestamp correction may have duplicated writes to an entry, and counts that.
+ */
 export const mayRepeatWrites = ({ exemptions, forkedEntries, restamps }: History, uuid: string): boolean =>
   (forkedEntries.has(uuid) && exemptions.grant("forked-write", uuid)) ||
   (restamps.mayRepeat(uuid) && exemptions.grant("restamped-twice", uuid));

@@ -16,7 +16,9 @@ interface Member {
   readonly device: Device;
   readonly tabs: Client<Board>[];
   readonly tally: Uuid;
-  /** What each transaction adds to the tally. Of two totals with the same step the greater wins, so the sign matters. */
+  /**
+   * What each transaction adds to the tally. Of two totals with the same step the greater wins, so the sign matters.
+   */
   readonly sign: number;
   /** The markers that were made since the device last changed nodes. */
   readonly recent: Uuid[];
