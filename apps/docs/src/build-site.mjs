@@ -18,7 +18,7 @@ const { base = "/", source } = parseArgs({ options: { base: { type: "string" }, 
 
 rmSync(join(PACKAGE, "dist"), { recursive: true, force: true });
 cpSync(join(PACKAGE, "template"), pages, { recursive: true });
-// The front page ends with the first example of the README, which the tests run.
+// The front page shows the first example of the README, which the tests run.
 const [example] = /^```js$.*?^```$/ms.exec(readFileSync(join(ROOT, "README.md"), "utf8"));
 appendFileSync(join(pages, "index.md"), `${example}\n`);
 stagePages(pages, source);

@@ -50,6 +50,10 @@ it("every card on the front page is a link, and ends with a whole sentence", () 
   expect(cards.map(([, tag, details]) => [tag, details?.at(-1)])).toEqual(Array(6).fill(["a", "."]));
 });
 
+it("the front page shows the README's example", () => {
+  expect(read("index.html")).toMatch(/class="language-js.*openReplica/s);
+});
+
 it("diagrams are rendered", () => {
   for (const page of ["ARCHITECTURE.html", "getting-started/concepts.html"])
     expect(read(page)).toMatch(/<div class="diagram"><svg/);
