@@ -4,6 +4,7 @@ import { faultyStorage, memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { settled } from "../testing/event-loop.js";
 import { Gate } from "../testing/gate.js";
+import { gatedCommits } from "../testing/gated-commits.js";
 import {
   closeAll,
   createEntries,
@@ -71,6 +72,29 @@ describe("an interrupted refresh resumes where it stopped", () => {
     await refreshFrom(b, a, { over: counted() });
     expect(transferred).toBeLessThanOrEqual(ENTRIES + 4 * CHUNK);
     await expectConverged([a, b]);
+  });
+
+  test("a refresh keeps the chunks that were waiting for the disk when the connection broke", async () => {
+    const [storage, disk] = [gatedCommits(b.options.storage), new Gate()];
+    await restart(b, { storage });
+    storage.holdCommit(disk, 0);
+    const interrupted = refreshCutAfter(6);
+    await disk.reached;
+    await settled();
+    disk.open();
+    await interrupted;
+    await refreshFrom(b, a, { over: counted() });
+    expect(transferred).toBe(ENTRIES + CHUNK);
+    await expectConverged([a, b]);
+  });
+
+  test("the progress of a resumed refresh includes the earlier attempts", async () => {
+    await refreshCutAfter(6);
+    const reported: string[] = [];
+    await refreshFrom(b, a, {
+      onProgress: ({ entries, entriesEstimate }) => reported.push(`${entries} of ${entriesEstimate}`),
+    });
+    expect(reported).toEqual(["8 of 9", "9 of 9"]);
   });
 
   test("a resumed refresh includes the supplier's later changes and deletions", async () => {
