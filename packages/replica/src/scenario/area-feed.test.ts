@@ -14,6 +14,7 @@ import { admit, follow, give, rightsOf, shownAt } from "../testing/sites.js";
 import {
   closeAll,
   dial,
+  expectConverged,
   expectSound,
   refreshFrom,
   restart,
@@ -193,6 +194,21 @@ describe("a supplier with a slow disk", () => {
     await refreshFrom(s1, hq, { over: recording(s1, hq, chunks) });
     expect(chunks.findIndex(({ records }) => records.length > 0)).toBeGreaterThan(2);
     expect(await s1.replica.count()).toBe(600);
+  });
+
+  test("begins a copy in time for a consumer that cannot receive entries in parts", async () => {
+    const { disk, hq, s1: older } = await start();
+    await fill(hq, 2_600, "s2");
+    disk.pageMs = 5_000;
+    const askedAtMs = hq.clock.monotonicMs();
+    let silentMs = Number.POSITIVE_INFINITY;
+    const over = observed(withoutFeatures(dial(older, hq)), ({ type }) => {
+      if (type === "begin") silentMs = hq.clock.monotonicMs() - askedAtMs;
+    });
+    await refreshFrom(older, hq, { over });
+    expect(silentMs).toBeLessThan(30_000);
+    await older.replica.pullFrom(withoutFeatures(dial(older, hq)));
+    await expectConverged(nodes);
   });
 
   test("stops reading when the connection has ended", async () => {
