@@ -132,17 +132,23 @@ bench
       .argParser(Number)
       .conflicts(["rows", "vectorRows", "busyShare"]),
   )
+  .option(
+    "--cache <directory>",
+    "With --orders, keep the loaded orders in this directory, and reuse them in later runs.",
+  )
   .option("--rows <number>", "Add this many former writers to the version vector.", Number, 0)
   .option("--vector-rows <numbers>", "The sizes of the version vector to measure, or `none`.", "50000,365000,3650000")
   .option("--busy-share <fraction>", "The fraction of a CPU core that the hub gets on a busy machine.", Number, 0.5)
   .action(
     async ({
+      cache,
       orders,
       sites = orders === undefined ? "20,100,1000" : "100",
       rows,
       busyShare,
       vectorRows,
     }: {
+      readonly cache?: string;
       readonly orders?: number;
       readonly sites?: string;
       readonly rows: number;
@@ -151,7 +157,7 @@ bench
     }) => {
       if (orders !== undefined) {
         const { measureLargeHub } = await import("./fleet/measure-large-hub.js");
-        return measureLargeHub(orders, Number(sites), (line) => process.stdout.write(`${line}\n`));
+        return measureLargeHub({ orders, sites: Number(sites), cache }, (line) => process.stdout.write(`${line}\n`));
       }
       const { measureFleet } = await import("./fleet/measure-fleet.js");
       const { measureRows } = await import("./fleet/measure-rows.js");

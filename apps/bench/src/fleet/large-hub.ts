@@ -11,7 +11,7 @@ import { countedStorage } from "./counted-storage.js";
 
 const AREAS = 1_000;
 const PRODUCTS = 1_000;
-const ORDERS_PER_COMMIT = 5_000;
+const ORDERS_PER_COMMIT = 10_000;
 const FIRST_ORDER_MS = Date.UTC(2025, 0, 1);
 /** 1,000 shops with 150 orders a day each. */
 const ORDER_INTERVAL_MS = 576;
@@ -93,6 +93,8 @@ export const addOrders = async (count: number, firstShop: number): Promise<void>
       }
     });
 };
+
+export const countOrders = (): number => replica.status().totals.liveEntries - PRODUCTS;
 
 /** Moves some of the latest orders to an area that no site reads. */
 export const moveOrders = async (count: number): Promise<void> => {

@@ -1,55 +1,57 @@
 import { join } from "node:path";
 import { enrolSites } from "@concordat/cluster/testing";
-import { endSubjects, type Remote, startSubject } from "../subject/start-subject.js";
-import type { Subjects } from "../subject/subject-process.js";
+import { endSubjects, startSubject } from "../subject/start-subject.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 import { freePort } from "./fleet.js";
+import { costOf, numberText, type Print, startHub } from "./hub-process.js";
+import { loadHub } from "./load-hub.js";
 
 const FOREIGN_ORDERS = 9_000;
 const MOVED_ORDERS = 200;
 const SITES_MAX = 500;
 
-type Hub = Remote<Subjects["large-hub"]>;
-type Print = (line: string) => void;
+export interface LargeHubOptions {
+  readonly orders: number;
+  readonly sites: number;
+  /** A directory that keeps the loaded hub for later runs. Each run measures a copy. */
+  readonly cache: string | undefined;
+}
 
 /**
  * Measures a hub with `orders` orders in 1,000 areas and a heap of 1 GiB, and prints a Markdown table line by line. With
  * more than one site, it also measures a backup, the refresh of a second hub, and the sites' switch to that hub.
  */
-export const measureLargeHub = async (orders: number, sites: number, print: Print): Promise<void> => {
+export const measureLargeHub = async (options: LargeHubOptions, print: Print): Promise<void> => {
+  const { orders, sites } = options;
   if (!Number.isInteger(orders) || orders < 1)
     throw new RangeError(`--orders must be a positive integer, but got ${orders}.`);
   if (!Number.isInteger(sites) || sites < 1 || sites > SITES_MAX)
     throw new RangeError(`With --orders, --sites must be one number from 1 to ${SITES_MAX}.`);
   print(`| A hub with ${numberText(orders)} orders | Rows read | CPU time | Elapsed | Largest heap |`);
   print("| --- | ---: | ---: | ---: | ---: |");
-  await runJobs(orders, sites, print).finally(endSubjects);
+  await runJobs(options, print).finally(endSubjects);
 };
 
-const runJobs = async (orders: number, sites: number, print: Print): Promise<void> => {
+const runJobs = async ({ cache, orders, sites }: LargeHubOptions, print: Print): Promise<void> => {
   const base = temporaryDirectory("orders");
-  const [directory, origin] = [join(base, "hub"), `repl://127.0.0.1:${await freePort()}`];
+  const directory = join(base, "hub");
+  const { origin, product } = await loadHub(directory, orders, cache, print);
   const others = Array.from({ length: sites - 1 }, (_, at) => `shop-${at + 1}`).map((name) => ({
     name,
     directory: join(base, name),
   }));
   const shops = startSubject("shops");
-  let hub = startHub();
+  const hub = startHub();
   const measure = async (label: string, work: () => Promise<unknown>, subject = hub): Promise<void> =>
     print(`| ${label} | ${await costOf(subject, work)} |`);
 
-  await hub.open(directory, origin);
-  const product = await hub.seed();
   let price = 0;
   const changePrice = async (): Promise<void> => {
     price += 1;
     await hub.setPrice(product, price);
     await shops.showPrice(product, price);
   };
-  await measure("Load the orders", () => hub.addOrders(orders, 0));
-  await hub.close();
   await enrolSites(directory, others);
-  hub = startHub();
   await measure("Start", () => hub.open(directory, origin));
   const token = await hub.invite("shop-0");
   const copied = numberText(1_000 + Math.ceil(orders / 1_000));
@@ -90,20 +92,3 @@ const runJobs = async (orders: number, sites: number, print: Print): Promise<voi
   await hub.close();
   await measure(`Second hub: ${sites} sites switch to it`, () => shops.switchTo(secondOrigin), second);
 };
-
-const startHub = (): Hub => startSubject("large-hub", ["--max-old-space-size=1024"]);
-
-/** Returns the table cells for `work`. The rows and the CPU time include any background work that follows. */
-const costOf = async (hub: Hub, work: () => Promise<unknown>): Promise<string> => {
-  await hub.rest();
-  const before = await hub.sample();
-  const startedAtMs = performance.now();
-  await work();
-  const elapsedMs = performance.now() - startedAtMs;
-  await hub.rest();
-  const { heapBytes, processorMs, rows } = await hub.sample();
-  const times = [processorMs - before.processorMs, elapsedMs].map((ms) => `${(ms / 1_000).toFixed(2)} s`);
-  return [numberText(rows - before.rows), ...times, `${Math.round(heapBytes / 2 ** 20)} MiB`].join(" | ");
-};
-
-const numberText = (value: number): string => value.toLocaleString("en-US");

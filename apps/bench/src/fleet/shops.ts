@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises";
-import { serve } from "@concordat/cluster";
+import { type ReplicaMembers, serve } from "@concordat/cluster";
 import type { Uuid } from "@concordat/crdt";
 import { openReplica, type Replica } from "@concordat/replica";
 import { memoryStorage } from "@concordat/storage";
@@ -12,12 +12,14 @@ import { memoryStorage } from "@concordat/storage";
 const PATIENCE = { timeoutMs: 900_000 };
 
 const shops = new Map<string, Replica>();
+const memberships = new Map<string, ReplicaMembers>();
 
 /** Starts a shop. If no token is given, the shop's directory must have been prepared by `enrolSites`. */
 export const startShop = async (name: string, directory: string, token?: string): Promise<void> => {
   const replica = await openReplica({ storage: memoryStorage() });
   shops.set(name, replica);
   const { members } = await serve(replica, { directory });
+  memberships.set(name, members);
   if (token !== undefined) await members.join(token);
   await until(replica, `${name} has no copy.`, async () => replica.status().site !== undefined);
 };
@@ -51,11 +53,11 @@ export const showPrice = async (product: Uuid, price: number): Promise<void> => 
     );
 };
 
-/** Resolves when every shop has the full node at `origin` as a partner. */
+/** Resolves when every shop knows the member at `origin`. A shop links to that member only after its hub has failed. */
 export const learnOf = async (origin: string): Promise<void> => {
   for (const [name, replica] of shops)
     await until(replica, `${name} does not know ${origin}.`, async () =>
-      replica.status().partners.some((partner) => partner.origin === origin),
+      (memberships.get(name) as ReplicaMembers).list().some((member) => member.origin === origin),
     );
 };
 
