@@ -158,6 +158,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   "keep-loser": ["--keep", "loser"],
   restore: ["--restore"],
   "bring-back": ["--bring-back"],
+  discard: ["--discard"],
 };
 
 const MEANINGS: Readonly<Record<string, string>> = {
@@ -170,6 +171,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
 const WAITING_MEANINGS: Readonly<Record<string, string>> = {
   "keep-winner": "Reject the site's changes, on every node.",
   "keep-loser": "Accept the site's changes.",
+  discard: "Drop the site's changes, without storing their change IDs.",
 };
 
 const sideCells = (side: ConflictSideJson, names: ServerNames, entryNames: EntryNames): string[] => [

@@ -22,6 +22,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   "keep-loser": ["--keep", "loser"],
   restore: ["--restore"],
   "bring-back": ["--bring-back"],
+  discard: ["--discard"],
 };
 
 /** Returns the available resolutions. The list is empty if the conflict can be resolved only by editing the entries. */
@@ -146,8 +147,12 @@ const referenceOutcomes: Outcomes = ({ decision: { conflicts }, entries, schema 
 
 const waitingOutcomes: Outcomes = ({ decision: { conflicts } }) => {
   const changes = `the changes from ${senderOf(conflicts[0])}`;
+  const label = `Discard ${changes}`;
   return {
-    "keep-winner": { label: `Discard ${changes}`, meaning: "Undoes them on every node, including the site." },
+    // Rejecting a removed site's changes would store their change IDs, which may be forged.
+    ...(conflicts[0].resolutions.includes("discard")
+      ? { discard: { label, meaning: "Drops them from this node, and leaves the entries as they are." } }
+      : { "keep-winner": { label, meaning: "Undoes them on every node, including the site." } }),
     "keep-loser": { label: `Apply ${changes}`, meaning: "Replaces the current values on every node." },
   };
 };
