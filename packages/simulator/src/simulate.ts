@@ -3,6 +3,7 @@ import { SITE_SCHEMA, siteKinds } from "./model/site-schema.js";
 import { SiteWrites } from "./model/site-writes.js";
 import { boot } from "./run/boot.js";
 import { measureCorruptions } from "./run/corruptions.js";
+import { checkContainment } from "./run/faulty-site/check-containment.js";
 import { checkAll, expectAtRest } from "./run/final-checks.js";
 import { heal } from "./run/heal.js";
 import { checkHistory } from "./run/history-checks.js";
@@ -16,7 +17,7 @@ import { drawActions, drawLastActions } from "./schedule/draw-actions.js";
 import type { FaultKind, FaultProbabilities } from "./schedule/fault-profile.js";
 import { withHistory } from "./schedule/history-plan.js";
 import { drawPlan, type Plan } from "./schedule/plan.js";
-import { withSites } from "./schedule/site-plan.js";
+import { withFaultySite, withSites } from "./schedule/site-plan.js";
 import { SeededRandom } from "./seeded-random.js";
 import { type Checker, Violation } from "./violation.js";
 import { DEFAULT_SCHEMA, defaultWorkload, type Workload } from "./workload.js";
@@ -52,6 +53,11 @@ export interface SimulationOptions {
    * tenth seed has sites, unless other options specify what to run.
    */
   readonly sites?: boolean | undefined;
+  /**
+   * Whether the run ends with a failover, and with an additional site that sends forged changes. This option implies
+   * `sites`, and excludes `memorySnapshots`. The default is false.
+   */
+  readonly faultySite?: boolean | undefined;
   /**
    * Whether disk snapshots include the machine's memory. Such a snapshot forks a node's history, so the checks then
    * tolerate the damage that healing a fork cannot repair. By default, a fifth of the seeds have such snapshots.
@@ -133,7 +139,9 @@ const STEPS_DEFAULT = 1_000;
  * ```
  */
 export const simulate = async (options: SimulationOptions): Promise<SimulationOutcome> => {
-  const plan = planOf(options);
+  const plan = options.faultySite
+    ? withFaultySite(planOf({ ...options, sites: true, memorySnapshots: false }))
+    : planOf(options);
   const siteWrites = plan.sites && plan.siteFeatures && new SiteWrites(plan.sites, plan.siteFeatures);
   const world = new World({
     plan,
@@ -154,7 +162,7 @@ export const simulate = async (options: SimulationOptions): Promise<SimulationOu
     const measured = options.corrupt && { corruptions: await measureCorruptions(world) };
     await world.until(Promise.resolve(options.check?.(world.running)), "the `check` callback").catch(asViolation);
     if (plan.history) await checkHistory(world);
-    await checkLiveQuery(world);
+    await (plan.faultySite ? checkContainment(world) : checkLiveQuery(world));
     return { kind: "converged", ...healed, ...measured, ...report() };
   } catch (error) {
     const violation =

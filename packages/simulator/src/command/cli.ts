@@ -28,6 +28,7 @@ const program = new Command("simulate")
   .option("--only <class>", "Use only this fault class. Can be repeated.", faultKinds, [])
   .option("--failures-max <number>", "Stop after this many seeds have failed.", wholeNumber(1, 1e9), 10)
   .option("--sites", "Use sites (partial replicas) in every seed, instead of in every tenth seed.")
+  .option("--faulty-site", "Use sites, and end every seed with a failover and a site that sends forged changes.")
   .option(
     "--each-fault <number>",
     "Fail if any fault class took effect fewer than this many times.",

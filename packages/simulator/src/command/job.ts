@@ -3,7 +3,10 @@ import type { SimulationOptions, SimulationOutcome } from "../simulate.js";
 import type { CommandOptions } from "./options.js";
 
 /** A seed together with the options for running it. */
-export type Job = Pick<CommandOptions, "steps" | "nodes" | "scenario" | "with" | "only" | "sites" | "corrupt"> & {
+export type Job = Pick<
+  CommandOptions,
+  "steps" | "nodes" | "scenario" | "with" | "only" | "sites" | "faultySite" | "corrupt"
+> & {
   readonly seed: number;
 };
 
@@ -26,6 +29,7 @@ export const optionsOf = async ({
   with: alsoFaults,
   only,
   sites,
+  faultySite,
   corrupt,
 }: Job): Promise<SimulationOptions> => ({
   ...(scenario === undefined ? {} : await loadScenario(scenario)),
@@ -33,6 +37,7 @@ export const optionsOf = async ({
   steps,
   alsoFaults,
   sites,
+  faultySite,
   corrupt,
   ...(only.length === 0 ? {} : { faults: Object.fromEntries(only.map((kind) => [kind, ALONE_PROBABILITY])) }),
   ...(nodes === undefined ? {} : { nodes }),

@@ -24,6 +24,8 @@ export interface CommandOptions {
   readonly only: readonly FaultKind[];
   /** Whether every seed uses sites (partial replicas). */
   readonly sites?: boolean | undefined;
+  /** Whether every seed ends with a site that sends forged changes. */
+  readonly faultySite?: boolean | undefined;
   /** Whether to measure how many corrupted values the checker misses. */
   readonly corrupt?: boolean | undefined;
   readonly failuresMax: number;

@@ -34,7 +34,7 @@ export const replaySeed = async (options: CommandOptions, seed: number, signal: 
 
 const sayFailure = (
   { seed, checker, message, plan, trace, traceHash }: Extract<SimulationOutcome, { kind: "violation" }>,
-  { steps, nodes, scenario, with: kinds, only, sites }: CommandOptions,
+  { steps, nodes, scenario, with: kinds, only, sites, faultySite }: CommandOptions,
   say: (line: string) => void,
 ): void => {
   const faults = Object.entries(plan.faults).filter(([, probability]) => probability > 0);
@@ -51,6 +51,7 @@ const sayFailure = (
     ...kinds.map((kind) => `--with ${kind}`),
     ...only.map((kind) => `--only ${kind}`),
     ...(sites ? ["--sites"] : []),
+    ...(faultySite ? ["--faulty-site"] : []),
     ...(scenario === undefined ? [] : [`--scenario ${scenario}`]),
   ];
   say(`To replay: npm run simulate -- ${flags.join(" ")}`);

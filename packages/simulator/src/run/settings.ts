@@ -6,6 +6,8 @@ export const SETTINGS = {
   pollIntervalMs: 5_000,
   clockSkewMaxMs: 20_000,
   switchAfterMs: 4_000,
+  /** Applies only to runs with a faulty site. */
+  siteWriterQuota: 60,
   chunkBytesMax: 256 * 1024,
   deadlines: { handshakeMs: 10_000, frameMs: 30_000, idleMs: 90_000 },
   /**

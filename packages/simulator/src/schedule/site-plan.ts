@@ -61,3 +61,13 @@ export const withSites = (plan: Plan, random: SeededRandom): Plan => {
     pullOnly: undefined,
   };
 };
+
+/**
+ * Returns a plan with sites in which a faulty site takes the place of the incident. The honest sites keep their areas,
+ * and no node runs out of writer UUIDs, because the resulting forks would look like the effects of a forgery.
+ */
+export const withFaultySite = ({ incident: _incident, writerBudget: _budget, siteFeatures, ...plan }: Plan): Plan => ({
+  ...plan,
+  ...(siteFeatures && { siteFeatures: { ...siteFeatures, changesRights: false } }),
+  faultySite: true,
+});
