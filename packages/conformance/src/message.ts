@@ -38,6 +38,7 @@ export const FEATURE = {
   crc32: "crc32",
   deflate: "deflate",
   follow: "follow",
+  progress: "progress",
   quiet: "quiet",
   site: "site",
   vectorPages: "vector-pages",

@@ -25,6 +25,7 @@ import {
   vectorOf,
 } from "./message.js";
 import { encoded, framed, hexOfLength, type Item } from "./message-pack.js";
+import { EMPTY_REPORT, receiveSkippingReports } from "./progress-report.js";
 import type { Runner } from "./runner.js";
 import { must, NotTested, violation } from "./violation.js";
 import { type Connection, Silence } from "./wire.js";
@@ -57,6 +58,8 @@ export interface OwnStream {
   readonly takenBack?: boolean;
   /** Compresses each message. The peer must have announced the `deflate` feature. */
   readonly compressed?: boolean;
+  /** Sends a progress report after each message. Both sides must have announced the `progress` feature. */
+  readonly reporting?: boolean;
   /** Deliberate errors to include in the stream. */
   readonly lie?: {
     readonly count?: number;
@@ -157,8 +160,10 @@ export class MetConsumer {
     );
     const chunks = records.length === 0 ? [] : lie.repeated ? [chunk, chunk] : [chunk];
     const last = stream.takenBack ? message(TYPE.noChanges) : end;
-    for (const payload of lie.payloads ?? [begin, ...chunks, ...(stream.cut ? [] : [last])])
+    for (const payload of lie.payloads ?? [begin, ...chunks, ...(stream.cut ? [] : [last])]) {
       await this.say(stream.compressed ? compressed(payload) : payload);
+      if (stream.reporting) await this.say(EMPTY_REPORT);
+    }
     if (stream.cut) await this.drop();
     return cursor;
   }
@@ -268,7 +273,9 @@ export class MetConsumer {
 
   /** Returns the peer's next message, or `undefined` once the connection has closed. */
   async #next(connection: Connection): Promise<ReceivedMessage | undefined> {
-    const payload = await connection.receive(this.#runner.waitMs);
+    const { waitMs } = this.#runner;
+    const mayReport = this.#features.includes(FEATURE.progress);
+    const payload = await (mayReport ? receiveSkippingReports(connection, waitMs) : connection.receive(waitMs));
     const said = payload && readReceived(payload);
     if (said !== undefined && said.type !== TYPE.error) return said;
     if (said) this.lastError = errorOf(said);

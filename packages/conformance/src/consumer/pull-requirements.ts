@@ -12,6 +12,7 @@ const waiting = requirementsOf("consumer", "7.5 Waiting for changes");
 const follow = requirementsOf("consumer", "13.5 Follow");
 const messages = requirementsOf("consumer", "6. Messages");
 const compression = requirementsOf("consumer", "13.2 Compressed payloads");
+const progress = requirementsOf("consumer", "13.12 Progress reports");
 
 export const pullRequirements: readonly Requirement[] = [
   session("consumer.hello-first", "sends Hello without waiting for the supplier's Hello", async ({ consumer }) => {
@@ -88,6 +89,12 @@ export const pullRequirements: readonly Requirement[] = [
     if (!known.includes(FEATURE.deflate)) throw new NotTested("the peer does not announce the deflate feature");
     await takesMarker(trial, { compressed: true });
   }),
+  progress("consumer.progress", "accepts progress reports within a stream if both sides announce `progress`", (trial) =>
+    announcing(trial, FEATURE.progress, async (known) => {
+      if (!known.includes(FEATURE.progress)) throw new NotTested("the peer does not announce the progress feature");
+      await takesMarker(trial, { reporting: true });
+    }),
+  ),
   consuming(
     "consumer.claims-at-end",
     "does not advance its version vector if a stream is interrupted before End",

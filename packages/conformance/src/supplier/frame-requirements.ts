@@ -1,9 +1,12 @@
-import { expectType, message, TYPE } from "../message.js";
+import { expectType, FEATURE, message, readReceived, TYPE } from "../message.js";
 import { framed, joined } from "../message-pack.js";
+import { EMPTY_REPORT, receiveSkippingReports } from "../progress-report.js";
 import { type Requirement, requirementsOf } from "../requirement.js";
 import { expectRefused, withAsking } from "../trial.js";
+import { NotTested } from "../violation.js";
 
 const frames = requirementsOf("supplier", "2. Frames");
+const progress = requirementsOf("supplier", "13.12 Progress reports");
 
 const PING = message(TYPE.ping);
 
@@ -30,5 +33,20 @@ export const frameRequirements: readonly Requirement[] = [
   ),
   frames("frames.left-over", "rejects trailing bytes after a message with `frame`", (trial) =>
     expectRefused(trial, framed(joined([PING, Uint8Array.of(0xc0)])), "a byte after a message", "frame"),
+  ),
+  progress("frames.progress", "accepts progress reports between requests if both sides announce `progress`", (trial) =>
+    withAsking(
+      trial,
+      async ({ connection, hello }) => {
+        if (!hello.features.includes(FEATURE.progress))
+          throw new NotTested("the peer does not announce the progress feature");
+        for (const what of ["a Ping before a progress report", "a Ping after a progress report"]) {
+          await connection.write(joined([framed(PING), framed(EMPTY_REPORT)]));
+          const reply = await receiveSkippingReports(connection);
+          expectType(reply && readReceived(reply), TYPE.pong, what);
+        }
+      },
+      { features: [FEATURE.progress] },
+    ),
   ),
 ];

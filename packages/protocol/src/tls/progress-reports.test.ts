@@ -1,5 +1,19 @@
 import { expect, it } from "vitest";
+import { bytesOf, hexOf, vectorFile } from "../testing/vector-file.js";
 import { ProgressReports } from "./progress-reports.js";
+
+const { vectors } = vectorFile<{ vectors: { name: string; count: number | null; hex: string }[] }>("progress");
+
+it.each(vectors)("reads the test vector $name", ({ count, hex }) => {
+  const reports = new ProgressReports(30_000, 0);
+  reports.observeSent(2 ** 32, 0);
+  expect(reports.read(bytesOf(hex))).toBe(count ?? undefined);
+});
+
+it.each(vectors.filter(({ count }) => count))("writes the test vector $name", ({ count, hex }) => {
+  const report = new ProgressReports(30_000, 0).observeReceived(count as number, 5_000);
+  expect(report && hexOf(report)).toBe(hex);
+});
 
 it("reports at most every five seconds, and never for a heartbeat", () => {
   const reports = new ProgressReports(30_000, 0);
@@ -15,5 +29,4 @@ it("confirms no more bytes than were sent", () => {
   reports.observeSent(300, 0);
   const read = (hex: string) => reports.read(Buffer.from(hex, "hex"));
   expect(["ce00000100", "ce00000100", "ce00000100"].map(read)).toEqual([256, 44, 0]);
-  expect(["ce000001", "9400000100"].map(read)).toEqual([undefined, undefined]);
 });
