@@ -170,6 +170,18 @@ test.each([
   expect(site.applied).toMatchObject([{ origin: hub.origin }]);
 });
 
+test("a site moves to its preferred hub only after that hub has built its area feed", async () => {
+  const { a, b } = await chain(UNSPREAD_SITES_MAX);
+  b.lacksAreaFeed = true;
+  const site = await siteThatPrefers(b, a);
+  tell(site, a);
+  await rounds(site, 2 * PAST_VISIT);
+  expect(site.follows).toBe(a.origin);
+  b.lacksAreaFeed = false;
+  await rounds(site, 2 * PAST_VISIT);
+  expect(site.follows).toBe(b.origin);
+});
+
 test("a hub responds to a site without scanning the statements about other sites", async () => {
   const { a, site } = await chain(UNSPREAD_SITES_MAX);
   await site.service.exchange();

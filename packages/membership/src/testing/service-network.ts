@@ -99,6 +99,7 @@ export class ServiceNode {
   /** False if an application sets the node's origin, as `serve` does. */
   hasOwnOrigin = true;
   isDiskFull = false;
+  lacksAreaFeed = false;
   /** If false, even storing the membership state fails. */
   keepsMembership = true;
   /** Whether the node emulates version 0.4.0 by sending only the messages and fields that existed in that version. */
@@ -173,6 +174,7 @@ export class ServiceNode {
         health: () => this.health,
         follows: () => this.follows,
         isLinked: (origin) => this.isLinked && origin === this.follows && this.network.nodes.has(origin),
+        lacksAreaFeed: () => this.lacksAreaFeed,
         avoidsHub: (origin) => this.avoidedHubs.has(origin),
         switchTo: async (origin) => {
           if (this.service.partners([]).members.some((one) => one.origin === origin)) this.follows = origin;

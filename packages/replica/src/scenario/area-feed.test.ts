@@ -5,7 +5,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { listOf } from "../database/area-rows.js";
 import { AREA_COUNTS, AREA_LISTS, AREA_ROWS, areaFeedKey, NOTHING } from "../database/key-space.js";
 import { removalsOf } from "../database/snapshot-reads.js";
-import { countAreas } from "../index.js";
+import { countAreas, memberLinksOf } from "../index.js";
 import { KEEP_ALIVE_MS } from "../replication/supplier/keep-alive.js";
 import { areaFeedBuilt } from "../testing/area-feed.js";
 import { countingStorage, readsOf } from "../testing/counted-reads.js";
@@ -113,7 +113,9 @@ describe("the area feed", () => {
     });
     await restart(hq);
     await expectSound([hq]);
+    expect(memberLinksOf(hq.replica).lacksAreaFeed()).toBe(true);
     expect((await readsOf(admitSite)).entries).toSatisfy((entries) => entries > 0 && entries < 3_200);
+    expect(memberLinksOf(hq.replica).lacksAreaFeed()).toBe(false);
     expect(Object.fromEntries(await countAreas(hq.replica))).toEqual({ s1: 4, s2: 3_196 });
     admit(hq, [s1], (site) => ({ ...rightsOf(site), attribute: "zone" }));
     await follow(s1, hq);
