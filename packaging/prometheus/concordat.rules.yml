@@ -50,6 +50,15 @@ groups:
           summary: "The site {{ $labels.site }} has only {{ $value | humanize1024 }}B of free disk space"
           description: "Free up disk space at the site. It rejects all writes once its disk is full."
 
+      # A faulty site can fill the disks of all full nodes. Adjust the threshold to what your busiest site writes.
+      - alert: ConcordatSiteSendsTooMuch
+        expr: sum by (domain, site) (increase(concordat_site_received_bytes_total[1d])) > 1024 * 1024 * 1024
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The site {{ $labels.site }} has sent {{ $value | humanize1024 }}B in the last day"
+          description: "Run concordat history --site {{ $labels.site }} to see its writes. To stop them, run concordat pause {{ $labels.site }} on every full node."
+
       - alert: ConcordatNotReady
         expr: concordat_ready == 0
         for: 10m

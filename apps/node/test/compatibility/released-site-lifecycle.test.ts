@@ -71,6 +71,36 @@ describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s
     await holdsItsPart(shop, hub);
   });
 
+  it("a restored hub recovers an entry that it and two older sites wrote, without an operator", async () => {
+    const hub = await createNode();
+    await hub.start();
+    const shops = [await createCaller("north"), await createCaller("south")];
+    for (const shop of shops) {
+      shop.program = commandLineOf(directory);
+      const areas = ["--reads", "shared", "--writes", "shared"];
+      await shop.json("join", (await hub.json<{ token: string }>("invite", "--name", shop.origin, ...areas)).token);
+      await shop.start();
+    }
+    const backup = join(hub.directory, "hub.backup");
+    await hub.json("backup", backup);
+    const uuid = await hub.put({ area: "shared" });
+    for (const shop of shops) {
+      await arrives(uuid, shop);
+      await shop.patch(uuid, { [shop.origin]: true });
+    }
+    const hasAllWrites = async (node: TestNode): Promise<boolean> =>
+      (await node.has(uuid)) && Object.keys((await node.entry(uuid)).attributes).length === 3;
+    for (const shop of shops) await eventually(() => hasAllWrites(shop), Boolean);
+
+    await hub.stop();
+    await hub.json("restore", backup, "--discard-local-changes");
+    await hub.start();
+
+    await eventually(() => hasAllWrites(hub), Boolean, MEMBERSHIP_DEADLINE_MS);
+    for (const shop of shops) await arrives(await shop.put({ title: "after the restore" }), hub);
+    expect(await hub.ask("GET", "/v1/conflicts")).toMatchObject({ conflicts: [] });
+  });
+
   it("a retired site on an older release delivers its writes, but erases its files and leaves only once upgraded", async () => {
     const { hub, shop } = await startChain("shop");
     await hub.stop();

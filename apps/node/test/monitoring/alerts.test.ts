@@ -120,6 +120,16 @@ describe.runIf(promtool !== undefined)("Prometheus alerts", () => {
     await fires([up, ...healthy, free(1e8)], "ConcordatSiteDiskLow");
   });
 
+  it("fires ConcordatSiteSendsTooMuch for the sum of what a site sends to all full nodes", async () => {
+    const sentTo = (instance: string): Series => ({
+      series: labelled("concordat_site_received_bytes_total", { ...target, instance, domain: "chain", site: "shop-7" }),
+      values: "0+12000000x60",
+    });
+    const node = seriesOf([up, ...healthy]);
+    await firesOf([...node, sentTo("a")]);
+    await firesOf([...node, sentTo("a"), sentTo("b")], "ConcordatSiteSendsTooMuch");
+  });
+
   it("fires ConcordatBackupMissing only if no node in the domain makes backups", async () => {
     const former = { values: "0 0 _x58", every: "600 600 _x58" };
     const backups = (instance: string, at: string, every: string, domain = "shop"): Series[] => [

@@ -1,8 +1,17 @@
-import { connect, memoryStorage, openReplica, type Replica, type Uuid } from "@concordat/concordat";
+import {
+  connect,
+  memoryStorage,
+  openReplica,
+  type PartnerOptions,
+  type Replica,
+  type Uuid,
+} from "@concordat/concordat";
+import { channelPair } from "@concordat/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { barriersOnAnyScreen } from "../testing/barriers.js";
 import { hasChromium } from "../testing/chromium.js";
 import { cellOf, pageOpener, tabAndEnter, visit } from "../testing/data-pages.js";
+import { eventually } from "../testing/eventually.js";
 
 const openShop = async (history = true) => {
   const attributes = { secret: { history: false } } as const;
@@ -51,6 +60,39 @@ describe.runIf(hasChromium)("the history in the web UI", () => {
     await page.keyboard.press("Control+Z");
     await page.getByText("Undone: Reverted").waitFor();
     expect(await prices()).toEqual([0, 13, undefined, 1]);
+  });
+
+  it("lists and reverts the transactions of one site", async () => {
+    const { replica, assam } = await openShop();
+    const site = await openReplica({ storage: memoryStorage() });
+    onTestFinished(() => site.close());
+    const linkTo = (partner: Replica, origin: string, own: string): PartnerOptions => ({
+      origin,
+      type: "mutual-pull",
+      automaticRefresh: true,
+      connect: async () => {
+        const [near, far] = channelPair({ partners: [origin, own] });
+        void partner.accept(far);
+        return near;
+      },
+    });
+    replica.addPartner({ ...linkTo(site, "shop-7", "hq"), site: { reads: ["shop"], writes: ["shop"] } });
+    site.addPartner(linkTo(replica, "hq", "shop-7"));
+    await eventually(async () => site.status().site, Boolean);
+    const order = await site.create({ name: "Order", price: 1 });
+    await replica.waitFor(site.token());
+    const page = await open(replica, "/history");
+
+    const hubRow = page.getByRole("row", { name: /Assam/ });
+    await hubRow.waitFor();
+    await page.getByRole("textbox", { name: "Site" }).fill("shop-7");
+    await page.keyboard.press("Enter");
+    await hubRow.waitFor({ state: "detached" });
+    await page.getByRole("button", { name: "Revert all matches…" }).click();
+    await page.getByRole("button", { name: "Revert and delete 1 entry" }).click();
+
+    await page.getByText("Reverted all matching transactions").waitFor();
+    expect([await priceOf(replica, order), await priceOf(replica, assam)]).toEqual([undefined, 9]);
   });
 
   it("shows entry and transaction history, and restores a deleted entry including values excluded from history", async () => {

@@ -48,6 +48,7 @@ export interface EntryPage {
 export interface HistoryQuery {
   readonly entry?: string | undefined;
   readonly by?: string | undefined;
+  readonly site?: string | undefined;
   readonly since?: string | undefined;
   readonly cursor?: string | undefined;
   readonly limit: number;
@@ -125,8 +126,8 @@ export const httpData: DataApi = {
     json(`api/v1/history${queryOf({ transactions: id, entries: "200" })}`, signal ? { signal } : {}),
   deleted: ({ limit, ...query }, signal) =>
     json(`api/v1/history/deleted${queryOf({ ...query, limit: `${limit}` })}`, signal ? { signal } : {}),
-  revert: ({ transactions, by, since }, { isPlan }) =>
-    json("api/v1/reverts", post({ transactions, by, since, dryRun: isPlan, entries: REVERTED_SHOWN })),
+  revert: ({ transactions, by, site, since }, { isPlan }) =>
+    json("api/v1/reverts", post({ transactions, by, site, since, dryRun: isPlan, entries: REVERTED_SHOWN })),
 };
 
 /** The maximum number of UUIDs in one request. */

@@ -8,16 +8,19 @@ import { usageError } from "../terminal/usage-error.js";
 /** The options that `history` and `revert` use to select transactions. */
 export interface HistoryFilter {
   readonly by?: string;
+  readonly site?: string;
   readonly since?: string;
   readonly until?: string;
 }
 
 /** Converts the options to the format of the data API. */
-export const historyFilterOf = ({ by, since, until }: HistoryFilter, now: Date): HistoryFilter => {
+export const historyFilterOf = ({ by, site, since, until }: HistoryFilter, now: Date): HistoryFilter => {
   // Reject an empty `--by`, so that an unset shell variable cannot revert every actor's transactions.
   if (by?.trim() === "") throw usageError("--by must not be empty.", "Omit it to select every actor.");
+  if (site?.trim() === "") throw usageError("--site must not be empty.", "Omit it to select every node.");
   return {
     ...(by !== undefined && { by }),
+    ...(site !== undefined && { site }),
     ...(since !== undefined && { since: typedTime("--since", since, now) }),
     ...(until !== undefined && { until: typedEndTime("--until", until, now) }),
   };

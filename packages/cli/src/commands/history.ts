@@ -38,6 +38,7 @@ export const addHistory = (program: Command): void => {
     .description("List the transactions of all nodes, newest first: when, by whom, on which node, and what changed.")
     .argument("[uuid-or-id]", "Show the old and new values of one entry, even a deleted one, or of one transaction.")
     .option("--by <actor>", "List only transactions whose actor begins with these words, such as 'token price-job'.")
+    .option("--site <name>", "List only transactions that were made on this site, even if it has been removed.")
     .option("--since <time>", `List only transactions at or after this time. ${TIME_HELP}`)
     .option("--until <time>", "List only transactions up to this time.")
     .option("--deleted", "List the deleted entries with their last values.")
@@ -49,7 +50,7 @@ export const addHistory = (program: Command): void => {
     const subject = subjectOf(argument);
     if (deleted && subject.entry) throw usageError("--deleted cannot be combined with the UUID of an entry.");
     if (follow && (deleted ?? limit ?? cursor ?? until ?? subject.transactions) !== undefined)
-      throw usageError("--follow can be combined only with --by, --since and the UUID of an entry.");
+      throw usageError("--follow can be combined only with --by, --site, --since and the UUID of an entry.");
     const now = new Date();
     const query = { ...historyFilterOf(options, now), ...subject, ...(limit && { limit }), ...(cursor && { cursor }) };
     return withDaemon(async (daemon) => {

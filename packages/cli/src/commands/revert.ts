@@ -22,6 +22,7 @@ export const addRevert = (program: Command): void => {
     )
     .argument("[id...]", "The transactions, as listed by `concordat history`. Give a revert's own ID to undo it.")
     .option("--by <actor>", "Revert the transactions whose actor begins with these words, such as 'token price-job'.")
+    .option("--site <name>", "Revert the transactions that were made on this site, even if it has been removed.")
     .option("--since <time>", `Revert only transactions at or after this time. ${TIME_HELP}`)
     .option("--until <time>", "Revert only transactions up to this time.")
     .option("--dry-run", "Show the plan, and change nothing.")
@@ -31,7 +32,7 @@ export const addRevert = (program: Command): void => {
     if (Object.keys(filter).length === 0)
       throw usageError(
         "No transactions were selected.",
-        "Give their IDs, or use --by, --since or --until. To list the transactions, run: concordat history",
+        "Give their IDs, or use --by, --site, --since or --until. To list the transactions, run: concordat history",
       );
     return withDaemon(async (daemon) => {
       const status = await statusWithHistory(daemon);

@@ -1,10 +1,11 @@
-import { CONDITION_KINDS, type SiteJson } from "@concordat/http-api/json";
+import { CONDITION_KINDS, type SiteJson, type StatusJson } from "@concordat/http-api/json";
 import { type StatusMetric, sample, seconds } from "./status-metrics.js";
 
 /** A snapshot of the cluster's sites, taken for one scrape. */
 export interface ScrapedSites {
   readonly domainUuid: string;
   readonly sites: readonly SiteJson[];
+  readonly partners: StatusJson["partners"];
 }
 
 /**
@@ -54,9 +55,21 @@ const PROBLEMS: StatusMetric<ScrapedSites> = {
     }),
 };
 
+const RECEIVED: StatusMetric<ScrapedSites> = {
+  name: "concordat_site_received_bytes_total",
+  help: "Number of bytes that this node has pulled from the site, including waiting writes.",
+  kind: "counter",
+  labels: ["domain", "site"],
+  read: ({ domainUuid: domain, partners }) =>
+    partners
+      .filter(({ site }) => site)
+      .flatMap(({ bytesReceived, origin }) => sample(bytesReceived, { domain, site: origin })),
+};
+
 /** Metrics for all sites in the cluster, including sites that replicate from other full nodes. */
 export const SITE_METRICS: readonly StatusMetric<ScrapedSites>[] = [
   INFO,
+  RECEIVED,
   ofSites("concordat_site_online", "1 if the site is connected to a full node, otherwise 0.", ({ isOnline }) =>
     Number(isOnline),
   ),

@@ -59,7 +59,7 @@ const waitingCondition = (
   return conditionOf(
     "node",
     "writes-waiting",
-    `Changes to ${what} from ${from} are waiting for a decision, because the site is not allowed to make them.`,
+    `Changes to ${what} from ${from} are waiting for a decision, because the site is not allowed to make them, or their change IDs are doubtful.`,
     [
       ...(hasFullPartner ? [RECONNECTED] : []),
       { when: "to accept the changes", steps: [review, resolve("loser")] },

@@ -3,12 +3,14 @@ import { answer, BY, inPath, inQuery, operation, WRITE_HEADERS } from "./operati
 
 const TIME = { type: "string", format: "date-time" };
 
+const SITE = inQuery("site", "The name of the site that made the transactions, even if it has been removed.");
 const ACTOR = inQuery("by", "The first words of the actor's name, such as `token price-job`.");
 const SINCE = inQuery("since", "The earliest time, inclusive.", TIME);
 
 const FILTER = [
   inQuery("transactions", "The comma-separated IDs or short IDs of the transactions."),
   ACTOR,
+  SITE,
   SINCE,
   inQuery("until", "The latest time, inclusive.", TIME),
 ];
@@ -87,7 +89,7 @@ export const historyPaths = {
     get: operation({
       operationId: "followHistory",
       summary: "Stream transactions as their records reach this node",
-      parameters: [ACTOR, SINCE, ...ENTRIES],
+      parameters: [ACTOR, SITE, SINCE, ...ENTRIES],
       answers: { "200": answer(EVENTS, { type: "string" }, { mediaType: "text/event-stream" }) },
       problems: ["invalid_parameter", "invalid_uuid"],
     }),

@@ -11,7 +11,7 @@ import type { ApiContext } from "./api-context.js";
 
 const PATH = "/v1/history";
 const ENTRIES_FROM_MAX = 1_000_000_000;
-const FILTER = ["transactions", "by", "since", "until"] as const;
+const FILTER = ["transactions", "by", "site", "since", "until"] as const;
 
 /**
  * Registers the routes that read the history: the transaction list, the transaction feed, past versions of entries, and
@@ -66,9 +66,9 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs 
   });
 
   app.get(`${PATH}/feed`, (context) => {
-    const query = queryOf(context, "by", "since", "entry", "entries");
-    const { by, since } = historyFilterOf(query);
-    const options = { by, since, ...entryOptionsOf(query), bytesMax: HTTP_LIMITS.pageValueBytesMax };
+    const query = queryOf(context, "by", "site", "since", "entry", "entries");
+    const { by, site, since } = historyFilterOf(query);
+    const options = { by, site, since, ...entryOptionsOf(query), bytesMax: HTTP_LIMITS.pageValueBytesMax };
     // Do not open a feed for a HEAD request, because the response body would never be read or cancelled.
     if (context.req.method === "HEAD") return new Response(null, { headers: EVENT_STREAM_HEADERS });
     const ended = new AbortController();
@@ -96,11 +96,13 @@ const transactionEvent = (transaction: RecordedTransaction): string =>
 
 type Query<Name extends string> = { readonly [N in Name]?: string };
 
-const historyFilterOf = ({ transactions, by, since, until }: Query<(typeof FILTER)[number]>): HistoryFilter => {
+const historyFilterOf = ({ transactions, by, site, since, until }: Query<(typeof FILTER)[number]>): HistoryFilter => {
   if (by?.trim() === "") throw invalidParameter("by must not be empty. Omit it to select every actor.");
+  if (site?.trim() === "") throw invalidParameter("site must not be empty. Omit it to select every node.");
   return {
     transactions: transactions?.split(","),
     by,
+    site,
     since: since === undefined ? undefined : timeParameter("since", since),
     until: until === undefined ? undefined : timeParameter("until", until),
   };

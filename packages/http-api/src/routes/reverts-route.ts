@@ -27,7 +27,7 @@ export const RevertBody = shape({
     v.pipe(
       v.array(v.string("must be the ID of a transaction"), "must be an array of transaction IDs"),
       v.minLength(1, "must not be empty"),
-      v.description("The full or short IDs of the transactions. This is the only way to select an earlier revert."),
+      v.description("The full or short IDs of the transactions. Only this and `site` select an earlier revert."),
     ),
   ),
   by: v.optional(
@@ -35,6 +35,13 @@ export const RevertBody = shape({
       v.string("must be a string"),
       v.regex(/\S/, "must not be empty"),
       v.description("The leading words of the actor's name, such as `token price-job`."),
+    ),
+  ),
+  site: v.optional(
+    v.pipe(
+      v.string("must be a string"),
+      v.regex(/\S/, "must not be empty"),
+      v.description("The name of the site that made the transactions, even if it has been removed."),
     ),
   ),
   since: timeText("The earliest time, inclusive."),
@@ -58,7 +65,10 @@ export const registerRevertsRoute = (app: Hono, { replica, bodyBytesMax }: ApiCo
   app.post("/v1/reverts", async (context) => {
     const { dryRun, entries, ...filter } = parseShape(RevertBody, await readJsonBody(context, bodyBytesMax));
     if (Object.keys(filter).length === 0)
-      throw new Problem("invalid_body", "The body selects no transactions. Add transactions, by, since or until.");
+      throw new Problem(
+        "invalid_body",
+        "The body selects no transactions. Add transactions, by, site, since or until.",
+      );
     const { signal } = context.req.raw;
     const outcome = await writerOf(replica, context.req.raw)
       .revert(filter, { dryRun, entriesMax: entries, bytesMax: HTTP_LIMITS.pageValueBytesMax, signal })

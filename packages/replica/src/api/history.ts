@@ -41,6 +41,11 @@ export interface HistoryFilter {
    * `"token price"` does not.
    */
   readonly by?: string | undefined;
+  /**
+   * The name (origin) of the site that made the transactions, even if the site has been removed. The site is recognized
+   * by its writer UUIDs, whatever actor it has reported. On a full node, `revert` also undoes the site's own reverts.
+   */
+  readonly site?: string | undefined;
   /** The earliest time, inclusive. */
   readonly since?: HistoryTime | undefined;
   /** The latest time, inclusive. */
@@ -70,7 +75,8 @@ export interface HistoryOptions extends HistoryFilter {
 }
 
 /** Options for `Replica.followHistory`. `bytesMax` applies to each transaction. */
-export interface FollowHistoryOptions extends Pick<HistoryOptions, "by" | "entry" | "entriesMax" | "bytesMax"> {
+export interface FollowHistoryOptions
+  extends Pick<HistoryOptions, "by" | "site" | "entry" | "entriesMax" | "bytesMax"> {
   /** Also yields the transactions that the node has already recorded since this time, oldest first. */
   readonly since?: HistoryTime | undefined;
   readonly signal?: AbortSignal | undefined;

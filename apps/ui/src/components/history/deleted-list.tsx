@@ -25,8 +25,8 @@ const CHECKED_ENTRIES = 200;
 /** Lists the deleted entries, with the latest deletion first. */
 export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
   const { api, feed, acts, writer, schema, canWrite, isHistoryOn, areas } = useData();
-  const { by, since, cursor } = route;
-  const query = { by, since, cursor, limit: PAGE_ENTRIES };
+  const { by, site, since, cursor } = route;
+  const query = { by, site, since, cursor, limit: PAGE_ENTRIES };
   const reading = useReading(feed, JSON.stringify(query), (signal) => api.deleted(query, signal));
   const [failure, setFailure] = useState<string | undefined>();
   useHeadingFocus(reading.value);
@@ -106,7 +106,10 @@ export const DeletedList = ({ route }: { readonly route: HistoryRoute }) => {
           <Table label="Deleted entries" columns={columns} rows={entries} keyOf={({ uuid }) => uuid} />
         </div>
       ) : (
-        <EmptyState icon={Trash2} title={(by ?? since) === undefined ? "No deleted entries" : "No matching deletions"}>
+        <EmptyState
+          icon={Trash2}
+          title={(by ?? site ?? since) === undefined ? "No deleted entries" : "No matching deletions"}
+        >
           A deleted entry stays here until its deletion is purged, so that you can restore it.
           {by !== undefined && <SimilarActors route={route} by={by} />}
         </EmptyState>

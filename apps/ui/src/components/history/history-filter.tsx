@@ -11,24 +11,31 @@ import { TextField } from "../form-field.js";
 import { RevertButton } from "./revert-button.js";
 
 /**
- * Renders the form that filters the history by actor and time, and the button that reverts all matching transactions.
+ * Renders the form that filters the history by actor, site and time, and the button that reverts all matches.
  */
 export const HistoryFilter = ({ route }: { readonly route: HistoryRoute }) => {
   const { api, nowMs, schema } = useData();
-  const { isDeleted = false, entry, by, since } = route;
-  const shown = { by: by ?? "", since: since === undefined ? "" : textOf(since, "time") };
+  const { isDeleted = false, entry, by, site, since } = route;
+  const shown = { by: by ?? "", site: site ?? "", since: since === undefined ? "" : textOf(since, "time") };
   const [typed, setTyped] = useState(shown);
   const [problem, setProblem] = useState<string | undefined>();
-  useEffect(() => setTyped(shown), [by, since]);
+  useEffect(() => setTyped(shown), [by, site, since]);
   const attributes = useNamedEntries(api, entry === undefined ? [] : [entry], "").get(entry ?? "")?.attributes ?? {};
   const submit = (event: Event): void => {
     event.preventDefault();
     const time = typed.since.trim() === "" ? undefined : readField({ type: "time", text: typed.since });
     setProblem(time && "problem" in time ? time.problem : undefined);
     if (time && "problem" in time) return;
-    goTo({ view: "history", isDeleted, entry, by: typed.by.trim() || undefined, since: time && String(time.value) });
+    goTo({
+      view: "history",
+      isDeleted,
+      entry,
+      by: typed.by.trim() || undefined,
+      site: typed.site.trim() || undefined,
+      since: time && String(time.value),
+    });
   };
-  const isFiltered = (by ?? since ?? entry) !== undefined;
+  const isFiltered = (by ?? site ?? since ?? entry) !== undefined;
   return (
     <div class="history-filter">
       <form aria-label="Filter the history" onSubmit={submit}>
@@ -37,6 +44,12 @@ export const HistoryFilter = ({ route }: { readonly route: HistoryRoute }) => {
           placeholder="e.g. token price-job"
           value={typed.by}
           onValue={(text) => setTyped({ ...typed, by: text })}
+        />
+        <TextField
+          label="Site"
+          placeholder="e.g. shop-7"
+          value={typed.site}
+          onValue={(text) => setTyped({ ...typed, site: text })}
         />
         <TextField
           label="Since"
@@ -52,7 +65,7 @@ export const HistoryFilter = ({ route }: { readonly route: HistoryRoute }) => {
         )}
       </form>
       {isFiltered && entry === undefined && !isDeleted && (
-        <RevertButton label="Revert all matches…" name="all matching transactions" filter={{ by, since }} />
+        <RevertButton label="Revert all matches…" name="all matching transactions" filter={{ by, site, since }} />
       )}
       <p role="alert" class="problem">
         {problem}

@@ -15,7 +15,7 @@ import { TransactionPage } from "./transaction-page.js";
 /** Renders the History section: recent transactions, deleted entries, or one transaction. */
 export const HistoryPage = ({ route }: { readonly route: HistoryRoute }) => {
   const { isHistoryOn, areas, command } = useData();
-  const { isDeleted = false, transaction, by, since } = route;
+  const { isDeleted = false, transaction, by, site, since } = route;
   const hasRecords = (useShell().overview.status.history?.records ?? 0) > 0;
   if (transaction !== undefined) return <TransactionPage id={transaction} />;
   const isSite = areas?.own !== undefined;
@@ -29,7 +29,7 @@ export const HistoryPage = ({ route }: { readonly route: HistoryRoute }) => {
   const advice = `To turn it on for the whole cluster, run this ${where}:`;
   const tab = (label: string, to: boolean) => ({
     label,
-    href: addressOf({ view: "history", isDeleted: to, by, since }),
+    href: addressOf({ view: "history", isDeleted: to, by, site, since }),
     isCurrent: to === isDeleted,
   });
   return (

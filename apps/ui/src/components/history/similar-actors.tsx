@@ -8,7 +8,7 @@ const RECENT_TRANSACTIONS = 200;
 /** Suggests similar actor names when a search finds nothing, such as `app ann` for `ann`. */
 export const SimilarActors = ({ route, by }: { readonly route: HistoryRoute; readonly by: string }) => {
   const { api } = useData();
-  const { entry, since, isDeleted } = route;
+  const { entry, site, since, isDeleted } = route;
   const [actors, setActors] = useState<readonly string[]>([]);
   useEffect(() => {
     setActors([]);
@@ -16,10 +16,10 @@ export const SimilarActors = ({ route, by }: { readonly route: HistoryRoute; rea
     const { signal } = stopped;
     const hasMatches = async (actor: string): Promise<boolean> =>
       isDeleted
-        ? (await api.deleted({ by: actor, since, limit: 1 }, signal)).entries.length > 0
-        : (await api.history({ entry, by: actor, since, limit: 1 }, signal)).transactions.length > 0;
+        ? (await api.deleted({ by: actor, site, since, limit: 1 }, signal)).entries.length > 0
+        : (await api.history({ entry, by: actor, site, since, limit: 1 }, signal)).transactions.length > 0;
     const find = async (): Promise<readonly string[]> => {
-      const { transactions } = await api.history({ entry, since, limit: RECENT_TRANSACTIONS }, signal);
+      const { transactions } = await api.history({ entry, site, since, limit: RECENT_TRANSACTIONS }, signal);
       const candidates = actorCandidates(
         by,
         transactions.map((one) => one.by),
@@ -29,7 +29,7 @@ export const SimilarActors = ({ route, by }: { readonly route: HistoryRoute; rea
     };
     void find().then(setActors, () => undefined);
     return () => stopped.abort();
-  }, [api, by, entry, since, isDeleted]);
+  }, [api, by, entry, site, since, isDeleted]);
   if (actors.length === 0) return null;
   return (
     <>

@@ -30,13 +30,13 @@ const PAGE_TRANSACTIONS = 50;
 /** Lists the transactions that match the route, newest first. */
 export const TransactionList = ({ route }: { readonly route: HistoryRoute }) => {
   const { api, feed } = useData();
-  const { entry, by, since, cursor } = route;
-  const query = { entry, by, since, cursor, limit: PAGE_TRANSACTIONS };
+  const { entry, by, site, since, cursor } = route;
+  const query = { entry, by, site, since, cursor, limit: PAGE_TRANSACTIONS };
   const reading = useReading(feed, JSON.stringify(query), (signal) => api.history(query, signal));
   useHeadingFocus(reading.value === undefined);
   if (reading.value === undefined) return <NotLoaded {...reading} />;
   const { transactions, next } = reading.value;
-  const isFiltered = (entry ?? by ?? since ?? cursor) !== undefined;
+  const isFiltered = (entry ?? by ?? site ?? since ?? cursor) !== undefined;
   return (
     <>
       {transactions.length > 0 ? (

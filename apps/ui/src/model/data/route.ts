@@ -47,8 +47,10 @@ export const parseRoute = (hash: string): Route | undefined => {
   const parameters = new URLSearchParams(query);
   const get = (name: string): string | undefined => parameters.get(name) ?? undefined;
   if (path === "/history" || path === "/history/deleted") {
-    const [transaction, entry, by, since, cursor] = ["transaction", "entry", "by", "since", "cursor"].map(get);
-    return { view: "history", isDeleted: path !== "/history", transaction, entry, by, since, cursor };
+    const [transaction, entry, by, site, since, cursor] = ["transaction", "entry", "by", "site", "since", "cursor"].map(
+      get,
+    );
+    return { view: "history", isDeleted: path !== "/history", transaction, entry, by, site, since, cursor };
   }
   if (path === "/import") return { view: "import", kind: get("kind") };
   if (path === "/conflicts") return { view: "conflicts" };
@@ -67,8 +69,8 @@ export const parseRoute = (hash: string): Route | undefined => {
 export const addressOf = (route: Route): string => {
   switch (route.view) {
     case "history": {
-      const { isDeleted, transaction, entry, by, since, cursor } = route;
-      return `#/history${isDeleted ? "/deleted" : ""}${queryOf({ transaction, entry, by, since, cursor })}`;
+      const { isDeleted, transaction, entry, by, site, since, cursor } = route;
+      return `#/history${isDeleted ? "/deleted" : ""}${queryOf({ transaction, entry, by, site, since, cursor })}`;
     }
     case "import":
       return `#/import${queryOf({ kind: route.kind })}`;

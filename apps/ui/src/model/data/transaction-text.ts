@@ -8,6 +8,7 @@ import { changesBetween, type ValueChange } from "./value-changes.js";
 export interface RevertFilter {
   readonly transactions?: readonly string[] | undefined;
   readonly by?: string | undefined;
+  readonly site?: string | undefined;
   readonly since?: string | undefined;
 }
 
@@ -76,7 +77,7 @@ export const revertAction = ({ returned, changed, deleted }: RevertOutcomeJson):
 
 /** Returns the command or the library call that is equivalent to a revert. */
 export const revertCommand = (
-  { transactions = [], by, since }: RevertFilter,
+  { transactions = [], by, site, since }: RevertFilter,
   suffix: string,
   isProgram: boolean,
 ): string => {
@@ -84,6 +85,7 @@ export const revertCommand = (
     const members = [
       ...(transactions.length > 0 ? [`transactions: ${JSON.stringify(transactions)}`] : []),
       ...(by === undefined ? [] : [`by: ${JSON.stringify(by)}`]),
+      ...(site === undefined ? [] : [`site: ${JSON.stringify(site)}`]),
       ...(since === undefined ? [] : [`since: new Date(${JSON.stringify(since)})`]),
     ];
     return `await replica.revert({ ${members.join(", ")} })`;
@@ -91,6 +93,7 @@ export const revertCommand = (
   const words = [
     ...transactions,
     ...(by === undefined ? [] : ["--by", by]),
+    ...(site === undefined ? [] : ["--site", site]),
     ...(since === undefined ? [] : ["--since", since]),
   ];
   return `concordat revert ${words.map(shellWord).join(" ")}${suffix}`;

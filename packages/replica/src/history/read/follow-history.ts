@@ -39,7 +39,15 @@ export const followHistory = (
   context: FollowContext,
   options: FollowHistoryOptions,
 ): AsyncIterable<RecordedTransaction> => {
-  expectOnlyOptions(options, { by: true, entry: true, entriesMax: true, bytesMax: true, since: true, signal: true });
+  expectOnlyOptions(options, {
+    by: true,
+    site: true,
+    entry: true,
+    entriesMax: true,
+    bytesMax: true,
+    since: true,
+    signal: true,
+  });
   const { signal, ...conditions } = options;
   const query = parseHistoryQuery({ ...conditions, oldestFirst: true });
   const follower = new Follower(context.database(), query, options.since !== undefined);

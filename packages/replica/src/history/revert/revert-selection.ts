@@ -40,14 +40,12 @@ export const selectRevert = async (
   const targets = new Map<Uuid, Target>();
   for await (const { id, records } of matchingTransactions(log, { ...filter, isNewestFirst: true })) {
     const { revert } = records[0];
-    // Skip reverts unless they are selected by ID. Otherwise, running the same command twice would revert the first
-    // run.
-    if (revert && filter.names === undefined) continue;
+    const own = revert ? await selectedTargetsOf(log, revert, filter) : new Map([[id, { records, undoes: true }]]);
+    if (own === undefined) continue;
     matched.push(id);
     // The oldest selected transaction takes precedence, because the revert returns to the state before that
     // transaction.
-    if (revert) for (const [marked, target] of await targetsOfRevert(log, revert)) targets.set(marked, target);
-    else targets.set(id, { records, undoes: true });
+    for (const [marked, target] of own) targets.set(marked, target);
   }
   const writable = log.database.site?.rights.writes;
   const turns = new Map<Uuid, number>();
@@ -74,6 +72,25 @@ interface Target {
   readonly records: readonly HistoryRecord[];
   readonly undoes: boolean;
 }
+
+/**
+ * Returns the targets of an earlier revert that `filter` matches, or `undefined` if that revert is skipped. Reverts are
+ * normally selected only by ID, because a repeated command would otherwise revert its own first run. That cannot happen
+ * if a full node selects a site's transactions.
+ */
+const selectedTargetsOf = async (
+  log: HistoryLog,
+  revert: Uuid,
+  { names, site }: TransactionFilter,
+): Promise<Map<Uuid, Target> | undefined> => {
+  if (names !== undefined) return targetsOfRevert(log, revert);
+  if (site === undefined || log.database.site) return undefined;
+  return targetsOfRevert(log, revert).catch((error: unknown) => {
+    // A mark for an unknown transaction must not keep the site's other transactions from being reverted.
+    if (error instanceof ReplicaError && error.code === "transaction_not_found") return undefined;
+    throw error;
+  });
+};
 
 /** Reverting a revert inverts each of its marks, so that undone transactions are reapplied and vice versa. */
 const targetsOfRevert = async (log: HistoryLog, revert: Uuid): Promise<Map<Uuid, Target>> => {

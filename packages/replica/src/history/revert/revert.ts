@@ -57,7 +57,7 @@ export const revert = async (
   if (Object.values(given).every((condition) => condition === undefined))
     throw new ReplicaError(
       "invalid_argument",
-      "A revert needs at least one condition: transactions, by, since or until.",
+      "A revert needs at least one condition: transactions, by, site, since or until.",
     );
   const select = async (database: Database): Promise<Revert> => {
     expectHistory(database);
