@@ -52,10 +52,14 @@ const openCluster = async () => {
   const tea = await a.replica.create({ area: "all", price: 480 });
   await refreshFrom(b, a);
 
+  const connections = { count: 0 };
   const to = (from: TestNode, other: TestNode, options = {}) =>
     partner(from, other, {
       automaticRefresh: true,
-      connect: async () => (offline.has(from) || offline.has(other) ? refused() : dial(from, other)),
+      connect: async () => {
+        if (from === site || other === site) connections.count += 1;
+        return offline.has(from) || offline.has(other) ? refused() : dial(from, other);
+      },
       ...options,
     });
   const grant = (rights: SiteOptions = rightsOf(site)): void => {
@@ -85,6 +89,12 @@ const openCluster = async () => {
     /** Advances the clocks long enough for a site to switch hubs several times. */
     wait: async (): Promise<void> => {
       for (let ms = 0; ms < 5 * SWITCH_AFTER_MS; ms += STEP_MS) await step();
+    },
+    /** Advances the clocks, and returns the number of connections to and from the site during that time. */
+    connectionsIn: async (minutes: number): Promise<number> => {
+      connections.count = 0;
+      for (let ms = 0; ms < minutes * 60_000; ms += STEP_MS) await step();
+      return connections.count;
     },
     redialStandby: (): void => {
       site.replica.setPartners([hubLink]);
@@ -343,4 +353,80 @@ test("a retired site returns the changes that a rebuilt full node has lost, and 
   grant({ reads: ["x.concordat/retired"], writes: [], was: ["north"] });
   await until(async () => expect(await holdsValues(site.replica)).toBe(false));
   expect((await a.replica.get(sale))?.attributes.item).toBe("tandem");
+});
+
+describe("a failure that does not change", () => {
+  type Cluster = Awaited<ReturnType<typeof openCluster>>;
+  type Action = (cluster: Cluster) => unknown;
+  const shiftClock =
+    (minutes: number): Action =>
+    ({ site }) => {
+      site.clock.micros += minutes * 60_000_000;
+    };
+
+  test.each<[string, Action, Action]>([
+    [
+      "a pause on the site",
+      ({ a, b, site }) => Promise.all([a, b].map((hub) => site.replica.pausePartner(originOf(hub)))),
+      ({ a, site }) => site.replica.resumePartner(originOf(a)),
+    ],
+    [
+      "a pause on the hubs",
+      ({ a, b, site }) => Promise.all([a, b].map((hub) => hub.replica.pausePartner(originOf(site)))),
+      ({ a, site }) => a.replica.resumePartner(originOf(site)),
+    ],
+    ["a clock that is ahead", shiftClock(60), shiftClock(-60)],
+    ["a clock that is behind", shiftClock(-60), shiftClock(60)],
+    ["a clock that is slightly wrong", shiftClock(-2), shiftClock(2)],
+    [
+      "a full disk on the site",
+      ({ a, freeBytes, full, tea }) => {
+        full.add("north");
+        freeBytes.set("north", 0);
+        return a.replica.modify(tea, { price: 490 });
+      },
+      ({ freeBytes, full }) => {
+        full.clear();
+        freeBytes.clear();
+      },
+    ],
+  ])("%s is retried rarely, and its remedy takes effect at once", async (_, cause, remedy) => {
+    const cluster = await openCluster();
+    const { a, connectionsIn, sell, site } = cluster;
+    await cause(cluster);
+    await connectionsIn(20);
+    expect(await connectionsIn(16)).toBeLessThanOrEqual(12);
+    await remedy(cluster);
+    const sale = await sell();
+    await connectionsIn(0.5);
+    expect([linkState(site, a), linkState(a, site)]).toEqual(["in-sync", "in-sync"]);
+    expect(await a.replica.get(sale)).toBeDefined();
+  });
+
+  test("a remedy that neither node can observe takes effect within ten minutes", async () => {
+    const { a, connectionsIn, full, site, tea } = await openCluster();
+    full.add("north");
+    await a.replica.modify(tea, { price: 490 });
+    await connectionsIn(90);
+    full.clear();
+    await connectionsIn(10);
+    expect((await site.replica.get(tea))?.attributes.price).toBe(490);
+  });
+});
+
+test("an early disconnection counts as a rejected certificate only if it happens again", async () => {
+  const { a, site, until } = await openCluster();
+  let isInterrupted = false;
+  const states: unknown[] = [];
+  const connect = async () => {
+    if (!isInterrupted) return dial(site, a);
+    states.push(linkState(site, a));
+    return Object.assign(dial(site, a), { receive: async () => undefined });
+  };
+  site.replica.setPartners([partner(site, a, { connect })]);
+  await until(() => expect(linkState(site, a)).toBe("in-sync"));
+  isInterrupted = true;
+  site.replica.reconnectPartner(originOf(a));
+  await until(() => expect(states.length).toBeGreaterThan(2));
+  expect(states.slice(1, 3)).toEqual(["unreachable", "certificate-refused"]);
 });
