@@ -16,6 +16,7 @@ export interface HistoryRoute {
   readonly entry?: string | undefined;
   /** Filters the transactions to actors whose name begins with these words. */
   readonly by?: string | undefined;
+  readonly site?: string | undefined;
   /** The earliest time, in ISO 8601. */
   readonly since?: string | undefined;
   readonly cursor?: string | undefined;
