@@ -13,8 +13,8 @@ interface LoadedHub {
 }
 
 /**
- * Creates a stopped hub with `orders` orders in `directory`. With a `cache` directory, the hub in that directory receives
- * the orders that it lacks, and is then copied.
+ * Creates a stopped hub with `orders` orders in `directory`. With a `cache` directory, the hub in that directory
+ * receives the orders that it lacks, and is then copied.
  */
 export const loadHub = async (
   directory: string,
