@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { inspect, memoryStorage, openReplica, type Replica, type Uuid } from "@concordat/concordat";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { barriersOnAnyScreen } from "../testing/barriers.js";
 import { hasChromium, launchChromium } from "../testing/chromium.js";
 
@@ -87,19 +87,44 @@ describe.runIf(hasChromium)("the editable table", () => {
     const page = await open(replica, "/data?kind=tea");
     const price = cell(page, "Assam", "price");
     const kind = page.getByRole("link", { name: /^tea \d/ });
-    await price.click();
     const places = () => Promise.all([price.boundingBox(), kind.boundingBox()]);
+    await price.waitFor();
+    await page.evaluate("document.fonts.ready");
+    const [idle] = await places();
+    await price.click();
+    await page.locator("[data-held]").waitFor();
     const before = await places();
+    expect(before[0]?.x).toBeCloseTo(idle?.x ?? 0, -1);
     await replica.modify(uuid, { garden: "a garden with a name that needs far more room" });
     await replica.create({ kind: "cup", name: "Mug" });
     await page.getByText("a garden with").waitFor();
     await page.getByRole("link", { name: /^cup/ }).waitFor();
+    await replica.modify(uuid, { price: 12 });
+    await price.getByText("12").first().waitFor({ state: "attached" });
+    await page.evaluate(
+      "new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))))",
+    );
     expect(await places()).toEqual(before);
     await page.keyboard.type("12 or so");
     await page.getByRole("heading", { level: 1 }).click();
     await replica.delete(uuid);
     await page.getByText("no longer in this list").waitFor();
     expect(await page.getByRole("textbox", { name: "price" }).inputValue()).toBe("12 or so");
+  });
+
+  it("names the entries of a sale in the history, and calls an undelete a restore", async () => {
+    const replica = await openReplica({ storage: memoryStorage(), history: true });
+    const tea = await replica.create({ kind: "tea", name: "Assam", sold: 0 });
+    await replica.transact(async (tx) => {
+      await tx.create({ kind: "order", name: "First" });
+      await tx.modify(tea, { sold: 1 });
+    });
+    await replica.delete(tea);
+    const [deletion] = (await replica.history({ limit: 1 })).transactions;
+    await replica.revert({ transactions: [deletion?.id ?? ""] });
+    const page = await open(replica, "/history");
+    const text = () => page.getByRole("table", { name: "Transactions" }).innerText();
+    await vi.waitFor(async () => expect(await text()).toMatch(/Restored tea Assam.*Created order First/s));
   });
 
   it("shows useful columns by default, remembers the user's choice, and keeps headers visible when scrolling", async () => {

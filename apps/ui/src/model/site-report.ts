@@ -2,6 +2,7 @@ import type { ShownFinding, ShownStep } from "@concordat/cli";
 import type { MemberJson } from "@concordat/daemon";
 import { command } from "./command-twin.js";
 import { formatDuration } from "./quantity.js";
+import type { Tone } from "./tone.js";
 
 /** The latest health report from a site. */
 export type SiteHealth = NonNullable<NonNullable<MemberJson["contact"]>["health"]>;
@@ -41,3 +42,13 @@ export const clockOffsetText = (aheadSeconds: number): string =>
   Math.abs(aheadSeconds) < CLOCK_PRECISION_SECONDS
     ? "In sync with the full node"
     : `${formatDuration(Math.abs(aheadSeconds) * 1_000)} ${aheadSeconds > 0 ? "ahead" : "behind"}`;
+
+const MIB = 1024 * 1024;
+
+/** Highlights a full disk, and warns at the same level as the alert `ConcordatSiteDiskLow`. */
+export const diskTone = (freeBytes: number): Tone | undefined =>
+  freeBytes < MIB ? "trouble" : freeBytes < 256 * MIB ? "warning" : undefined;
+
+/** Highlights a clock offset beyond the default `max_clock_skew`, and warns at a tenth of that. */
+export const clockTone = (aheadSeconds: number): Tone | undefined =>
+  Math.abs(aheadSeconds) > 300 ? "trouble" : Math.abs(aheadSeconds) > 30 ? "warning" : undefined;

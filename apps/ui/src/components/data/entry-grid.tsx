@@ -12,6 +12,7 @@ import { ownValue } from "../../model/data/value.js";
 import { lockOf, useData } from "./data-context.js";
 import { GridHeading } from "./grid-heading.js";
 import { GridRow } from "./grid-row.js";
+import { fitNumbers, holdWidths } from "./held-widths.js";
 import { useClippedColumns } from "./use-clipped-columns.js";
 
 export interface EntryGridProps {
@@ -76,8 +77,11 @@ export const EntryGrid = (props: EntryGridProps) => {
   const clipped = useClippedColumns(table, all.map(({ name }) => name).join());
   useEffect(
     () => (isHeld && table.current ? holdWidths(table.current) : undefined),
-    [isHeld, isReading, list, all.length, targets.size, acts.last, numberWidths.join()],
+    [isHeld, isReading, list, all.length, targets.size > 0, acts.last],
   );
+  useEffect(() => {
+    if (isHeld && table.current) fitNumbers(table.current);
+  }, [numberWidths.join()]);
 
   const begin = (cell: HTMLTableCellElement | null | undefined): void => {
     const { uuid, name } = cell?.dataset ?? {};
@@ -193,17 +197,6 @@ export const EntryGrid = (props: EntryGridProps) => {
       </table>
     </div>
   );
-};
-
-/** Freezes the column widths until the returned function is called, so that live updates do not shift the layout. */
-const holdWidths = (table: HTMLTableElement): (() => void) => {
-  const headings = [...(table.rows[0]?.cells ?? [])];
-  const widths = headings.map((heading) => heading.getBoundingClientRect().width);
-  for (const [at, heading] of headings.entries()) heading.style.setProperty("--held", `${widths[at]}px`);
-  table.dataset.held = "";
-  return () => {
-    delete table.dataset.held;
-  };
 };
 
 const cellAt = (table: HTMLTableElement | null, place: string): HTMLTableCellElement | undefined =>

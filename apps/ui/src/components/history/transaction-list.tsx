@@ -10,6 +10,7 @@ import {
   recordedValues,
   revertTarget,
   summaryText,
+  verbOf,
 } from "../../model/data/transaction-text.js";
 import { formatCount } from "../../model/quantity.js";
 import { Badge } from "../badge.js";
@@ -26,6 +27,9 @@ import { RevertButton } from "./revert-button.js";
 import { SimilarActors } from "./similar-actors.js";
 
 const PAGE_TRANSACTIONS = 50;
+
+/** A transaction with more entries than this is summarized. */
+const ENTRIES_NAMED_MAX = 3;
 
 /** Lists the transactions that match the route, newest first. */
 export const TransactionList = ({ route }: { readonly route: HistoryRoute }) => {
@@ -103,26 +107,31 @@ interface ChangeProps extends Pick<TransactionTableProps, "isOfEntry"> {
 }
 
 const Change = ({ transaction, isOfEntry, nameOf }: ChangeProps) => {
-  const [first] = transaction.entries;
-  const others = entriesIn(transaction) - 1;
-  const shown = isOfEntry || others === 0 ? first : undefined;
+  const { entries, id, revert } = transaction;
+  const count = entriesIn(transaction);
+  const shown = entries.slice(0, isOfEntry ? 1 : ENTRIES_NAMED_MAX);
+  if (shown.length === 0 || (!isOfEntry && shown.length < count))
+    return (
+      <>
+        <a href={addressOf({ view: "history", transaction: id })}>{summaryText(transaction)}</a>{" "}
+        <TransactionBadges {...transaction} />
+      </>
+    );
   return (
     <>
-      {shown ? (
-        <>
-          {capitalized(shown.action)}{" "}
+      {shown.map((change, index) => (
+        <div key={change.uuid}>
+          {capitalized(verbOf(change.action, revert))}{" "}
           {!isOfEntry && (
             <>
-              <bdi>{shown.kind}</bdi> <EntryLink uuid={shown.uuid}>{nameOf(shown.uuid)}</EntryLink>
+              <bdi>{change.kind}</bdi> <EntryLink uuid={change.uuid}>{nameOf(change.uuid)}</EntryLink>
             </>
           )}
-          {others > 0 && <span class="soft">together with {formatCount(others)} more</span>}
-        </>
-      ) : (
-        <a href={addressOf({ view: "history", transaction: transaction.id })}>{summaryText(transaction)}</a>
-      )}{" "}
-      <TransactionBadges {...transaction} />
-      {shown && (isOfEntry || shown.action === "changed") && <ChangeList changes={recordedValues(shown)} />}
+          {isOfEntry && count > 1 && <span class="soft">together with {formatCount(count - 1)} more</span>}{" "}
+          {index === 0 && <TransactionBadges {...transaction} />}
+          {(isOfEntry || change.action === "changed") && <ChangeList changes={recordedValues(change)} />}
+        </div>
+      ))}
     </>
   );
 };

@@ -1,11 +1,13 @@
 import type { MemberJson } from "@concordat/daemon";
 import { formatBytes, formatCount, formatEntries } from "../../model/quantity.js";
-import { clockOffsetText, reportedFindings, type SiteHealth } from "../../model/site-report.js";
+import { clockOffsetText, clockTone, diskTone, reportedFindings, type SiteHealth } from "../../model/site-report.js";
+import type { Tone } from "../../model/tone.js";
 import { Age } from "../age.js";
 import { Fact, Facts } from "../facts.js";
 import { FindingList } from "../overview/finding-list.js";
 import { Panel } from "../panel.js";
 import { type Column, Table } from "../table.js";
+import { ToneText } from "../tone-mark.js";
 
 const COLUMNS: readonly Column<SiteHealth["warnings"][number]>[] = [
   { label: "Event", cell: ({ event }) => <code>{event}</code> },
@@ -13,6 +15,8 @@ const COLUMNS: readonly Column<SiteHealth["warnings"][number]>[] = [
   { label: "Times", type: "number", cell: ({ count }) => formatCount(count) },
   { label: "Last", type: "number", cell: ({ at }) => <Age at={at} /> },
 ];
+
+const highlighted = (text: string, tone: Tone | undefined) => (tone ? <ToneText tone={tone}>{text}</ToneText> : text);
 
 /** Renders a site's latest report about itself: its conditions, disk, clock and log. */
 export const SiteReport = ({ member }: { readonly member: MemberJson | undefined }) => {
@@ -34,8 +38,13 @@ export const SiteReport = ({ member }: { readonly member: MemberJson | undefined
       >
         <Facts>
           <Fact name="Conditions">{formatCount(findings.length + omittedConditions)}</Fact>
-          <Fact name="Free disk space">{diskFreeBytes !== undefined && formatBytes(diskFreeBytes)}</Fact>
-          <Fact name="Clock">{clockAheadSeconds !== undefined && clockOffsetText(clockAheadSeconds)}</Fact>
+          <Fact name="Free disk space">
+            {diskFreeBytes !== undefined && highlighted(formatBytes(diskFreeBytes), diskTone(diskFreeBytes))}
+          </Fact>
+          <Fact name="Clock">
+            {clockAheadSeconds !== undefined &&
+              highlighted(clockOffsetText(clockAheadSeconds), clockTone(clockAheadSeconds))}
+          </Fact>
           <Fact name="Unsent writes">{unsentEntries !== undefined && formatEntries(unsentEntries)}</Fact>
         </Facts>
       </Panel>

@@ -15,16 +15,20 @@ export interface RevertFilter {
 const ATTRIBUTES_NAMED = 3;
 
 /** Describes what a transaction did, for example "Changed price of 500 entries". */
-export const summaryText = ({ summary }: Pick<RecordedTransactionJson, "summary">): string => {
+export const summaryText = ({ summary, revert }: Pick<RecordedTransactionJson, "summary" | "revert">): string => {
   const { created, changed, deleted, attributes } = summary;
   const names = attributes.length === 0 || attributes.length > ATTRIBUTES_NAMED ? "" : `${listed(attributes)} of `;
   const parts = [
-    ...(created > 0 ? [`created ${formatEntries(created)}`] : []),
+    ...(created > 0 ? [`${verbOf("created", revert)} ${formatEntries(created)}`] : []),
     ...(changed > 0 ? [`changed ${names}${formatEntries(changed)}`] : []),
     ...(deleted > 0 ? [`deleted ${formatEntries(deleted)}`] : []),
   ];
   return capitalized(parts.join(", ") || "changed no values");
 };
+
+/** Returns the verb for a change. A revert never creates a new entry, so its creations are restored entries. */
+export const verbOf = (action: RecordedChangeJson["action"], revert: RecordedTransactionJson["revert"]): string =>
+  action === "created" && revert ? "restored" : action;
 
 export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
