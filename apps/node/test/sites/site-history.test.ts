@@ -2,8 +2,10 @@ import { join } from "node:path";
 import type { HistoryPageJson } from "@concordat/http-api/json";
 import { expect, it } from "vitest";
 import { exchangeBootMarker } from "../testing/boot-marker.js";
+import { MovableClock } from "../testing/clock-shift.js";
 import { eventually } from "../testing/eventually.js";
 import type { TestNode } from "../testing/node.js";
+import { createNode } from "../testing/nodes.js";
 import { siteIs, startHeadquarters, startShop } from "../testing/sites.js";
 
 const newestIdAt = async (node: TestNode): Promise<string> =>
@@ -54,4 +56,21 @@ it("history and revert recognise a site, even if it follows a different full nod
     expect.soft((await node.run("history")).stdout.match(/ shop-7 +created /g)).toHaveLength(2);
     expect.soft((await node.run("revert", id, "--dry-run")).stderr).toContain("shop-7 (writes received up to");
   }
+});
+
+it("revert --since warns about earlier transactions that were made while the clock was reset", async () => {
+  const node = await createNode();
+  const clock = new MovableClock(0);
+  node.clock = clock;
+  await node.start();
+  await node.json("history", "on");
+  await node.put({ title: "before the power cut" });
+  const [first] = (await node.ask<HistoryPageJson>("GET", "/v1/history")).transactions;
+  const since = new Date(Date.now() + 60_000).toISOString();
+  const warnings = async () =>
+    (await node.run("revert", "--by", first?.by ?? "", "--since", since, "--dry-run")).stderr;
+  expect(await warnings()).not.toContain("clock");
+  clock.secondsAhead = -200;
+  for (const title of ["one", "two"]) await node.put({ title });
+  expect(await warnings()).toContain("clock had been reset");
 });

@@ -11,6 +11,7 @@ import { usageError } from "../terminal/usage-error.js";
 import { defineCommand } from "./command-context.js";
 import { historyFilterOf, similarActorLines, statusWithHistory } from "./history-filter.js";
 import { gapLines, offlineLines, revertLines } from "./revert-lines.js";
+import { stoppedClockLines } from "./stopped-clock-lines.js";
 
 const EXAMPLE = "concordat revert 7c41e0a2\nconcordat revert --by 'token price-job' --since 10:00";
 
@@ -36,6 +37,8 @@ export const addRevert = (program: Command): void => {
       );
     return withDaemon(async (daemon) => {
       const status = await statusWithHistory(daemon);
+      if (ids.length === 0 && !terminal.json)
+        for (const line of await stoppedClockLines(daemon, filter)) terminal.say(line);
       const offline = offlineLines(status, await membersOf(daemon, status), new Date());
       if (options.yes && !options.dryRun) return doneAnswer(await revert(daemon, filter), offline);
 
