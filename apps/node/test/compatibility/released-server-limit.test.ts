@@ -1,11 +1,11 @@
 import { rm } from "node:fs/promises";
-import { PACKED_ROW_BYTES } from "@concordat/crdt";
 import * as protocol from "@concordat/protocol";
 import * as replica from "@concordat/replica";
 import * as storage from "@concordat/storage";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { CLUSTER_RELEASES, RELEASES } from "../released/releases.js";
 import { dialBetween } from "../testing/dial-between.js";
+import { addFormerWriters } from "../testing/former-writers.js";
 import { libraryOf, type ReleasedLibrary, unpackProgram } from "../testing/released-program.js";
 
 /*
@@ -59,19 +59,7 @@ const copyOf = async (supplier: Node, name: string, library: ReleasedLibrary): P
 /** Adds `count` version vector rows for unused writer UUIDs to a node that runs this version. */
 const addWriters = (node: Node, count: number): Promise<void> => {
   const first = node.replica.ruv().size;
-  const operations = Array.from({ length: count }, (_, at) => {
-    const [key, value] = [Buffer.alloc(9, 0), Buffer.alloc(PACKED_ROW_BYTES)];
-    key.write("r");
-    key.writeUInt32BE(first + at, 5);
-    value.writeInt32BE(Math.imul(first + at, 0x9e3779b1), 0);
-    value.writeUInt32BE(first + at, 12);
-    value.writeUInt32BE(first + at, 20);
-    return { key, value };
-  });
-  return restart(node, CURRENT, async () => {
-    await (await node.disk.openStore((await node.disk.open()) ?? "")).commit({ operations });
-    await node.disk.close();
-  });
+  return restart(node, CURRENT, () => addFormerWriters(node.disk, first, count));
 };
 
 let released: ReleasedLibrary;

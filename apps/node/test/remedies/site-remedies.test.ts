@@ -1,4 +1,5 @@
 // Triggers every possible site condition on a shop, reads the remedy at headquarters, and follows the remedy.
+import type { MemberJson } from "@concordat/daemon";
 import { type ConditionJson, REPORTED_KINDS, type SiteHealthJson } from "@concordat/http-api/json";
 import { beforeEach, expect, it } from "vitest";
 import { eventually } from "../testing/eventually.js";
@@ -54,6 +55,8 @@ const expectAlarm = async ({ headquarters, shop }: Chain): Promise<void> => {
   expect((await headquarters.status()).conditions).toContainEqual(
     expect.objectContaining({ partner: shop.origin, severity: "degraded" }),
   );
+  const { members } = await headquarters.ask<{ members: MemberJson[] }>("GET", "/v1/admin/members");
+  expect(members.find(({ isSelf }) => isSelf)?.report?.worst).not.toBe("site-trouble");
   const { body } = await fetchOnce({ socketPath: headquarters.socketPath, path: "/metrics" });
   expect(body).toMatch(/^concordat_site_problems\{.*site="shop-1",code="[a-z-]+"\} [1-9]/m);
 };

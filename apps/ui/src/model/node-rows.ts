@@ -75,9 +75,9 @@ export const labelOf = (name: string): string => name.replace(/^repl:\/\//, "");
 export const needsAttention = ({ tone }: NodeState): boolean => tone === "trouble" || tone === "warning";
 
 /**
- * Returns the code of the worst problem that a member reports about itself. `site-trouble` is ignored, because every
- * full node reports it whenever a site has a problem. That code has a lower priority than a node's own problems, so it
- * never masks them.
+ * Returns the code of the worst problem that a member reports about itself. `site-trouble` is ignored, because a full
+ * node of version 0.6 reports it whenever a site has a problem. That code has a lower priority than a node's own
+ * problems, so it never masks them.
  */
 export const ownProblemOf = (member: MemberJson | undefined): string | undefined =>
   member?.report?.worst === "site-trouble" ? undefined : member?.report?.worst;
@@ -160,6 +160,7 @@ const stateOf = (
   if (contact?.isOverdue) return { state: "Overdue", tone: "trouble" };
   if (answers === false && !isOnline) return { state: "Not responding", tone: "trouble" };
   if (contact?.writesWaitingAt.length) return { state: "Writes waiting", tone: "warning" };
+  if (contact?.isStalled) return { state: "Not replicating", tone: "warning" };
   if (contact && hasProblem) return { state: "Reports a problem", tone: "warning" };
   if (isRetiring) return { state: "Retiring", tone: "under-way" };
   if (isOnline === false) return { state: "Offline", tone: "neutral" };

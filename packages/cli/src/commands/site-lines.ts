@@ -25,9 +25,10 @@ export const siteLines = (sites: readonly ContactedSite[], nowMs: number, width?
 /** A site disconnects briefly when it switches hubs or downloads a new copy of its data. */
 const MOMENT_MS = 5_000;
 
-export const siteState = ({ isOnline, lastSeenAt }: SiteContactJson, nowMs: number): string => {
+export const siteState = ({ isOnline, isStalled, lastSeenAt }: SiteContactJson, nowMs: number): string => {
   if (isOnline) return "online";
   if (lastSeenAt === undefined) return "not seen yet";
+  if (isStalled) return `not replicating, seen ${agoText(lastSeenAt, nowMs)}`;
   return nowMs - Date.parse(lastSeenAt) < MOMENT_MS
     ? "just disconnected"
     : `offline, seen ${agoText(lastSeenAt, nowMs)}`;
@@ -54,7 +55,8 @@ const summaryOf = (sites: readonly ContactedSite[]): string => {
   };
   const counts = [
     ...count(({ contact }) => contact.isOnline, "online"),
-    ...count(({ contact }) => !contact.isOnline, "offline"),
+    ...count(({ contact }) => contact.isStalled === true, "not replicating"),
+    ...count(({ contact }) => !contact.isOnline && !contact.isStalled, "offline"),
     ...count(({ contact }) => contact.isOverdue, "overdue"),
     ...count(({ contact }) => contact.writesWaitingAt.length > 0, "with waiting writes"),
     ...count(({ report }) => report?.worst !== undefined, "with problems"),

@@ -21,12 +21,14 @@ const PAUSE_MS_MAX = 10_000;
  * reopens all connections. No connection is opened after `close`.
  *
  * @param serve supplies changes over a connection, and resolves when the connection closes
+ * @param isFutile returns whether a connection to a partner is known to fail, and should not be retried yet
  * @internal
  */
 export const callPartners = (
   certificates: NodeCertificates,
   serve: (channel: Channel) => Promise<void>,
   dialling: SpreadDialling,
+  isFutile: (partner: string) => boolean = () => false,
 ): TlsListener => {
   let isClosed = false;
   const calls = new Map<string, Call>();
@@ -48,9 +50,10 @@ export const callPartners = (
       },
       // A full node pulls from a site over one connection only.
       keepsSpare: () => !dialling.isSite,
-      pause: (failures) => {
+      pause: async (failures) => {
         const mostMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(failures, 10));
-        return wait(mostMs * (0.5 + Math.random() / 2), undefined, { signal }).catch(() => undefined);
+        do await wait(mostMs * (0.5 + Math.random() / 2), undefined, { signal }).catch(() => undefined);
+        while (!signal.aborted && isFutile(partner));
       },
       signal,
     });

@@ -7,13 +7,13 @@ const FIRST_EXCHANGE_INTERVAL_MS = 1_000;
 
 /** Runs the rounds of membership exchanges at increasing intervals, and on request. */
 export class ExchangeSchedule {
-  readonly #exchange: () => Promise<void>;
+  readonly #exchange: (isScheduled: boolean) => Promise<void>;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> = Promise.resolve();
   #isStopped = false;
 
   /** @param exchange Runs one round. It must not reject. */
-  constructor(exchange: () => Promise<void>) {
+  constructor(exchange: (isScheduled: boolean) => Promise<void>) {
     this.#exchange = exchange;
   }
 
@@ -23,7 +23,7 @@ export class ExchangeSchedule {
 
   /** Runs an additional round as soon as the current round has finished. */
   runNow(): void {
-    this.#running = this.#running.then(this.#exchange);
+    this.#running = this.#running.then(() => this.#exchange(false));
   }
 
   /** Cancels the next round, and resolves when the current round has finished. */
@@ -36,7 +36,7 @@ export class ExchangeSchedule {
   #runAfter(delayMs: number, intervalMs: number): void {
     if (this.#isStopped) return;
     this.#timer = setTimeout(() => {
-      this.#running = this.#exchange().then(() =>
+      this.#running = this.#exchange(true).then(() =>
         this.#runAfter(intervalMs, Math.min(2 * intervalMs, EXCHANGE_INTERVAL_MS)),
       );
     }, delayMs);

@@ -1,6 +1,6 @@
 import { isCaller, type ReplicationConfig } from "@concordat/config";
 import type { Calls } from "@concordat/protocol";
-import type { Replica } from "@concordat/replica";
+import { memberLinksOf, type Replica } from "@concordat/replica";
 import { tlsIdentity } from "../certificates/tls-identity.js";
 import { callPartners } from "../links/call-partners.js";
 import { callsOf, dialWith, takeCallsTo } from "../links/dial-partner.js";
@@ -97,9 +97,12 @@ export class NodeNetwork {
     const { membership, certificates, refused } = this;
     const { replication, logger, onRefusal = () => undefined } = this.#options;
     const onChannel = supplyWith(replica, this.partners, membership.service);
+    // Both directions use the same certificates, so a site leaves the retries to its link, which backs off.
+    const isFutile = (partner: string): boolean =>
+      membership.dialling.isSite && memberLinksOf(replica).linkTo(partner)?.state.startsWith("certificate-") === true;
     const listener = await PartnerListener.open(async (port = replication.bindAddress.port) =>
       isCaller(replication.origin)
-        ? callPartners(certificates, onChannel, membership.dialling)
+        ? callPartners(certificates, onChannel, membership.dialling, isFutile)
         : listenForPartners({
             replication,
             port,

@@ -75,6 +75,20 @@ export class Renewal {
     return this.#identity;
   }
 
+  /** Whether the certificate has expired or is not valid yet, and the node may replace it automatically. */
+  get needsReplacement(): boolean {
+    const { kind } = certificateValidity(this.#identity.certificate, this.#context.nowMs());
+    return kind !== "valid" && this.renewBeforeMs !== undefined;
+  }
+
+  /**
+   * The identity for membership exchanges. A member signs its successor with its member key, so the other members
+   * accept the successor even if the current certificate is invalid.
+   */
+  get meetingIdentity(): Identity {
+    return this.needsReplacement && this.#successor ? this.#successor.identity : this.#identity;
+  }
+
   /** The successor to announce in each `Hello`. */
   get announcement(): SuccessorAnnouncement | undefined {
     return this.#successor?.announcement;
@@ -119,6 +133,16 @@ export class Renewal {
     });
   }
 
+  /** Creates a successor for an invalid certificate, and switches to it if a partner has confirmed this node's clock. */
+  replaceInvalid({ isClockConfirmed }: { readonly isClockConfirmed: boolean }): Promise<void> {
+    return this.#serially(async () => {
+      if (!this.needsReplacement) return;
+      await this.#dropInvalid(this.#context.nowMs());
+      if (this.#successor === undefined) await this.#begin();
+      if (isClockConfirmed) await this.#switchOver("invalid");
+    }).catch((err: unknown) => this.#logFailure(err));
+  }
+
   /** Records which of this node's certificates a partner accepts. Each is identified by the SHA-256 hash of its DER. */
   noteAccepted(origin: string, accepted: readonly Uint8Array[]): void {
     if (this.#successor === undefined) return;
@@ -145,11 +169,13 @@ export class Renewal {
       if (this.#successor === undefined && isRenewalDue(this.#identity.certificate, this.renewBeforeMs, nowMs))
         await this.#begin();
       await this.#switchWhenDecided();
-    }).catch((err: unknown) =>
-      this.#context.logger.error(
-        { event: "certificate_renewal_failed", err },
-        "failed to renew the certificate; the node keeps the current one and will retry automatically",
-      ),
+    }).catch((err: unknown) => this.#logFailure(err));
+  }
+
+  #logFailure(err: unknown): void {
+    this.#context.logger.error(
+      { event: "certificate_renewal_failed", err },
+      "failed to renew the certificate; the node keeps the current one and will retry automatically",
     );
   }
 
@@ -196,7 +222,7 @@ export class Renewal {
     return decideSwitch(this.#identity.certificate, identity.certificate, states, nowMs());
   }
 
-  async #switchOver(why: Exclude<SwitchDecision["kind"], "wait"> | "told-to"): Promise<void> {
+  async #switchOver(why: Exclude<SwitchDecision["kind"], "wait"> | "told-to" | "invalid"): Promise<void> {
     const successor = this.#successor;
     if (successor === undefined) return;
     const { directory, logger, partners } = this.#context;
@@ -210,7 +236,7 @@ export class Renewal {
       { event: "certificate_renewed", fingerprintSha256, why, without },
       without.length === 0
         ? `switched to the certificate ${fingerprintSha256}, which every partner has accepted`
-        : `switched to the certificate ${fingerprintSha256}, which ${without.join(", ")} did not receive; copy the output of show-replication-certificate into server.toml there`,
+        : `switched to the certificate ${fingerprintSha256}, which ${without.join(", ")} did not receive yet; members receive it automatically, and for other partners, copy the output of show-replication-certificate into server.toml there`,
     );
     // Partners that accept the new certificate reconnect without an interruption. The other partners are disconnected
     // in both directions so that they notice the change.

@@ -23,6 +23,7 @@ export const contactJson = (name: string, contact: SiteContact): SiteContactJson
   const { isOnline, lastSeenAtMs, writesArrivedUntilMs, follows, version, writesWaitingAt, expectEveryMs } = contact;
   return {
     isOnline,
+    ...(contact.isStalled && { isStalled: true }),
     ...(lastSeenAtMs !== undefined && { lastSeenAt: new Date(lastSeenAtMs).toISOString() }),
     ...(writesArrivedUntilMs !== undefined && { writesArrivedUntil: new Date(writesArrivedUntilMs).toISOString() }),
     ...(follows !== undefined && { follows }),

@@ -6,6 +6,7 @@ import { ME, partner, status } from "../testing/replica-status.js";
 import { healthOf } from "./conditions.js";
 import { DEFAULT_THRESHOLDS, type NodeFacts } from "./health-facts.js";
 import { remedyText } from "./remedy.js";
+import { withAreas } from "./site-conditions.js";
 
 const NOW_MS = Date.parse("2026-06-01T12:00:00Z");
 const WEEK_MICROS = 7 * 86_400_000_000;
@@ -211,5 +212,37 @@ describe("with three clocks", () => {
     expect(reportedOf(status([clock(B, 120)])).map(([, , remedy]) => remedy)).toEqual([
       "synchronise both machines with NTP",
     ]);
+  });
+});
+
+describe("the messages about a shop", () => {
+  const site = { attribute: "area", reads: ["all"], writes: ["north"], gives: [], follows: B };
+
+  it("a clone names itself in the summary", () => {
+    const { conditions } = healthOf({ status: status([]), node: node({ origin: "north", isCopied: true }) });
+    expect(conditions[0]?.headline).toBe("two machines connect as north");
+  });
+
+  it("every invitation in a remedy lists the areas once", () => {
+    const pins = new Map([[B, { accepted: [], isOutdated: false, isMember: true }]]);
+    const shop = { ...status([heard(B, "certificate-refused", MINUTE)]), site };
+    const [refused] = healthOf({ status: shop, node: node({ pins }) }).conditions;
+    expect(refused && remedyText(withAreas(refused, shop).remedy)).not.toMatch(/--gives none --reads/);
+  });
+
+  it("a clock at 1970 is reported as a wrong clock", () => {
+    const stampedAhead = { untilMicros: NOW_MS * 1_000, mendedBy: "time", message: "", remedy: "" } as const;
+    const [first] = healthOf({ status: { ...status([]), stampedAhead }, node: node({ nowMs: 60_000 }) }).conditions;
+    expect(first).toMatchObject({
+      headline: "this node's clock is behind",
+      remedy: [{ steps: [{ act: "set-clock" }] }],
+    });
+  });
+
+  it("a full node that approaches the server limit needs attention, but its sites do not repeat that", () => {
+    const serverLimit = { servers: 60_004, serversMax: 100_000, isReached: false, message: "", remedy: "" };
+    const hub = { ...status([heard(B, "in-sync", 1)]), serverLimit };
+    expect(reportedOf(hub)).toEqual([["server-limit-near", "degraded", "concordat raise-server-limit"]]);
+    expect(reportedOf({ ...hub, site })).toEqual([]);
   });
 });

@@ -19,7 +19,7 @@ const rejoined = (origin: string): Remedy => [
 const rejoinedOrJoins = (origin: string): Remedy => [
   ...rejoined(origin),
   {
-    when: "if most members reject this node",
+    when: "if the network is stable, and most members reject this node",
     steps: [runOn(origin, "invite"), run("join", "TOKEN")],
   },
 ];

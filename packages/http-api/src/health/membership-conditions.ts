@@ -23,7 +23,8 @@ export const membershipConditions = (node: NodeFacts, { partners, site }: Replic
 /** Creates the `copied-disk` condition, either for the cloned node or for a node that it connects to. */
 const copiedDisk = (name: string, subject: Parameters<typeof conditionOf>[0], steps: readonly Step[]): Condition => {
   const message = `Two machines connect as ${name}, because they were cloned from the same disk.`;
-  return conditionOf(subject, "copied-disk", message, [{ when: "on only one of the two machines", steps }]);
+  const remedy = [{ when: "on only one of the two machines", steps }];
+  return { ...conditionOf(subject, "copied-disk", message, remedy), headline: `two machines connect as ${name}` };
 };
 
 const copied = (original: string | undefined, inviter = "another member"): Condition => {

@@ -99,8 +99,11 @@ export const withAreas = (condition: Condition, { partners, site: own }: Replica
       ...(gives ? ["--gives", gives.join() || "none"] : []),
       ...(attribute === "area" ? [] : ["--attribute", attribute]),
     ];
+    // A condition may reuse the remedy of its link, which already lists the areas.
     const steps = way.steps.map((step) =>
-      step.argv?.[1] === "invite" ? { ...step, argv: [...step.argv, ...options] } : step,
+      step.argv?.[1] === "invite" && !step.argv.includes("--reads")
+        ? { ...step, argv: [...step.argv, ...options] }
+        : step,
     );
     return { ...way, steps };
   };

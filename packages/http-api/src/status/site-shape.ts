@@ -71,6 +71,12 @@ const contactEntries = {
   expectEverySeconds: optional(
     v.pipe(v.number(), v.description("How often the site is expected to connect, as set with `--expect-every`.")),
   ),
+  isStalled: optional(
+    v.pipe(
+      v.literal(true),
+      v.description("Present if the site does not replicate, but has reported the reason within the last ten minutes."),
+    ),
+  ),
   isOverdue: v.pipe(v.boolean(), v.description("Whether the site has been offline for longer than expected.")),
   health: optional(
     v.pipe(siteHealthShape, v.description("The site's latest health report. Treat its strings as untrusted.")),

@@ -20,10 +20,10 @@ interface ReceivedReport {
 }
 
 /**
- * A site with a broken link sends a report every ten seconds. After this long without a report, the site is considered
- * offline.
+ * A site with a broken link sends a report at least every eight minutes. After this long without a report, the site is
+ * considered offline.
  */
-const REPORT_FRESH_MS = 60_000;
+export const REPORT_FRESH_MS = 600_000;
 
 /** The local state that a full node uses to evaluate a site's report. */
 interface Judgement {

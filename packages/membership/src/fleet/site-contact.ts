@@ -1,6 +1,6 @@
 import type { MemberKey } from "../member-key.js";
 import type { Member } from "../members.js";
-import type { CurrentHealth } from "./current-health.js";
+import { type CurrentHealth, REPORT_FRESH_MS } from "./current-health.js";
 import type { Expectation } from "./setting.js";
 import type { Heartbeat, Sighting, Sightings } from "./sightings.js";
 
@@ -8,6 +8,8 @@ import type { Heartbeat, Sighting, Sightings } from "./sightings.js";
 export interface SiteContact {
   /** Whether the site is connected to a full node. */
   readonly isOnline: boolean;
+  /** Set if the site does not replicate, but has reported the reason within the last ten minutes. */
+  readonly isStalled?: true;
   /** When a full node was last in contact with the site, or `undefined` if no contact has been recorded. */
   readonly lastSeenAtMs: number | undefined;
   /**
@@ -75,6 +77,19 @@ export const siteContact = (
     writesWaitingAt: waitingAt.sort(),
     expectEveryMs,
     isOverdue: expectEveryMs !== undefined && !isOnline && nowMs - silentSinceMs > expectEveryMs,
+  };
+};
+
+/** Counts the report of a site that cannot replicate as contact. */
+export const withStalledReport = (contact: SiteContact, reportedAtMs: number, nowMs: number): SiteContact => {
+  const { expectEveryMs = 0, isOnline, isOverdue, lastSeenAtMs = 0 } = contact;
+  if (isOnline) return contact;
+  const ageMs = nowMs - reportedAtMs;
+  return {
+    ...contact,
+    ...(ageMs < REPORT_FRESH_MS && { isStalled: true }),
+    lastSeenAtMs: Math.max(lastSeenAtMs, Math.min(reportedAtMs, nowMs)),
+    isOverdue: isOverdue && ageMs > expectEveryMs,
   };
 };
 

@@ -82,3 +82,9 @@ export const isOfConnection = (code: string): boolean => OF_CONNECTIONS.includes
 
 /** Returns whether a condition usually clears within seconds after the site connects to a full node. */
 export const isTransient = (code: string): boolean => TRANSIENT.has(code);
+
+const WORKING_LINKS = ["in-sync", "catching-up", "refreshing", "never-connected", "away"];
+
+/** Returns whether a link in this state reaches its partner, but does not replicate. */
+export const isStalledLink = (state: string): boolean =>
+  !WORKING_LINKS.includes(state) && state !== "unreachable" && state !== "name-not-resolved";

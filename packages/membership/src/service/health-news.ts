@@ -29,5 +29,5 @@ export class HealthNews {
 }
 
 /** Only the conditions' codes and severities are compared, because their messages contain times and counts. */
-const summaryOf = (health: SiteHealth | undefined): string =>
+export const summaryOf = (health: SiteHealth | undefined): string =>
   (health?.conditions ?? []).map(({ code, severity }) => `${code} ${severity}`).join();

@@ -51,13 +51,13 @@ export class MembershipRounds {
     this.#siteRounds.hear(origin, digest);
   }
 
-  async run(): Promise<void> {
+  async run(mayBackOff = false): Promise<void> {
     if (this.#kept.state === undefined) return;
     await this.#ownOrigin.lookIfDue();
     this.#suppliers.nextRound();
     await this.#own.describe();
     const { self } = this.#kept;
-    await (self?.site ? this.#siteRounds.run(self.key) : this.#meetings.meetAll(this.#suppliers.met()));
+    await (self?.site ? this.#siteRounds.run(self.key, mayBackOff) : this.#meetings.meetAll(this.#suppliers.met()));
     await this.#removeReplaced();
     // Notify the host, because the choice of suppliers depends on which members have responded.
     await this.#host.onChange();

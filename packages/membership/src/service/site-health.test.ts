@@ -129,3 +129,50 @@ test("control characters in a report are replaced, and a report that cannot be r
   for (const value of [new Uint8Array(HEALTH_BYTES_MAX + 1), Uint8Array.of(0xc1), encodeValue([1]), "text"])
     expect(healthField.read(value)).toBeUndefined();
 });
+
+const pause = (site: ServiceNode, hub: ServiceNode): void => {
+  site.isLinked = false;
+  site.links = [{ origin: hub.origin, state: "paused", lagSeconds: undefined }];
+  site.health = healthWith(condition("paused"));
+};
+
+test("a site with an unchanged failure reports every few minutes, and reports a change at once", async () => {
+  const { a, site } = await chain();
+  pause(site, a);
+  for (let round = 0; round < 4 * ROUNDS_PER_VISIT; round += 1) {
+    if (round === 3 * ROUNDS_PER_VISIT) site.dialled.length = 0;
+    await site.service.exchange({ mayBackOff: true });
+  }
+  expect(site.dialled).toContain(a.origin);
+  expect(site.dialled.length).toBeLessThan(7);
+  site.health = healthWith(condition("disk-full"));
+  await site.service.exchange({ mayBackOff: true });
+  expect(codesAt(a)).toEqual(["disk-full"]);
+});
+
+test("every hub counts the reports of a paused site as contact", async () => {
+  const { a, b, network, site } = await chain();
+  pause(site, a);
+  network.nowMs += DAY_MS;
+  await site.service.exchange();
+  await b.service.exchange();
+  for (const hub of [a, b])
+    expect(hub.service.member("shop").contact).toMatchObject({
+      isStalled: true,
+      lastSeenAtMs: expect.closeTo(network.nowMs, -2),
+    });
+  network.nowMs += DAY_MS;
+  expect(a.service.member("shop").contact?.isStalled).toBeUndefined();
+});
+
+test("every hub lists a cloned disk as a condition of the site, until the clone is gone", async () => {
+  const { a, b, network, site } = await chain();
+  const clone = network.caller("shop");
+  Object.assign(clone, { kept: site.kept, certificate: site.certificate, follows: a.origin }).start();
+  site.isLinked = false;
+  for (const node of [clone, site, b]) await node.service.exchange();
+  for (const hub of [a, b]) expect(hub.service.member("shop").report?.worst).toBe("copied-disk");
+  network.nowMs += DAY_MS;
+  await site.service.exchange();
+  expect(codesAt(a)).toEqual([]);
+});

@@ -147,12 +147,10 @@ test("waits for the current connection to close, then reconnects after a delay, 
     },
     onChannel: async () => {
       await new Promise((resolve) => setImmediate(resolve));
+      if (steps.length > 1) stop.abort();
       steps.push("served");
     },
-    keepsSpare: () => {
-      if (steps.length > 1) stop.abort();
-      return false;
-    },
+    keepsSpare: () => false,
     pause: async (failures) => steps.push(`pause ${failures}`),
     signal: stop.signal,
   });

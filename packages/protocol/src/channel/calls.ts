@@ -2,6 +2,15 @@ import { ProtocolError } from "../protocol-error.js";
 import type { Channel } from "./channel.js";
 
 /**
+ * A site's connection is unused only while its hub is paused or backs off. The connection then stays open for longer
+ * than a spare connection does, which saves handshakes and still lets the hub resume immediately.
+ */
+const UNUSED_SITE_CALL_MS = 480_000;
+
+const firstFrame = (channel: Channel, isSpare: boolean): ReturnType<Channel["receive"]> =>
+  channel.receive({ idle: true, ...(!isSpare && { idleTimeoutMs: UNUSED_SITE_CALL_MS }) });
+
+/**
  * Manages the connections that outbound-only partners have opened so that this node can pull from them. This node
  * cannot connect to such a partner, so it calls `next` to wait for an incoming connection instead.
  *
@@ -35,7 +44,7 @@ export class Calls {
     }
     // The partner sends nothing until this node sends the first frame, so this read serves only to detect when the idle
     // connection closes.
-    const first = channel.receive({ idle: true });
+    const first = firstFrame(channel, this.#keepsSpare(partner));
     const waiting = withFirst(first, channel);
     this.#waiting.set(partner, waiting);
     const forget = (): void => {
@@ -119,7 +128,7 @@ export const keepCalling = async (options: CallingOptions): Promise<void> => {
   const { connect, keepsSpare = () => true, onChannel, pause, signal } = options;
   let failures = 0;
   while (!signal.aborted) {
-    const called = await begun(connect, signal).catch(() => "refused" as const);
+    const called = await begun(connect, signal, keepsSpare()).catch(() => "refused" as const);
     if (typeof called === "object") {
       const served = Promise.allSettled([onChannel(called)]);
       failures = 0;
@@ -138,12 +147,13 @@ export const keepCalling = async (options: CallingOptions): Promise<void> => {
 const begun = async (
   connect: CallingOptions["connect"],
   signal: AbortSignal,
+  isSpare: boolean,
 ): Promise<Channel | "lost" | "refused"> => {
   const channel = await connect(signal);
   const close = (): void => void channel.close();
   signal.addEventListener("abort", close);
   if (signal.aborted) close();
-  const first = await channel.receive({ idle: true }).catch(() => "lost" as const);
+  const first = await firstFrame(channel, isSpare).catch(() => "lost" as const);
   signal.removeEventListener("abort", close);
   if (typeof first === "object") return withFirst(Promise.resolve(first), channel);
   close();

@@ -26,8 +26,9 @@ export interface Channel {
    * Returns the payload of the next frame, or `undefined` after a clean close. The caller owns the payload.
    *
    * @param options.idle Set this if no reply is outstanding, to apply the idle timeout instead of the frame timeout.
+   * @param options.idleTimeoutMs Replaces the channel's idle timeout for this call.
    */
-  receive(options?: { readonly idle?: boolean }): Promise<Uint8Array | undefined>;
+  receive(options?: { readonly idle?: boolean; readonly idleTimeoutMs?: number }): Promise<Uint8Array | undefined>;
 
   /**
    * Enables compression, after the partner has announced that it supports it. The channel decides which frames to

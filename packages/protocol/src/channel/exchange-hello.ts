@@ -27,7 +27,8 @@ export const exchangeHello = async (
 const refused = (partner: string): ProtocolError =>
   new ProtocolError(
     "certificate_refused",
-    `${partner} closed the connection before its first message, because it does not accept this node's certificate. ` +
-      "Run show-replication-certificate on this node, and set the result as partner_cert on the partner.",
+    `${partner} closed the connection before its first message. ` +
+      "Either it does not accept this node's certificate, or the network interrupted the connection. " +
+      "If the certificate is pinned by hand, run show-replication-certificate on this node, and set the result as partner_cert on the partner.",
     { blame: "peer", retryable: true },
   );

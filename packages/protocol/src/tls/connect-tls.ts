@@ -4,7 +4,7 @@ import type { Channel } from "../channel/channel.js";
 import type { ProtocolLimits } from "../limits.js";
 import { ProtocolError } from "../protocol-error.js";
 import { checkPeer, type PeerFacts, type PeerVerdict, peerFacts } from "./check-peer.js";
-import { checkStranger, type Meeting, TlsMeeting } from "./meeting.js";
+import { checkStranger, ignoringValidity, type Meeting, TlsMeeting } from "./meeting.js";
 import { expectationOf, peerRefusal } from "./peer-refusal.js";
 import { type PinSet, parsePins } from "./pin.js";
 import { ReceivedBytes } from "./received-bytes.js";
@@ -77,12 +77,20 @@ export const connectTls = async (options: ConnectTlsOptions): Promise<Channel> =
  * @throws ProtocolError The errors of `connectTls`. `version` may also mean that the node does not support such
  * connections.
  */
-export const meetTls = (options: Omit<ConnectTlsOptions, "pins">): Promise<Meeting> =>
+export const meetTls = (
+  options: Omit<ConnectTlsOptions, "pins"> & {
+    /** Accepts a peer whose certificate has expired or is not valid yet, so that the peer can learn the time. */
+    readonly ignoresValidity?: boolean;
+  },
+): Promise<Meeting> =>
   connectPeer(options, {
     protocol: MEETING_PROTOCOL,
     frameBytesMax: options.limits.replyFrameBytesMax,
     pins: new Map(),
-    judge: (facts, nowMs) => checkStranger(facts, options.partner, nowMs),
+    judge: (facts, nowMs) => {
+      const verdict = checkStranger(facts, options.partner, nowMs);
+      return options.ignoresValidity ? ignoringValidity(verdict) : verdict;
+    },
     open: (channel) => new TlsMeeting(channel),
   });
 

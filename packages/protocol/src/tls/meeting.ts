@@ -1,4 +1,5 @@
 import { TLSSocket } from "node:tls";
+import { isNodeCertificate } from "@concordat/identity";
 import type { Channel } from "../channel/channel.js";
 import { checkPeer, type PeerFacts, type PeerVerdict } from "./check-peer.js";
 import { parsePins } from "./pin.js";
@@ -57,3 +58,9 @@ export const checkStranger = (facts: PeerFacts, peer: string, nowMs: number): Pe
   const pins = parsePins(new Map([[peer, [certificate.raw]]]));
   return checkPeer({ ...facts, applicationProtocol: APPLICATION_PROTOCOL }, pins, nowMs);
 };
+
+/** Accepts a certificate whose only fault is its validity period, and keeps its expiry from closing the connection. */
+export const ignoringValidity = (verdict: PeerVerdict): PeerVerdict =>
+  verdict.kind === "not-valid-now" && isNodeCertificate(verdict.pin.der)
+    ? { kind: "trusted", pin: { ...verdict.pin, validToMs: Number.POSITIVE_INFINITY } }
+    : verdict;

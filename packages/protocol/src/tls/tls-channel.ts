@@ -20,6 +20,8 @@ const PAYLOAD_BYTES_MAX = 0xffff_ffff;
  */
 const EXPIRY_CHECK_MS = 3_600_000;
 const KEEP_ALIVE_MS = 30_000;
+
+type ReceiveOptions = NonNullable<Parameters<Channel["receive"]>[0]>;
 /** Frames up to this size fit into one TLS record. They are copied, and batched within an event loop tick. */
 const HELD_FRAME_BYTES_MAX = 16 << 10;
 /** Once this many bytes are buffered, sending a small frame also waits for the socket. */
@@ -163,7 +165,7 @@ export class TlsChannel implements Channel {
     this.#socket.uncork();
   }
 
-  async receive(options: { readonly idle?: boolean } = {}): Promise<Uint8Array | undefined> {
+  async receive(options: ReceiveOptions = {}): Promise<Uint8Array | undefined> {
     const payload = await this.#receivePayload(options);
     if (payload === undefined || !isCompressed(payload)) return payload;
     try {
@@ -176,7 +178,7 @@ export class TlsChannel implements Channel {
     }
   }
 
-  async #receivePayload(options: { readonly idle?: boolean }): Promise<Uint8Array | undefined> {
+  async #receivePayload(options: ReceiveOptions): Promise<Uint8Array | undefined> {
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#receiver !== undefined) throw new TypeError("receive() was called while another receive() was pending.");
     const payload = this.#readFrame();
@@ -184,7 +186,7 @@ export class TlsChannel implements Channel {
     if (this.#peerEnded) return this.#atEnd();
     return new Promise((resolve, reject) => {
       const idle = options.idle === true && this.#reader.pendingBytes === 0;
-      this.#receiver = { resolve, reject, idle, deadline: this.#receiveDeadline(idle) };
+      this.#receiver = { resolve, reject, idle, deadline: this.#receiveDeadline(idle, options.idleTimeoutMs) };
       this.#socket.resume();
     });
   }
@@ -304,8 +306,8 @@ export class TlsChannel implements Channel {
     });
   }
 
-  #receiveDeadline(idle: boolean): Deadline {
-    if (idle) return this.#deadline(this.#limits.idleTimeoutMs, "sent nothing for");
+  #receiveDeadline(idle: boolean, idleTimeoutMs = this.#limits.idleTimeoutMs): Deadline {
+    if (idle) return this.#deadline(idleTimeoutMs, "sent nothing for");
     const silence = this.#hasFixedDeadlines ? "did not send a complete frame within" : "sent nothing for";
     return this.#deadline(this.#limits.frameTimeoutMs, silence);
   }

@@ -68,6 +68,9 @@ export const stampsAhead = (view: StampsView): StampsAhead => {
 
 const DAY_MICROS = 86_400_000_000;
 
+/** A clock that shows a time before Concordat existed has been reset, usually because of a dead battery. */
+const RESET_CLOCK_MICROS = Date.UTC(2020, 0) * 1_000;
+
 /** A hub can have thousands of sites, and all of them are ahead if the hub's own clock is behind. */
 const SITES_NAMED_MAX = 3;
 
@@ -112,6 +115,8 @@ export const describeStampsAhead = (ahead: Exclude<StampsAhead, { kind: "none" }
         remedy: `Check this node's clock. If it is correct, correct the clock on ${sitesText(ahead.sites)}. The timestamps are corrected automatically once every such site has reconnected or has been removed.`,
       };
     case "shared": {
+      if (nowMicros < RESET_CLOCK_MICROS)
+        return { untilMicros, mendedBy: "clocks", message: stamped, remedy: "Correct this node's clock." };
       const sites = ahead.sites
         ? ` The timestamps were acceptable to ${sitesText(ahead.sites)}, so check the clock there too.`
         : "";
