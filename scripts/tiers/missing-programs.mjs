@@ -5,7 +5,7 @@ import { findChromium } from "../chromium.mjs";
 /** The programs that each tier uses, and the Debian packages that contain them. */
 const PROGRAMS = {
   quick: {},
-  integration: { openssl: "openssl", curl: "curl", jq: "jq", script: "bsdutils", sqlite3: "sqlite3" },
+  integration: { openssl: "openssl", curl: "curl", jq: "jq", script: "bsdutils", sqlite3: "sqlite3", age: "age" },
   browser: {
     chromium: "chromium",
     "firefox-esr": "firefox-esr",

@@ -1,10 +1,12 @@
 import { join } from "node:path";
+import { bech32 } from "@scure/base";
 import type { BackupConfig } from "./config.js";
 import { type DurationResult, parseDuration } from "./duration.js";
 import { type PathBase, readPath } from "./path-setting.js";
 import type { TableReader } from "./table-reader.js";
 
 const KEEP_MAX = 1_000;
+const RECIPIENTS_MAX = 16;
 
 /** Reads the `[backup]` table. Without this table, the node makes no automatic backups. */
 export const readBackup = (table: TableReader, base: PathBase): BackupConfig => {
@@ -15,12 +17,38 @@ export const readBackup = (table: TableReader, base: PathBase): BackupConfig => 
     table.wrong("keep", "invalid_value", `keep must be an integer from 1 to ${KEEP_MAX}, but got ${keepCount}`, {
       help: "for example, keep = 7 keeps the seven most recent backups",
     });
+  const recipients = readRecipients(table);
   return {
     everyMs: every?.ms ?? 86_400_000,
     directory: readPath(table, "directory", base) ?? join(base.directory, "backups"),
     keepCount,
     ...(table.boolean("with_identity") === true && { withIdentity: true }),
+    ...(recipients && { recipients }),
   };
+};
+
+/**
+ * Returns whether `value` is an X25519 public key in age's format, with a valid checksum.
+ *
+ * @internal
+ */
+export const isAgeRecipient = (value: unknown): value is string => {
+  const decoded = typeof value === "string" && /^age1[^1]{58}$/.test(value) && bech32.decodeUnsafe(value);
+  return Boolean(decoded && bech32.fromWordsUnsafe(decoded.words));
+};
+
+const readRecipients = (table: TableReader): readonly string[] | undefined => {
+  const list = table.any("recipients");
+  if (list === undefined) return undefined;
+  if (!Array.isArray(list) || list.length === 0 || list.length > RECIPIENTS_MAX)
+    return table.wrong("recipients", "invalid_value", `recipients must list 1 to ${RECIPIENTS_MAX} age public keys`, {
+      help: 'write recipients = ["age1…"], or remove the line to make unencrypted backups',
+    });
+  const invalid = list.findIndex((one) => !isAgeRecipient(one));
+  if (invalid === -1) return list;
+  return table.wrong(["recipients", invalid], "invalid_value", "this recipient is not a valid age public key", {
+    help: "copy the output of `age-keygen -y KEY-FILE`, which starts with age1",
+  });
 };
 
 const EVERY_HELP = 'write an interval such as every = "1d" or every = "6h"';

@@ -27,11 +27,15 @@ const lineOf = (rule: string): string => {
 };
 
 /** Appends a `[backup]` table to the text of a `server.toml` that does not have one yet. The added text is ASCII. */
-export const withBackup = (text: string, { everyMs, directory, keepCount }: Partial<BackupConfig>): string => {
+export const withBackup = (
+  text: string,
+  { everyMs, directory, keepCount, recipients }: Partial<BackupConfig>,
+): string => {
   const lines = [
     ...(everyMs === undefined ? [] : [`every = "${formatDuration(everyMs)}"`]),
     ...(directory === undefined ? [] : [`directory = ${quoted(directory)}`]),
     ...(keepCount === undefined ? [] : [`keep = ${keepCount}`]),
+    ...(recipients === undefined ? [] : [`recipients = [${recipients.map(quoted).join(", ")}]`]),
   ];
   return `${text.trimEnd()}\n\n[backup]\n${lines.map((line) => `${line}\n`).join("")}`;
 };

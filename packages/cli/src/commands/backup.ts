@@ -1,11 +1,13 @@
 import { dirname, resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
-import { writeWholeFile } from "@concordat/daemon/files";
+import { isAgeRecipient } from "@concordat/config";
+import { writeEncrypted, writeEncryptedFile, writeWholeFile } from "@concordat/daemon/files";
 import type { BackupOptions, BackupSummary } from "@concordat/replica";
 import { CommandError, formatBytes, formatEntries } from "@concordat/system";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";
+import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand, withDaemonOr, withStoppedReplica } from "./command-context.js";
 
 const KEEP_PRIVATE = "This backup contains the private key of this node. Keep it as private as the key file.";
@@ -17,30 +19,62 @@ export const addBackup = (program: Command): void => {
     .argument("<file>", "The file to write, or - for stdout.")
     .option("--force", "Overwrite the file if it exists.")
     .option(
+      "--recipient <key>",
+      "Encrypt the backup for this age public key. Can be repeated. The default is recipients in [backup].",
+      (key, earlier: readonly string[] | undefined) => [...(earlier ?? []), key],
+    )
+    .option("--no-encrypt", "Do not encrypt the backup, even if [backup] has recipients.")
+    .option(
       "--with-identity",
       "Include the private keys, membership and API tokens, so that another machine can replace this node.",
     );
   const example = "concordat backup /var/backups/node-a.concordat";
-  defineCommand(command, example, async (context, { force = false, withIdentity = false }, file) => {
-    const summary = await interruptible((signal) => {
-      const write = (append: Append) => backUp(context, append, withIdentity, signal);
-      return file === "-" ? write((bytes) => context.terminal.write(bytes)) : writeWholeFile(file, { force }, write);
-    });
-    const { createdAtMicros, domainUuid, totals, bytes, sha256 } = summary;
-    if (file !== "-") {
-      const { removeUnfinishedBackups } = await import("@concordat/daemon/stopped");
-      await removeUnfinishedBackups(dirname(resolve(file)), domainUuid);
-    }
-    await note(context, { createdAtMicros, entries: totals.liveEntries });
-    const what = `${formatEntries(totals.liveEntries)} (${formatBytes(bytes)})`;
-    return {
-      json: file === "-" ? [] : [{ file, ...summary }],
-      says: [
-        `Backed up ${what}${file === "-" ? "" : ` to ${file}`}, digest ${sha256}`,
-        ...(withIdentity ? [KEEP_PRIVATE] : []),
-      ],
-    };
-  });
+  defineCommand(
+    command,
+    example,
+    async (context, { encrypt, force = false, recipient, withIdentity = false }, file) => {
+      const recipients = await recipientsOf(context, recipient, encrypt);
+      const summary = await interruptible((signal) => {
+        const write = (append: Append) => backUp(context, append, withIdentity, signal);
+        const print: Append = (bytes) => context.terminal.write(bytes);
+        if (file === "-") return recipients ? writeEncrypted(recipients, print, write) : write(print);
+        return recipients
+          ? writeEncryptedFile(file, { force, recipients }, write)
+          : writeWholeFile(file, { force }, write);
+      });
+      const { createdAtMicros, domainUuid, totals, bytes, sha256 } = summary;
+      if (file !== "-") {
+        const { removeUnfinishedBackups } = await import("@concordat/daemon/stopped");
+        await removeUnfinishedBackups(dirname(resolve(file)), domainUuid);
+      }
+      await note(context, { createdAtMicros, entries: totals.liveEntries });
+      const what = `${formatEntries(totals.liveEntries)} (${formatBytes(bytes)})`;
+      return {
+        json: file === "-" ? [] : [{ file, ...summary, ...(recipients && { recipients }) }],
+        says: [
+          `Backed up ${what}${file === "-" ? "" : ` to ${file}`}, digest ${sha256}`,
+          ...(recipients ? [`Encrypted for ${recipients.join(", ")}`] : []),
+          ...(withIdentity && !recipients ? [KEEP_PRIVATE] : []),
+        ],
+      };
+    },
+  );
+};
+
+const recipientsOf = async (
+  { loadConfig }: CommandContext,
+  given: readonly string[] | undefined,
+  encrypt: boolean,
+): Promise<readonly string[] | undefined> => {
+  if (given === undefined) return encrypt ? (await loadConfig()).backup?.recipients : undefined;
+  if (!encrypt) throw usageError("--recipient and --no-encrypt cannot be combined.", "Omit one of them.");
+  const invalid = given.findIndex((key) => !isAgeRecipient(key));
+  if (invalid === -1) return given;
+  // The value is not printed, because it may be a private key.
+  throw usageError(
+    `Recipient ${invalid + 1} is not a valid age public key.`,
+    "Pass the output of `age-keygen -y KEY-FILE`, which starts with age1.",
+  );
 };
 
 /**

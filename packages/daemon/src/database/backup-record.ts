@@ -145,6 +145,7 @@ const OWN = {
   everyMs: v.number(),
   keepCount: v.number(),
   directory: v.string(),
+  recipients: v.optional(v.array(v.string())),
 };
 const KEPT = v.object({
   scheduled: v.optional(v.object(OWN)),

@@ -69,7 +69,7 @@ export const PLACES_OF_FORMER_CONTENT = {
   backups: {
     find: async ({ backupDirectory }) => (backupDirectory === undefined ? [] : [backupDirectory]),
     clear: async (path) => {
-      const count = (await readdir(path).catch(() => [])).filter((name) => name.endsWith(".backup")).length;
+      const count = (await readdir(path).catch(() => [])).filter((name) => /\.backup(\.age)?$/.test(name)).length;
       const which = count === 1 ? "a backup" : `${count} backups`;
       const is = `still holds ${which} from before the compaction. To erase deleted data immediately, make a new backup and then remove the old ${count === 1 ? "one" : "ones"}.`;
       return count === 0 ? undefined : { path, is };

@@ -4,7 +4,7 @@ import { mkdir, rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import { expectBackup } from "./foreign-format.js";
+import { expectBackup, expectEncrypted } from "./foreign-format.js";
 import { headOf, isGzip, openBytes, sizeOf, unpacked } from "./open-bytes.js";
 
 /**
@@ -22,8 +22,8 @@ export interface BackupSource {
 const HEAD_BYTES = 4096;
 
 /**
- * Opens the backup in `file`, or stdin for `-`. Data from a pipe or a gzip file is first copied to `directory`, which
- * must be readable by the daemon and large enough for a database.
+ * Opens the backup in `file`, or stdin for `-`. Data from a pipe, a gzip file or an encrypted file is first copied to
+ * `directory`, which must be readable by the daemon and large enough for a database.
  *
  * @throws CommandError if the file is unreadable or is not a backup
  * @internal
@@ -32,9 +32,10 @@ export const backupSource = async (
   file: string,
   directory: () => Promise<string>,
   signal: AbortSignal,
+  decrypt?: (encrypted: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>,
 ): Promise<BackupSource> => {
   const head = (await sizeOf(file)) !== undefined && (await buffer(createReadStream(file, { end: HEAD_BYTES - 1 })));
-  if (head && !isGzip(head)) {
+  if (head && !isGzip(head) && !decrypt) {
     expectBackup(head);
     return { path: resolve(file), dispose: async () => undefined };
   }
@@ -43,7 +44,9 @@ export const backupSource = async (
   const path = resolve(into, `.restore-${randomUUID()}`);
   const dispose = (): Promise<void> => rm(path, { force: true });
   try {
-    const { first, all } = await headOf(unpacked(openBytes(file)), HEAD_BYTES);
+    const stored = await headOf(unpacked(openBytes(file)), HEAD_BYTES);
+    if (decrypt) expectEncrypted(Buffer.concat(stored.first));
+    const { first, all } = decrypt ? await headOf(unpacked(decrypt(stored.all)), HEAD_BYTES) : stored;
     expectBackup(Buffer.concat(first));
     await pipeline(all, createWriteStream(path, { flags: "wx", mode: 0o600 }), { signal });
   } catch (error) {

@@ -43,7 +43,7 @@ export const BackupPanel = () => {
       description="Replication also copies mistakes to every node, so keep backups on another machine."
       actions={
         <>
-          {can.downloadBackup && (
+          {can.downloadBackup && !answer?.isEncrypted && (
             <LinkButton icon={Download} href={backupAddress()} download={downloadName(overview.at)}>
               Download a new backup
             </LinkButton>
@@ -69,7 +69,7 @@ export const BackupPanel = () => {
 const downloadName = (at: string): string =>
   `concordat-${at.slice(0, "2026-01-02T12:00:00".length).replaceAll(":", "-")}Z.backup`;
 
-const Backups = ({ answer: { last, schedule, directory, files } }: { readonly answer: BackupsAnswer }) => {
+const Backups = ({ answer: { last, schedule, directory, files, isEncrypted } }: { readonly answer: BackupsAnswer }) => {
   const { can } = useShell();
   return (
     <>
@@ -88,6 +88,7 @@ const Backups = ({ answer: { last, schedule, directory, files } }: { readonly an
             {schedule ? `The newest ${formatCount(schedule.keep)} are kept` : "Add [backup] to server.toml"}
           </span>
         </Fact>
+        <Fact name="Encryption">{isEncrypted && "On (age)"}</Fact>
         <Fact name="Directory" isWide>
           <code>{directory}</code>
         </Fact>

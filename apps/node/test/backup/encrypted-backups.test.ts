@@ -1,0 +1,137 @@
+import { execFileSync } from "node:child_process";
+import { mkdtemp, readdir, readFile, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { BackupsAnswer } from "@concordat/daemon";
+import { lmdbStorage } from "@concordat/storage-lmdb";
+import { expect, it, onTestFinished } from "vitest";
+import { eventually } from "../testing/eventually.js";
+import { addFormerWriters } from "../testing/former-writers.js";
+import { TestNode } from "../testing/node.js";
+import { createNode, createPair } from "../testing/nodes.js";
+
+const createKey = ({ directory }: TestNode, name: string) => {
+  const file = join(directory, name);
+  execFileSync("age-keygen", ["-o", file], { stdio: "ignore" });
+  return { file, recipient: execFileSync("age-keygen", ["-y", file], { encoding: "utf8" }).trim() };
+};
+
+/** Starts a node whose backup spans several of age's 64 KiB chunks. */
+const startNode = async () => {
+  const node = await createNode();
+  await node.start();
+  const uuid = await node.put({ name: "Erika Mustermann", padding: "x".repeat(200_000) });
+  const [key, otherKey] = [createKey(node, "key"), createKey(node, "other-key")];
+  return { node, uuid, key, otherKey, at: (name: string): string => join(node.directory, name) };
+};
+
+it("age and Concordat read each other's files", async () => {
+  const { at, key, node, otherKey, uuid } = await startNode();
+  await node.json("backup", at("ours.age"), "--recipient", key.recipient, "--recipient", otherKey.recipient);
+  expect((await readFile(at("ours.age"))).includes("Erika")).toBe(false);
+  execFileSync("age", ["-d", "-i", otherKey.file, "-o", at("plain"), at("ours.age")]);
+  execFileSync("age", ["-r", key.recipient, "-o", at("theirs.age"), at("plain")]);
+  for (const name of ["ours.age", "theirs.age"]) {
+    await node.remove(uuid);
+    await node.json("restore", at(name), "--key-file", key.file);
+    expect(await node.has(uuid)).toBe(true);
+  }
+});
+
+it("a wrong key or a damaged file leaves the database untouched, and leaves no decrypted copy", async () => {
+  const { at, key, node, otherKey } = await startNode();
+  await node.json("backup", at("whole"), "--recipient", key.recipient);
+  await node.json("backup", at("plain"));
+  await node.put({ name: "later" });
+  const state = async () => [await node.export(), await readdir(at("data"))];
+  const before = await state();
+  const whole = await readFile(at("whole"));
+  const firstChunkEnd = whole.indexOf("\n", whole.indexOf("\n---") + 1) + 1 + 16 + 65_552;
+  const damaged = [-1, firstChunkEnd, 60].map((end) => whole.subarray(0, end));
+  const flipped = whole.map((byte, index) => (index === 100_000 ? byte ^ 1 : byte));
+  const expectRejected = async (hint: string, ...args: string[]): Promise<void> => {
+    const { exitCode, stderr } = await node.run("restore", ...args);
+    expect([exitCode === 0, stderr]).toEqual([false, expect.stringContaining(hint)]);
+  };
+  for (const bytes of [...damaged, flipped]) {
+    await writeFile(at("damaged"), bytes);
+    await expectRejected("damaged or truncated", at("damaged"), "--key-file", key.file);
+  }
+  await expectRejected("not encrypted for", at("whole"), "--key-file", otherKey.file);
+  await expectRejected("--key-file", at("whole"));
+  await expectRejected("AGE-SECRET-KEY", at("whole"), "--key-file", at("plain"));
+  await expectRejected("not encrypted", at("plain"), "--key-file", key.file);
+  expect(await state()).toEqual(before);
+});
+
+it("scheduled backups are encrypted and rotated, and can rebuild the node", async () => {
+  const { at, key, node, uuid } = await startNode();
+  const backUp = () => node.ask<BackupsAnswer>("POST", "/v1/admin/backups");
+  await node.editConfig((text) => `${text}\n[backup]\nkeep = 2\nwith_identity = true\n`);
+  await node.reload();
+  await backUp();
+  await node.editConfig((text) => `${text}recipients = ["${key.recipient}"]\n`);
+  await node.reload();
+  await backUp();
+  await node.restart();
+  await backUp();
+  const { files } = await backUp();
+  const names = files.map(({ name }) => name);
+  expect(names).toEqual([expect.stringMatching(/\.backup\.age$/), expect.stringMatching(/\.backup\.age$/)]);
+  const all = await readdir(at("backups"));
+  expect(all.sort()).toEqual(names.flatMap((name) => [name, `${name}.meta`]).sort());
+  for (const name of all) expect(await readFile(at(`backups/${name}`), "latin1")).not.toMatch(/Erika|PRIVATE KEY/);
+  expect(JSON.stringify(await node.run("compact"))).toContain("2 backups");
+
+  await node.remove(uuid);
+  await node.stop();
+  await node.json("backup", at("manual"));
+  await node.json("backup", at("plain"), "--no-encrypt");
+  expect(await readFile(at("manual"), "latin1")).toMatch(/^age-encryption/);
+  expect(await readFile(at("plain"), "latin1")).toMatch(/^concordat-backup/);
+  await node.json("restore", at(`backups/${names[0]}`), "--key-file", key.file, "--with-identity");
+  await node.start();
+  expect(await node.has(uuid)).toBe(true);
+});
+
+it("encrypted backups are rotated even if the version vector is too large for their headers", async () => {
+  const { at, key, node } = await startNode();
+  await node.json("raise-server-limit");
+  const { servers } = await node.status();
+  await node.stop();
+  await addFormerWriters(lmdbStorage(at("data")), servers, 100_001);
+  await node.editConfig((text) => `${text}\n[backup]\nkeep = 1\nrecipients = ["${key.recipient}"]\n`);
+  await node.start();
+  await node.daemon.logged("backup_made");
+  expect((await node.ask<BackupsAnswer>("POST", "/v1/admin/backups")).files).toHaveLength(1);
+});
+
+it("an empty list of recipients and a mistyped recipient are rejected", async () => {
+  const { at, key, node } = await startNode();
+  const mistyped = key.recipient.slice(0, -1) + (key.recipient.endsWith("q") ? "p" : "q");
+  expect((await node.run("backup", at("file"), "--recipient", mistyped)).stderr).toContain("age public key");
+  const config = await node.config();
+  for (const list of ["[]", `["${mistyped}"]`]) {
+    await node.editConfig(() => `${config}\n[backup]\nrecipients = ${list}\n`);
+    const result = await node.run("reload");
+    expect([result.exitCode === 0, JSON.stringify(result)]).toEqual([false, expect.stringContaining("age public key")]);
+  }
+});
+
+it("a replacement node inherits the recipients together with the backup schedule", async () => {
+  const [a, b] = await createPair();
+  const line = `recipients = ["${createKey(a, "key").recipient}"]`;
+  await a.editConfig((text) => `${text}\n[backup]\n${line}\n`);
+  await Promise.all([a.start(), b.start()]);
+  const token = async (node: TestNode) => (await node.run("invite")).stdout.trim();
+  await b.json("join", await token(a));
+  await eventually(
+    () => readFile(join(b.directory, "data/backups.json"), "utf8").catch(() => ""),
+    (text) => text.includes(a.origin),
+  );
+  await a.stop();
+  const successor = TestNode.inDirectory(await mkdtemp(join(tmpdir(), "concordat-test-")), a.port);
+  onTestFinished(() => successor.destroy());
+  await successor.run("join", await token(b), "--origin", a.origin);
+  expect(await successor.config()).toContain(line);
+});

@@ -1,0 +1,52 @@
+import { mkdtemp, readdir, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { openReplica } from "@concordat/replica";
+import { memoryStorage } from "@concordat/storage";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
+import { pino } from "pino";
+import { expect, it, onTestFinished } from "vitest";
+import { BackupRecord } from "./backup-record.js";
+import { ScheduledBackups } from "./scheduled-backups.js";
+
+it("an encrypted backup that fails verification is not kept, and replaces no older backup", async () => {
+  const root = await mkdtemp(join(tmpdir(), "concordat-backups-"));
+  const replica = await openReplica({ storage: memoryStorage() });
+  await replica.create({ title: "precious" });
+  let isTruncated = false;
+  async function* backup(): AsyncGenerator<Uint8Array> {
+    const pieces: Uint8Array[] = [];
+    for await (const bytes of replica.backup()) pieces.push(bytes);
+    yield Buffer.concat(pieces).subarray(0, isTruncated ? -1 : undefined);
+  }
+  const { domainUuid, serverUuid } = replica;
+  const logger = pino({ enabled: false });
+  const directory = join(root, "backups");
+  const backups = new ScheduledBackups(
+    {
+      replica: { backup, domainUuid, serverUuid, status: () => replica.status() },
+      record: await BackupRecord.open(root, join(root, "server.toml"), logger),
+      logger,
+      origin: () => undefined,
+      identityBackup: async () => ({}),
+      holdsEverything: () => true,
+    },
+    {
+      directory,
+      everyMs: 60_000,
+      keepCount: 1,
+      recipients: [await identityToRecipient(await generateX25519Identity())],
+    },
+  );
+  onTestFinished(async () => {
+    await backups.close();
+    await replica.close();
+    await rm(root, { recursive: true });
+  });
+  await backups.backUpNow();
+  const before = await readdir(directory);
+  expect(before.filter((name) => name.endsWith(".age"))).toHaveLength(1);
+  isTruncated = true;
+  await expect(backups.backUpNow()).rejects.toMatchObject({ code: "backup_damaged" });
+  expect(await readdir(directory)).toEqual(before);
+});
