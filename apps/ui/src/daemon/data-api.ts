@@ -71,7 +71,7 @@ export interface DataApi {
   transact(operations: readonly object[]): Promise<string | undefined>;
   /** Resolves a conflict, or all conflicts with the same cause. Returns the transaction ID, as `transact` does. */
   resolve(id: string, resolution: object): Promise<string | undefined>;
-  /** Lists transactions. Each result includes only the first changed entry. */
+  /** Lists transactions. Each result includes only the first three changed entries. */
   history(query: HistoryQuery, signal: AbortSignal): Promise<HistoryPageJson>;
   /** Fetches one transaction with the changes to its first 200 entries. */
   transaction(id: string, signal?: AbortSignal): Promise<HistoryPageJson>;
@@ -121,7 +121,7 @@ export const httpData: DataApi = {
     }),
   resolve: (id, resolution) => write(`api/v1/conflicts/${encodeURIComponent(id)}/resolve`, resolution),
   history: ({ limit, ...query }, signal) =>
-    json(`api/v1/history${queryOf({ ...query, limit: `${limit}`, entries: "1" })}`, { signal }),
+    json(`api/v1/history${queryOf({ ...query, limit: `${limit}`, entries: "3" })}`, { signal }),
   transaction: (id, signal) =>
     json(`api/v1/history${queryOf({ transactions: id, entries: "200" })}`, signal ? { signal } : {}),
   deleted: ({ limit, ...query }, signal) =>
