@@ -123,7 +123,7 @@ describe.runIf(hasChromium)("the editable table", () => {
     const [deletion] = (await replica.history({ limit: 1 })).transactions;
     await replica.revert({ transactions: [deletion?.id ?? ""] });
     const page = await open(replica, "/history");
-    const text = () => page.getByRole("table", { name: "Transactions" }).innerText();
+    const text = () => page.getByRole("table", { name: "Transactions" }).textContent();
     await vi.waitFor(async () => expect(await text()).toMatch(/Restored tea Assam.*Created order First/s));
   });
 

@@ -68,8 +68,8 @@ export const stampsAhead = (view: StampsView): StampsAhead => {
 
 const DAY_MICROS = 86_400_000_000;
 
-/** A clock that shows a time before Concordat existed has been reset, usually because of a dead battery. */
-const RESET_CLOCK_MICROS = Date.UTC(2020, 0) * 1_000;
+/** A clock that shows a time before 2020 has been reset, usually because of a dead battery. */
+const RESET_CLOCK_MICROS = 1_577_836_800_000_000;
 
 /** A hub can have thousands of sites, and all of them are ahead if the hub's own clock is behind. */
 const SITES_NAMED_MAX = 3;
