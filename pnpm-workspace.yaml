@@ -1,6 +1,7 @@
 packages:
   - packages/*
   - apps/*
+  - scripts/duckdb
   - scripts/node-versions
   - examples/*
 # These packages work without their install scripts (they ship prebuilt binaries as npm packages).

@@ -24,6 +24,9 @@ const PARTS = {
   topologies: { times: 50, run: (rounds) => stressMembership(String(rounds)) },
   kills: { times: 200, run: (cycles) => pnpm("run", "chaos", "--cycles", String(cycles), "--cuts", String(cycles)) },
   damage: { times: 1_000, run: (trials) => pnpm("run", "damage", "--trials", String(trials)) },
+  retention: { times: 300, run: (seeds) => testRetention("histories.property", "SEEDS", seeds) },
+  archive: { times: 100, run: (kills) => testRetention("archive-kills", "KILLS", kills) },
+  spark: { run: () => testRetention("archive-kills", "SPARK", true) },
   failover: { run: () => testFailover() },
   conditions: { run: () => testSiteConditions() },
   fleet: { times: 1_000, run: (sites) => testFleet(String(sites)) },
@@ -42,6 +45,13 @@ const stressMembership = (rounds) => {
   process.env.CONCORDAT_STRESS_ROUNDS = rounds;
   pnpm("--filter", "@concordat/membership", "exec", "vitest", "run", "--no-isolate", "src/service/stress.test.ts");
   delete process.env.CONCORDAT_STRESS_ROUNDS;
+};
+
+/** Runs one of the retention tests with a setting. The Spark test needs Java and `pip install pyspark`. */
+const testRetention = (name, setting, value) => {
+  process.env[`CONCORDAT_RETENTION_${setting}`] = String(value);
+  pnpm("--filter", "@concordat/node", "exec", "vitest", "run", `test/retention/${name}.test.ts`);
+  delete process.env[`CONCORDAT_RETENTION_${setting}`];
 };
 
 /** Triggers every possible health condition on a site, and follows the remedy that the hub reports. */

@@ -14,7 +14,7 @@ import { workspaceSources } from "../../scripts/bundle/workspace-sources.mjs";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
 const dist = join(here, "dist");
-const entryPoints = ["http", "index", "parts", "postgres"].map((name) => join(here, "src", `${name}.ts`));
+const entryPoints = ["archive", "http", "index", "parts", "postgres"].map((name) => join(here, "src", `${name}.ts`));
 const clientEntryPoints = ["conformance", "index", "react", "sqlite"].map((name) =>
   join(here, "src/client", `${name}.ts`),
 );

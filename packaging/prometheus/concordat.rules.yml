@@ -16,7 +16,7 @@ groups:
       # Covers every condition that needs an operator. These are raised early enough to handle during working hours.
       # Sites have alerts of their own, because every full node reports them.
       - alert: ConcordatNeedsAttention
-        expr: concordat_condition{severity!="note", code!~"site-silent|site-trouble"} == 1
+        expr: concordat_condition{severity!="note", code!~"site-silent|site-trouble|retention-.*"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -77,6 +77,14 @@ groups:
         annotations:
           summary: "No node in the domain {{ $labels.domain }} has made a backup for {{ $value | humanizeDuration }}"
           description: "Add a [backup] section to another node's server.toml, and run concordat reload on that node."
+
+      - alert: ConcordatRetentionStopped
+        expr: concordat_condition{code=~"retention-.*"} == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: old entries are not being removed ({{ $labels.code }})"
+          description: "Run concordat retention on the node to see why."
 
       # A node exits and is restarted after storage_failed or another fatal error.
       - alert: ConcordatRestarts

@@ -14,6 +14,7 @@ const EXAMPLE_IMPORT = /^(\s*\* import .* from )"@concordat\/([\w-]+)([^"]*)"/gm
 
 /** Maps each workspace package to the bundle entry point that exports it, unless that is the main entry point. */
 const ENTRY_POINTS = {
+  archive: "concordat/archive",
   client: "concordat/client",
   "client/conformance": "concordat/client/conformance",
   "client/react": "concordat/client/react",

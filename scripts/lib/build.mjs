@@ -6,9 +6,9 @@ const root = new URL("../..", import.meta.url);
 
 /**
  * Installs the dependencies of the packages that match the pnpm `filters`. By default, it installs everything except
- * the other versions of Node.js.
+ * DuckDB and the other versions of Node.js.
  */
-export const install = (filters = ["!@concordat/node-versions"]) =>
+export const install = (filters = ["!@concordat/duckdb", "!@concordat/node-versions"]) =>
   pnpm(
     ...["install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn"],
     ...filters.map((filter) => `--filter=${filter}`),

@@ -178,6 +178,19 @@ bench
   });
 
 bench
+  .command("retention")
+  .description("Measure the size of a hub and its sites with a retention of 30 days, and the cost of one large pass.")
+  .option("--days <number>", "The number of simulated days, or 0.", Number, 300)
+  .option("--daily <number>", "The number of orders per day.", Number, 200)
+  .option("--pass <number>", "The number of orders in the large pass, or 0.", Number, 15_000)
+  .action(async ({ daily, days, pass }: Readonly<Record<"daily" | "days" | "pass", number>>) => {
+    const { measurePass, measureSteadySize } = await import("./retention/measure-retention.js");
+    const print = (line: string): unknown => process.stdout.write(`${line}\n`);
+    if (days > 0) await measureSteadySize(days, daily, print);
+    if (pass > 0) await measurePass(pass, print);
+  });
+
+bench
   .command("sizes")
   .description("Measure the disk space and memory of a node, and a refresh over a slow link.")
   .action(async () => {

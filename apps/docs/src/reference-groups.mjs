@@ -24,6 +24,8 @@ export const REPLICA_MEMBERS = {
     "refresh",
     "compact",
     "purge",
+    "retention",
+    "runRetention",
     "renewServerUuid",
     "raiseServerLimit",
     "enableChecksums",

@@ -55,7 +55,9 @@ export const found = async () => (await open()).query({ orderBy: "name" });`;
 });
 
 it("the type declarations compile without skipLibCheck", () => {
-  const program = ["", "/http", "/parts", "/postgres"].map((name) => `import "concordat${name}";`).join("\n");
+  const program = ["", "/archive", "/http", "/parts", "/postgres"]
+    .map((name) => `import "concordat${name}";`)
+    .join("\n");
   // Ignore errors in third-party packages, whose type dependencies are not installed here.
   expect(errorsIn(program, false).filter((line) => line.includes("/dist/types/"))).toEqual([]);
 });

@@ -9,12 +9,14 @@ import { LIVE_DEFAULTS, type LiveChanges } from "./api/live-settings.js";
 import { expectOptionValues } from "./api/option-values.js";
 import type { PartnerOptions } from "./api/partner.js";
 import { type Clock, type CreateHash, type Log, type Random, SILENT_LOG } from "./api/ports.js";
+import type { RetentionRule } from "./api/retention.js";
 import type { Schema } from "./api/schema.js";
 import type { KnownRules } from "./api/typed-attributes.js";
 import { parseHistoryOption } from "./database/history-settings.js";
 import { WRITER_BUDGET } from "./lineage/writer-budget.js";
 import type { DiscardedEntry } from "./replacement/lost-changes.js";
 import { type ChunkLimits, DEFAULT_CHUNK } from "./replication/session/chunk-limits.js";
+import { parseRules } from "./retention/parsed-rule.js";
 import { systemClock, systemHash, systemRandom } from "./runtime/system-ports.js";
 
 /** Options for `openReplica`. */
@@ -52,6 +54,8 @@ export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | u
    * enables it.
    */
   readonly history?: boolean | HistorySettingsChange | undefined;
+  /** The rules by which this node deletes or archives old entries, by kind. Only a full node can apply them. */
+  readonly retention?: Readonly<Record<string, RetentionRule>> | undefined;
   /** The nodes to replicate with. Use `Replica.setPartners` to change them later. */
   readonly partners?: readonly PartnerOptions[] | undefined;
   /** Exchanges certificates with partners. */
@@ -113,6 +117,7 @@ export const DEFAULTS = {
   unnamed: undefined,
   uniqueConflict: "earliest",
   history: undefined,
+  retention: {},
   partners: [],
   ...LIVE_DEFAULTS,
   certificates: undefined,
@@ -147,6 +152,7 @@ export const settingsOf = (options: ReplicaOptions): ReplicaSettings => {
   expectKnownOptions(options, DEFAULTS);
   expectOptionValues(options, DEFAULTS);
   parseHistoryOption(options.history ?? false);
+  parseRules(options.retention ?? {});
   const names = Object.keys(DEFAULTS) as (keyof ReplicaOptions)[];
   return Object.fromEntries(names.map((name) => [name, options[name] ?? DEFAULTS[name]])) as unknown as ReplicaSettings;
 };

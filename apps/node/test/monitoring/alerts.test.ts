@@ -79,6 +79,11 @@ describe.runIf(promtool !== undefined)("Prometheus alerts", () => {
     await fires([up, ...healthy, sample("concordat_condition", 1, notice)]);
   });
 
+  it("fires ConcordatRetentionStopped for a retention rule that is not active", async () => {
+    const labels = { code: "retention-waiting", severity: "degraded", partner: "" };
+    await fires([up, ...healthy, sample("concordat_condition", 1, labels)], "ConcordatRetentionStopped");
+  });
+
   it("fires ConcordatDown if a node is down or no node is being scraped", async () => {
     await fires([sample("up", 0)], "ConcordatDown");
     await fires([sample("node_load1", 1)], "ConcordatDown");

@@ -122,6 +122,7 @@ const typed = async (
   }
   const result = await runCommand(args, { cwd });
   if (result.exitCode === 5) {
+    if (result.stderr.includes("add --yes")) return typed(`${text} --yes`, node, elsewhere, situation);
     const [, option] = / with (--\S+) to merge them/.exec(result.stderr) ?? [];
     if (option) return typed(`${text} ${option}`, node, elsewhere, situation);
     const [, next = ""] = /^ {2}To (?:merge both|delete them) .*?, run: (concordat .*)$/m.exec(result.stderr) ?? [];

@@ -1,4 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
+import { filterCondition } from "@concordat/http-api/filter";
 import type { StatusJson } from "@concordat/http-api/json";
 import { entryLines, filterParameter } from "@concordat/http-api/json";
 import { tableOf } from "@concordat/import";
@@ -7,6 +8,7 @@ import { CommandError, EXIT_CODE } from "@concordat/system";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";
+import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand, withDaemonOr, withStoppedReplica } from "./command-context.js";
 
 export const addExport = (program: Command): void => {
@@ -17,6 +19,7 @@ export const addExport = (program: Command): void => {
     )
     .option("--filter <filter>", "Export only matching entries. The syntax is the same as for `concordat entry list`.")
     .option("--csv", "Print CSV for a spreadsheet. `concordat import` can read this format too.")
+    .option("--parquet <kind>", "Print the entries of one kind as Parquet, with the same columns as the archive.")
     .option(
       "--salvage",
       "Export the entries that are still readable in a damaged database. The export may be incomplete. It is read from a temporary copy, and the database is not changed.",
@@ -27,18 +30,22 @@ export const addExport = (program: Command): void => {
         .choices(["comma", "point"])
         .default("point"),
     );
-  const example = `concordat export > entries.ndjson\nconcordat export --csv > entries.csv`;
-  defineCommand(command, example, async (context, { filter, csv, decimal, salvage }) => {
+  const example = `concordat export > entries.ndjson\nconcordat export --csv > entries.csv\nconcordat export --parquet order > orders.parquet`;
+  defineCommand(command, example, async (context, { filter, csv, decimal, parquet, salvage }) => {
+    if (parquet !== undefined && csv) throw usageError("--parquet and --csv cannot be combined. Choose one format.");
+    if (parquet !== undefined && process.stdout.isTTY)
+      throw usageError("Parquet is a binary format. Redirect the output to a file.");
     const formed = (lines: () => AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> =>
       csv ? tableOf(lines, decimal) : lines();
     const parsed = filter === undefined ? undefined : usableFilter(filter);
-    const printFrom = (replica: Replica, signal: AbortSignal): Promise<void> =>
-      print(
-        context.terminal,
-        formed(() => entryLines(replica, parsed)),
-        replica.status().totals.liveEntries,
-        signal,
-      );
+    const printFrom = async (replica: Replica, signal: AbortSignal): Promise<void> => {
+      if (parquet === undefined) {
+        const chunks = formed(() => entryLines(replica, parsed));
+        return print(context.terminal, chunks, replica.status().totals.liveEntries, signal);
+      }
+      const { parquetExport } = await import("@concordat/archive");
+      return writeAll(context.terminal, parquetExport(replica, parquet, parsed && filterCondition(parsed)), signal);
+    };
     if (salvage) {
       await interruptible((signal) => withSalvagedReplica(context, (replica) => printFrom(replica, signal)));
       context.terminal.say(INCOMPLETE);
@@ -48,6 +55,11 @@ export const addExport = (program: Command): void => {
       withDaemonOr(
         context,
         async (daemon) => {
+          if (parquet !== undefined) {
+            const query = new URLSearchParams({ kind: parquet, ...(filter !== undefined && { filter }) });
+            const chunks = daemon.bytes({ method: "GET", path: `/v1/admin/export/parquet?${query}`, signal });
+            return writeAll(context.terminal, chunks, signal);
+          }
           const { totals } = await daemon.json<StatusJson>({ method: "GET", path: "/v1/status" });
           const query = filter === undefined ? "" : `?filter=${encodeURIComponent(filter)}`;
           const lines = () => daemon.bytes({ method: "GET", path: `/v1/admin/export${query}`, signal });
@@ -91,18 +103,27 @@ const print = async (
   const progress = reportProgress(terminal, "Exporting");
   let entries = 0;
   let bytes = 0;
+  await writeAll(terminal, chunks, signal, (chunk) => {
+    entries += newlinesIn(chunk);
+    bytes += chunk.length;
+    progress.update({ entries, entriesTotal, bytes });
+  }).finally(() => progress.finish());
+};
+
+const writeAll = async (
+  terminal: Terminal,
+  chunks: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+  onWritten?: (chunk: Uint8Array) => void,
+): Promise<void> => {
   try {
     for await (const chunk of chunks) {
       if (signal.aborted) break;
       await terminal.write(chunk);
-      entries += newlinesIn(chunk);
-      bytes += chunk.length;
-      progress.update({ entries, entriesTotal, bytes });
+      onWritten?.(chunk);
     }
   } catch (error) {
     if (!signal.aborted) throw error;
-  } finally {
-    progress.finish();
   }
   if (signal.aborted) throw new CommandError("Cancelled. The output is incomplete.", { code: "cancelled" });
 };

@@ -8,6 +8,7 @@ import {
   openUnmaintained,
   type Replica,
   type ReplicaOptions,
+  setRetention,
   whenDamaged,
 } from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
@@ -22,6 +23,7 @@ import type { DiskSpace } from "./disk-space.js";
 import { liveSettings } from "./live-settings.js";
 import { hasNewClusterMark, removeNewClusterMark } from "./new-cluster-mark.js";
 import { nodeStorage } from "./node-storage.js";
+import { retentionRules } from "./retention-rules.js";
 import { type ObserveCommit, timedStorage } from "./timed-storage.js";
 
 export interface NodeReplicaOptions {
@@ -52,6 +54,7 @@ export const openNodeReplica = async ({
   onStorageLost,
 }: NodeReplicaOptions): Promise<Replica> => {
   const { dbPath, attributes, replication } = config;
+  const retention = await retentionRules(config);
   await ensureDirectory(dbPath);
   const isMarked = await hasNewClusterMark(dbPath);
   // A restore may have created the database after `init` was run. That database keeps the history setting of the
@@ -86,6 +89,8 @@ export const openNodeReplica = async ({
       throw error;
     });
   if (isMarked) await removeNewClusterMark(dbPath);
+  // Other nodes can change the schema, so a rule that no longer fits it must not prevent this node from starting.
+  setRetention(replica, retention);
   return replica;
 };
 

@@ -14,6 +14,7 @@ import {
   type Failure,
   formatAddress,
 } from "@concordat/system";
+import { retentionFilter } from "../database/retention-filter.js";
 import { checkAdminSocket } from "../listeners/admin-socket.js";
 import { refuseOtherSpelling } from "./refuse-other-spelling.js";
 
@@ -33,6 +34,7 @@ export const configRefusals = async (config: Config): Promise<readonly Failure[]
     refuseForeignAddress(config.replication?.bindAddress),
     refuseForeignAddress(config.bindAddress),
     refuseUnusableServer(config),
+    ...(config.retention ?? []).map(async (rule) => retentionFilter(rule)),
   ];
   const results = await Promise.allSettled(checks);
   return results.flatMap((result) =>

@@ -4,6 +4,8 @@ import type { Filter } from "./filter.js";
 /**
  * Translates a filter expression into a condition for the query engine. Only the query engine has access to the schema
  * and the indexes.
+ *
+ * @internal
  */
 export const filterCondition = (filter: Filter): FilterCondition => {
   switch (filter.kind) {

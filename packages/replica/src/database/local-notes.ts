@@ -7,6 +7,9 @@ import { pagesIn } from "./snapshot-reads.js";
 /** The notes that a commit writes, by name. `undefined` removes a note. */
 export type WrittenLocalNotes = ReadonlyMap<string, string | undefined>;
 
+/** The note of the retention job. Backups omit it, because it identifies one node as the owner of an archive. */
+export const RETENTION_NOTE = "retention job";
+
 /** A row that exists if the database has ever had any notes. */
 const HAS_NOTES: Operation = { key: localNoteKey(""), value: NOTHING };
 

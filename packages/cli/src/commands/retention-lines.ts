@@ -1,0 +1,41 @@
+import type { RetentionAnswer } from "@concordat/daemon";
+import type { RetentionReport, RetentionStatus } from "@concordat/replica";
+import { formatCount, formatEntries } from "@concordat/system";
+import { formatTable } from "../terminal/table.js";
+
+const HOLDS: readonly (readonly [keyof RetentionReport["held"], string])[] = [
+  ["recent", "created, imported or restored recently (see `concordat retention run --include-recent`)"],
+  ["referenced", "referenced by other entries"],
+  ["conflict", "with an open conflict (see `concordat conflicts`)"],
+  ["oversized", "with too many children or references"],
+];
+
+export const retentionLines = ({ nowMs, rules }: RetentionAnswer): string[] => [
+  `Time on the node: ${timeText(nowMs)}`,
+  ...rules.flatMap((rule) => ["", rule.kind, ...formatTable(ruleRows(rule)).map((line) => `  ${line}`)]),
+];
+
+export const passLines = ({ kind, lastPass, message }: RetentionStatus): string[] => [
+  `${kind}: deleted ${formatEntries(lastPass?.deleted ?? 0)}.`,
+  ...(message === undefined ? [] : [`${message} Run \`concordat status\` to see what to do.`]),
+];
+
+const ruleRows = ({
+  archives,
+  children,
+  cutoffMs,
+  due,
+  held,
+  lastPass,
+  message,
+  state,
+}: RetentionReport): string[][] => [
+  ["state", message === undefined ? state : `${state}. ${message}`],
+  ["action", `${archives ? "archive and delete" : "delete"} entries dated before ${timeText(cutoffMs)}`],
+  ["due", formatEntries(due)],
+  ...(children > 0 ? [["children", formatEntries(children)]] : []),
+  ...HOLDS.filter(([hold]) => held[hold] > 0).map(([hold, why]) => ["held", `${formatCount(held[hold])} ${why}`]),
+  ["last pass", lastPass ? `${timeText(lastPass.atMs)}, deleted ${formatEntries(lastPass.deleted)}` : "none"],
+];
+
+const timeText = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;

@@ -1,0 +1,1 @@
+export { type ParquetArchiveOptions, parquetArchive } from "@concordat/archive";

@@ -1,0 +1,64 @@
+import { type LiveEntry, newestChangeOfEntry } from "@concordat/crdt";
+import type { RetentionReport } from "../api/retention.js";
+import { parentOf } from "../areas/parents.js";
+import { listConflicts } from "../conflict/conflicts.js";
+import { referrersOf } from "../constraint/dangling-references.js";
+import type { RowSource } from "../database/combined-rows.js";
+import type { Database } from "../database/database.js";
+import { conflictKey } from "../database/key-space.js";
+import { readStates } from "../database/stored-state.js";
+import { kindOfEntry } from "../merge-type/visible-value.js";
+import { entryVersion } from "../view/entry-version.js";
+
+/** The reason why an entry that is past its date is kept. */
+export type Hold = keyof RetentionReport["held"];
+
+/** An entry, followed by the descendants that its deletion cascades to. */
+export type Family = readonly LiveEntry[];
+
+/** A family is deleted in one transaction, which needs about 14 KB of memory for each member. */
+const MEMBERS_MAX = 10_000;
+
+/** Reads the family of `root`, or returns the reason why the family must be kept. */
+export const readFamily = async (
+  database: Database,
+  visible: RowSource,
+  root: LiveEntry,
+  isArchived: boolean,
+): Promise<Family | Hold> => {
+  const members = new Map([[root.uuid, root]]);
+  const others: LiveEntry[] = [];
+  let parents = [root.uuid];
+  while (parents.length > 0) {
+    const referrers = await referrersOf(database, parents);
+    if (members.size + referrers.size > MEMBERS_MAX) return "oversized";
+    parents = [];
+    for (const entry of await readStates(database, [...referrers], visible)) {
+      if (entry?.kind !== "live" || members.has(entry.uuid)) continue;
+      const parent = parentOf(database, entry);
+      if (parent?.cascades && members.has(parent.uuid) && kindOfEntry(entry.attributes, database.index.constraints)) {
+        members.set(entry.uuid, entry);
+        parents.push(entry.uuid);
+      } else others.push(entry);
+    }
+  }
+  if (others.some(({ uuid }) => !members.has(uuid))) return "referenced";
+  const family = [...members.values()];
+  return isArchived && (await hasLosingValues(database, family)) ? "conflict" : family;
+};
+
+/** Returns a string that changes whenever a member is added, removed or modified. */
+export const familyVersion = (family: Family): string =>
+  family
+    .map((entry) => `${entry.uuid} ${entryVersion(entry, "")} ${newestChangeOfEntry(entry).ts}`)
+    .sort()
+    .join();
+
+const hasLosingValues = async (database: Database, family: Family): Promise<boolean> => {
+  const rows = await database.store.getMany(family.map(({ uuid }) => conflictKey(uuid)));
+  for (const { uuid } of family.filter((_, at) => rows[at] !== undefined)) {
+    const { conflicts } = await listConflicts(database, { uuid });
+    if (conflicts.some(({ kind }) => kind === "overwrite" || kind === "creation")) return true;
+  }
+  return false;
+};

@@ -1,0 +1,14 @@
+import type { ReplicaContext } from "../database/replica-context.js";
+import type { Queries } from "../query/queries.js";
+import type { Writer } from "../transaction/writer.js";
+
+/** The author of the job's transactions in the history. */
+export const ACTOR = "retention";
+
+export interface RetentionContext extends Pick<ReplicaContext, "clock" | "closing" | "database" | "log" | "random"> {
+  readonly queries: Queries;
+  /** Returns the writer, or throws if the replica is closed, damaged or read-only. */
+  readonly writable: () => Writer;
+  /** The command or the call that adopts an archive, for error messages. */
+  readonly takeOverRemedy: string;
+}

@@ -1,0 +1,55 @@
+import type { Replica } from "./api/replica.js";
+import { ReplicaError } from "./api/replica-error.js";
+import type { ArchiveRow } from "./api/retention.js";
+import type { FilterCondition } from "./filter/filter-condition.js";
+import { checkCondition } from "./filter/resolve-filter.js";
+import type { ReplicaHandle } from "./replica-handle.js";
+import { typesOf, undatedRow } from "./retention/archive-row.js";
+import { type GivenRules, parseRules } from "./retention/parsed-rule.js";
+import { listEntries } from "./tool-queries.js";
+
+/**
+ * Checks the retention rules for the kinds that are already declared.
+ *
+ * @throws ReplicaError `invalid_argument`.
+ * @internal
+ */
+export const checkRetention = (replica: Replica, rules: GivenRules): void =>
+  (replica as ReplicaHandle).retentionJob.check(parseRules(rules), true);
+
+/**
+ * Replaces the retention rules. A rule that does not fit the schema is reported in the status.
+ *
+ * @internal
+ */
+export const setRetention = (replica: Replica, rules: GivenRules): void =>
+  (replica as ReplicaHandle).retentionJob.set(parseRules(rules));
+
+interface LiveRows extends Pick<ArchiveRow, "types"> {
+  readonly pages: AsyncIterable<readonly Omit<ArchiveRow, "date">[]>;
+}
+
+const PAGE = { limit: 1_000, bytesMax: 16 * 1024 * 1024 };
+
+/**
+ * Reads the live entries of a kind in the form that an archive receives. Each page is read from its own snapshot.
+ *
+ * @throws ReplicaError `invalid_argument` if the kind is not declared.
+ * @internal
+ */
+export const liveRows = (replica: Replica, kind: string, condition?: FilterCondition): LiveRows => {
+  const { constraints } = (replica as ReplicaHandle).queries;
+  const declared = constraints.declared.byName.get(kind);
+  if (declared === undefined)
+    throw new ReplicaError("invalid_argument", `The kind ${JSON.stringify(kind)} is not declared. Check its name.`);
+  if (condition) checkCondition(condition, constraints, declared);
+  const pages = async function* (): LiveRows["pages"] {
+    let after: string | undefined;
+    do {
+      const { entries, next } = await listEntries(replica, { ...PAGE, kind, condition, after });
+      yield entries.map((entry) => undatedRow(entry, declared));
+      after = next?.cursor;
+    } while (after !== undefined);
+  };
+  return { types: typesOf(declared), pages: pages() };
+};
