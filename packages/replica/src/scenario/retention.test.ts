@@ -257,6 +257,14 @@ it("stops if the cluster has a reference that this node does not declare", async
   await db.close();
 });
 
+it("opens, and reports the rule as failed, if the cluster's schema no longer fits the rule", async () => {
+  const storage = memoryStorage();
+  await (await openReplica({ storage, kinds: { order: { note: kinds.order.note } } })).close();
+  const db = await openReplica({ storage, rules: "domain", retention: { order: { by: "at" } } });
+  expect(await db.retention()).toMatchObject([{ state: "failed" }]);
+  await db.close();
+});
+
 it.each<[string, object]>([
   ["an unknown kind", { orders: { by: "at" } }],
   ["an attribute that is not a date", { order: { by: "note" } }],
