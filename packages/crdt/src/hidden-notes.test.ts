@@ -12,3 +12,9 @@ it.each([ASSIGNED, COUNTED])(
     expect(restamped).toEqual([["", 100, 5], rows[1]]);
   },
 );
+
+it.each([...HIDDEN_NOTES])("restamping leaves a malformed %s note unchanged", (_, { restamped }) => {
+  const how = { timeOf: () => 100, changeOf: () => expect.unreachable() };
+  for (const value of [1, "text", {}, [{}, true, [true]], [[{ toString: 1 }, "late"]]])
+    expect(restamped(value, how)).toEqual(value);
+});

@@ -7,12 +7,13 @@ import {
   type Uuid,
   valuesIn,
 } from "@concordat/crdt";
-import { encodeValue, readValue } from "@concordat/protocol";
+import { encodeValue } from "@concordat/protocol";
 import type { WriteBatch } from "../batch/write-batch.js";
 import { type Reference, referencesOf, targetsOf } from "../constraint/ruled-values.js";
 import { combinedKey, entryKey } from "../database/key-space.js";
 import { stateOf } from "../database/stored-state.js";
 import { writtenOver } from "../merge-type/merge-type-writes.js";
+import { noteRows } from "../merge-type/note-rows.js";
 
 /**
  * Adds hidden metadata to each new reference whose target UUID was created more than once. Older versions need this
@@ -47,7 +48,7 @@ type Meant = readonly [target: string, createdAt: number, writtenAt: number];
 
 /** Records which creation of the target UUID the reference written at `changeId` points to. */
 const withMeant = (state: AttributeState, one: Meant, changeId: ChangeId): AttributeState => {
-  const known = valuesIn(state.named?.get(MEANT)).flatMap((value) => readValue(value) as unknown as Meant[]);
+  const known = noteRows<Meant>(valuesIn(state.named?.get(MEANT)), ([target]) => typeof target === "string");
   const meant = [...known.filter(([target]) => target !== one[0]), one];
   return { ...state, named: new Map(state.named).set(MEANT, writtenOver(state, encodeValue(meant), changeId)) };
 };
