@@ -92,6 +92,27 @@ it.each(Object.entries(WHOLE_READS))("%s fails if a page hides a row from the sc
   expect(node.db.status().damage).toBeDefined();
 });
 
+it("a supplier stops checking its file when the consumer of a copy has gone", async () => {
+  const node = new EmbeddedNode("node", "current", { chunk: { entriesMax: 1, bytesMax: 1_024 } });
+  const checks: (AbortSignal | undefined)[] = [];
+  node.wrap = (storage) => {
+    const openStore = storage.openStore.bind(storage);
+    storage.openStore = async (name) => {
+      const store = await openStore(name);
+      const check = (signal?: AbortSignal) => new Promise<void>(() => checks.push(signal));
+      Object.assign(store.integrity ?? {}, { check });
+      return store;
+    };
+    return storage;
+  };
+  await (await node.open()).fill("entry", 300);
+  const other = await new EmbeddedNode("other").open();
+  await other.fill("own", 1);
+  other.link(node);
+  expect(await other.db.refresh()).toMatchObject({ kind: "would-discard" });
+  await expect.poll(() => checks.map((signal) => signal?.aborted), { timeout: 10_000 }).toEqual([true]);
+});
+
 it("an undecodable entry in a file without checksums counts as damage, and is repaired", async () => {
   const hub = await new EmbeddedNode("hub", "0.6.0").open();
   const node = await new EmbeddedNode("node", "0.6.0").open();
