@@ -36,18 +36,30 @@ export const localNotesAfterPurge = async (store: Store, purged: readonly Uuid[]
 /**
  * Copies the notes into the database that replaces `from`. If the replacement lacks an entry, the entry's note is
  * truncated as it would be after a purge. The note is dropped if the entry is only missing because the replacement is
- * an older backup.
+ * an older backup, or because damage has destroyed the entry.
  */
-export const carryLocalNotes = async (from: Store, to: Store, isBackup = false): Promise<void> => {
+export const carryLocalNotes = async (
+  from: Store,
+  to: Store,
+  { isBackup = false, mayHaveLost }: { readonly isBackup?: boolean; readonly mayHaveLost: boolean | undefined },
+): Promise<void> => {
   if ((await from.getMany([HAS_NOTES.key]))[0] === undefined) return;
   for await (const rows of pagesIn(from, localNotesFrom(""))) {
     const uuids = rows.flatMap(({ key }) => parseUuid(nameOfLocalNoteKey(key)) ?? []);
     const lacking = await lackingIn(to, uuids);
     const left = await localNotesAfterPurge(from, isBackup ? await lackingIn(from, lacking) : lacking);
     const gone = new Map<string, string | undefined>(lacking.map((uuid) => [uuid, left.get(uuid)]));
+    if (mayHaveLost) for (const uuid of await lostIn(from, lacking)) gone.set(uuid, undefined);
     const kept = rows.filter(({ key }) => !gone.has(nameOfLocalNoteKey(key)));
     await to.commit({ operations: [...kept, ...localNoteOperations(gone)] });
   }
+};
+
+/** Returns the entries that are missing although no purge has truncated their notes. */
+const lostIn = async (store: Store, uuids: readonly Uuid[]): Promise<readonly Uuid[]> => {
+  const lacking = await lackingIn(store, uuids);
+  const notes = await readLocalNotes(store, lacking);
+  return lacking.filter((_, at) => notes[at]?.includes("\n"));
 };
 
 const lackingIn = async (store: Store, uuids: readonly Uuid[]): Promise<readonly Uuid[]> => {

@@ -1,4 +1,11 @@
-import { type ChangeId, elementKey, newestChangeOf, type Uuid, type Value } from "@concordat/crdt";
+import {
+  type ChangeId,
+  elementKey,
+  newestChangeOf,
+  newestChangesByServer,
+  type Uuid,
+  type Value,
+} from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import type { Transaction } from "../api/transaction.js";
 import { localNotesFrom, nameOfLocalNoteKey } from "../database/key-space.js";
@@ -41,6 +48,17 @@ export const notesIn = (transaction: Transaction): ProgramNotes => {
       for (const [name, text] of staged) if (text !== undefined) yield [name, text];
     },
   };
+};
+
+/**
+ * Returns whether an entry has the change `changeId`, or a later change by the same writer. A repair can keep a change
+ * that no version vector covers.
+ *
+ * @internal
+ */
+export const hasChangeIn = async (transaction: Transaction, uuid: Uuid, { server, ts }: ChangeId): Promise<boolean> => {
+  const state = await ownTransaction(transaction).stateOf(uuid);
+  return state !== undefined && ts <= (newestChangesByServer(state).get(server) ?? 0);
 };
 
 /** The location of a value in an entry: an attribute, an element of a set, or a key of a map. */
