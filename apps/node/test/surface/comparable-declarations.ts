@@ -52,6 +52,7 @@ export const MADE_BY_LIBRARIES = [
   "SentRows",
   "Database",
   "Constraints",
+  "Renewal",
 ];
 
 /**
