@@ -39,9 +39,10 @@ export class Deadline {
 
   /** The timer is replaced only when it fires, because a fast link reports progress thousands of times per second. */
   #startTimer(delayMs: number): NodeJS.Timeout {
+    const dueAtMs = this.#dueAtMs;
     return setTimeout(() => {
       const leftMs = this.#dueAtMs - performance.now();
-      if (leftMs >= 1) this.#timer = this.#startTimer(leftMs);
+      if (this.#dueAtMs > dueAtMs && leftMs >= 1) this.#timer = this.#startTimer(leftMs);
       else this.onExpired(this.#isTooSlow);
     }, delayMs);
   }
