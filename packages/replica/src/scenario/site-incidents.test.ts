@@ -403,6 +403,18 @@ describe("a failure that does not change", () => {
     expect(await a.replica.get(sale)).toBeDefined();
   });
 
+  test("a site whose clock is ahead offers its rejected sales again only once the hub can accept them", async () => {
+    const { a, arrives, connectionsIn, sell, site } = await openCluster();
+    site.clock.micros += 30 * 60_000_000;
+    const sale = await sell();
+    await connectionsIn(1);
+    const lastAskedAt = () => site.replica.status().partners[0]?.lastSuppliedAtMicros;
+    const rejectedAt = lastAskedAt();
+    expect(await connectionsIn(20)).toBeGreaterThan(0);
+    expect([linkState(a, site), lastAskedAt()]).toEqual(["clock-skew", rejectedAt]);
+    await arrives(sale, a);
+  });
+
   test("a remedy that neither node can observe takes effect within ten minutes", async () => {
     const { a, connectionsIn, full, site, tea } = await openCluster();
     full.add("north");

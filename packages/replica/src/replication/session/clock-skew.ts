@@ -7,6 +7,17 @@ export interface MetClocks {
   readonly theirsMicros: number;
 }
 
+/** Ends a stream that covers a change with a timestamp in the future. */
+export class FutureChange extends ProtocolError {
+  constructor(
+    message: string,
+    /** The timestamp of that change, in microseconds. */
+    readonly micros: number,
+  ) {
+    super("clock_skew", message, { blame: "peer", retryable: true });
+  }
+}
+
 /**
  * Rejects a stream whose version vector is too far in the future. If this node adopted that vector, this node's
  * partners would reject the vector in turn. See section 1 of the data model.
@@ -23,9 +34,8 @@ export const rejectFutureRows = (
   const ahead = rows.find(({ seen }) => seen > changeMicrosMax);
   if (ahead === undefined) return;
   const clock = partnerMicros === undefined ? "" : `, whose clock showed ${localTimeText(partnerMicros)},`;
-  throw new ProtocolError(
-    "clock_skew",
+  throw new FutureChange(
     `The partner${clock} has changes from server ${ahead.server} with the timestamp ${localTimeText(ahead.seen)}, but this node accepts timestamps only up to ${localTimeText(changeMicrosMax)}.`,
-    { blame: "peer", retryable: true },
+    ahead.seen,
   );
 };
