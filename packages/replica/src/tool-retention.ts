@@ -38,7 +38,8 @@ const PAGE = { limit: 1_000, bytesMax: 16 * 1024 * 1024 };
  * @internal
  */
 export const liveRows = (replica: Replica, kind: string, condition?: FilterCondition): LiveRows => {
-  const { constraints } = (replica as ReplicaHandle).queries;
+  const { queries } = replica as ReplicaHandle;
+  const { constraints } = queries;
   const declared = constraints.declared.byName.get(kind);
   if (declared === undefined)
     throw new ReplicaError("invalid_argument", `The kind ${JSON.stringify(kind)} is not declared. Check its name.`);
@@ -50,6 +51,8 @@ export const liveRows = (replica: Replica, kind: string, condition?: FilterCondi
       yield entries.map((entry) => undatedRow(entry, declared));
       after = next?.cursor;
     } while (after !== undefined);
+    // A query cannot notice every missing row, and an export must not be silently incomplete.
+    await queries.current(async ({ store }) => store.integrity?.check());
   };
   return { types: typesOf(declared), pages: pages() };
 };

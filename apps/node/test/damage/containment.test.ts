@@ -1,4 +1,4 @@
-import { type Uuid, visitEntries } from "@concordat/replica";
+import { defineKinds, liveRows, type Uuid, visitEntries } from "@concordat/replica";
 import { expect, it } from "vitest";
 import { editDatabase, flipBitIn, offsetsOf } from "../testing/damaged-files.js";
 import {
@@ -68,9 +68,12 @@ it.each(["reopen", "manual"])("a damaged replica answers no reader, writer or pa
   expect(db.status().damage?.repair).toBe(repair);
 });
 
+const kinds = defineKinds({ note: { text: { type: "string" } } });
+
 const WHOLE_READS: Readonly<Record<string, (node: EmbeddedNode) => Promise<unknown>>> = {
   "a backup": ({ db }) => collect(db.backup()),
   "an export": ({ db }) => collect(visitEntries(db, { record: () => true, entry: () => undefined })),
+  "a Parquet export": ({ db }) => collect(liveRows(db, "note").pages),
   "a compaction": ({ db }) => db.compact(),
   "a full copy": async (node) => {
     const other = await new EmbeddedNode("other", "0.6.0").open();
@@ -80,7 +83,7 @@ const WHOLE_READS: Readonly<Record<string, (node: EmbeddedNode) => Promise<unkno
 };
 
 it.each(Object.entries(WHOLE_READS))("%s fails if a page hides a row from the scan", async (_, read) => {
-  const node = await new EmbeddedNode("node").open();
+  const node = await new EmbeddedNode("node", "current", { kinds }).open();
   await node.fill("entry", 300);
   await node.open();
   editDatabase(node.directory, (bytes) => {
