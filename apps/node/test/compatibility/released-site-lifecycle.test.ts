@@ -101,7 +101,7 @@ describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s
     expect(await hub.ask("GET", "/v1/conflicts")).toMatchObject({ conflicts: [] });
   });
 
-  it("a retired site on an older release delivers its writes, but erases its files and leaves only once upgraded", async () => {
+  it("a retired site on an older release delivers its writes, erases its files and leaves", async () => {
     const { hub, shop } = await startChain("shop");
     await hub.stop();
     const order = await shop.put({ title: "written offline" });
@@ -117,13 +117,17 @@ describe.each(CLUSTER_RELEASES)("the site lifecycle in a cluster with release %s
       MEMBERSHIP_DEADLINE_MS,
     );
     await expect(shop.put({ title: "too late" })).rejects.toThrow();
-    expect((await hub.json<MembersAnswer>("members")).members).toHaveLength(2);
+    const members = async () => (await hub.json<MembersAnswer>("members")).members;
 
-    await shop.stop();
-    shop.program = CLI;
-    await shop.start();
+    // Version 0.4 does not know how to leave, so such a site completes its retirement only once it is upgraded.
+    if (release === "700e82c") {
+      expect(await members()).toHaveLength(2);
+      await shop.stop();
+      shop.program = CLI;
+      await shop.start();
+    }
     await shop.daemon.logged("site_retired");
-    expect((await hub.json<MembersAnswer>("members")).members).toHaveLength(1);
+    expect(await members()).toHaveLength(1);
     const data = join(shop.directory, "data");
     for (const name of (await readdir(data)).filter((one) => one.startsWith("db-")))
       expect((await readFile(join(data, name))).includes("written offline"), name).toBe(false);
