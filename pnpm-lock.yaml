@@ -520,9 +520,6 @@ importers:
       '@concordat/replica':
         specifier: workspace:^
         version: link:../replica
-      '@noble/hashes':
-        specifier: 2.4.0
-        version: 2.4.0
     devDependencies:
       '@types/react':
         specifier: 19.3.4

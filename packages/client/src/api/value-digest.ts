@@ -1,6 +1,6 @@
 import { isJsonObject, type Json } from "@concordat/json/portable";
 import { base64Of, encodeValue, type Value } from "@concordat/replica/portable";
-import { sha256 } from "@noble/hashes/sha2.js";
+import { sha256 } from "./sha256.js";
 
 /**
  * Stands for a large value in `seen`. It is deliberately not the JSON of any value, so a server that does not know
