@@ -13,6 +13,7 @@ import { createSync } from "@concordat/sync";
 import { serve } from "@hono/node-server";
 import { build } from "esbuild";
 import { chromium } from "playwright-core";
+import { measureLocalWork } from "./measure-local-work.js";
 import { measureBytesAtRest, measureReturning } from "./measure-route.js";
 
 const kinds = defineKinds({
@@ -49,6 +50,7 @@ export const measureClient = async (browserPath: string, print: (text: string) =
     const show = (rows: readonly Row[]): void => print(rows.map((row) => `| ${row.join(" | ")} |\n`).join(""));
     print("| Measurement | Result |\n|---|---|\n");
     show([["The client, minified and gzipped", kilobytes(gzipSync(script).length)]]);
+    show(await measureLocalWork());
     for (const size of [1, 5_000]) await fill(db, size);
     show(await measureStarts(site, browserPath, join(directory, "profile")));
     show(await measureWaiting(site));
