@@ -68,6 +68,12 @@ it.runIf(hasChromium)("the task board syncs two users, works offline, and lists 
   await ann.getByRole("button", { name: "Try again" }).click();
   await bob.getByRole("region", { name: "In progress" }).getByLabel("Sketch").waitFor();
 
+  const [title, notes] = ["Sketch the new checkout today", "Ask about gift cards"];
+  await cardOf(ann).getByLabel("Title", { exact: true }).fill(title);
+  await cardOf(bob).getByLabel("Notes").pressSequentially(notes);
+  await expect.poll(() => cardOf(bob).getByLabel("Title", { exact: true }).inputValue()).toBe(title);
+  await expect.poll(() => cardOf(ann).getByLabel("Notes").inputValue()).toContain(notes);
+
   await cardOf(bob).getByRole("button", { name: "Delete" }).click();
   await bob.getByText("You are not allowed to make this change.").waitFor();
   await bob.getByRole("button", { name: "Support" }).click();

@@ -42,6 +42,13 @@ describe.runIf(hasChromium)("lists that span multiple pages", () => {
     await expect.poll(() => firstPrices(page)).toEqual(["300", "299", "298"]);
   });
 
+  it("sorts names in the alphabetical order of the user's language", async () => {
+    const replica = await openProducts();
+    await replica.create({ kind: "product", name: "Éclair" });
+    const page = await open(replica, "/data?kind=product&sort=name");
+    await expect.poll(() => page.getByRole("rowheader").first().allInnerTexts()).toEqual(["Éclair"]);
+  });
+
   it("right-aligns numbers, with the same number of decimals", async () => {
     const replica = await openProducts();
     await replica.create({ kind: "product", name: "Crumbs", price: 0.25 });
