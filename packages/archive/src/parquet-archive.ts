@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { type Archive, type ArchiveRow, ReplicaError } from "@concordat/replica";
+import { type Archive, type ArchiveRow, pacing, ReplicaError, systemClock } from "@concordat/replica";
 import { syncDirectory } from "@concordat/storage/durable-files";
 import { codeOf } from "@concordat/system";
 import { leftoversIn, writeWholeFile } from "@concordat/system/files";
@@ -78,12 +78,13 @@ const writeFile = async (root: string, { kind, month, rows, types }: FileContent
   for (const leftover of await leftoversIn(folder)) await rm(leftover, { force: true });
   const path = join(folder, nextFileName(await readdir(folder)));
   const columns = new TableColumns(types);
+  const pause = pacing(systemClock);
   const check = async (unfinished: string): Promise<void> => {
-    if (!(await hasRows(await readFile(unfinished), columns, rows).catch(() => false)))
+    if (!(await hasRows(await readFile(unfinished), columns, rows, pause).catch(() => false)))
       throw new Error(`${path} could not be read back with the values that were written. Check the archive's disk.`);
   };
   await writeWholeFile(path, { force: false, mode, check }, async (append) => {
-    for await (const bytes of encodeParquet(columns, [rows])) await append(bytes);
+    for await (const bytes of encodeParquet(columns, [rows], pause)) await append(bytes);
   });
   return path;
 };

@@ -1,6 +1,7 @@
 import { buffer } from "node:stream/consumers";
 import type { ChangeId, Uuid } from "@concordat/crdt";
-import { expect, it } from "vitest";
+import { parquetMetadata } from "hyparquet";
+import { expect, it, vi } from "vitest";
 import { encodeParquet, hasRows } from "./parquet-file.js";
 import { TableColumns, type TableRow } from "./table-columns.js";
 
@@ -36,4 +37,17 @@ it("reads back a file of several row groups, and notices a missing or different 
   expect(await hasRows(bytes, columns, rows)).toBe(true);
   expect(await hasRows(bytes, columns, rows.slice(0, -1))).toBe(false);
   expect(await hasRows(bytes, columns, rows.with(-1, rowOf({ "a.b": 0 })))).toBe(false);
+});
+
+it("pauses for each column, and still writes complete row groups", async () => {
+  const rows = Array.from({ length: 1_001 }, (_, at) => rowOf({ "a.b": at }));
+  const [writing, reading] = [vi.fn(async () => undefined), vi.fn(async () => undefined)];
+  const bytes = await buffer(encodeParquet(columns, [rows], writing));
+  await hasRows(bytes, columns, rows, reading);
+  const { length } = columns.elements;
+  for (const pause of [writing, reading]) expect(pause.mock.calls.length).toBeGreaterThan(2 * length);
+  expect(parquetMetadata(new Uint8Array(bytes).buffer).row_groups).toMatchObject([
+    { num_rows: 1_000n, columns: { length } },
+    { num_rows: 1n, columns: { length } },
+  ]);
 });

@@ -6,8 +6,12 @@ const WORK_MS = 2;
 const REST_FACTOR = 4;
 const REST_MS_MAX = 1_000;
 
-/** Returns a function to call between steps. The function rests when a rest is due, and throws once `signal` aborts. */
-export const pacing = (clock: Clock, signal: AbortSignal): (() => Promise<void>) => {
+/**
+ * Returns a function to call between steps. The function rests when a rest is due, and throws once `signal` aborts.
+ *
+ * @internal
+ */
+export const pacing = (clock: Clock, signal?: AbortSignal): (() => Promise<void>) => {
   let restedMs = clock.monotonicMs();
   return async () => {
     const workedMs = clock.monotonicMs() - restedMs;
@@ -15,6 +19,6 @@ export const pacing = (clock: Clock, signal: AbortSignal): (() => Promise<void>)
       await clock.sleep(Math.min(REST_FACTOR * workedMs, REST_MS_MAX), signal);
       restedMs = clock.monotonicMs();
     }
-    signal.throwIfAborted();
+    signal?.throwIfAborted();
   };
 };

@@ -19,7 +19,7 @@ import { ACTOR, type RetentionContext } from "./retention-context.js";
 const BATCH_ENTRIES = 5_000;
 const BATCH_BYTES = 16 * 1024 * 1024;
 /** Other writes wait for one transaction, so transactions are small. */
-const TRANSACTION_ENTRIES = 16;
+const TRANSACTION_ENTRIES = 8;
 
 export interface PassContext extends RetentionContext {
   readonly job: JobRecord;
