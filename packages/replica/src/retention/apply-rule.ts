@@ -49,7 +49,7 @@ export const applyRule = async (
   rule: ParsedRule,
   startsPass: () => boolean,
 ): Promise<RuleOutcome> => {
-  const { clock, log, memory, queries, rules, signal, takeOverRemedy } = context;
+  const { clock, database, log, memory, queries, rules, signal, takeOverRemedy } = context;
   const { kind } = rule;
   const marker = rule.archive?.marker;
   expectRunnable(context, rule);
@@ -62,13 +62,15 @@ export const applyRule = async (
   if (isClockDoubtful(job.timeMs, wallMs)) return doubtfulClock(wallMs - job.timeMs);
   const limits = ageLimitsAt(job.timeMs, rule, record.releasedMicros);
   const pause = pacing(clock, signal);
-  if (await needsConfirmation(queries, rule, record, limits, pause)) return UNCONFIRMED;
+  if (await needsConfirmation(queries, rule, record, limits, pause))
+    return unconfirmed(isNewArchive ? marker.location : undefined);
   if (isNewArchive) await becomeOwner(marker, job);
   await memory.save(job);
   if (!startsPass()) return ACTIVE;
 
   const checkpoint = async (): Promise<void> => {
     expectRunnable(context, rule);
+    if (database().domainUuid !== job.domainUuid) throw new Error("The node joined another cluster during the pass.");
     if (marker) await checkOwner(marker, job, takeOverRemedy);
     await memory.save(job);
   };
@@ -90,9 +92,11 @@ const expectRunnable = ({ database, queries, rules, signal, writable }: RuleCont
   expectKnownReferences(database(), rule);
 };
 
-const UNCONFIRMED: RuleOutcome = {
-  state: "waiting",
-  message: "The rule is new or stricter, and would delete existing entries.",
+/** A node that has lost its database cannot tell a new archive from a missing mount, so the operator must. */
+const unconfirmed = (newArchive: string | undefined): RuleOutcome => {
+  const message = "The rule is new or stricter, and would delete existing entries.";
+  const warning = ` It would start a new archive in ${newArchive}. Check that the directory is mounted.`;
+  return { state: "waiting", message: newArchive === undefined ? message : message + warning };
 };
 
 const HISTORY_FULL: RuleOutcome = {

@@ -181,6 +181,29 @@ describe("confirmation", () => {
     expect([await after(DAY), await orders()]).toMatchObject([{ state: "active" }, 1]);
   });
 
+  it("follows a small jump of the clock only gradually", async () => {
+    const { after, clock, orders, sell } = await start({ archive: undefined });
+    await sell();
+    await after(9.5 * DAY);
+    clock.micros += 0.9 * DAY * 1_000;
+    expect([await after(MINUTE), await orders()]).toMatchObject([{ state: "active" }, 1]);
+  });
+
+  it("does not extend to another cluster's entries that arrive during a pass", async () => {
+    const other = await start();
+    await other.sell();
+    const pieces: Uint8Array[] = [];
+    for await (const piece of other.db.backup()) pieces.push(piece.slice());
+    const archive = async () =>
+      pieces.length > 0 && db.restore({ backup: inPieces(Buffer.concat(pieces.splice(0))), discardLocalChanges: true });
+    const { after, db, orders, sell } = await start({ archive });
+    await Promise.all(Array.from({ length: 40 }, () => sell(1)));
+    // A small history makes the batches small, so the pass continues after the restore.
+    await db.setHistory({ enabled: true, bytesMax: 8_000 });
+    await after(11 * DAY);
+    expect([await after(MINUTE), await orders()]).toMatchObject([{ state: "waiting" }, 1]);
+  });
+
   it("continues after a short stop, and waits after a long stop", async () => {
     const node = await start();
     await node.sell();
@@ -226,6 +249,14 @@ describe("an archive's marker", () => {
     await expect(second.db.runRetention()).rejects.toMatchObject({ code: "retention_failed" });
     await second.db.runRetention({ takeOver: true });
     expect([await first.after(11 * DAY), await second.orders()]).toMatchObject([{ state: "failed", due: 1 }, 0]);
+  });
+
+  it("is reported as missing by a rule that waits, because the directory may be an empty mount point", async () => {
+    const { after, db, rule, sell } = await start();
+    await sell();
+    await after(5 * DAY);
+    setRetention(db, { order: { ...rule, keepMs: DAY, archive: markedArchive() } });
+    expect(await after(DAY)).toMatchObject({ state: "waiting", message: expect.stringContaining("mounted") });
   });
 
   it("stays with its node after a restore and a refresh, and is not copied by a backup", async () => {
