@@ -1,6 +1,7 @@
 /**
- * The mutants: deliberate bugs for each guarantee in `docs/internals/guarantees.md`, with the test that must detect
- * each. The `find` text must occur exactly once in `file`, and `suite` must contain the name in `test`.
+ * The mutants: deliberate bugs for each guarantee in `docs/internals/guarantees.md` and for each guard of the retention
+ * job, with the test that must detect each. The `find` text must occur exactly once in `file`, and `suite` must contain
+ * the name in `test`.
  */
 
 const CRDT = "packages/crdt/src";
@@ -161,5 +162,77 @@ export const mutants = [
     file: `${REPLICA}/constraint/ruled-values.ts`,
     find: `kinds[at] === "live"`,
     replace: "kinds[at] !== undefined",
+  },
+  {
+    promise: "retention guards",
+    name: "a family is deleted although it changed after it was archived",
+    suite: `${SCENARIO}/retention.test.ts`,
+    test: "keeps a family that changes while it is being archived",
+    file: `${REPLICA}/retention/retention-pass.ts`,
+    find: " && familyVersion(family) === version",
+    replace: "",
+  },
+  {
+    promise: "retention guards",
+    name: "the job trusts the wall clock",
+    suite: `${SCENARIO}/retention.test.ts`,
+    test: "waits while the clock is wrong, even after a restart",
+    file: `${REPLICA}/retention/job-time.ts`,
+    find: "isClockDoubtful(expectedMs, wallMs) ? expectedMs :",
+    replace: "isClockDoubtful(expectedMs, wallMs) ? wallMs :",
+  },
+  {
+    promise: "retention guards",
+    name: "the job follows a small jump of the clock at once",
+    suite: `${SCENARIO}/retention.test.ts`,
+    test: "follows a small jump of the clock only gradually",
+    file: `${REPLICA}/retention/job-time.ts`,
+    find: "Math.min(wallMs, expectedMs + GAIN_MAX * elapsedMs)",
+    replace: "wallMs",
+  },
+  {
+    promise: "retention guards",
+    name: "a new entry with an old date is due",
+    suite: `${SCENARIO}/retention.test.ts`,
+    test: "holds imported and reverted entries until they are released",
+    file: `${REPLICA}/retention/old-entries.ts`,
+    find: "root.createdAt.ts > createdMicrosMax",
+    replace: "false",
+  },
+  {
+    promise: "retention guards",
+    name: "a referenced entry is due",
+    suite: `${SCENARIO}/retention.test.ts`,
+    test: "holds an entry that another entry refers to",
+    file: `${REPLICA}/retention/family.ts`,
+    find: "others.some(({ uuid }) => !members.has(uuid))",
+    replace: "false",
+  },
+  {
+    promise: "retention guards",
+    name: "an entry is archived without its conflict's losing value",
+    suite: `${SCENARIO}/retention.test.ts`,
+    test: "holds an entry with an open conflict",
+    file: `${REPLICA}/retention/family.ts`,
+    find: "isArchived && (await hasLosingValues(database, family))",
+    replace: "false",
+  },
+  {
+    promise: "retention guards",
+    name: "a node writes to another node's archive",
+    suite: `${SCENARIO}/retention.test.ts`,
+    test: "lets only one node archive, until another node adopts the archive",
+    file: `${REPLICA}/retention/archive-owner.ts`,
+    find: "if (owner !== node)",
+    replace: "if (false)",
+  },
+  {
+    promise: "retention guards",
+    name: "entries are due immediately by default",
+    suite: `${SCENARIO}/retention.test.ts`,
+    test: "keeps entries for seven days by default",
+    file: `${REPLICA}/retention/parsed-rule.ts`,
+    find: "KEEP_MS_DEFAULT = 7 * DAY_MS",
+    replace: "KEEP_MS_DEFAULT = 0",
   },
 ];
