@@ -5,16 +5,11 @@ import { join } from "node:path";
 import type { BackupsAnswer } from "@concordat/daemon";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { expect, it, onTestFinished } from "vitest";
+import { createKey } from "../testing/age-key.js";
 import { eventually } from "../testing/eventually.js";
 import { addFormerWriters } from "../testing/former-writers.js";
 import { TestNode } from "../testing/node.js";
 import { createNode, createPair } from "../testing/nodes.js";
-
-const createKey = ({ directory }: TestNode, name: string) => {
-  const file = join(directory, name);
-  execFileSync("age-keygen", ["-o", file], { stdio: "ignore" });
-  return { file, recipient: execFileSync("age-keygen", ["-y", file], { encoding: "utf8" }).trim() };
-};
 
 /** Starts a node whose backup spans several of age's 64 KiB chunks. */
 const startNode = async () => {
