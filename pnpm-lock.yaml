@@ -186,6 +186,9 @@ importers:
       esbuild:
         specifier: 0.27.7
         version: 0.27.7
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
       lmdb:
         specifier: 3.5.9
         version: 3.5.9

@@ -86,32 +86,36 @@ bench
 
 bench
   .command("lookup")
-  .description("Measure a lookup by a unique value over HTTP, in databases of different sizes.")
+  .description("Compare lookups over HTTP with a bare Hono handler, in databases of different sizes.")
   .option("--sizes <numbers>", "The numbers of entries.", "1000,1000000")
-  .action(async ({ sizes }: { readonly sizes: string }) => {
-    const { measureLookup } = await import("./growth/measure-lookup.js");
-    process.stdout.write(`${await measureLookup(sizes.split(",").map(Number))}\n`);
+  .option("--requests <number>", "The number of requests per round. Ten rounds are warm-up.", Number, 1_000)
+  .action(async ({ requests, sizes }: { readonly requests: number; readonly sizes: string }) => {
+    const { measureLookup } = await import("./lookup/measure-lookup.js");
+    process.stdout.write(`${await measureLookup(sizes.split(",").map(Number), requests)}\n`);
   });
 
 bench
   .command("sqlite")
-  .description("Compare the CPU time of typed collections with better-sqlite3, which is installed on the first run.")
+  .description("Compare CPU times with better-sqlite3 and cr-sqlite, which are installed on the first run.")
   .option("--orders <numbers>", "The numbers of orders for the reports, in ascending order.", "100000,1000000")
   .option("--only <part>", 'Measure only the "operations" or only the "reports".')
-  .action(async ({ orders, only }: { readonly orders: string; readonly only?: string }) => {
-    const { compareReports, compareSqlite } = await import("./sqlite/compare-sqlite.js");
-    if (only !== "reports") process.stdout.write(`${await compareSqlite()}\n\n`);
-    if (only !== "operations") process.stdout.write(`${await compareReports(orders.split(",").map(Number))}\n`);
-  });
+  .option("--runs <number>", "The number of processes that measure the operations.", Number, 3)
+  .action(
+    async ({ orders, only, runs }: { readonly orders: string; readonly only?: string; readonly runs: number }) => {
+      const { compareReports, compareSqlite } = await import("./sqlite/compare-sqlite.js");
+      if (only !== "reports") process.stdout.write(`${await compareSqlite(runs)}\n\n`);
+      if (only !== "operations") process.stdout.write(`${await compareReports(orders.split(",").map(Number))}\n`);
+    },
+  );
 
 bench
   .command("search")
   .description("Compare the text index with a scan, and with the FTS5 trigram index of better-sqlite3.")
   .option("--entries <number>", "The number of entries.", Number, 100_000)
   .action(async ({ entries }: { readonly entries: number }) => {
-    const { installed } = await import("./sqlite/compare-sqlite.js");
+    const { installedSqlite } = await import("./sqlite/installed-packages.js");
     const { measureSearch } = await import("./sqlite/measure-search.js");
-    process.stdout.write(`${await measureSearch(installed(), entries)}\n`);
+    process.stdout.write(`${await measureSearch(installedSqlite(), entries)}\n`);
   });
 
 bench
@@ -211,5 +215,7 @@ bench
     for (const figure of regressed) process.stderr.write(`Performance regressed by more than a third in ${figure}\n`);
     if (regressed.length > 0) process.exitCode = 1;
   });
+
+bench.hook("preAction", () => void process.stderr.write(`Running on Node.js ${process.versions.node}.\n`));
 
 await bench.parseAsync();

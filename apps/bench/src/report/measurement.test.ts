@@ -13,12 +13,12 @@ it("computes percentiles without interpolation", () => {
   expect(percentile([1], 50)).toBe(1);
 });
 
-it("interleaves jobs and discards the first half of the rounds as warm-up", async () => {
+it("interleaves jobs and separates the first round from the medians of the second half", async () => {
   const order: string[] = [];
   const job = (name: string, factor: number) => async (round: number) => {
     order.push(`${name}${round}`);
     return round * factor;
   };
-  expect(await mediansOf(4, { a: job("a", 1), b: job("b", 10) })).toMatchObject({ a: 2, b: 20 });
+  expect(await mediansOf(4, { a: job("a", 1), b: job("b", 10) })).toMatchObject({ a: 2, b: 20, cold: { a: 0, b: 0 } });
   expect(order).toEqual(["a0", "b0", "a1", "b1", "a2", "b2", "a3", "b3"]);
 });

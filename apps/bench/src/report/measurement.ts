@@ -27,6 +27,12 @@ export const isAsGood = ({ unit }: Pick<Measurement, "unit">, ratio: number, as:
 
 export const perSecond = (count: number, ms: number): number => (count * 1_000) / ms;
 
+/** Returns a warm measurement, followed by the result of its first round. */
+export const withCold = (warm: Measurement, value: number): readonly Measurement[] => [
+  warm,
+  { what: `${warm.what}, in cold processes`, value, unit: warm.unit, limit: { subject: "warm", value: warm.value } },
+];
+
 /** Runs a job and returns its duration in milliseconds. */
 export const timeOf = async (job: () => Promise<unknown>): Promise<number> => {
   const started = performance.now();
@@ -45,12 +51,14 @@ export const percentile = (values: readonly number[], percent: number): number =
 
 /** Each job's median result and median resource usage. */
 export type Medians<Job extends string> = Readonly<Record<Job, number>> & {
+  /** Each job's result in the first round, before the warm-up. */
+  readonly cold: Readonly<Record<Job, number>>;
   readonly usage: Readonly<Record<Job, Usage | undefined>>;
 };
 
 /**
  * Interleaves the jobs, so that background load affects them equally, and returns each job's median result. The
- * first half of the rounds is warm-up and is discarded.
+ * first half of the rounds is warm-up, and does not count towards the medians.
  */
 export const mediansOf = async <Job extends string>(
   rounds: number,
@@ -66,5 +74,6 @@ export const mediansOf = async <Job extends string>(
   const usage = byName(
     (values) => values[0]?.[1] && usageOf((field) => median(values.map(([, used]) => used?.[field] ?? 0))),
   );
-  return { ...byName((values) => median(values.map(([value]) => value))), usage };
+  const cold = Object.fromEntries(names.map((name, at) => [name, results[at]?.[0]?.[0]])) as Record<Job, number>;
+  return { ...byName((values) => median(values.map(([value]) => value))), cold, usage };
 };

@@ -79,7 +79,7 @@ const kinds = defineKinds({
   order: {
     shop: { type: "string", indexWith: ["placedAt", "cents"] },
     number: { type: "string", unique: true },
-    product: { reference: "product" },
+    product: { reference: "product", indexWith: ["placedAt"] },
     status: { type: "string", index: true, indexWith: ["shop", "placedAt"] },
     placedAt: { type: "date", indexWith: ["shop", "cents"] },
     quantity: { type: "integer" },
@@ -95,6 +95,7 @@ const TABLE = `
     id text primary key, shop text, number text unique, product text, status text, placedAt int, quantity int, cents int, note text);
   create index byShop on orders (shop, placedAt, cents);
   create index byProduct on orders (product);
+  create index byProductAndTime on orders (product, placedAt);
   create index byStatus on orders (status);
   create index byStatusAndShop on orders (status, shop, placedAt);
   create index byTime on orders (placedAt, shop, cents)`;

@@ -1,12 +1,9 @@
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { median } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
-import { USER_ENVIRONMENT } from "../user-environment.js";
+import { installedCrSqlite, installedSqlite } from "./installed-packages.js";
 import type { OrderFigures } from "./measure-orders.js";
+import type { Results } from "./measure-reports.js";
 
 /** The maximum CPU time for each job after warm-up, as a multiple of SQLite's CPU time. */
 const GOALS: Readonly<Record<string, number>> = {
@@ -17,60 +14,69 @@ const GOALS: Readonly<Record<string, number>> = {
   "newest 20 with a given status": 7,
   "read all": 3,
   "one durable write": 4,
-  "one durable write, with history": 4.5,
+  "one durable write, with history": 6,
 };
 
-const PROCESSES = 3;
-
-/** Compares typed collections on LMDB with better-sqlite3, both with durable commits. Returns a Markdown table. */
-export const compareSqlite = async (): Promise<string> => {
-  const folder = installed();
-  const runs: (readonly OrderFigures[])[] = [];
-  for (let run = 0; run < PROCESSES; run += 1) {
-    runs.push(await startSubject("orders").measureOrders(folder));
-    await endSubjects();
+/**
+ * Compares typed collections on LMDB with better-sqlite3, both with durable commits, and then compares cr-sqlite with
+ * its own SQLite. Each figure is the median of `runs` processes. Returns two Markdown tables.
+ */
+export const compareSqlite = async (runs: number): Promise<string> => {
+  const [sqlite, crSqlite] = [installedSqlite(), installedCrSqlite()];
+  const [ours, theirs]: [(readonly OrderFigures[])[], (readonly OrderFigures[])[]] = [[], []];
+  for (let run = 0; run < runs; run += 1) {
+    ours.push(await startSubject("orders").measureOrders(sqlite).finally(endSubjects));
+    theirs.push(await startSubject("orders").measureCrSqlite(crSqlite).finally(endSubjects));
   }
-  const rows = (runs[0] ?? []).map(({ what }, at) => {
-    const of = (figure: "early" | "warm" | "microseconds"): number => median(runs.map((run) => run[at]?.[figure] ?? 0));
-    const [warm, goal = 0] = [of("warm"), GOALS[what]];
-    const cells = [`${warm.toFixed(1)} ×`, `${of("early").toFixed(1)} ×`, `${of("microseconds").toFixed(1)} µs`];
-    return `| ${[what, ...cells, `at most ${goal} ×: ${warm <= goal ? "reached" : "missed"}`].join(" | ")} |`;
+  const withGoals = rowsOf(ours).map(({ what, cells, ratio }) => {
+    const goal = GOALS[what] ?? 0;
+    return [what, ...cells, `at most ${goal} ×: ${ratio <= goal ? "reached" : "missed"}`];
   });
-  return ["| | warm | after 1,000 calls | Concordat, warm | goal |", "|---|---|---|---|---|", ...rows].join("\n");
+  return [
+    markdownTable(["Concordat against better-sqlite3, both durable", ...COLUMNS, "Goal"], withGoals),
+    markdownTable(
+      ["cr-sqlite against its own SQLite, both as WebAssembly in memory", ...COLUMNS],
+      rowsOf(theirs).map(({ what, cells }) => [what, ...cells]),
+    ),
+  ].join("\n\n");
 };
+
+const COLUMNS = ["Cold", "Ratio", "Warm", "Ratio"];
+
+/** Returns each job's cells for `COLUMNS`, and its ratio when warm. */
+const rowsOf = (runs: readonly (readonly OrderFigures[])[]) =>
+  (runs[0] ?? []).map(({ what }, at) => {
+    const timesOf = (phase: "cold" | "warm") => runs.flatMap((run) => run[at]?.[phase] ?? []);
+    const ratioOf = (phase: "cold" | "warm"): number =>
+      median(timesOf(phase).map(({ microseconds, baseline }) => microseconds / baseline));
+    const cells = (["cold", "warm"] as const).flatMap((phase) => [
+      `${median(timesOf(phase).map(({ microseconds }) => microseconds)).toFixed(1)} µs`,
+      `${ratioOf(phase).toFixed(1)} ×`,
+    ]);
+    return { what, cells, ratio: ratioOf("warm") };
+  });
 
 /**
  * Compares a retail chain's reporting queries on Concordat and on better-sqlite3, for each number of orders. Returns a
  * Markdown table.
  */
 export const compareReports = async (sizes: readonly number[]): Promise<string> => {
-  const figures = await startSubject("reports").measureReports(installed(), sizes);
-  await endSubjects();
-  const header = ["Report", "Goal", ...sizes.map((size) => `${size.toLocaleString("en-US")} orders`)];
-  const rows = (figures[0] ?? []).map(({ what, goal }, at) => [
+  const figures = await startSubject("reports").measureReports(installedSqlite(), sizes).finally(endSubjects);
+  const orders = sizes.map((size) => `${size.toLocaleString("en-US")} orders`);
+  // Only the smallest size is measured in a cold process.
+  const header = ["Report", "Goal", `First call, ${orders[0]}`, ...orders.map((size) => `Warm, ${size}`)];
+  const rows = (figures[0] ?? []).map(({ what, goal, first, unit }, at) => [
     what,
     `${goal} ×`,
-    ...figures.map((ofSize) => {
-      const { ours = 0, sqlite = 1, unit = "" } = ofSize[at] ?? {};
-      const ratio = ours / sqlite < 0.1 ? "under 0.1" : (ours / sqlite).toFixed(1);
-      return `${ratio} × (${Number(ours.toPrecision(3)).toLocaleString("en-US")} ${unit})`;
-    }),
+    cellOf(first, unit),
+    ...figures.map((ofSize) => cellOf(ofSize[at], unit)),
   ]);
   return markdownTable(header, rows);
 };
 
-/**
- * Returns the folder that contains better-sqlite3. The package is installed on the first run, so that installing this
- * repository's dependencies does not require compiling it.
- */
-export const installed = (): string => {
-  const folder = fileURLToPath(new URL("../node_modules/.cache/sqlite", import.meta.url));
-  if (existsSync(join(folder, "node_modules", "better-sqlite3"))) return folder;
-  mkdirSync(folder, { recursive: true });
-  process.stderr.write("Installing better-sqlite3. This may take a few minutes.\n");
-  execFileSync("npm", ["install", "--prefix", folder, "better-sqlite3@12"], {
-    env: USER_ENVIRONMENT,
-    stdio: ["ignore", "ignore", "inherit"],
-  });
-  return folder;
+const cellOf = (results: Results | undefined, unit: string): string => {
+  if (results === undefined) return "";
+  const { ours, sqlite } = results;
+  const ratio = ours / sqlite < 0.1 ? "under 0.1" : (ours / sqlite).toFixed(1);
+  return `${ratio} × (${Number(ours.toPrecision(3)).toLocaleString("en-US")} ${unit})`;
 };

@@ -1,39 +1,41 @@
 import { median } from "../report/measurement.js";
 import { processorMs } from "../subject/processor-time.js";
-import { type Orders, ordersHere, ordersInSqlite } from "./orders.js";
+import { ordersInCrSqlite } from "./cr-sqlite.js";
+import { type BulkWrites, type Orders, ordersHere, ordersInSqlite } from "./orders.js";
 
-/**
- * A job's CPU time as a multiple of SQLite's, both after 1,000 calls (`early`) and after V8 has optimised the code
- * (`warm`).
- */
+/** CPU times in microseconds, per entry written or read, or per query. */
+export interface Times {
+  readonly microseconds: number;
+  readonly baseline: number;
+}
+
+/** A job's CPU times in its first round (`cold`), and after V8 has optimised the code (`warm`). */
 export interface OrderFigures {
   readonly what: string;
-  readonly early: number;
-  readonly warm: number;
-  /** Concordat's CPU time after warm-up, per entry written or read, or per query. */
-  readonly microseconds: number;
+  readonly cold: Times;
+  readonly warm: Times;
 }
 
 const ENTRIES = 20_000;
 const TOGETHER = 1_000;
 const ROUNDS = 5;
 
-interface Job {
+interface Job<Store> {
   readonly what: string;
   readonly calls: number;
   /** The number of calls after which V8 has optimised the code. */
   readonly warmUp: number;
-  prepare?(orders: Orders): unknown;
-  run(orders: Orders, from: number, to: number): unknown;
+  prepare?(orders: Store): unknown;
+  run(orders: Store, from: number, to: number): unknown;
 }
 
 const one =
-  (call: (orders: Orders, at: number) => unknown): Job["run"] =>
+  (call: (orders: Orders, at: number) => unknown): Job<Orders>["run"] =>
   async (orders, from, to) => {
     for (let at = from; at < to; at += 1) await call(orders, at);
   };
 
-const JOBS: readonly Job[] = [
+const BULK_JOBS: readonly Job<BulkWrites>[] = [
   {
     what: "create, 1,000 per transaction",
     calls: TOGETHER,
@@ -46,6 +48,10 @@ const JOBS: readonly Job[] = [
     warmUp: 10_000,
     run: (orders, from, to) => orders.modify(from, to),
   },
+];
+
+const JOBS: readonly Job<Orders>[] = [
+  ...BULK_JOBS,
   {
     what: "look up by a unique value",
     calls: TOGETHER,
@@ -73,13 +79,28 @@ export const cpuMs = async (work: () => unknown): Promise<number> => {
 };
 
 /**
- * Measures all jobs. Call this function in a fresh process, because V8 has already optimised any code that ran earlier.
+ * Measures all jobs on Concordat, with better-sqlite3 as the baseline. Call this function in a fresh process, because
+ * V8 has already optimised any code that ran earlier.
  */
 export const measureOrders = async (sqliteFolder: string): Promise<readonly OrderFigures[]> => {
   const stores = [await ordersHere(), ordersInSqlite(sqliteFolder)];
+  const figures = await measureJobs(JOBS, stores);
+  for (const store of stores) await store.close();
+  return figures;
+};
+
+/** Measures the bulk writes on cr-sqlite. The baseline is the same build of SQLite without replication. */
+export const measureCrSqlite = async (folder: string): Promise<readonly OrderFigures[]> =>
+  measureJobs(BULK_JOBS, await ordersInCrSqlite(folder));
+
+/** @param stores The measured database, followed by its baseline. */
+const measureJobs = async <Store>(
+  jobs: readonly Job<Store>[],
+  stores: readonly Store[],
+): Promise<readonly OrderFigures[]> => {
   const figures: OrderFigures[] = [];
   let entries = 0;
-  for (const { what, calls, warmUp, prepare, run } of JOBS) {
+  for (const { what, calls, warmUp, prepare, run } of jobs) {
     for (const store of stores) await prepare?.(store);
     let done = 0;
     /** Alternates between the databases, and returns the median time for each. */
@@ -92,15 +113,18 @@ export const measureOrders = async (sqliteFolder: string): Promise<readonly Orde
     const skip = async (until: number): Promise<void> => {
       for (; done < until; done += calls) for (const store of stores) await run(store, done, done + calls);
     };
-    await skip(Math.min(TOGETHER, warmUp));
-    const [early = 0, earlySqlite = 1] = await timesOf(1);
+    const cold = await timesOf(1);
     await skip(warmUp);
-    const [warm = 0, warmSqlite = 1] = await timesOf(ROUNDS);
+    const warm = await timesOf(ROUNDS);
     // The first job creates the entries, so its call count gives the number of entries.
     entries ||= done;
-    const microseconds = (warm * 1_000) / (what === "read all" ? entries : calls);
-    figures.push({ what, early: early / earlySqlite, warm: warm / warmSqlite, microseconds });
+    const perItem = (times: readonly number[]): Times => {
+      const [microseconds = 0, baseline = 0] = times.map(
+        (ms) => (ms * 1_000) / (what === "read all" ? entries : calls),
+      );
+      return { microseconds, baseline };
+    };
+    figures.push({ what, cold: perItem(cold), warm: perItem(warm) });
   }
-  for (const store of stores) await store.close();
   return figures;
 };

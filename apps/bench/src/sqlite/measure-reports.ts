@@ -2,12 +2,17 @@ import { median } from "../report/measurement.js";
 import { type Chain, chainHere, chainInSqlite, DAY_MS, orderMaker, placedAtOf } from "./chain.js";
 import { cpuMs } from "./measure-orders.js";
 
-export interface ReportFigure {
+export interface Results {
+  readonly ours: number;
+  readonly sqlite: number;
+}
+
+export interface ReportFigure extends Results {
   readonly what: string;
   /** The highest acceptable result, as a multiple of SQLite's result. */
   readonly goal: number;
-  readonly ours: number;
-  readonly sqlite: number;
+  /** The CPU times of the report's first call, before the warm-up. */
+  readonly first?: Results;
   readonly unit: string;
 }
 
@@ -47,16 +52,18 @@ export const msPerCall = async (call: () => unknown, totalMs: number): Promise<n
 };
 
 const measure = async ({ what, goal, run }: Report, chains: readonly Chain[], now: number): Promise<ReportFigure> => {
-  const results = await Promise.all(chains.map((chain) => run(chain, now)));
+  const [results, firstMs]: [number[], number[]] = [[], []];
+  for (const chain of chains) firstMs.push(await cpuMs(async () => results.push(await run(chain, now))));
   if (new Set(results).size > 1) throw new Error(`The results of "${what}" differ: ${results.join(" and ")}.`);
   for (const chain of chains) await msPerCall(() => run(chain, now), WARM_UP_MS);
   // Alternate between the databases, so that background load affects both equally.
   const times = chains.map((): number[] => []);
   for (let round = 0; round < ROUNDS; round += 1)
     for (const [at, chain] of chains.entries()) times[at]?.push(await msPerCall(() => run(chain, now), ROUND_MS));
-  const [ours = 0, sqlite = 1] = times.map(median);
-  return { what, goal, ours, sqlite, unit: "ms" };
+  return { what, goal, ...resultsOf(times.map(median)), first: resultsOf(firstMs), unit: "ms" };
 };
+
+const resultsOf = ([ours = 0, sqlite = 1]: readonly number[]): Results => ({ ours, sqlite });
 
 /** Fills both databases up to each of `sizes` in turn, and returns the figures for each size. */
 export const measureReports = async (

@@ -4,10 +4,14 @@ import { defineKinds, openReplica, type Uuid } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 
-/** The operations on orders that are benchmarked with both Concordat and SQLite. `at` is the number of the call. */
-export interface Orders {
+/** Writes that share one transaction. `from` and `to` are the numbers of the calls. */
+export interface BulkWrites {
   create(from: number, to: number): void | Promise<void>;
   modify(from: number, to: number): void | Promise<void>;
+}
+
+/** The operations on orders that are benchmarked with both Concordat and SQLite. `at` is the number of the call. */
+export interface Orders extends BulkWrites {
   /** Changes one order in its own durable transaction. */
   modifyOne(at: number): unknown;
   /** Turns on history for all further writes, if the database supports it. */
@@ -26,7 +30,7 @@ interface Order {
   readonly total: number;
 }
 
-const orderAt = (at: number): Order => ({
+export const orderAt = (at: number): Order => ({
   number: `n${at}`,
   status: at % 3 ? "paid" : "open",
   placedAt: new Date(1_767_225_600_000 + at * 1_000),
@@ -34,7 +38,7 @@ const orderAt = (at: number): Order => ({
 });
 
 /** Spreads the calls over all entries. */
-const spread = <T>(all: readonly T[], at: number): T => all[(at * 7_919) % all.length] as T;
+export const spread = <T>(all: readonly T[], at: number): T => all[(at * 7_919) % all.length] as T;
 
 const kinds = defineKinds({
   order: {

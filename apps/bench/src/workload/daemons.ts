@@ -86,7 +86,7 @@ export const commands = async (): Promise<readonly Measurement[]> => {
       configtest: () => daemon.timeOf(["configtest"]),
       "--help": () => daemon.timeOf(["--help"]),
     });
-    const { bare, usage, ...ours } = medians;
+    const { bare, cold: _, usage, ...ours } = medians;
     return Object.entries(ours).map(([command, value]) => ({
       what: `concordat ${command}`,
       value,

@@ -1,4 +1,4 @@
-import { type Measurement, mediansOf, perSecond } from "../report/measurement.js";
+import { type Measurement, mediansOf, perSecond, withCold } from "../report/measurement.js";
 import { withUsage } from "../report/usage.js";
 import { startSubject } from "../subject/start-subject.js";
 import { startNode } from "./nodes.js";
@@ -22,21 +22,24 @@ const WRITERS = 64;
 export const writes = async (): Promise<readonly Measurement[]> => {
   const node = await startNode();
   const raw = startSubject("raw-lmdb");
-  const { aloneMs, rawMs, togetherMs, usage } = await mediansOf(6, {
+  const { aloneMs, rawMs, togetherMs, cold, usage } = await mediansOf(6, {
     aloneMs: () => node.writeOneByOne(ALONE),
     rawMs: () => raw.writeOneByOne(ALONE),
     togetherMs: () => node.writeTogether(WRITERS, TOGETHER),
   });
   const value = perSecond(ALONE, rawMs);
   return [
-    {
-      what: "one writer",
-      value: perSecond(ALONE, aloneMs),
-      unit: "/s",
-      limit: { subject: "raw LMDB", value },
-      goal: 1,
-      usage: usage.aloneMs,
-    },
+    ...withCold(
+      {
+        what: "one writer",
+        value: perSecond(ALONE, aloneMs),
+        unit: "/s",
+        limit: { subject: "raw LMDB", value },
+        goal: 1,
+        usage: usage.aloneMs,
+      },
+      perSecond(ALONE, cold.aloneMs),
+    ),
     {
       what: `${WRITERS} concurrent writers`,
       value: perSecond(TOGETHER, togetherMs),
@@ -58,15 +61,19 @@ export const reads = async (entries = 10_000): Promise<readonly Measurement[]> =
     nameMs: () => node.readOneByOne("name", entries),
     rawMs: () => raw.readOneByOne(entries),
   });
-  const figure = (by: string, job: "uuidMs" | "nameMs"): Measurement => ({
-    what: `reads by ${by}, one by one`,
-    value: perSecond(entries, medians[job]),
-    unit: "/s",
-    limit: { subject: "raw LMDB by key", value: perSecond(entries, medians.rawMs) },
-    goal: 0.5,
-    usage: medians.usage[job],
-  });
-  return [figure("uuid", "uuidMs"), figure("an indexed attribute", "nameMs")];
+  const figure = (by: string, job: "uuidMs" | "nameMs"): readonly Measurement[] =>
+    withCold(
+      {
+        what: `reads by ${by}, one by one`,
+        value: perSecond(entries, medians[job]),
+        unit: "/s",
+        limit: { subject: "raw LMDB by key", value: perSecond(entries, medians.rawMs) },
+        goal: 0.5,
+        usage: medians.usage[job],
+      },
+      perSecond(entries, medians.cold[job]),
+    );
+  return [...figure("uuid", "uuidMs"), ...figure("an indexed attribute", "nameMs")];
 };
 
 /** Measures the time to read one sorted page of a kind, which should not depend on the size of the database. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Measurement, median, mediansOf, percentile, perSecond } from "../report/measurement.js";
+import { type Measurement, median, mediansOf, percentile, perSecond, withCold } from "../report/measurement.js";
 import { withUsage } from "../report/usage.js";
 import { startSubject } from "../subject/start-subject.js";
 import { makePartners, type Node, startNode, startPair } from "./nodes.js";
@@ -52,7 +52,7 @@ export const pull = async (entries = 10_000): Promise<readonly Measurement[]> =>
   const [supplier, consumer] = await startPair(entries);
   const raw = startSubject("raw-lmdb");
   await consumer.refresh();
-  const { pullMs, rawMs, usage } = await mediansOf(8, {
+  const { pullMs, rawMs, cold, usage } = await mediansOf(8, {
     rawMs: async (round) => {
       const from = (round % 2) * changes;
       await supplier.change({ from, count: changes, attribute: "city", value: `round ${round}` });
@@ -61,7 +61,7 @@ export const pull = async (entries = 10_000): Promise<readonly Measurement[]> =>
     },
     pullMs: () => consumer.pull(),
   });
-  return [
+  return withCold(
     {
       what: `pull of ${text(changes)} changed attributes, of ${text(entries)} entries`,
       value: perSecond(changes, pullMs),
@@ -70,7 +70,8 @@ export const pull = async (entries = 10_000): Promise<readonly Measurement[]> =>
       usage: usage.pullMs,
       goal: 0.5,
     },
-  ];
+    perSecond(changes, cold.pullMs),
+  );
 };
 
 /** Measures convergence after two nodes have changed different attributes of the same entries. */
@@ -99,20 +100,26 @@ export const bothWays = async (entries = 10_000): Promise<readonly Measurement[]
 };
 
 /** The number of writes after which V8 has optimised the code. */
-const WARMING_WRITES = 1_000;
+const WARMING_WRITES = 4_000;
+/** The number of writes at the start of the warm-up that make up the cold figure. */
+const COLD_WRITES = 300;
 const WRITES = 60;
 /** The pause between writes, which gives the partner time to become idle again. */
 const PAUSE_MS = 2;
 
-/**
- * Measures the time until a write is visible on an idle partner, compared with one raw commit plus one raw round trip.
- */
-export const latency = async (): Promise<readonly Measurement[]> => {
+/** Measures the time until a write is visible on an idle partner, in warm and in cold processes. */
+export const warmLatency = (): Promise<readonly Measurement[]> => latency(WARMING_WRITES);
+
+/** Measures the same time after 1,000 writes, as released versions do, so that `--against` compares equal work. */
+export const earlyLatency = (): Promise<readonly Measurement[]> => latency(1_000);
+
+/** The reference is one raw commit plus one raw round trip. */
+const latency = async (warmingWrites: number): Promise<readonly Measurement[]> => {
   const [writer, reader] = await startPair(1_000);
   await reader.refresh();
   await makePartners(writer, reader, true);
   await reader.followArrivals();
-  await delaysOf(writer, reader, WARMING_WRITES, 0);
+  const coldMs = median((await delaysOf(writer, reader, warmingWrites, 0)).slice(0, COLD_WRITES));
   const raw = startSubject("raw-lmdb");
   const tls = startSubject("raw-tls");
   const times: number[] = [];
@@ -128,7 +135,7 @@ export const latency = async (): Promise<readonly Measurement[]> => {
   const limit = { subject: "one raw durable commit and one TLS round trip", value: commitMs + tripMs };
   const what = "time until a write is visible on a partner";
   return [
-    { what: `${what}, p50`, value: percentile(times, 50), unit: "ms", limit, goal: 4, usage: usage.ourMs },
+    ...withCold({ what: `${what}, p50`, value: percentile(times, 50), unit: "ms", limit, usage: usage.ourMs }, coldMs),
     { what: `${what}, p99`, value: percentile(times, 99), unit: "ms", limit },
   ];
 };

@@ -2,14 +2,14 @@ import { peerBothWays, peerMerge, peerPull, peerRefresh } from "../peer/compare-
 import { commands, daemonStart, httpReads, httpWrites, importExport } from "./daemons.js";
 import { entryHistory, historyWrites } from "./history.js";
 import { merge, orderedKind, reads, writes } from "./library.js";
-import { bothWays, latency, pull, refresh, rejoin, schemaRefresh } from "./replication.js";
+import { bothWays, earlyLatency, pull, refresh, rejoin, schemaRefresh, warmLatency } from "./replication.js";
 import type { Workload } from "./workload.js";
 
 export const WORKLOADS: readonly Workload[] = [
   { id: "W1", isInQuickRun: true, run: refresh },
   { id: "W2", isInQuickRun: true, run: pull },
   { id: "W3", run: bothWays },
-  { id: "W4", isInQuickRun: true, run: latency },
+  { id: "W4", run: earlyLatency },
   { id: "W5", run: merge },
   { id: "W7", isInQuickRun: true, run: writes },
   { id: "W8", isInQuickRun: true, run: reads },
@@ -23,6 +23,7 @@ export const WORKLOADS: readonly Workload[] = [
   { id: "W17", run: orderedKind },
   { id: "W18", run: historyWrites },
   { id: "W19", run: entryHistory },
+  { id: "W20", isInQuickRun: true, run: warmLatency },
 ];
 
 /** The same workloads for the other libraries. */
