@@ -4,6 +4,7 @@ import { editDatabase, flipBitIn, offsetsOf } from "../testing/damaged-files.js"
 import {
   CORRUPT,
   collect,
+  DAY_MS,
   EmbeddedNode,
   expectSameEntries,
   meet,
@@ -70,6 +71,14 @@ it.each(["reopen", "manual"])("a damaged replica answers no reader, writer or pa
 
 const kinds = defineKinds({ note: { text: { type: "string" } } });
 
+/** Hides the last row of each page that contains `text`. */
+const hideRowNear = ({ directory }: EmbeddedNode, text: string): void =>
+  editDatabase(directory, (bytes) => {
+    // This field of a page header is twice the number of rows.
+    const fields = offsetsOf(bytes, text).map((at) => at - (at % 4_096) + 20);
+    for (const at of fields) bytes.writeUInt16LE(bytes.readUInt16LE(at) - 2, at);
+  });
+
 const WHOLE_READS: Readonly<Record<string, (node: EmbeddedNode) => Promise<unknown>>> = {
   "a backup": ({ db }) => collect(db.backup()),
   "an export": ({ db }) => collect(visitEntries(db, { record: () => true, entry: () => undefined })),
@@ -86,12 +95,28 @@ it.each(Object.entries(WHOLE_READS))("%s fails if a page hides a row from the sc
   const node = await new EmbeddedNode("node", "current", { kinds }).open();
   await node.fill("entry", 300);
   await node.open();
-  editDatabase(node.directory, (bytes) => {
-    // This field of a page header is twice the number of rows.
-    const fields = offsetsOf(bytes, "entry-150.").map((at) => at - (at % 4_096) + 20);
-    for (const at of fields) bytes.writeUInt16LE(bytes.readUInt16LE(at) - 2, at);
-  });
+  hideRowNear(node, "entry-150.");
   await expect(read(node)).rejects.toThrow();
+  expect(node.db.status().damage).toBeDefined();
+});
+
+it("retention deletes no parent if a page hides one of its children", async () => {
+  const kinds = defineKinds({
+    order: { placedAt: { type: "date", ordered: true } },
+    line: { order: { reference: "order", belongs: "cascade" }, text: { type: "string" } },
+  });
+  const archived: unknown[] = [];
+  const archive = async (rows: readonly unknown[]) => archived.push(...rows);
+  const retention = { order: { by: "placedAt", keepMs: DAY_MS, archive } };
+  const node = await new EmbeddedNode("node", "current", { kinds, retention }).open();
+  await node.db.transact(async (transaction) => {
+    const order = await transaction.create({ kind: "order", placedAt: new Date(0) });
+    for (let at = 0; at < 300; at += 1) await transaction.create({ kind: "line", order, text: `line-${at}.` });
+  });
+  await node.open();
+  hideRowNear(node, "line-150.");
+  await node.db.runRetention({ includeRecent: true }).catch(() => undefined);
+  expect(archived).toEqual([]);
   expect(node.db.status().damage).toBeDefined();
 });
 

@@ -14,6 +14,7 @@ import type { JobRecord } from "./job-record.js";
 import { type AgeLimits, oldEntries } from "./old-entries.js";
 import type { ParsedRule } from "./parsed-rule.js";
 import { ACTOR, type RetentionContext } from "./retention-context.js";
+import { isReferenced } from "./rule-schema.js";
 
 /** A batch is large enough to compress well, and small enough to keep in memory. */
 const BATCH_ENTRIES = 5_000;
@@ -23,6 +24,7 @@ const TRANSACTION_ENTRIES = 8;
 
 export interface PassContext extends RetentionContext {
   readonly job: JobRecord;
+  readonly signal: AbortSignal;
   readonly pause: () => Promise<void>;
   /** Stores the job's record, and throws if the pass must not continue. */
   readonly checkpoint: () => Promise<void>;
@@ -57,6 +59,7 @@ class Batch {
 export class RetentionPass {
   deleted = 0;
   held = 0;
+  #fileCheck: Promise<void> | undefined;
 
   constructor(
     private readonly context: PassContext,
@@ -96,6 +99,8 @@ export class RetentionPass {
 
   async #finish({ rows, transactions }: Batch): Promise<void> {
     const { checkpoint, database, job, pause, writable } = this.context;
+    this.#fileCheck ??= this.#checkFile();
+    await this.#fileCheck;
     await checkpoint();
     await this.rule.archive?.(rows);
     // The archive may have been unmounted or adopted by another node during the write.
@@ -108,6 +113,12 @@ export class RetentionPass {
       this.deleted += result;
       spendHistory(job, historyBytes(database()) - bytesBefore);
     }
+  }
+
+  /** A damaged page can hide a child from a read. Its parent's deletion would then remove the child unarchived. */
+  async #checkFile(): Promise<void> {
+    const { database, signal } = this.context;
+    if (this.rule.archive && isReferenced(database(), this.rule.kind)) await database().store.integrity?.check(signal);
   }
 
   /** Deletes the families that have not changed since they were read, and returns their number. */
