@@ -16,12 +16,15 @@ const keepLoser = async ({ replica }: TestNode, kind: string): Promise<void> => 
   await replica.resolveConflict(conflict?.id as string, { action: "keep-loser" });
 };
 
-test("an order that a site edited after its deletion was purged is undeleted whole", async () => {
+test.each([
+  ["edited", { status: "returned" }],
+  ["moved away", { area: "south" }],
+])("an order that a site %s after its deletion was purged is undeleted whole", async (_, changes) => {
   const { hq, hq2, north, south, sync } = await openShops();
   await hq.replica.transact((tx) => tx.put(ORDER, { area: "north", cents: 480, status: "paid" }));
   await sync();
   await hq.replica.delete(ORDER);
-  await north.replica.modify(ORDER, { status: "returned" });
+  await north.replica.modify(ORDER, changes);
   for (const { clock } of [hq, hq2, north, south]) clock.advance(30 * DAY_MS);
   await hq.replica.purge();
   expect((await hq.replica.lookup(ORDER)).kind).toBe("absent");
@@ -29,7 +32,9 @@ test("an order that a site edited after its deletion was purged is undeleted who
   await give(north, hq);
   await keepLoser(hq, "deletion");
   await sync();
-  expect((await north.replica.get(ORDER))?.attributes).toEqual({ area: "north", cents: 480, status: "returned" });
+  const whole = { area: "north", cents: 480, status: "paid", ...changes };
+  for (const { replica } of [hq, whole.area === "north" ? north : south])
+    expect((await replica.get(ORDER))?.attributes).toEqual(whole);
 });
 
 test.each(["before", "after"])(
