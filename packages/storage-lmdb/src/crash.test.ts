@@ -51,6 +51,8 @@ const rowsByNumber = async (): Promise<Map<number, number>> => {
   const storage = lmdbStorage(directory);
   await storage.open();
   const store = await storage.openStore("main");
+  // An interrupted write must not look like damage.
+  await expect(store.integrity?.check()).resolves.toBeUndefined();
   const snapshot = await store.snapshot();
   const { rows } = await snapshot.scan({ from: new Uint8Array(0) }, { rowsMax: 1e6, bytesMax: 1 << 30 });
   await storage.close();
