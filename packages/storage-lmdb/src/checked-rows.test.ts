@@ -1,4 +1,5 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { CheckedRows } from "./checked-rows.js";
 import { DAMAGED, keyOf, rowOf, rowsOf, SampleDatabase, scan } from "./testing/sample-database.js";
 
 const opened = async (format?: "checksums" | "plain") => {
@@ -27,6 +28,19 @@ it.each(
   const { database, store } = await opened();
   database.replace(key, letter);
   await expect(store.getMany([Buffer.from(key)])).rejects.toMatchObject(DAMAGED);
+});
+
+it.each([
+  ["checksums", 2],
+  ["plain", 6],
+] as const)("in the format %s, needs %i searches for three absent keys between two rows", async (format, count) => {
+  const { store } = await opened(format);
+  const search = vi.spyOn(CheckedRows.prototype, "firstKey");
+  onTestFinished(() => search.mockRestore());
+  const absent = ["b", "a", "c"].map((letter) => Buffer.from(`order 00012${letter}`));
+  const values = await store.getMany([...absent, keyOf(12), keyOf(13)]);
+  expect(values.map((value) => value !== undefined)).toEqual([false, false, false, true, true]);
+  expect(search).toHaveBeenCalledTimes(count);
 });
 
 describe.each([
