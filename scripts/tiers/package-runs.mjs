@@ -8,6 +8,13 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 const SLOWEST = ["apps/node", "packages/replica", "packages/concordat", "packages/simulator", "packages/storage-lmdb"];
 
 /**
+ * Returns the environment of a package's tests. Node.js 20 parses `NODE_EXTRA_CA_CERTS` at every start, which can take
+ * longer than the command under test. Only the tests that install from a registry need those certificates.
+ */
+const environmentOf = (folder) =>
+  folder === "packages/concordat" ? process.env : { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+
+/**
  * Returns one Vitest command for each package that has some of `files`, with the path of the report that the command
  * will write. Removes the reports of earlier runs.
  */
@@ -26,6 +33,7 @@ export const packageRuns = (files) => {
       `--reporter=${join(root, "scripts/tiers/progress-reporter.mjs")}`,
       ...["--reporter=json", `--outputFile.json=${report}`, ...own],
     ];
-    return [{ name: `the tests of ${folder}`, command: [process.execPath, args, { cwd }], report }];
+    const command = [process.execPath, args, { cwd, env: environmentOf(folder) }];
+    return [{ name: `the tests of ${folder}`, command, report }];
   });
 };
