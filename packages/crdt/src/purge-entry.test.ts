@@ -109,6 +109,14 @@ test("keeps a tombstone with a lost update until a later deletion covers that up
   expect(purgeEntry(settled, always)?.purged).toEqual(new Map([[a, 8]]));
 });
 
+test("keeps a tombstone until a late removal has expired, unless that removal is not awaited", () => {
+  const late = live({ name: { register: writtenRegister(undefined, at(9, b), undefined) } });
+  const deleted = mergeEntry(deletedEntry(live({}), at(4)), late);
+  expect(purgeEntry(deleted, through(8), () => 9)).toBeUndefined();
+  expect(purgeEntry(deleted, through(9), () => 9)?.purged.get(b)).toBe(9);
+  expect(purgeEntry(deleted, through(8), () => 8)).toEqual({ entry: undefined, purged: new Map([[a, 4]]) });
+});
+
 test("keeps an element tombstone that won over a concurrent write or may be hiding a value of another merge type", () => {
   const name = { register: writtenRegister(undefined, at(2), value) };
   const concurrent = mergeEntry(

@@ -4,9 +4,10 @@ import type { ChangeId } from "./change-id.js";
 import { isElsewhere } from "./elsewhere.js";
 import { deletedAtOf, type EntryState, type Tombstone } from "./entry-state.js";
 import { type AttributeFilter, filteredAttribute } from "./filtered-attribute.js";
-import { lostUpdates } from "./lost-updates.js";
+import { knownToAny, lostUpdates } from "./lost-updates.js";
 import { isPlainAttribute, isPlainEntry } from "./plain-entry.js";
 import { versionsOf } from "./register-state.js";
+import { isUnseen, type Seen } from "./ruv.js";
 import type { ServerUuid } from "./uuid.js";
 
 /** The result of purging an entry. */
@@ -25,6 +26,8 @@ export type IsDue = (change: ChangeId, context: CausalContext) => boolean;
  * the removal of a value, set element or map key. Returns `undefined` if nothing is purged.
  *
  * - A deleted entry is purged entirely once all of its deletions are due, unless it contains a lost update.
+ * - A deleted entry also waits for a removal that its deletions had not seen. The removed value may still be a lost
+ *   update on another replica, which needs the removal to end that conflict.
  * - A deletion that is not due yet is purged early if a deletion with the same timestamp is due. Such a deletion may
  *   have been moved to a new server UUID and then reappeared under the old UUID, where no version vector would ever
  *   cover it.
@@ -34,9 +37,11 @@ export type IsDue = (change: ChangeId, context: CausalContext) => boolean;
  *   deletion arrived.
  *
  * See section 7 of the data model.
+ *
+ * @param awaited Covers the removals that will become due. A deleted entry waits only for those removals.
  */
-export const purgeEntry = (entry: EntryState, isDue: IsDue): PurgedEntry | undefined =>
-  (entry.kind === "tombstone" && purgeTombstone(entry, isDue)) || purgeTombstones(entry, isDue);
+export const purgeEntry = (entry: EntryState, isDue: IsDue, awaited: Seen = () => 0): PurgedEntry | undefined =>
+  (entry.kind === "tombstone" && purgeTombstone(entry, isDue, awaited)) || purgeTombstones(entry, isDue);
 
 /** Returns `entry` after purging everything that can ever be purged, or `undefined` if nothing remains. */
 export const withoutMarks = (entry: EntryState): EntryState | undefined => {
@@ -59,10 +64,14 @@ export const purgeableSince = (entry: EntryState): number | undefined => {
   return oldest;
 };
 
-const purgeTombstone = (entry: Tombstone, isDue: IsDue): PurgedEntry | undefined => {
+const purgeTombstone = (entry: Tombstone, isDue: IsDue, awaited: Seen): PurgedEntry | undefined => {
   const purged = versionsOf(entry.deletion).filter(({ changeId, context }) => isDue(changeId, context));
   const isPurged = ({ changeId }: CausalChange): boolean => purged.some((due) => due.changeId.ts === changeId.ts);
   if (!versionsOf(entry.deletion).every(isPurged) || lostUpdates(entry)) return undefined;
+  const known = knownToAny(entry);
+  const isPending: IsDue = (change, context) =>
+    isUnseen(change, known) && !isUnseen(change, awaited) && !isDue(change, context);
+  if (newestRemovals(entry, isPending).size > 0) return undefined;
   return { entry: undefined, purged: newestRemovals(entry, isDue) };
 };
 

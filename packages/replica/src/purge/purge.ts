@@ -129,7 +129,8 @@ const purgeEntries = async (
       floorMicros = Math.max(floorMicros, entry.createdAt.ts);
       continue;
     }
-    const left = purgeEntry(entry, isDue);
+    // A site waits for no removal, because its hub may have purged the entry without that removal.
+    const left = purgeEntry(entry, isDue, database.site ? undefined : seen);
     if (left === undefined || isUnseen(entry.createdAt, seen)) continue;
     if (left.entry) batch.rewrite(left.entry);
     else {
