@@ -27,6 +27,8 @@ export interface Claimed {
   readonly isPurged: (change: RecordedChange) => boolean;
   /** A rejoin may have rewritten values with a timestamp just after this time, in microseconds. */
   readonly rewrittenAfterMicros: number;
+  /** Returns whether some node lacked the change when a rejoin began. */
+  readonly wasMissingAtRejoin: (change: RecordedChange) => boolean;
   /** Counts an exemption for the attribute that is being checked. */
   readonly exempt: (name: ExemptionName) => true;
 }

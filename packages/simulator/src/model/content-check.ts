@@ -44,6 +44,7 @@ export const contentProblem = (
       restampedAs !== undefined && !history.restamps.mayRepeat(uuid) && claims(ruv, { server: restampedAs, ts: 1 }),
     isPurged: ({ server, ts }) => (ruv.get(server)?.purged ?? 0) >= ts,
     rewrittenAfterMicros: history.rewrittenAfterMicros,
+    wasMissingAtRejoin: (change) => [...history.ruvsAtRejoins].some((one) => !claims(one, change)),
   };
   const expected = { uuid, creations: history.creationsOf(uuid), first: entry?.createdAt, history, claimed };
   const why = entry ? whyNotLive(entry, expected) : whyNotMissing(expected);
@@ -54,7 +55,13 @@ export const contentProblem = (
 export const inventedValueProblem = (entry: Entry, history: History): string | undefined => {
   const { uuid } = entry;
   const never = (): boolean => false;
-  const claimed = { isCertain: never, hasRestamped: never, isPurged: never, rewrittenAfterMicros: 0 };
+  const claimed = {
+    isCertain: never,
+    hasRestamped: never,
+    isPurged: never,
+    rewrittenAfterMicros: 0,
+    wasMissingAtRejoin: never,
+  };
   const expected = { uuid, creations: history.creationsOf(uuid), first: undefined, history, claimed };
   const why = whyNotAttributes(entry, expected, true);
   return why && `entry ${uuid} ${why}`;

@@ -23,6 +23,7 @@ const claimed: Claimed = {
   hasRestamped: () => false,
   isPurged: () => false,
   rewrittenAfterMicros: 0,
+  wasMissingAtRejoin: () => false,
   exempt: () => true,
 };
 const purged = { ...claimed, isPurged: () => true };
@@ -83,6 +84,9 @@ describe("a UUID with several creations", () => {
     expect(whyNotShown("a", both, { ...rejoined, rewrittenAfterMicros: 1 })).toBeDefined();
     expect(whyNotShown(undefined, both, rejoined)).toBeDefined();
     expect(whyNot("a", [older, newer], rejoined)).toBeDefined();
+    const missing = { ...rejoined, wasMissingAtRejoin: () => true };
+    expect(whyNot("a", [older, newer], missing)).toBeUndefined();
+    expect(whyNot("a", [older, newer], { ...missing, rewrittenAfterMicros: 1 })).toBeDefined();
   });
 
   test.each([

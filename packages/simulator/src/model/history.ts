@@ -171,11 +171,15 @@ export class History {
    * with the next timestamp.
    */
   rewrittenAfterMicros = 0;
+  /** The version vectors that the nodes had when a rejoin began. */
+  readonly ruvsAtRejoins = new Set<Ruv>();
 
   /** Records that a rejoin has begun while the nodes had the version vectors `ruvs`. */
   noteRejoin(ruvs: readonly Ruv[]): void {
-    for (const ruv of ruvs)
+    for (const ruv of ruvs) {
+      this.ruvsAtRejoins.add(ruv);
       for (const [, { purged }] of ruv) this.rewrittenAfterMicros = Math.max(this.rewrittenAfterMicros, purged);
+    }
   }
 
   creationsOf(uuid: string): CreationHistory[] {
