@@ -131,8 +131,12 @@ const whyNotAttribute = (
   }));
   const operations = histories.flatMap((one) => one.operations);
   const mayRepeat = (): boolean => mayRepeatWrites(history, uuid);
-  if (isEntryExempt || (rewrites.hasAttribute(uuid, name) && claimed.exempt("rewritten-attribute")))
-    return whyNotWritten(shown, operations, claimed, mayRepeat);
+  if (isEntryExempt || (rewrites.hasAttribute(uuid, name) && claimed.exempt("rewritten-attribute"))) {
+    const why = whyNotWritten(shown, operations, claimed, mayRepeat);
+    // If a register has become a counter, a revert subtracts the difference that the assignment made.
+    const isSubtracted = rewrites.revertedCounters.has(`${uuid} ${name}`) && kindsWritten(operations).has("register");
+    return why && typeof shown === "number" && isSubtracted && claimed.exempt("mixed-merge-types") ? undefined : why;
+  }
   const why = whyNotShown(shown, histories, claimed);
   // Healing splits the forked node's counter totals, and may replicate a creation again under a new server UUID.
   const isForked = operations.some(({ change }) => history.isForked(change));

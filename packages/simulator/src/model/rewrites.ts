@@ -6,6 +6,8 @@ export class Rewrites {
   readonly reverted = new Set<string>();
   /** The entries whose deletion was confirmed, after which a purge removes the updates that lost to the deletion. */
   readonly confirmedDeletions = new Set<string>();
+  /** The attributes that a node has reverted while its schema declared a counter, as the UUID and the name. */
+  readonly revertedCounters = new Set<string>();
   readonly #attributes = new Map<string, Set<string>>();
 
   addAttribute(uuid: string, attribute: string): void {

@@ -1,5 +1,11 @@
 import type { Uuid } from "@concordat/crdt";
-import type { AttributeChanges, RecordedTransaction, Replica, Transaction } from "@concordat/replica";
+import {
+  type AttributeChanges,
+  mergeKindOf,
+  type RecordedTransaction,
+  type Replica,
+  type Transaction,
+} from "@concordat/replica";
 import type { Product, ProductWrite } from "../../model/product-ledger.js";
 import { labelFor } from "../../model/site-ledger.js";
 import type { SimulatedNode } from "../../node/simulated-node.js";
@@ -86,7 +92,7 @@ export const revert = (world: World, node: SimulatedNode, { seed, target }: Acti
     if (candidates.length === 0) return;
     const chosen = random.pick(candidates);
     const reverting = (by: string) => replica.revert({ transactions: [chosen.id] }, { by });
-    if (target === "any") excuseEntries(world, chosen);
+    if (target === "any") excuseEntries(world, node, chosen);
     const outcome = await (target === "any"
       ? reverting("undo")
       : world.products.track(replica, () => reverting("repair")));
@@ -94,12 +100,14 @@ export const revert = (world: World, node: SimulatedNode, { seed, target }: Acti
   });
 
 /** Records what a revert of the transaction may write, because the models cannot predict the resulting values. */
-const excuseEntries = (world: World, { entries }: RecordedTransaction): void => {
+const excuseEntries = (world: World, { schema }: SimulatedNode, { entries }: RecordedTransaction): void => {
   const { rewrites } = world.history;
   for (const { action, merges, uuid } of entries) {
     rewrites.reverted.add(uuid);
     if (action === "changed") for (const attribute of Object.keys(merges)) rewrites.addAttribute(uuid, attribute);
     else rewrites.entries.add(uuid);
+    for (const attribute of Object.keys(merges))
+      if (mergeKindOf(schema, attribute) === "counter") rewrites.revertedCounters.add(`${uuid} ${attribute}`);
     overrule(world, uuid);
   }
 };
