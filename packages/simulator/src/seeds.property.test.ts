@@ -92,7 +92,7 @@ test.each([979, 9_529, 11_369, 14_019])("all guarantees hold for a cluster with 
 // These seeds once failed with the options that `npm run simulate` uses by default.
 test.each([
   668, 1_250, 1_263, 1_530, 3_370, 3_570, 5_910, 6_326, 6_504, 7_186, 7_890, 8_449, 10_045, 10_304, 10_455, 10_741,
-  10_936, 11_322, 13_985, 14_100, 14_899, 16_378, 16_779, 17_994, 921_000_282, 921_000_306,
+  10_936, 11_322, 13_985, 14_100, 14_899, 16_378, 16_779, 17_994, 83_900_744, 921_000_282, 921_000_306,
 ])("all guarantees hold with the default options, for seed %i", async (seed) => {
   expect(await simulate({ seed })).toMatchObject({ kind: "converged" });
 });
