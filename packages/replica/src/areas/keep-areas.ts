@@ -132,8 +132,12 @@ const isInWrongArea = (batch: WriteBatch, childUuid: Uuid, parentUuid: Uuid, att
   // ensures that no conflict remains.
   const areas = own ? versionsOf(own).map(({ value }) => value) : [undefined];
   if (areas.every((area) => sameValue(area, wanted?.value))) return false;
-  // The child has already been updated for a newer move of its parent, which has not been replicated to this node yet.
-  if (followedMicros(child, parent.uuid, attribute) > (wanted?.changeId.ts ?? 0)) return false;
+  // The child may follow a newer move of its parent, which has not been replicated to this node yet. A move that only a
+  // deleted creation holds has arrived, but did not take effect.
+  const moves = [parent, ...batch.creationsOf(parent.uuid)].map(
+    ({ attributes }) => attributes.get(attribute)?.register?.changeId.ts ?? 0,
+  );
+  if (followedMicros(child, parent.uuid, attribute) > Math.max(...moves)) return false;
   // If the parent's uuid was created in several areas, the reference does not say which creation it means.
   return !batch.creationsOf(parent.uuid).some(apartBy);
 };
