@@ -1,4 +1,4 @@
-import type { Uuid } from "@concordat/crdt";
+import { type ChangeId, seenIn, type Uuid } from "@concordat/crdt";
 import { messageOf } from "../api/replica-error.js";
 import { ownChangeIn } from "../batch/own-change.js";
 import { WriteBatch } from "../batch/write-batch.js";
@@ -16,6 +16,7 @@ import { parentRulesOf } from "./parents.js";
 export interface SweepContext extends ReplicaContext {
   /** Returns the area attribute, if the cluster has sites and this node may write. */
   readonly placing: () => string | undefined;
+  readonly hasPartners: () => boolean;
 }
 
 /** Everything that determines a child's area, apart from the entries themselves. */
@@ -31,14 +32,18 @@ interface Circumstances extends Pick<Database, "index" | "rules"> {
  */
 export class FamilySweep {
   #last: Circumstances | undefined;
+  /** The last change of the writer that this replica continues after opening, until the sweep may write. */
+  #inherited: ChangeId | undefined;
 
-  constructor(private readonly context: SweepContext) {}
+  constructor(private readonly context: SweepContext) {
+    this.#inherited = lastOwnChange(context.database());
+  }
 
   /**
    * Starts a sweep if one may be needed. This call is cheap, and does nothing unless the `Circumstances` have changed.
    */
   check(): void {
-    if (this.#last && this.#isCurrent(this.#last)) return;
+    if (this.#awaitsRenewal() || (this.#last && this.#isCurrent(this.#last))) return;
     const database = this.context.database();
     const now = { database, index: database.index, rules: database.rules, attribute: this.context.placing() };
     this.#last = now;
@@ -46,6 +51,19 @@ export class FamilySweep {
     const hasRows = now.index.rows === "whole" && now.index.constraints.former === undefined;
     if (now.attribute !== undefined && hasRows && !database.site && parentRulesOf(database).size > 0)
       void this.#sweep(now, now.attribute);
+  }
+
+  /**
+   * An application opens a restored database without partners, and calls `renewServerUuid` before its first write. A
+   * move before that call could reuse a timestamp that the partners already cover, and would never replicate. The sweep
+   * therefore does not continue an earlier writer until the replica has a partner, or has written something else.
+   */
+  #awaitsRenewal(): boolean {
+    if (this.#inherited === undefined) return false;
+    const last = lastOwnChange(this.context.database());
+    const isUnchanged = last?.server === this.#inherited.server && last.ts === this.#inherited.ts;
+    if (!isUnchanged || this.context.hasPartners()) this.#inherited = undefined;
+    return this.#inherited !== undefined;
   }
 
   #isCurrent({ attribute, database, index, rules }: Circumstances): boolean {
@@ -86,6 +104,11 @@ export class FamilySweep {
     }
   }
 }
+
+const lastOwnChange = ({ state, writerUuid }: Database): ChangeId | undefined => {
+  const ts = seenIn(state.ruv)(writerUuid);
+  return ts > 0 ? { ts, server: writerUuid } : undefined;
+};
 
 /**
  * The fingerprint includes the time at which each rule was published, so that removing and redeclaring a rule causes
