@@ -10,6 +10,7 @@ import {
   type RegisterState,
   type Tombstone,
   type Uuid,
+  type ValueBytes,
   versionsOf,
 } from "@concordat/crdt";
 import type { WriteBatch } from "../batch/write-batch.js";
@@ -47,7 +48,7 @@ export const completeSplitWrites = (
       if (name === area) continue;
       const surviving = [attributes, ...others.map((other) => other.attributes)].map((all) => all.get(name));
       const isInvalid = violations.some(({ attribute }) => attribute === name);
-      const completed = completedAttribute({ lost, surviving, isInvalid }, ownChange);
+      const completed = completedAttribute({ lost, deleted, surviving, isInvalid }, ownChange);
       if (completed) attributes.set(name, completed);
     }
   }
@@ -64,6 +65,7 @@ const deletedLinesOf = (creations: readonly EntryState[]): Tombstone[] =>
 interface SplitAttribute {
   /** The updates that lost to the deletion. */
   readonly lost: AttributeState;
+  readonly deleted: Tombstone;
   /** The attribute's state in each live creation, earliest first. */
   readonly surviving: readonly (AttributeState | undefined)[];
   /** Whether the attribute violates the schema in the visible entry. */
@@ -72,19 +74,25 @@ interface SplitAttribute {
 
 /** Returns the attribute of the first live creation, with the missing values added. */
 const completedAttribute = (split: SplitAttribute, ownChange: () => ChangeId): AttributeState | undefined => {
-  const { lost, surviving } = split;
+  const { lost, deleted, surviving } = split;
   let [after] = surviving;
-  if (lacksPlainValue(split)) return withPlainValue(after ?? {}, lost.register?.value, ownChange());
+  const plainValue = lost.register && lostValueOf(lost.register, deleted);
+  if (plainValue && lacksPlainValue(split)) return withPlainValue(after ?? {}, plainValue, ownChange());
   for (const [key, written] of lost.map?.keys ?? []) {
     const held = surviving.flatMap((state) => state?.map?.keys.get(key) ?? []);
-    if (written.value && areRemovedBy(written, held)) after = writeKey(after, key, written.value, ownChange());
+    const value = lostValueOf(written, deleted);
+    if (value && areRemovedBy(written, held)) after = writeKey(after, key, value, ownChange());
   }
   const added = missingElements(split);
   return added.length > 0 ? withElements(after ?? {}, added, { changeId: ownChange(), present: true }) : after;
 };
 
+/** Returns the value of the newest write that no deletion had seen. A value that a deletion had seen stays deleted. */
+const lostValueOf = (written: RegisterState, { deletion }: Tombstone): ValueBytes | undefined =>
+  versionsOf(written).find(({ changeId }) => !versionsOf(deletion).some((one) => isKnownTo(one, changeId)))?.value;
+
 const lacksPlainValue = ({ lost, surviving, isInvalid }: SplitAttribute): boolean => {
-  if (lost.register?.value === undefined || lost.counter) return false;
+  if (lost.register === undefined || lost.counter) return false;
   if (surviving.some((state) => state && hasOtherTypes(state, "register"))) return false;
   const held = surviving.flatMap((state) => state?.register ?? []);
   // The removal may have been purged, but no writer can have removed a required value on purpose.

@@ -12,8 +12,12 @@ const TEA = "00000000-0000-4000-8000-000000000001" as Uuid;
 const BEFORE = { price: 480, note: "old", tags: ["old"], settings: { size: 1 } };
 const AFTER = { price: 500, note: "new", tags: ["new"], settings: { size: 2 } };
 
-/** Returns three nodes. The first two have the write, and the third has the deletion. */
-const splitWrite = async (): Promise<[TestNode, TestNode, TestNode]> => {
+/**
+ * Returns three nodes. The first two have the write, and the third has the deletion.
+ *
+ * @param deleted The attributes that the third node writes just before it deletes the entry.
+ */
+const splitWrite = async (deleted = BEFORE): Promise<[TestNode, TestNode, TestNode]> => {
   const [a, b, c] = await historyNodes(3, { history: false, attributes: { ...SCHEMA, price: { required: true } } });
   await a.replica.transact((tx) => tx.put(TEA, BEFORE));
   await pullOnce(c, a);
@@ -22,6 +26,10 @@ const splitWrite = async (): Promise<[TestNode, TestNode, TestNode]> => {
   await heal([a, b]);
   await a.replica.transact((tx) => tx.put(TEA, AFTER));
   await heal([a, b]);
+  if (deleted !== BEFORE) {
+    c.clock.advance(1_000);
+    await c.replica.transact((tx) => tx.put(TEA, deleted));
+  }
   await c.replica.delete(TEA);
   return [a, b, c];
 };
@@ -48,6 +56,11 @@ test.each(["keep-winner", "keep-loser"] as const)(
     expect((await replica.conflicts()).conflicts).toEqual([]);
   },
 );
+
+test("a repair does not copy the later values that the deleting node had written and deleted", async () => {
+  const nodes = await splitWrite({ price: 1, note: "deleted", tags: ["deleted"], settings: { size: 3 } });
+  await expectAtRest(nodes, AFTER);
+});
 
 test("two disconnected nodes that make the same repair come to rest without a further conflict", async () => {
   const [a, b, c] = await splitWrite();
