@@ -11,7 +11,7 @@ import type { EntryDiff } from "../history/record/entry-diff.js";
 import { packRecords } from "../history/record/pack-records.js";
 import { defineKinds } from "../index.js";
 import { backupOf, inPieces } from "../testing/backups.js";
-import { actorsAt, DAY_MS, purgeAfter, writeAs } from "../testing/history-nodes.js";
+import { actorsAt, DAY_MS, elapseAndPurge, purgeAfter, writeAs } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";
 import { follow, give } from "../testing/sites.js";
 import { heal, SCHEMA, type TestNode } from "../testing/test-topology.js";
@@ -59,6 +59,22 @@ describe("a site", () => {
     for (const node of [hq, north]) await node.replica.revert(JOB);
     await sync();
     expect(await shown(north, order)).toEqual({ area: "north", quantity: 1, hits: 5 });
+  });
+
+  it("a site can restore an entry repeatedly after its full node has purged the deletion", async () => {
+    const { hq, north, sync } = await open();
+    const order = await north.replica.create({ quantity: 1 });
+    for (const isPurged of [true, false]) {
+      const deletion = await writeAs(north, "job", (tx) => tx.delete(order));
+      await give(north, hq);
+      if (isPurged) await elapseAndPurge([hq], 8 * DAY_MS);
+      await north.replica.revert({ transactions: [deletion] });
+      await give(north, hq);
+      expect((await hq.replica.conflicts()).conflicts).toEqual([]);
+      expect(await shown(hq, order)).toEqual({ area: "north", quantity: 1 });
+    }
+    await sync();
+    expect(await shown(north, order)).toEqual({ area: "north", quantity: 1 });
   });
 
   it("a site purges its own history records without waiting for a purge on its full node", async () => {
