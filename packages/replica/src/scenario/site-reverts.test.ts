@@ -77,6 +77,17 @@ describe("a site", () => {
     expect(await shown(north, order)).toEqual({ area: "north", quantity: 1 });
   });
 
+  it("a site can restore an entry that its full node has meanwhile moved to a read-only area", async () => {
+    const { hq, north, sync } = await open();
+    const order = await north.replica.create({ quantity: 1 });
+    await sync();
+    await hq.replica.modify(order, { area: "all" });
+    await north.replica.revert({ transactions: [await writeAs(north, "job", (tx) => tx.delete(order))] });
+    await sync();
+    expect((await hq.replica.conflicts()).conflicts.map(({ kind }) => kind)).toEqual(["deletion"]);
+    for (const node of [hq, north]) expect(await shown(node, order)).toEqual({ area: "north", quantity: 1 });
+  });
+
   it("a site purges its own history records without waiting for a purge on its full node", async () => {
     const { hq, north, sync } = await open();
     await north.replica.modify(await north.replica.create({ name: "Erika" }), { name: "?" });

@@ -6,7 +6,9 @@ import {
   type EntryState,
   isUnseen,
   joinedEntry,
+  losesUpdates,
   type MissedRemovals,
+  mergeEntry,
   newestChangeOfEntry,
   newestRemovals,
   nextTimestamp,
@@ -33,6 +35,12 @@ export interface JoinedCopy {
 }
 
 /**
+ * Whether `entry` is a deletion without any content. A node stores such a tombstone when it receives a new deletion of
+ * an entry that it has purged. The entry still counts as purged, because it has neither an area nor values.
+ */
+export const isEmptied = ({ attributes, kind }: EntryState): boolean => kind === "tombstone" && attributes.size === 0;
+
+/**
  * Merges entries from a supplier that has missed deletions that this node has already purged. See section 6 of the data
  * model.
  */
@@ -54,7 +62,7 @@ export class Joining {
     await batch.loadFor(states);
     for (const state of states) {
       const held = batch.held(state);
-      const merged = held && joinedEntry(held, state, seen, copy?.missed);
+      const merged = held && (this.#refilled(batch, held, state, seen) ?? joinedEntry(held, state, seen, copy?.missed));
       if (merged && merged !== held) batch.stage(merged);
       if (merged) continue;
       const left = isUnseen(state.createdAt, seen.ours)
@@ -92,6 +100,15 @@ export class Joining {
         if (left !== again) batch.stage(left);
       }
     }
+  }
+
+  /**
+   * If `sent` has a late update for an emptied tombstone, returns that tombstone with all values of `sent`. Joining the
+   * two states would keep only the update, so undeleting the entry would restore a fragment.
+   */
+  #refilled(batch: WriteBatch, held: EntryState, sent: EntryState, { ours }: BothSeen): EntryState | undefined {
+    const whole = isEmptied(held) && losesUpdates(sent, ours) ? this.deletedElsewhere(batch, sent, ours) : undefined;
+    return whole && mergeEntry(held, whole);
   }
 
   /** Returns a new change ID that is later than every change in `entry`. */
