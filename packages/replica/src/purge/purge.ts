@@ -1,6 +1,7 @@
 import {
   differingRows,
   type IsDue,
+  isElsewhere,
   isUnseen,
   type PartedRuv,
   purgeEntry,
@@ -125,6 +126,8 @@ const purgeEntries = async (
     // A history record is never live, so no partner can miss its deletion. Receiving the record again after the purge
     // is harmless.
     if (isHistoryRecord(entry)) {
+      // A site has hidden this record with a deletion that is older than every change, until its hub has the record.
+      if (isElsewhere(entry) && entry.attributes.size > 0) continue;
       batch.remove(uuid);
       floorMicros = Math.max(floorMicros, entry.createdAt.ts);
       continue;
