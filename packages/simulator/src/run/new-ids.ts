@@ -32,11 +32,18 @@ export const observeRestamp = (models: Models, node: SimulatedNode, { afterMicro
 
 /** Records the entries on the node's disk that contain a forked change. */
 export const observeForkedEntries = (
+  models: Models,
+  { disk }: SimulatedNode,
+  isForked?: (change: ChangeId) => boolean,
+): void => observeForkedStates(models, storedStates(disk), isForked);
+
+/** Records the entries among `stored` that contain a forked change. */
+export const observeForkedStates = (
   { history, siteWrites }: Models,
-  node: SimulatedNode,
+  stored: readonly EntryState[],
   isForked = (change: ChangeId): boolean => history.isForked(change),
 ): void => {
-  const states = statesWith(node, isForked);
+  const states = stored.filter((state) => [...changesIn(state)].some(isForked));
   for (const state of states) history.forkedEntries.add(uuidOf(state));
   siteWrites?.ledger.stock.excuse(states, "forked-write");
 };
