@@ -44,6 +44,11 @@ export interface Renewal {
    */
   readonly timeOf?: ((ts: number) => number) | undefined;
   /**
+   * The time up to which `timeOf` does not apply to the times in hidden notes, in microseconds. Those times belong to
+   * changes that do not move, such as another server's counter total.
+   */
+  readonly notesKeptUntil?: number;
+  /**
    * The time at which each writer ends, in microseconds, if timestamps are corrected. A writer's final counter totals
    * get this time, and the writer's version vector row is rewound to it. The default is `after`.
    */
@@ -126,14 +131,15 @@ const reannounce = async (
   how: Required<Pick<Reannouncement, "after" | "to" | "timeOf">>,
 ): Promise<{ readonly moved: number; readonly knownUntil: number }> => {
   const { database } = batch;
-  const { writers, isFork } = renewal;
+  const { writers, isFork, notesKeptUntil = 0 } = renewal;
   const isAhead = renewal.timeOf !== undefined;
   const [first] = writers;
   if (first === undefined) return { moved: 0, knownUntil: how.after };
   const forkCommit = await ownCommitBefore(database, first, how.after + 1);
   const namedValueOf: Reannouncement["namedValueOf"] = (type, value) => {
     const note = HIDDEN_NOTES.get(type);
-    return note ? encodeValue(note.restamped(readValue(value), { timeOf: how.timeOf, changeOf })) : value;
+    const timeOf = (micros: number): number => (micros > notesKeptUntil ? how.timeOf(micros) : micros);
+    return note ? encodeValue(note.restamped(readValue(value), { timeOf, changeOf })) : value;
   };
   const otherTimes = new Map<ServerUuid, (ts: number) => boolean>();
   for (const from of isFork ? writers : []) otherTimes.set(from, await otherHistoryTimes(database, from, how.after));
