@@ -46,7 +46,7 @@ export const heal = async (world: World): Promise<Healed> => {
   const roundsMax = Math.ceil(DEADLINES_MS / ROUND_MS) + 2 * world.nodes.length + 6;
   const startMs = world.time.nowMs;
   for (let round = 0; round < roundsMax; round += 1) {
-    if (round > 0) await actAsOperator(world);
+    if (round > 0) await actAsOperator(world, round > roundsMax / 2);
     if (round > 1) await refreshPullOnly(world);
     if (round === Math.ceil(roundsMax / 2)) allowStampsAhead(world);
     if (round === Math.ceil(roundsMax / 2) && world.history.forkedWriter) await refreshTogether(world);
@@ -177,14 +177,17 @@ const NEEDS_REFRESH: ReadonlySet<PartnerStatus["state"]> = new Set([
 /**
  * Follows the advice in the link statuses as an operator would, one refresh at a time. If a refresh is rejected, tries
  * the next node that needs a refresh.
+ *
+ * @param picksDomain whether the operators agree on one of several new domains. A node between two of them would
+ * otherwise be refreshed back and forth.
  */
-const actAsOperator = async (world: World): Promise<void> => {
+const actAsOperator = async (world: World, picksDomain: boolean): Promise<void> => {
   for (const node of world.nodes) {
     if (world.isUnattended && world.isSite(node.index)) continue;
     const { replica } = node;
-    const asked = replica
-      ?.status()
-      .partners.find((partner) => needsRefresh(partner) && !isAstray(world, node, partner));
+    const isSource = (partner: PartnerStatus): boolean =>
+      !isAstray(world, node, partner) && !(picksDomain && isInLaterDomain(world, node, partner));
+    const asked = replica?.status().partners.find((partner) => needsRefresh(partner) && isSource(partner));
     if (asked === undefined) continue;
     if (asked.type === "allow-pull") {
       linkBothWays(world, node, asked.origin);
@@ -260,6 +263,13 @@ const refreshPullOnly = async (world: World): Promise<void> => {
 const isAstray = (world: World, node: SimulatedNode, { origin }: PartnerStatus): boolean => {
   const partner = world.nodes.find((other) => other.origin === origin);
   return partner !== undefined && !world.isInDomain(partner) && world.isInDomain(node);
+};
+
+/** Returns whether both nodes are in new domains, and the UUID of the partner's domain sorts after that of `node`. */
+const isInLaterDomain = (world: World, node: SimulatedNode, { origin }: PartnerStatus): boolean => {
+  const partner = world.nodes.find((other) => other.origin === origin);
+  if (partner === undefined || world.isInDomain(partner) || world.isInDomain(node)) return false;
+  return (partner.domain ?? "") > (node.domain ?? "");
 };
 
 const needsRefresh = ({ state }: PartnerStatus): boolean => NEEDS_REFRESH.has(state);
