@@ -24,6 +24,11 @@ export class Restamps {
     return this.#afterMicros.has(writer);
   }
 
+  /** Whether a node whose disk was copied has corrected any timestamps. */
+  get mayRepeatAny(): boolean {
+    return [...this.copiedNodes].some((node) => this.#entriesByNode.has(node));
+  }
+
   /** Returns whether a copy of a disk may have brought back the original versions of an entry's corrected changes. */
   mayRepeat(uuid: string): boolean {
     return [...this.copiedNodes].some((node) => this.#entriesByNode.get(node)?.includes(uuid));
