@@ -1,12 +1,16 @@
-import { type AttributeState, type EntryState, type RegisterState, withoutMarks } from "@concordat/crdt";
+import { type AttributeState, type EntryState, REMOVED, type RegisterState, withoutMarks } from "@concordat/crdt";
 
 /**
  * Returns a state without the leftover data that may exist on only some of the nodes. Such data does not affect any
- * value and is never purged. It consists of removals that lost to a newer value or removal, and of values retained by
- * a deletion that no version vector covers any more.
+ * value and is never purged. It consists of removals that lost to a newer value or removal, of values retained by a
+ * deletion that no version vector covers any more, and of the removal stamps of deleted entries.
  */
-export const lastingState = (state: EntryState): EntryState | undefined =>
-  withoutMarks({ ...state, attributes: mapValues(state.attributes, withoutLostRemovals) });
+export const lastingState = (state: EntryState): EntryState | undefined => {
+  const attributes = mapValues(state.attributes, withoutLostRemovals);
+  // A node that had purged the entry when the removal arrived has dropped the removal's stamp.
+  if (state.kind === "tombstone") attributes.delete(REMOVED);
+  return withoutMarks({ ...state, attributes });
+};
 
 const withoutLostRemovals = ({ register, set, map, counter, named }: AttributeState): AttributeState => {
   const left = (one: RegisterState): RegisterState => ({ ...one, siblings: one.siblings.filter(({ value }) => value) });
