@@ -14,7 +14,8 @@ import type { World } from "./world.js";
 /** Invariant 1: the merged states are equal byte for byte, once all nodes have purged up to the same time. */
 export const expectEqual = async (world: World): Promise<void> => {
   if (await areDigestsEqual(world)) return;
-  if (isPurging(world.plan)) {
+  // A node keeps a tombstone for a second retention period unless it knows that a partner has the tombstone too.
+  for (let periods = 0; periods < 2 && isPurging(world.plan); periods += 1) {
     await purgeAll(world);
     if (await areDigestsEqual(world)) return;
   }
