@@ -696,6 +696,41 @@ describe("a disk that was rolled back", () => {
     }
   });
 
+  describe("when a partner with withdrawn changes has purged a deletion that the node has missed", () => {
+    let forgotten: Uuid[];
+    let counted: Uuid;
+    let deleted: Uuid;
+
+    beforeEach(async () => {
+      deleted = await c.replica.create({ title: "deleted by C" });
+      await pullOnce(b, c);
+      await forgetAfter(async () => {
+        forgotten = await createEntries(a, 2, "forgotten");
+      });
+      counted = await a.replica.create({ hits: 3 });
+      await a.replica.modify(shared, { hits: { increment: 10 } });
+      await pullOnce(c, a);
+      await c.replica.modify(counted, { hits: { increment: 1 } });
+      expect(kindOf(await pullOnce(a, b))).toBe("forked");
+      await pullOnce(a, b);
+      await c.replica.delete(deleted);
+      pass(15 * DAY_MS);
+      await c.replica.purge();
+      expect(kindOf(await pullOnce(a, c))).toBe("applied");
+    });
+
+    afterEach(() => refreshFrom(c, a, { discardLocalChanges: true }));
+
+    test("the rejoin ignores the withdrawn changes", async () => {
+      const all = await Promise.all([shared, counted, deleted].map((uuid) => shown(a, uuid)));
+      expect(all).toMatchObject([{ hits: 15 }, { hits: 4 }, undefined]);
+    });
+
+    test("the rejoin keeps the entries from the branch that the partner never had", async () => {
+      expect(await a.replica.getMany(forgotten)).not.toContain(undefined);
+    });
+  });
+
   test("a refresh is required if the partner has purged changes after the fork point, but local changes are preserved", async () => {
     await forgetAfter(() => a.replica.delete(shared));
     await pullOnce(c, b);
