@@ -2,10 +2,11 @@
 
 import type { EntryState, Uuid } from "@concordat/crdt";
 import { expect, test } from "vitest";
+import { backupOf, inPieces } from "../testing/backups.js";
 import { DAY_MS, purgeAfter, writeAs } from "../testing/history-nodes.js";
 import { openShops } from "../testing/shops.js";
 import { follow, give } from "../testing/sites.js";
-import type { TestNode } from "../testing/test-topology.js";
+import { pullOnce, type TestNode } from "../testing/test-topology.js";
 import { ownTransaction } from "../transaction/entry-transaction.js";
 
 const ORDER = "00000000-0000-4000-8000-000000000001" as Uuid;
@@ -59,6 +60,28 @@ test.each(["before", "after"])(
     const token = hq.replica.token();
     await sync();
     expect(hq.replica.token()).toBe(token);
+  },
+);
+
+test.each(["keep-loser", "keep-winner"] as const)(
+  "%s for all waiting writes of a site stores every creation of an entry",
+  async (action) => {
+    const { hq, hq2, north } = await openShops();
+    const backup = await backupOf(hq);
+    await hq.replica.transact((tx) => tx.put(ORDER, { area: "all", cents: 480 }));
+    // Both creations have the same timestamp, like an entry and its republished twin after a fork.
+    await hq2.replica.transact((tx) => tx.put(ORDER, { area: "all", status: "paid" }));
+    await pullOnce(hq, hq2);
+    await follow(north, hq);
+    await hq.replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
+    await follow(north, hq);
+    await give(north, hq);
+    const { conflicts } = await hq.replica.conflicts();
+    expect(conflicts.map(({ kind }) => kind)).toEqual(["waiting", "waiting"]);
+    await hq.replica.resolveConflict(conflicts[0]?.cause as string, { action });
+    await follow(north, hq);
+    const expected = action === "keep-loser" ? { area: "all", cents: 480, status: "paid" } : undefined;
+    for (const { replica } of [hq, north]) expect((await replica.get(ORDER))?.attributes).toEqual(expected);
   },
 );
 
