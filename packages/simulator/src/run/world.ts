@@ -6,6 +6,7 @@ import { historyOf } from "../model/content-check.js";
 import { CounterLedger } from "../model/counter-ledger.js";
 import type { ExemptionName } from "../model/exemptions.js";
 import { History } from "../model/history.js";
+import { withoutPendingMoves } from "../model/pending-moves.js";
 import { ProductLedger } from "../model/product-ledger.js";
 import type { SiteWrites } from "../model/site-writes.js";
 import { Network } from "../network/network.js";
@@ -81,6 +82,8 @@ export class World {
   turns = 0;
   #violation: Violation | undefined;
   #hasLoss = false;
+  /** The entries that were on the disks of the hubs that were lost in this step. */
+  #lostAtHubs: readonly EntryState[] = [];
 
   constructor({ plan, schema, kinds, workload, siteWrites }: WorldOptions) {
     this.plan = plan;
@@ -120,13 +123,17 @@ export class World {
   }
 
   /** Rebuilds the counter ledger from the surviving disks at the end of this step. */
-  noteLoss(): void {
+  noteLoss(node: SimulatedNode): void {
     this.#hasLoss = true;
+    if (this.siteWrites && !this.isSite(node.index))
+      this.#lostAtHubs = [...this.#lostAtHubs, ...storedStates(node.disk)];
   }
 
   /** Returns the content of each disk from which changes can still reach the other nodes. */
   survivingStates(): EntryState[][] {
-    return this.#sources.map(({ disk }) => storedStates(disk));
+    return this.#sources.map(({ disk, index }) =>
+      this.isSite(index) ? withoutPendingMoves(storedStates(disk), this.#lostAtHubs) : storedStates(disk),
+    );
   }
 
   get #sources(): readonly SimulatedNode[] {
@@ -201,6 +208,7 @@ export class World {
       if (this.mayLoseWrites) this.siteWrites?.ledger.noteLoss(disks);
     }
     this.#hasLoss = false;
+    this.#lostAtHubs = [];
     if (this.#violation) throw this.#violation;
   }
 
