@@ -1,4 +1,4 @@
-import { once } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { request as httpRequest, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -41,6 +41,8 @@ const WITHOUT_CLEANUP: Clock = {
 
 /** Benchmarks the browser client and its sync route, and prints a table. */
 export const measureClient = async (browserPath: string, print: (text: string) => void): Promise<void> => {
+  // Each simulated restart creates another route, and every route listens for the same replica to close.
+  setMaxListeners(0);
   const directory = await mkdtemp(join(process.env.CONCORDAT_BENCH_DIRECTORY ?? tmpdir(), "concordat-client-"));
   const db = await openReplica({ storage: lmdbStorage(join(directory, "data")), kinds });
   const script = await bundleClient();
