@@ -4,6 +4,7 @@ import { mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { setTimeout as wait } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { PACKED_ROW_BYTES } from "@concordat/crdt";
@@ -22,6 +23,8 @@ import { median } from "../report/measurement.js";
 const SITES = 1_000;
 const DAY_MICROS = 86_400_000_000;
 const STARTS = 3;
+/** The storage's last timer keeps a closed database in memory for up to five seconds. */
+const RELEASE_MS = 6_000;
 const ROWS_WRITTEN_TOGETHER = 50_000;
 /** The first byte of the key of each version vector row. The other eight bytes are the row's index. */
 const ROW_KEY_PREFIX = "r".charCodeAt(0);
@@ -176,6 +179,7 @@ const measureStart = async (path: string): Promise<{ readonly processorMs: numbe
   for (let start = 0; start < STARTS; start += 1) {
     const { openBytes, processorMs } = await openAndClose(path);
     times.push(processorMs);
+    await wait(RELEASE_MS);
     sizes.push(openBytes - (await usedBytes()));
   }
   return { processorMs: median(times), memoryBytes: median(sizes) };
