@@ -23,9 +23,10 @@ const DECLARATION = new RegExp(
 const RE_EXPORT = new RegExp(String.raw`${COMMENT}^export (?:type )?(\*|\{[^}]*\})(?: from "([^"]+)")?;`, "gm");
 const SPECIFIER = new RegExp(String.raw`${COMMENT}(?:type )?(\w+)(?: as (\w+))?\s*[,}]`, "g");
 
-/** Returns the text of `exports.txt` for the package in `packages/<folder>`: the names of each entry point. */
+/** Returns the text of `exports.txt` for the package in `packages/<folder>`: the names of each public entry point. */
 export const exportList = (folder: string): string => {
-  const sections = entryPointsOf(folder).map(([specifier, file]) => {
+  const promised = entryPointsOf(folder).filter(([specifier]) => !specifier.endsWith("/internal"));
+  const sections = promised.map(([specifier, file]) => {
     const lines = exportsOf(file).map(({ name, comments }) =>
       [`  ${name}`, ...TAGS.filter((tag) => comments.includes(`@${tag}`)).map((tag) => `(${tag})`)].join(" "),
     );

@@ -20,8 +20,8 @@ const releasedPackages = (release: string): PackageDeclarations[] => {
   }
 };
 
-/** Entry points that only this project's tests import, and a private package that was never published. */
-const OWN = /\/(?:cli|cluster|daemon)\/testing$|^@concordat\/durable-files$/;
+/** Entry points that only this project imports, and a private package that was never published. */
+const OWN = /\/internal$|\/(?:cli|cluster|daemon)\/testing$|^@concordat\/durable-files$/;
 
 const withoutOwn = (packages: readonly PackageDeclarations[]): PackageDeclarations[] =>
   packages.map((one) => ({
