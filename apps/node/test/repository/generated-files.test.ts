@@ -39,3 +39,10 @@ it("docs/reference/metrics.md lists every metric", async () => {
 it("docs/errors/README.md explains every code", async () => {
   await expect(await errorsPage()).toMatchFileSnapshot("../../../../docs/errors/README.md");
 });
+
+it("release.ts names the version of the concordat package", async () => {
+  const file = "../../../../packages/replica/src/runtime/release.ts";
+  const { version } = JSON.parse(await readFile(new URL("../../../../package.json", import.meta.url), "utf8"));
+  const source = await readFile(new URL(file, import.meta.url), "utf8");
+  await expect(source.replace(/RELEASE = ".*"/, `RELEASE = "${version}"`)).toMatchFileSnapshot(file);
+});

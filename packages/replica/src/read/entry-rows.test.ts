@@ -2,8 +2,8 @@ import type { Uuid } from "@concordat/crdt";
 import { memoryStorage, type Operation, type Storage, type Store } from "@concordat/storage";
 import { expect, it } from "vitest";
 import type { Entry } from "../api/entry.js";
-import { connect } from "../connect.js";
 import { openReplica } from "../open-replica.js";
+import { connect } from "../replication/in-process/connect.js";
 import { entryRowReader } from "./entry-rows.js";
 
 /** A storage that keeps a readable copy of the entries alongside its rows. */

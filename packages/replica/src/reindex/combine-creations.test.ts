@@ -1,11 +1,11 @@
 import type { Uuid } from "@concordat/crdt";
 import { memoryStorage, type Operation, type Storage, StorageError, type Store } from "@concordat/storage";
 import { expect, test } from "vitest";
-import { connect } from "../connect.js";
 import { combinedRowOf } from "../database/combined-rows.js";
 import { conflictKey, SPACES } from "../database/key-space.js";
 import { ROWS_DESCRIPTION } from "../database/meta.js";
 import { openReplica } from "../index.js";
+import { connect } from "../replication/in-process/connect.js";
 
 const UUIDS = [1, 2, 3].map((digit) => `3f2b8c1e-9d4a-4e6f-8a7b-00000000000${digit}` as Uuid);
 

@@ -11,6 +11,8 @@ import {
   openConversation,
 } from "@concordat/protocol";
 import { expect, test } from "vitest";
+import { domainRules } from "../internals/declared-kinds.js";
+import { memberLinksOf } from "../internals/link-access.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { reboot } from "../testing/disks.js";
 import { settled } from "../testing/event-loop.js";
@@ -20,7 +22,6 @@ import { openShops } from "../testing/shops.js";
 import { give, rightsOf } from "../testing/sites.js";
 import { dial, originOf, partner, refreshFrom, type TestNode } from "../testing/test-topology.js";
 import { held, observed, withoutFeatures, wrapped } from "../testing/wire.js";
-import { domainRules, memberLinksOf } from "../tool-calls.js";
 
 const DAY_MS = 86_400_000;
 

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
 import type { ReplicaOptions } from "../index.js";
+import { internalsOf } from "../internals/internals-of.js";
 import { readingEntries } from "../query/query-context.js";
 import { SnapshotSource } from "../query/snapshot-source.js";
-import type { ReplicaHandle } from "../replica-handle.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { countingStorage, readsOf } from "../testing/counted-reads.js";
 import { settled } from "../testing/event-loop.js";
@@ -95,7 +95,7 @@ test("a snapshot finds its own text, even after the index has moved past it", as
   const node = await open(600);
   await build(node);
   const uuid = await node.replica.create({ title: "zeppelin" });
-  await readingEntries((node.replica as ReplicaHandle).queries.database, async (context) => {
+  await readingEntries(internalsOf(node.replica).queries.database, async (context) => {
     await node.replica.modify(uuid, { title: "balloon" });
     expect(await found(node, "balloon")).toEqual([uuid]);
     expect((await new SnapshotSource(context).query({ search: "zeppelin" })).entries).toHaveLength(1);

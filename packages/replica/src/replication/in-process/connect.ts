@@ -1,10 +1,10 @@
 import type { DomainUuid } from "@concordat/crdt";
 import { channelPair } from "@concordat/protocol";
-import type { Replica } from "./api/replica.js";
-import { ReplicaError } from "./api/replica-error.js";
-import { isBusy } from "./replacement/refresh-service.js";
-import { REPLICA_LIMITS } from "./runtime/replica-limits.js";
-import { systemClock } from "./runtime/system-ports.js";
+import type { Replica } from "../../api/replica.js";
+import { ReplicaError } from "../../api/replica-error.js";
+import { isBusy } from "../../replacement/refresh-service.js";
+import { REPLICA_LIMITS } from "../../runtime/replica-limits.js";
+import { systemClock } from "../../runtime/system-ports.js";
 
 /** An in-process link between two replicas, as returned by `connect`. */
 export interface Connection {

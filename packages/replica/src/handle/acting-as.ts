@@ -1,5 +1,9 @@
-import type { Replica } from "./api/replica.js";
-import type { ReplicaHandle } from "./replica-handle.js";
+import type { Replica } from "../api/replica.js";
+
+/** The method behind `actingAs`. It is the same in every release, so it is not one of the replica's internals. */
+export interface ActorViews<R> {
+  actingAs(actor: string): R;
+}
 
 /**
  * Returns a view of `replica` that attributes its writes to `actor` in the history, instead of to `app`. The view is
@@ -20,4 +24,4 @@ import type { ReplicaHandle } from "./replica-handle.js";
  * ```
  */
 export const actingAs = <R extends Pick<Replica, "serverUuid">>(replica: R, actor: string): R =>
-  (replica as unknown as ReplicaHandle).actingAs(actor) as unknown as R;
+  (replica as R & ActorViews<R>).actingAs(actor);

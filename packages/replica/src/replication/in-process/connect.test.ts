@@ -1,7 +1,7 @@
 import { memoryStorage } from "@concordat/storage";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { connect, openReplica, type Replica } from "./index.js";
-import { Gate } from "./testing/gate.js";
+import { connect, openReplica, type Replica } from "../../index.js";
+import { Gate } from "../../testing/gate.js";
 
 let replicas: Replica[];
 

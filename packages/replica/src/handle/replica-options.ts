@@ -1,23 +1,23 @@
 import type { UniquePolicy } from "@concordat/crdt";
 import { DEFAULT_LIMITS, type ProtocolLimits } from "@concordat/protocol";
 import type { Storage } from "@concordat/storage";
-import { expectKnownOptions, unknownOptions } from "./api/arguments.js";
-import type { CertificateExchange } from "./api/certificate-exchange.js";
-import type { Kinds } from "./api/entry-kinds.js";
-import type { HistorySettingsChange } from "./api/history.js";
-import { LIVE_DEFAULTS, type LiveChanges } from "./api/live-settings.js";
-import { expectOptionValues } from "./api/option-values.js";
-import type { PartnerOptions } from "./api/partner.js";
-import { type Clock, type CreateHash, type Log, type Random, SILENT_LOG } from "./api/ports.js";
-import type { RetentionRule } from "./api/retention.js";
-import type { Schema } from "./api/schema.js";
-import type { KnownRules } from "./api/typed-attributes.js";
-import { parseHistoryOption } from "./database/history-settings.js";
-import { WRITER_BUDGET } from "./lineage/writer-budget.js";
-import type { DiscardedEntry } from "./replacement/lost-changes.js";
-import { type ChunkLimits, DEFAULT_CHUNK } from "./replication/session/chunk-limits.js";
-import { parseRules } from "./retention/parsed-rule.js";
-import { systemClock, systemHash, systemRandom } from "./runtime/system-ports.js";
+import { expectKnownOptions, unknownOptions } from "../api/arguments.js";
+import type { CertificateExchange } from "../api/certificate-exchange.js";
+import type { Kinds } from "../api/entry-kinds.js";
+import type { HistorySettingsChange } from "../api/history.js";
+import { LIVE_DEFAULTS, type LiveChanges } from "../api/live-settings.js";
+import { expectOptionValues } from "../api/option-values.js";
+import type { PartnerOptions } from "../api/partner.js";
+import { type Clock, type CreateHash, type Log, type Random, SILENT_LOG } from "../api/ports.js";
+import type { RetentionRule } from "../api/retention.js";
+import type { Schema } from "../api/schema.js";
+import type { KnownRules } from "../api/typed-attributes.js";
+import { parseHistoryOption } from "../database/history-settings.js";
+import { WRITER_BUDGET } from "../lineage/writer-budget.js";
+import type { DiscardedEntry } from "../replacement/lost-changes.js";
+import { type ChunkLimits, DEFAULT_CHUNK } from "../replication/session/chunk-limits.js";
+import { parseRules } from "../retention/parsed-rule.js";
+import { systemClock, systemHash, systemRandom } from "../runtime/system-ports.js";
 
 /** Options for `openReplica`. */
 export interface ReplicaOptions<S extends Schema = Schema, All extends Kinds | undefined = Kinds | undefined>

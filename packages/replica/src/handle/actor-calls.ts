@@ -1,16 +1,17 @@
-import { expectOnlyOptions } from "./api/arguments.js";
-import type { EntryKinds } from "./api/entry-kinds.js";
-import type { Replica } from "./api/replica.js";
-import type { Transaction, TransactOptions } from "./api/transaction.js";
-import { resolveConflict } from "./conflict/resolve-conflict.js";
-import { mapValues } from "./constraint/constraints.js";
-import { actorWith } from "./history/record/actor.js";
-import { revert } from "./history/revert/revert.js";
+import { expectOnlyOptions } from "../api/arguments.js";
+import type { EntryKinds } from "../api/entry-kinds.js";
+import type { Replica } from "../api/replica.js";
+import type { Transaction, TransactOptions } from "../api/transaction.js";
+import { resolveConflict } from "../conflict/resolve-conflict.js";
+import { mapValues } from "../constraint/constraints.js";
+import { actorWith } from "../history/record/actor.js";
+import { revert } from "../history/revert/revert.js";
+import type { Queries } from "../query/queries.js";
+import type { SchemaInForce } from "../reindex/schema-in-force.js";
+import type { ApplicationTransaction } from "../transaction/kind-writer.js";
+import type { Writer } from "../transaction/writer.js";
 import { KindCalls } from "./kind-calls.js";
-import type { ReplicaServices } from "./replica-services.js";
-import type { ApplicationTransaction } from "./transaction/kind-writer.js";
-import type { Writer } from "./transaction/writer.js";
-import { writerOf } from "./writer-of.js";
+import { type WriteServices, writerOf } from "./writer-of.js";
 
 /**
  * A replica's methods for writing entries. The history records the same actor (author) for all writes made through
@@ -24,7 +25,12 @@ export interface ActorCalls {
   readonly kinds: () => Readonly<Record<string, KindCalls>>;
 }
 
-export const actorCalls = (services: ReplicaServices, actor: string): ActorCalls => {
+interface ActorServices extends WriteServices {
+  readonly queries: Queries;
+  readonly schema: SchemaInForce;
+}
+
+export const actorCalls = (services: ActorServices, actor: string): ActorCalls => {
   const { queries, writer } = services;
   const writable = (): Writer => writerOf(services);
   const asActor = { actor };

@@ -1,14 +1,14 @@
-import type { Attributes } from "./api/entry.js";
-import type { Where } from "./api/query.js";
-import type { Replica } from "./api/replica.js";
-import type { Schema } from "./api/schema.js";
-import type { FilterCondition } from "./filter/filter-condition.js";
-import { attributeNamed, valueNamed } from "./filter/named-values.js";
-import { runFilter } from "./filter/run-filter.js";
-import { compareGroups, expectExactSum, type Group, GroupTotals } from "./query/group-totals.js";
-import type { MatchSink } from "./query/match-sink.js";
-import { type GroupingOptions, groupingOf } from "./query/totals-query.js";
-import type { ReplicaHandle } from "./replica-handle.js";
+import type { Attributes } from "../api/entry.js";
+import type { Where } from "../api/query.js";
+import type { Replica } from "../api/replica.js";
+import type { Schema } from "../api/schema.js";
+import type { FilterCondition } from "../filter/filter-condition.js";
+import { attributeNamed, valueNamed } from "../filter/named-values.js";
+import { runFilter } from "../filter/run-filter.js";
+import { compareGroups, expectExactSum, type Group, GroupTotals } from "../query/group-totals.js";
+import type { MatchSink } from "../query/match-sink.js";
+import { type GroupingOptions, groupingOf } from "../query/totals-query.js";
+import { internalsOf } from "./internals-of.js";
 
 /**
  * Options for `totalsOfEntries`.
@@ -55,7 +55,7 @@ export const totalsOfEntries = async (replica: Replica, options: EntryTotalsOpti
     ...(filter ? [{ kind: "predicate", accepts: filter.accepts, names: filter.names } as const] : []),
   ];
   const condition = parts.length > 1 ? ({ kind: "and", parts } as const) : parts[0];
-  return runFilter((replica as ReplicaHandle).queries, { kind, condition, names }, async (query, { schema }, own) => {
+  return runFilter(internalsOf(replica).queries, { kind, condition, names }, async (query, { schema }, own) => {
     const totals = new GroupTotals(of, by, groupsMax);
     await query.scan(names, names.some((name) => name.includes(".")) ? withNestedNames(totals, names) : totals);
     if (of !== undefined)

@@ -1,14 +1,14 @@
 import type { Uuid } from "@concordat/crdt";
-import type { Entry } from "./api/entry.js";
-import type { QueryPlan } from "./api/query.js";
-import type { Replica } from "./api/replica.js";
-import type { FilterCondition } from "./filter/filter-condition.js";
-import { untypedEntry } from "./filter/filtered-query.js";
-import { type ListOrder, pagingOf } from "./filter/list-order.js";
-import { checkCondition, entryTest } from "./filter/resolve-filter.js";
-import { runFilter } from "./filter/run-filter.js";
-import { nextOf, type OrderPosition } from "./query/order-position.js";
-import type { ReplicaHandle } from "./replica-handle.js";
+import type { Entry } from "../api/entry.js";
+import type { QueryPlan } from "../api/query.js";
+import type { Replica } from "../api/replica.js";
+import type { FilterCondition } from "../filter/filter-condition.js";
+import { untypedEntry } from "../filter/filtered-query.js";
+import { type ListOrder, pagingOf } from "../filter/list-order.js";
+import { checkCondition, entryTest } from "../filter/resolve-filter.js";
+import { runFilter } from "../filter/run-filter.js";
+import { nextOf, type OrderPosition } from "../query/order-position.js";
+import { internalsOf } from "./internals-of.js";
 
 /**
  * Query options for tools that do not have the application's schema.
@@ -43,7 +43,7 @@ export interface EntryList {
  * @internal
  */
 export const listEntries = (replica: Replica, options: EntryListOptions): Promise<EntryList> =>
-  runFilter(queriesOf(replica), options, async (query, constraints, of) => {
+  runFilter(internalsOf(replica).queries, options, async (query, constraints, of) => {
     const paging = pagingOf(options, constraints, of);
     const { matches, reached } = await query.page(paging);
     const isWhole = paging.after === undefined && reached === undefined;
@@ -63,7 +63,9 @@ export const listEntries = (replica: Replica, options: EntryListOptions): Promis
  * @internal
  */
 export const explainEntries = (replica: Replica, options: EntryListOptions): Promise<QueryPlan> =>
-  runFilter(queriesOf(replica), options, (query, constraints, of) => query.explain(pagingOf(options, constraints, of)));
+  runFilter(internalsOf(replica).queries, options, (query, constraints, of) =>
+    query.explain(pagingOf(options, constraints, of)),
+  );
 
 /**
  * Validates a condition, and returns a function that compiles it to a predicate for entries of any kind. The returned
@@ -76,12 +78,10 @@ export const entryMatcher = (
   replica: Replica,
   condition: FilterCondition,
 ): (() => Promise<(entry: Entry) => boolean>) => {
-  const queries = queriesOf(replica);
+  const { queries } = internalsOf(replica);
   checkCondition(condition, queries.constraints, undefined);
   return () =>
     runFilter(queries, { condition }, async (query, constraints) =>
       entryTest(query.condition ?? condition, constraints),
     );
 };
-
-const queriesOf = (replica: Replica): ReplicaHandle["queries"] => (replica as ReplicaHandle).queries;

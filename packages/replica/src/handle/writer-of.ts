@@ -1,13 +1,13 @@
-import type { LiveSettings } from "./api/live-settings.js";
-import { ReplicaError } from "./api/replica-error.js";
-import { undamaged } from "./database/damage.js";
-import type { ReplicaContext } from "./database/replica-context.js";
-import { closedError } from "./query/queries.js";
-import type { MemberLinks } from "./replication/link/member-links.js";
-import type { Remedies } from "./replication/link/remedies.js";
-import type { Writer } from "./transaction/writer.js";
+import type { LiveSettings } from "../api/live-settings.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { undamaged } from "../database/damage.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+import { closedError } from "../query/queries.js";
+import type { MemberLinks } from "../replication/link/member-links.js";
+import type { Remedies } from "../replication/link/remedies.js";
+import type { Writer } from "../transaction/writer.js";
 
-interface WriteServices extends Pick<ReplicaContext, "closing" | "served"> {
+export interface WriteServices extends Pick<ReplicaContext, "closing" | "served"> {
   readonly live: LiveSettings;
   readonly memberLinks: MemberLinks;
   readonly remedies: Remedies;

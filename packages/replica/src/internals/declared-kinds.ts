@@ -1,18 +1,13 @@
 import type { Uuid, Value } from "@concordat/crdt";
-import type { StorageError } from "@concordat/storage";
-import type { Attributes, Entry } from "./api/entry.js";
-import { type EntryAttribute, type EntryKind, nameInKind } from "./api/entry-kinds.js";
-import type { QueryOptions } from "./api/query.js";
-import type { Replica } from "./api/replica.js";
-import type { Schema } from "./api/schema.js";
-import { AREA } from "./api/site.js";
-import type { KindCalls } from "./kind-calls.js";
-import type { ReportedLoss } from "./maintenance/salvage/loss-reports.js";
-import { cursorAfter } from "./query/query-source.js";
-import type { EntryVisitor } from "./read/entry-reader.js";
-import type { DomainRules, ReplicaHandle } from "./replica-handle.js";
-import type { MemberLinks } from "./replication/link/member-links.js";
-import { isOfKind, kindView, ownOf, withoutPlaceholders } from "./view/kind-view.js";
+import type { Attributes, Entry } from "../api/entry.js";
+import { type EntryAttribute, type EntryKind, type EntryKinds, nameInKind } from "../api/entry-kinds.js";
+import type { QueryOptions } from "../api/query.js";
+import type { Replica } from "../api/replica.js";
+import type { Schema } from "../api/schema.js";
+import type { KindCalls } from "../handle/kind-calls.js";
+import { cursorAfter } from "../query/query-source.js";
+import { isOfKind, kindView, ownOf, withoutPlaceholders } from "../view/kind-view.js";
+import { type DomainRules, findInternals, internalsOf } from "./internals-of.js";
 
 /**
  * Gives tools access to a kind (a collection), regardless of which application declared it. Attributes use their stored
@@ -41,9 +36,12 @@ export interface DeclaredKindPage {
 }
 
 /** Returns the interface for reading and changing the rules that all nodes of the cluster share. */
-export const domainRules = (replica: Replica): DomainRules => (replica as ReplicaHandle).domainRules;
+export const domainRules = (replica: Replica): DomainRules => internalsOf(replica).domainRules();
 
-const kindsOf = (replica: Replica): KindCalls[] => Object.values((replica as Partial<ReplicaHandle>).kinds ?? {});
+/** Returns the kinds in the current schema. The result is the same object until the schema changes. */
+export const kindsInForce = (replica: Replica): EntryKinds => internalsOf(replica).queries.constraints.declared;
+
+const kindsOf = (replica: Replica): KindCalls[] => Object.values(findInternals(replica)?.kinds() ?? {});
 
 /** Returns the kinds in the replica's current schema. */
 export const declaredKinds = (replica: Replica): readonly DeclaredKind[] => kindsOf(replica).map(declaredKind);
@@ -58,7 +56,7 @@ export const inDeclaredOrder = (
   replica: Replica,
   kind: string | undefined,
   names: readonly string[],
-): readonly string[] => (replica as Partial<ReplicaHandle>).inDeclaredOrder?.(kind, names) ?? names;
+): readonly string[] => findInternals(replica)?.inDeclaredOrder(kind, names) ?? names;
 
 /**
  * Returns a function that prepares an entry's attributes for filters that span all kinds. The function fills in the
@@ -103,61 +101,3 @@ const declaredKind = (calls: KindCalls): DeclaredKind => ({
     return { uuids: entries.map(({ uuid }) => uuid), next, nextAfter };
   },
 });
-
-/**
- * Counts the entries in each area. Entries that no site receives are counted under `undefined`. A full node that uses
- * `attribute` for its areas reads one stored count per area. Any other node reads all entries.
- */
-export const countAreas = (replica: Replica, attribute = AREA): Promise<Map<string | undefined, number>> =>
-  (replica as ReplicaHandle).countAreas(attribute);
-
-/**
- * Returns whether the replica stores any attribute values, including hidden values that a site keeps until it has sent
- * them.
- *
- * @internal
- */
-export const holdsValues = (replica: Replica): Promise<boolean> => (replica as ReplicaHandle).holdsValues();
-
-/**
- * Visits all entries like `Replica.entries`, but lets `visitor` read the raw records. It pauses every few hundred
- * entries until the caller asks for more.
- */
-export const visitEntries = (replica: Replica, visitor: EntryVisitor): AsyncIterable<void> =>
-  (replica as Partial<ReplicaHandle>).visitEntries?.(visitor) ?? visitEach(replica, visitor);
-
-async function* visitEach(replica: Replica, visitor: EntryVisitor): AsyncGenerator<void> {
-  for await (const entry of replica.entries()) {
-    visitor.entry(entry);
-    yield;
-  }
-}
-
-/**
- * Returns the name of the attribute that stores an entry's area, or `undefined` if the cluster has no sites.
- *
- * @internal
- */
-export const areaAttributeOf = (replica: Replica): string | undefined => (replica as ReplicaHandle).areaAttribute();
-
-/**
- * Returns the interface that a node's membership service uses to monitor and control the replica's links.
- *
- * @internal
- */
-export const memberLinksOf = (replica: Replica): MemberLinks => (replica as ReplicaHandle).memberLinks;
-
-/**
- * Resolves when damage is found in the open replica's database. The replica must then be reopened.
- *
- * @internal
- */
-export const whenDamaged = (replica: Replica): Promise<StorageError> => (replica as ReplicaHandle).damaged;
-
-/**
- * Stores the losses that other members have reported, so that this node's status lists them.
- *
- * @internal
- */
-export const observeLosses = (replica: Replica, reported: readonly ReportedLoss[]): Promise<void> =>
-  (replica as ReplicaHandle).lossReports.observe(reported);

@@ -1,6 +1,6 @@
 import type { Uuid } from "@concordat/crdt";
-import type { AttributeChanges, Entry } from "./api/entry.js";
-import type { EntryKind } from "./api/entry-kinds.js";
+import type { AttributeChanges, Entry } from "../api/entry.js";
+import type { EntryKind } from "../api/entry-kinds.js";
 import type {
   DeletedEntriesOptions,
   DeletedEntriesPage,
@@ -8,16 +8,16 @@ import type {
   HistoryPage,
   PastEntry,
   PastOptions,
-} from "./api/history.js";
-import type { LiveResult, QueryPlan, Where } from "./api/query.js";
-import { asksForPast, HistoryReads } from "./history/read/history-reads.js";
-import { KindReader } from "./query/kind-reader.js";
-import type { KindQueryOptions } from "./query/parsed-query.js";
-import type { Queries } from "./query/queries.js";
-import type { TotalsOptions, TotalsRow } from "./query/totals-query.js";
-import { batchSizeOf } from "./transaction/batch-size.js";
-import type { ApplicationTransaction, EntryKindWriter } from "./transaction/kind-writer.js";
-import { type MatchBatch, nextMatchBatch } from "./transaction/match-batch.js";
+} from "../api/history.js";
+import type { LiveResult, QueryPlan, Where } from "../api/query.js";
+import { asksForPast, HistoryReads } from "../history/read/history-reads.js";
+import { KindReader } from "../query/kind-reader.js";
+import type { KindQueryOptions } from "../query/parsed-query.js";
+import type { Queries } from "../query/queries.js";
+import type { TotalsOptions, TotalsRow } from "../query/totals-query.js";
+import { batchSizeOf } from "../transaction/batch-size.js";
+import type { ApplicationTransaction, EntryKindWriter } from "../transaction/kind-writer.js";
+import { type MatchBatch, nextMatchBatch } from "../transaction/match-batch.js";
 
 /** Implements `replica.kinds.NAME`. Each write runs in its own transaction. */
 export class KindCalls extends KindReader<Queries> {

@@ -1,12 +1,12 @@
-import type { Replica } from "./api/replica.js";
-import { ReplicaError } from "./api/replica-error.js";
-import type { ArchiveRow } from "./api/retention.js";
-import type { FilterCondition } from "./filter/filter-condition.js";
-import { checkCondition } from "./filter/resolve-filter.js";
-import type { ReplicaHandle } from "./replica-handle.js";
-import { typesOf, undatedRow } from "./retention/archive-row.js";
-import { type GivenRules, parseRules } from "./retention/parsed-rule.js";
-import { listEntries } from "./tool-queries.js";
+import type { Replica } from "../api/replica.js";
+import { ReplicaError } from "../api/replica-error.js";
+import type { ArchiveRow } from "../api/retention.js";
+import type { FilterCondition } from "../filter/filter-condition.js";
+import { checkCondition } from "../filter/resolve-filter.js";
+import { typesOf, undatedRow } from "../retention/archive-row.js";
+import { type GivenRules, parseRules } from "../retention/parsed-rule.js";
+import { listEntries } from "./entry-list.js";
+import { internalsOf } from "./internals-of.js";
 
 /**
  * Checks the retention rules for the kinds that are already declared.
@@ -15,7 +15,7 @@ import { listEntries } from "./tool-queries.js";
  * @internal
  */
 export const checkRetention = (replica: Replica, rules: GivenRules): void =>
-  (replica as ReplicaHandle).retentionJob.check(parseRules(rules), true);
+  internalsOf(replica).retention.check(parseRules(rules), true);
 
 /**
  * Replaces the retention rules. A rule that does not fit the schema is reported in the status.
@@ -23,7 +23,7 @@ export const checkRetention = (replica: Replica, rules: GivenRules): void =>
  * @internal
  */
 export const setRetention = (replica: Replica, rules: GivenRules): void =>
-  (replica as ReplicaHandle).retentionJob.set(parseRules(rules));
+  internalsOf(replica).retention.set(parseRules(rules));
 
 interface LiveRows extends Pick<ArchiveRow, "types"> {
   readonly pages: AsyncIterable<readonly Omit<ArchiveRow, "date">[]>;
@@ -38,7 +38,7 @@ const PAGE = { limit: 1_000, bytesMax: 16 * 1024 * 1024 };
  * @internal
  */
 export const liveRows = (replica: Replica, kind: string, condition?: FilterCondition): LiveRows => {
-  const { queries } = replica as ReplicaHandle;
+  const { queries } = internalsOf(replica);
   const { constraints } = queries;
   const declared = constraints.declared.byName.get(kind);
   if (declared === undefined)

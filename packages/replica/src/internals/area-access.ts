@@ -1,0 +1,31 @@
+import type { Replica } from "../api/replica.js";
+import { AREA } from "../api/site.js";
+import { internalsOf } from "./internals-of.js";
+
+/**
+ * Counts the entries in each area. Entries that no site receives are counted under `undefined`. A full node that uses
+ * `attribute` for its areas reads one stored count per area. Any other node reads all entries.
+ */
+export const countAreas = (replica: Replica, attribute = AREA): Promise<Map<string | undefined, number>> =>
+  internalsOf(replica).countAreas(attribute);
+
+/**
+ * Returns whether the replica stores any attribute values, including hidden values that a site keeps until it has sent
+ * them.
+ *
+ * @internal
+ */
+export const holdsValues = (replica: Replica): Promise<boolean> => internalsOf(replica).holdsValues();
+
+/**
+ * Returns the name of the attribute that stores an entry's area, or `undefined` if the cluster has no sites.
+ *
+ * @internal
+ */
+export const areaAttributeOf = (replica: Replica): string | undefined => internalsOf(replica).areaAttribute();
+
+/**
+ * Returns the areas of a site, or `undefined` on a full node. Unlike `status()`, this is cheap enough for every request.
+ */
+export const siteAreasOf = (replica: Replica): Readonly<Record<"reads" | "writes", readonly string[]>> | undefined =>
+  internalsOf(replica).queries.database.site?.rights;

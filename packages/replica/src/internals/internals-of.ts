@@ -1,0 +1,64 @@
+import type { StorageError } from "@concordat/storage";
+import type { Replica } from "../api/replica.js";
+import { ReplicaError } from "../api/replica-error.js";
+import type { KindCalls } from "../handle/kind-calls.js";
+import type { LossReports } from "../maintenance/salvage/loss-reports.js";
+import type { CacheSource } from "../query/cache-source.js";
+import type { Queries } from "../query/queries.js";
+import type { EntryVisitor } from "../read/entry-reader.js";
+import type { SchemaInForce } from "../reindex/schema-in-force.js";
+import type { MemberLinks } from "../replication/link/member-links.js";
+import type { RetentionJob } from "../retention/retention-job.js";
+import { RELEASE } from "../runtime/release.js";
+
+/** The property of a replica that holds its internals. Every copy of this package gets the same symbol. */
+export const INTERNALS = Symbol.for("concordat.internals");
+
+/** Lets tools read and change the schema rules that are shared by all nodes in a domain. */
+export type DomainRules = Pick<SchemaInForce, "breaksOf" | "state" | "stated">;
+
+/** The parts of a replica that sibling packages use. Any member except `release` may change with the next release. */
+export interface ReplicaInternals {
+  readonly release: string;
+  readonly queries: Queries;
+  readonly memberLinks: MemberLinks;
+  readonly lossReports: LossReports;
+  readonly retention: RetentionJob;
+  readonly damaged: Promise<StorageError>;
+  /** Returns the API of each kind, by name. */
+  kinds(): Readonly<Record<string, KindCalls>>;
+  domainRules(): DomainRules;
+  inDeclaredOrder: SchemaInForce["inDeclaredOrder"];
+  visitEntries(visitor: EntryVisitor): AsyncIterable<void>;
+  cacheSource(): CacheSource;
+  countAreas(attribute: string): Promise<Map<string | undefined, number>>;
+  areaAttribute(): string | undefined;
+  holdsValues(): Promise<boolean>;
+}
+
+/**
+ * Returns the internals of a replica that any copy of this release has opened.
+ *
+ * @throws ReplicaError `invalid_argument` if another release opened the replica, or if it is not a replica.
+ */
+export const internalsOf = (replica: Replica): ReplicaInternals => {
+  const internals = findInternals(replica);
+  if (internals) return internals;
+  throw new ReplicaError(
+    "invalid_argument",
+    "The argument is not an open replica. Pass the result of `await openReplica(options)`.",
+  );
+};
+
+/** Like `internalsOf`, but returns `undefined` for an application's own implementation of `Replica`. */
+export const findInternals = (replica: Replica): ReplicaInternals | undefined => {
+  const candidate: { readonly [INTERNALS]?: ReplicaInternals } = Object(replica);
+  const internals = candidate[INTERNALS];
+  if (internals?.release === RELEASE) return internals;
+  // Up to version 0.7, the internals were ordinary properties.
+  if (internals === undefined && !("domainRules" in candidate)) return undefined;
+  throw new ReplicaError(
+    "invalid_argument",
+    `The replica was opened by Concordat ${internals?.release ?? "0.7 or earlier"}, but was passed to a function of Concordat ${RELEASE}. Import both from the same version. \`npm ls concordat\` lists the installed versions.`,
+  );
+};
