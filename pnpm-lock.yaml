@@ -156,6 +156,9 @@ importers:
       '@concordat/identity':
         specifier: workspace:*
         version: link:../../packages/identity
+      '@concordat/import':
+        specifier: workspace:*
+        version: link:../../packages/import
       '@concordat/node':
         specifier: workspace:*
         version: link:../node

@@ -1,7 +1,11 @@
 import type { Snapshot, Storage, Store } from "@concordat/storage";
 
-/** Wraps `storage`, and calls `onRead` with the number of rows that each read touches. */
-export const countedStorage = (storage: Storage, onRead: (rows: number) => void): Storage => {
+/** Wraps `storage`, and reports the number of rows that each read and each commit touches. */
+export const countedStorage = (
+  storage: Storage,
+  onRead: (rows: number) => void,
+  onCommit?: (rows: number) => void,
+): Storage => {
   const countedGets =
     (source: Pick<Snapshot, "getMany">): Snapshot["getMany"] =>
     (keys) => {
@@ -30,6 +34,10 @@ export const countedStorage = (storage: Storage, onRead: (rows: number) => void)
     const readNow = store.readNow?.bind(store);
     return overriding(store, {
       getMany: countedGets(store),
+      commit: (batch) => {
+        onCommit?.(batch.operations.length);
+        return store.commit(batch);
+      },
       snapshot: async () => countedSnapshot(await store.snapshot()),
       ...(readNow && {
         readNow: (key, use) => {

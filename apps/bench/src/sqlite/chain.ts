@@ -74,7 +74,7 @@ export const orderMaker = (): ((at: number) => ChainOrder) => {
   });
 };
 
-const kinds = defineKinds({
+export const CHAIN_KINDS = defineKinds({
   product: { title: { type: "string" }, supplier: { type: "string", index: true } },
   order: {
     shop: { type: "string", indexWith: ["placedAt", "cents"] },
@@ -110,7 +110,7 @@ const bytesOfCopy = async (
   prepare: (copy: Pick<Replica, "compact">) => Promise<unknown>,
 ): Promise<number> => {
   const directory = temporaryDirectory("chain-copy");
-  const copy = await openReplica({ storage: lmdbStorage(directory), kinds });
+  const copy = await openReplica({ storage: lmdbStorage(directory), kinds: CHAIN_KINDS });
   const connect = async (): Promise<Channel> => {
     const [near, far] = channelPair();
     void source.accept(far);
@@ -127,7 +127,7 @@ const bytesOfCopy = async (
 
 export const chainHere = async (): Promise<ReplicatedChain> => {
   const directory = temporaryDirectory("chain");
-  const replica = await openReplica({ storage: lmdbStorage(directory), kinds });
+  const replica = await openReplica({ storage: lmdbStorage(directory), kinds: CHAIN_KINDS });
   const { order } = replica.kinds;
   const products: Uuid[] = [];
   await replica.transact(async (tx) => {

@@ -40,7 +40,7 @@ export const orderAt = (at: number): Order => ({
 /** Spreads the calls over all entries. */
 export const spread = <T>(all: readonly T[], at: number): T => all[(at * 7_919) % all.length] as T;
 
-const kinds = defineKinds({
+export const ORDER_KINDS = defineKinds({
   order: {
     number: { type: "string", required: true, unique: true },
     status: { type: "string", index: true },
@@ -51,7 +51,7 @@ const kinds = defineKinds({
 });
 
 export const ordersHere = async (): Promise<Orders> => {
-  const replica = await openReplica({ storage: lmdbStorage(temporaryDirectory("kinds")), kinds });
+  const replica = await openReplica({ storage: lmdbStorage(temporaryDirectory("kinds")), kinds: ORDER_KINDS });
   const { order } = replica.kinds;
   const uuids: Uuid[] = [];
   return {

@@ -1,0 +1,92 @@
+import type { Session } from "node:inspector/promises";
+import { promiseHooks } from "node:v8";
+import type { Clock, Random } from "@concordat/replica";
+import { lmdbStorage } from "@concordat/storage-lmdb";
+import { countedStorage } from "../fleet/counted-storage.js";
+import type { Counts } from "./grown-counts.js";
+import { Nodes } from "./nodes.js";
+import type { Operation } from "./operations.js";
+
+/** The work of an operation, per item. */
+export interface CountedWork {
+  readonly counts: Counts;
+  readonly callsByFunction: ReadonlyMap<string, number>;
+}
+
+/** The functions of lmdb-js that search the tree. */
+const SEARCHES = ["getBinaryFast", "position"];
+
+/**
+ * Counts the work of one run of an operation, including the checkpoint that follows it.
+ *
+ * @param session An inspector session that has collected precise coverage since before the library was loaded.
+ */
+export const countOperation = async (operation: Operation, session: Session): Promise<CountedWork> => {
+  let totals = noWork();
+  const ports = { clock: stoppedClock, random: seededRandom() };
+  const add = (name: keyof typeof totals, amount: number): void => {
+    totals[name] += amount;
+  };
+  const nodes = new Nodes((directory) => ({
+    ...ports,
+    storage: countedStorage(
+      lmdbStorage(directory),
+      (rows) => add("rows read", rows),
+      (rows) => add("rows written", rows),
+    ),
+  }));
+  const { items, prepare, run } = await operation(nodes);
+  await prepare?.();
+  await nodes.restart();
+
+  await session.post("Profiler.takePreciseCoverage");
+  totals = noWork();
+  const stopCountingPromises = promiseHooks.onInit(() => add("promises", 1));
+  await run();
+  await nodes.close();
+  stopCountingPromises();
+  const { result } = await session.post("Profiler.takePreciseCoverage");
+
+  const callsByFunction = new Map<string, number>();
+  for (const { url, functions } of result.filter(({ url }) => url.startsWith("file:")))
+    for (const { functionName, ranges } of functions) {
+      const calls = ranges[0]?.count ?? 0;
+      const name = functionName || "(anonymous)";
+      add("calls", calls);
+      for (const { count } of ranges) add("blocks", count);
+      if (url.includes("/lmdb/") && SEARCHES.includes(name)) add("searches", calls);
+      callsByFunction.set(name, (callsByFunction.get(name) ?? 0) + calls / items);
+    }
+  const perItem = Object.entries(totals).map(([name, total]) => [name, Number((total / items).toFixed(1))]);
+  return { counts: Object.fromEntries(perItem), callsByFunction };
+};
+
+const noWork = () => ({ calls: 0, blocks: 0, promises: 0, "rows read": 0, "rows written": 0, searches: 0 });
+
+/** Short sleeps are pauses within a task, and end at once. Longer sleeps are timers, and never expire. */
+const PAUSE_MS_MAX = 50;
+
+const stoppedClock: Clock = {
+  wallMicros: () => Date.UTC(2027, 0, 1) * 1_000,
+  monotonicMs: () => 0,
+  sleep: (ms, signal) =>
+    new Promise((resolve) => {
+      if (signal?.aborted || ms < PAUSE_MS_MAX) setImmediate(resolve);
+      else signal?.addEventListener("abort", () => resolve());
+    }),
+};
+
+const seededRandom = (): Random => {
+  let seed = 1;
+  return {
+    bytes: (length) => {
+      const bytes = new Uint8Array(length);
+      for (let at = 0; at < length; at += 1) {
+        seed = Math.imul(seed, 1_664_525) + 1_013_904_223;
+        bytes[at] = seed >>> 24;
+      }
+      return bytes;
+    },
+    fraction: () => 0.5,
+  };
+};

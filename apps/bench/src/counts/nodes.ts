@@ -1,0 +1,67 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { type Channel, channelPair } from "@concordat/protocol";
+import {
+  type KindReplica,
+  type Kinds,
+  openReplica,
+  type PartnerOptions,
+  type Replica,
+  type ReplicaOptions,
+} from "@concordat/replica";
+import { temporaryDirectory } from "../subject/temporary-directory.js";
+
+/** A node whose replica is replaced at each restart. */
+export interface Node<Db = Replica> {
+  readonly origin: string;
+  db: Db;
+}
+
+/** The nodes that one operation uses. */
+export class Nodes {
+  readonly #opened = new Map<Node, () => Promise<Replica>>();
+
+  /** @param optionsFor Returns the storage and the ports of a node. */
+  constructor(
+    private readonly optionsFor: (directory: string) => Pick<ReplicaOptions, "storage" | "clock" | "random">,
+  ) {}
+
+  async open<K extends Kinds>(kinds: K, options?: Pick<ReplicaOptions, "area">): Promise<Node<KindReplica<K>>> {
+    const directory = temporaryDirectory("counts");
+    const open = () => openReplica({ ...this.optionsFor(directory), ...options, kinds }) as Promise<KindReplica<K>>;
+    const node = { origin: `repl://node-${this.#opened.size}`, db: await open() };
+    this.#opened.set(node, open);
+    return node;
+  }
+
+  /** Restarts all nodes, which moves their write-ahead logs into their LMDB files. */
+  async restart(): Promise<void> {
+    await this.close();
+    for (const [node, open] of this.#opened) node.db = await open();
+  }
+
+  async close(): Promise<void> {
+    for (const { db } of this.#opened.keys()) await db.close();
+  }
+}
+
+export const openChannel = (from: Node, to: Node): Channel => {
+  const [near, far] = channelPair({ partners: [to.origin, from.origin] });
+  void to.db.accept(far);
+  return near;
+};
+
+export const partnerOptions = (from: Node, to: Node): PartnerOptions => ({
+  origin: to.origin,
+  type: "mutual-pull",
+  automaticRefresh: false,
+  connect: async () => openChannel(from, to),
+});
+
+/** Replaces the consumer's database with a copy of the supplier's database, and leaves the nodes disconnected. */
+export const refresh = async (consumer: Node, supplier: Node): Promise<void> => {
+  consumer.db.setPartners([partnerOptions(consumer, supplier)]);
+  while (consumer.db.status().partners[0]?.state === "never-connected") await nextTurn();
+  const outcome = await consumer.db.refresh({ discardLocalChanges: true });
+  if (outcome.kind !== "refreshed") throw new Error(`The refresh did not complete: ${JSON.stringify(outcome)}`);
+  consumer.db.setPartners([]);
+};

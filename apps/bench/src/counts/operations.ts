@@ -1,0 +1,179 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { importFile } from "@concordat/import/file";
+import { defineKinds, type KindReplica, type Uuid } from "@concordat/replica";
+import { sampleAttributes, sampleUuid } from "../sample/sample-entries.js";
+import { CHAIN_KINDS, orderMaker } from "../sqlite/chain.js";
+import { ORDER_KINDS, orderAt, spread } from "../sqlite/orders.js";
+import { temporaryDirectory } from "../subject/temporary-directory.js";
+import { type Node, type Nodes, openChannel, partnerOptions, refresh } from "./nodes.js";
+
+/** The measured part of an operation. Each `run` follows a call of `prepare`, which is not measured. */
+export interface Job {
+  /** The number of entries, writes or queries in one run. */
+  readonly items: number;
+  prepare?(): Promise<unknown>;
+  run(): Promise<unknown>;
+}
+
+/** Opens and fills the nodes of an operation. */
+export type Operation = (nodes: Nodes) => Promise<Job>;
+
+const BATCH = 400;
+const CALLS = 100;
+
+const repeat = async (count: number, work: (at: number) => Promise<unknown>): Promise<void> => {
+  for (let at = 0; at < count; at += 1) await work(at);
+};
+
+interface Orders {
+  readonly node: Node<KindReplica<typeof ORDER_KINDS>>;
+  createBatch(): Promise<unknown>;
+  modifyBatch(): Promise<unknown>;
+  modifyOneByOne(): Promise<unknown>;
+}
+
+/** Opens a node with one batch of the orders of `bench sqlite`. */
+const openOrders = async (nodes: Nodes): Promise<Orders> => {
+  const node = await nodes.open(ORDER_KINDS);
+  const uuids: Uuid[] = [];
+  let writes = 0;
+  const nextChange = (): [Uuid, { total: number }] => {
+    writes += 1;
+    return [spread(uuids, writes), { total: -writes }];
+  };
+  const orders: Orders = {
+    node,
+    createBatch: () =>
+      node.db.transact(({ kinds }) =>
+        repeat(BATCH, async () => uuids.push(await kinds.order.create(orderAt(uuids.length)))),
+      ),
+    modifyBatch: () => node.db.transact(({ kinds }) => repeat(BATCH, () => kinds.order.modify(...nextChange()))),
+    modifyOneByOne: () => repeat(CALLS, () => node.db.kinds.order.modify(...nextChange())),
+  };
+  await orders.createBatch();
+  return orders;
+};
+
+const singleWriteWithHistory: Operation = async (nodes) => {
+  const { node, modifyOneByOne } = await openOrders(nodes);
+  await node.db.setHistory({ enabled: true });
+  return { items: CALLS, run: modifyOneByOne };
+};
+
+const SHOP_KINDS = defineKinds({
+  product: { area: { type: "string" }, title: { type: "string", required: true } },
+  stock: { area: { type: "string" }, product: { reference: "product" }, units: { merge: "counter" } },
+  order: {
+    area: { type: "string", index: true },
+    number: { type: "integer", uniqueWith: ["area"] },
+    placedAt: { type: "date", ordered: true },
+    cents: { type: "integer" },
+  },
+  line: {
+    order: { reference: "order", belongs: "cascade" },
+    product: { reference: "product" },
+    quantity: { type: "integer" },
+  },
+});
+
+/** A sale is one transaction that creates an order with two lines, and decrements the stock of both products. */
+const saleAtSite: Operation = async (nodes) => {
+  const hub = await nodes.open(SHOP_KINDS, { area: "area" });
+  const shop = await nodes.open(SHOP_KINDS, { area: "area" });
+  const goods: { readonly product: Uuid; readonly stock: Uuid }[] = [];
+  await hub.db.setHistory({ enabled: true });
+  await hub.db.transact(({ kinds }) =>
+    repeat(20, async (at) => {
+      const product = await kinds.product.create({ area: "all", title: `Product ${at}` });
+      goods.push({ product, stock: await kinds.stock.create({ area: "north", product, units: 1_000 }) });
+    }),
+  );
+  hub.db.addPartner({ ...partnerOptions(hub, shop), site: { reads: ["all", "north"], writes: ["north"] } });
+  await refresh(shop, hub);
+  hub.db.setPartners([]);
+  let number = 0;
+  const sell = (): Promise<unknown> =>
+    shop.db.transact(async ({ kinds }) => {
+      number += 1;
+      const order = await kinds.order.create({ number, placedAt: orderAt(number).placedAt, cents: 960 });
+      for (const { product, stock } of [spread(goods, number), spread(goods, number + 1)]) {
+        await kinds.line.create({ order, product, quantity: 1 });
+        await kinds.stock.modify(stock, { units: { increment: -1 } });
+      }
+    });
+  return { items: CALLS, run: () => repeat(CALLS, sell) };
+};
+
+const pull: Operation = async (nodes) => {
+  const { node, modifyBatch } = await openOrders(nodes);
+  const consumer = await nodes.open(ORDER_KINDS);
+  await refresh(consumer, node);
+  const run = async (): Promise<void> => {
+    const outcome = await consumer.db.pullFrom(openChannel(consumer, node));
+    if (!("entries" in outcome) || outcome.entries !== BATCH)
+      throw new Error(`The pull did not complete: ${JSON.stringify(outcome)}`);
+  };
+  return { items: BATCH, prepare: modifyBatch, run };
+};
+
+const refreshOrders: Operation = async (nodes) => {
+  const { node, createBatch } = await openOrders(nodes);
+  await repeat(4, createBatch);
+  const consumer = await nodes.open(ORDER_KINDS);
+  return { items: 5 * BATCH, run: () => refresh(consumer, node) };
+};
+
+/** The node already has entries, so the import first compares the file with them. */
+const importRows: Operation = async (nodes) => {
+  const node = await nodes.open({});
+  await node.db.transact((tx) => repeat(BATCH, (at) => tx.create(sampleAttributes(at), { uuid: sampleUuid(at) })));
+  const file = join(temporaryDirectory("counts"), "people.ndjson");
+  let rows = BATCH;
+  const nextLine = (): string => {
+    rows += 1;
+    return `${JSON.stringify({ uuid: sampleUuid(rows), attributes: sampleAttributes(rows) })}\n`;
+  };
+  return {
+    items: BATCH,
+    prepare: () => writeFile(file, Array.from({ length: BATCH }, nextLine).join("")),
+    run: () => importFile(node.db, file),
+  };
+};
+
+type ChainOrders = KindReplica<typeof CHAIN_KINDS>["kinds"]["order"];
+
+/** Repeats a read of the orders of `bench sqlite --only reports`, which are spread over four shops here. */
+const reading =
+  (read: (orders: ChainOrders, target: { uuid: Uuid; number: string; shop: string }) => Promise<unknown>): Operation =>
+  async (nodes) => {
+    const node = await nodes.open(CHAIN_KINDS);
+    const product = await node.db.kinds.product.create({ title: "Tea" });
+    const makeOrder = orderMaker();
+    const targets: Parameters<typeof read>[1][] = [];
+    await node.db.transact(({ kinds }) =>
+      repeat(BATCH, async (at) => {
+        const order = { ...makeOrder(at), shop: `shop-${at % 4}`, product };
+        targets.push({ ...order, uuid: await kinds.order.create({ ...order, placedAt: new Date(order.placedAt) }) });
+      }),
+    );
+    return { items: CALLS, run: () => repeat(CALLS, (at) => read(node.db.kinds.order, spread(targets, at))) };
+  };
+
+/** The everyday operations, by name. A pull and a refresh include the work of both nodes. */
+export const OPERATIONS: Readonly<Record<string, Operation>> = {
+  create: async (nodes) => ({ items: BATCH, run: (await openOrders(nodes)).createBatch }),
+  modify: async (nodes) => ({ items: BATCH, run: (await openOrders(nodes)).modifyBatch }),
+  single: async (nodes) => ({ items: CALLS, run: (await openOrders(nodes)).modifyOneByOne }),
+  history: singleWriteWithHistory,
+  sale: saleAtSite,
+  pull,
+  refresh: refreshOrders,
+  import: importRows,
+  get: reading((orders, { uuid }) => orders.get(uuid)),
+  unique: reading((orders, { number }) => orders.first({ where: { number } })),
+  page: reading((orders, { shop }) =>
+    orders.query({ where: { shop, status: "paid" }, orderBy: "placedAt", reverse: true, limit: 20 }),
+  ),
+  sum: reading((orders) => orders.sum("cents", { by: "shop" })),
+};
