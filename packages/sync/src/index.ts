@@ -1,2 +1,2 @@
 export { createSync } from "./create-sync.js";
-export type { Rights, SyncChange, SyncLimits, SyncOptions } from "./request/sync-options.js";
+export type { Grant, Rights, SyncChange, SyncLimits, SyncOptions } from "./request/sync-options.js";
