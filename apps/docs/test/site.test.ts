@@ -91,7 +91,7 @@ describe("the search", () => {
   const TASKS = [
     ["undo an import", "import-and-export"],
     ["restore a backup", "backup-and-recovery"],
-    ["renew a certificate", "administration"],
+    ["renew a certificate", "certificates"],
     ["add a node behind NAT", "deployment"],
     ["sum by month", "queries"],
     ["resolve a conflict", "conflicts"],
@@ -102,7 +102,12 @@ describe("the search", () => {
   ] as const;
 
   it("ranks the relevant guide in the top three results for at least 90% of the sample searches", () => {
-    const missed = TASKS.filter(([phrase, guide]) => !search(phrase).slice(0, 3).includes(`/guides/${guide}`));
+    const missed = TASKS.filter(
+      ([phrase, guide]) =>
+        !search(phrase)
+          .slice(0, 3)
+          .some((page) => page.endsWith(`/${guide}`)),
+    );
     expect(missed.length, JSON.stringify(missed)).toBeLessThanOrEqual(1);
   });
 

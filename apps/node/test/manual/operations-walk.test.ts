@@ -9,14 +9,19 @@ import { converge, type TestNode } from "../testing/node.js";
 import { createNode, createNodes } from "../testing/nodes.js";
 import { textOfFile } from "../testing/repository-files.js";
 
-const GUIDES = ["monitoring", "backup-and-recovery", "administration"];
+const GUIDES = [
+  "guides/monitoring",
+  "guides/backup-and-recovery",
+  "guides/administration",
+  "runbooks/certificates",
+  "runbooks/erasure",
+  "runbooks/members",
+  "runbooks/verification",
+];
 
 /** The commands in these guides. Commands in shell sessions are excluded, because the package tests run them. */
 const shown = GUIDES.flatMap((guide) => {
-  const page = textOfFile(`docs/guides/${guide}.md`).replace(
-    /<!-- shell session -->.*<!-- end of shell session -->/s,
-    "",
-  );
+  const page = textOfFile(`docs/${guide}.md`).replace(/<!-- shell session -->.*<!-- end of shell session -->/s, "");
   const blocks = page.match(/^```sh\n.*?^```$/gms) ?? [];
   return [...blocks.join("\n").matchAll(/^(concordat .*?)(?: +# .*)?$/gm)].map(([, line = ""]) => line);
 });
@@ -133,6 +138,12 @@ it("the commands in the operations guides work on a cluster of four nodes", asyn
   await a.editConfig((text) => text.replace("task_poll_interval = 1", "task_poll_interval = 2"));
   expect((await follow("concordat reload --dry-run")).stdout).toContain("replication.task_poll_interval: 1 → 2");
   await follow("concordat reload");
+
+  // The shared schema
+  await follow("concordat schema set product.price type=integer ordered");
+  await follow("concordat schema set tags merge=set");
+  expect((await follow("concordat schema")).stdout).toMatch(/tags.*set/);
+  await follow("concordat schema unset tags");
 
   // The following commands need members, which are nodes that joined with a token.
   const founder = await createNode();

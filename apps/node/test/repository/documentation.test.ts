@@ -47,6 +47,9 @@ it.each([
   "deployment.md#on-kubernetes",
   "errors/README.md#storage_failed",
   "errors/README.md#unreachable",
+  "guides/backup-and-recovery.md#roll-back-the-whole-cluster",
+  "guides/deployment.md#on-kubernetes",
+  "guides/monitoring.md#link-states",
   "monitoring.md#alerts",
   "operations.md#the-status",
 ])("docs/%s still exists, because released versions refer to it", (link) => {

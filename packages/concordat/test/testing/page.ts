@@ -18,10 +18,11 @@ export interface Program {
   readonly output: string | undefined;
 }
 
-/** The README, the tutorials and the guides, relative to `docs/`. */
+/** The pages whose examples are run, relative to `docs/`. */
 export const PAGES_WITH_EXAMPLES: readonly string[] = [
   "../README.md",
-  ...["getting-started", "guides"].flatMap((folder) =>
+  "reference/queries.md",
+  ...["getting-started", "guides", "runbooks", "sites"].flatMap((folder) =>
     readdirSync(new URL(`${folder}/`, DOCS)).map((name) => `${folder}/${name}`),
   ),
 ];
