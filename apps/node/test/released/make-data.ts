@@ -9,6 +9,7 @@ import { openReplica } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
 import { readPackages, writePackages } from "../surface/package-declarations.js";
 import { packFolder } from "./folder-archive.js";
+import { makeArchive } from "./make-archive.js";
 import { makeCluster } from "./make-cluster.js";
 import { concordat, runConcordat, startServer, stopServer } from "./make-commands.js";
 import type { MadeDatabase } from "./make-database.js";
@@ -75,6 +76,9 @@ archive("cluster");
 
 write("history.json", await makeHistory(folder("history-node")));
 archive("history-node");
+
+write("archive.json", await makeArchive(folder("archive-node")));
+archive("archive-node");
 
 const [killed, stopped, partner] = [folder("killed-node"), folder("stopped-node"), folder("partner")];
 for (const directory of [killed, partner]) mkdirSync(directory);
