@@ -1,8 +1,7 @@
-import { readFile, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { ArchiveMarker } from "@concordat/replica";
-import { codeOf } from "@concordat/system";
-import { writeWholeFile } from "@concordat/system/files";
+import { fileModeIn, ignoring, readText, writeText } from "./archive-files.js";
 
 /** Returns the marker of the archive in `location`, which is a file that contains the owner's name. */
 export const archiveMarker = (location: string, node: string | undefined): ArchiveMarker => {
@@ -21,19 +20,13 @@ export const archiveMarker = (location: string, node: string | undefined): Archi
   };
 };
 
-/** Returns the permissions for the archive's files. Everyone who may read the directory may read the files. */
-export const fileModeIn = async (directory: string): Promise<number> => (await stat(directory)).mode & 0o644;
-
-export const readText = (path: string): Promise<string | undefined> => readFile(path, "utf8").catch(unlessMissing);
-
-export const writeText = (path: string, text: string, mode: number): Promise<void> =>
-  writeWholeFile(path, { force: true, mode }, (append) => append(Buffer.from(text)));
-
 const expectDirectory = async (location: string): Promise<void> => {
-  const found = await stat(location).catch(unlessMissing);
-  if (!found?.isDirectory()) throw new Error(`The archive directory ${location} does not exist. Mount or create it.`);
-};
-
-const unlessMissing = (error: unknown): undefined => {
-  if (codeOf(error) !== "ENOENT") throw error;
+  if ((await stat(location).catch(ignoring("ENOENT")))?.isDirectory()) return;
+  // A URL has been resolved like a relative path, which has turned its scheme into a folder.
+  const [, scheme] = /[\\/]([a-z][a-z\d+.-]+):[\\/]/i.exec(location) ?? [];
+  throw new Error(
+    scheme === undefined
+      ? `The archive directory ${location} does not exist. Mount or create it.`
+      : `The archive must be a directory, but is a URL (${scheme}://…). Use a local or mounted directory, and copy its files to object storage with a tool such as rclone.`,
+  );
 };

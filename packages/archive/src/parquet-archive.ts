@@ -1,11 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { mkdir, readdir, readFile, rm } from "node:fs/promises";
+import { readdir, readFile, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type Archive, type ArchiveRow, pacing, ReplicaError, systemClock } from "@concordat/replica";
-import { syncDirectory } from "@concordat/storage/durable-files";
-import { codeOf } from "@concordat/system";
-import { leftoversIn, writeWholeFile } from "@concordat/system/files";
-import { archiveMarker, fileModeIn } from "./archive-marker.js";
+import { leftoversIn } from "@concordat/system/files";
+import { durableFolder, fileModeIn, writeArchiveFile } from "./archive-files.js";
+import { archiveMarker } from "./archive-marker.js";
 import { folderOfKind, writeView } from "./archive-views.js";
 import { encodeParquet, hasRows } from "./parquet-file.js";
 import { TableColumns } from "./table-columns.js";
@@ -74,7 +73,7 @@ const filesOf = (rows: readonly ArchiveRow[]): FileContent[] => {
 
 /** Writes a durable file that has been read back, and returns its path. */
 const writeFile = async (root: string, { kind, month, rows, types }: FileContent, mode: number): Promise<string> => {
-  const folder = await durableFolder(await durableFolder(root, folderOfKind(kind)), month);
+  const folder = await durableFolder(await durableFolder(root, await folderOfKind(root, kind)), month);
   for (const leftover of await leftoversIn(folder)) await rm(leftover, { force: true });
   const path = join(folder, nextFileName(await readdir(folder)));
   const columns = new TableColumns(types);
@@ -83,18 +82,9 @@ const writeFile = async (root: string, { kind, month, rows, types }: FileContent
     if (!(await hasRows(await readFile(unfinished), columns, rows, pause).catch(() => false)))
       throw new Error(`${path} could not be read back with the values that were written. Check the archive's disk.`);
   };
-  await writeWholeFile(path, { force: false, mode, check }, async (append) => {
+  await writeArchiveFile(path, { force: false, mode, check }, async (append) => {
     for await (const bytes of encodeParquet(columns, [rows], pause)) await append(bytes);
   });
-  return path;
-};
-
-const durableFolder = async (parent: string, name: string): Promise<string> => {
-  const path = join(parent, name);
-  await mkdir(path).catch((error: unknown) => {
-    if (codeOf(error) !== "EEXIST") throw error;
-  });
-  await syncDirectory(parent);
   return path;
 };
 

@@ -31,3 +31,12 @@ it.each([
   const found = await queryArchive(directory, 'select price from "../price list" order by _date');
   expect(found.map(({ price }) => price)).toEqual(prices);
 });
+
+it("kinds that differ only in case have separate views, which keep their names", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "archive-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  for (const [at, kind] of ["order", "Order", "order", "Order", "order"].entries())
+    await parquetArchive(directory)([{ ...rowOf(1 + at, 1, 10), kind }]);
+  const counts = 'select (select count(*) from "order") as lower, (select count(*) from "Order_2") as upper';
+  expect(await queryArchive(directory, counts)).toEqual([{ lower: 3n, upper: 2n }]);
+});

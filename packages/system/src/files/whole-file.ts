@@ -13,6 +13,16 @@ export interface WholeFileOptions {
   readonly mode?: number;
   /** Verifies the temporary file before it is renamed. If this throws, nothing is left behind. */
   readonly check?: (path: string) => Promise<unknown>;
+  /**
+   * Replaces the steps that some file systems do not support.
+   *
+   * @internal
+   */
+  readonly share?: {
+    /** Receives the error of a `chown` or `chmod`. The write continues unless this function throws. */
+    readonly onPermissionsError: (error: unknown) => void;
+    readonly syncDirectory: (directory: string) => Promise<void>;
+  };
 }
 
 /**
@@ -23,7 +33,7 @@ export interface WholeFileOptions {
  */
 export const writeWholeFile = async <T>(
   file: string,
-  { force, mode, check }: WholeFileOptions,
+  { force, mode, check, share }: WholeFileOptions,
   write: (append: (bytes: Uint8Array) => Promise<void>) => Promise<T>,
 ): Promise<T> => {
   const found = await stat(file).catch(() => undefined);
@@ -37,8 +47,8 @@ export const writeWholeFile = async <T>(
   });
   try {
     // Keep the owner, because root may be replacing a file that the node reads as another user.
-    if (found && process.getuid?.() === 0) await handle.chown(found.uid, found.gid);
-    if (mode !== undefined) await handle.chmod(mode);
+    if (found && process.getuid?.() === 0) await handle.chown(found.uid, found.gid).catch(share?.onPermissionsError);
+    if (mode !== undefined) await handle.chmod(mode).catch(share?.onPermissionsError);
     const result = await write(async (bytes) => {
       await handle.writeFile(bytes).catch((cause: unknown) => {
         throw cannotWrite(file, cause);
@@ -49,7 +59,7 @@ export const writeWholeFile = async <T>(
     await check?.(unfinished);
     if (force) await renameFile(unfinished, file);
     else await renameToNew(unfinished, file);
-    await syncDirectory(dirname(file));
+    await (share?.syncDirectory ?? syncDirectory)(dirname(file));
     return result;
   } catch (error) {
     await handle.close().catch(() => undefined);
