@@ -1,4 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
+import { starPrivateKeys } from "@concordat/config/internal";
 import { VERSION } from "@concordat/daemon/version";
 import { Command as Commander, Help } from "commander";
 import { COMMAND_GROUPS, HIDDEN_COMMANDS, type LoadCommand, type ProgramOptions } from "./command-list.js";
@@ -30,6 +31,7 @@ export const createProgram = async (options: ProgramOptions, word = ""): Promise
     })
     .configureOutput({
       writeOut: (text) => void writeOutput(text),
+      outputError: (text, write) => write(starPrivateKeys(text)),
       getOutHelpWidth: () => (isTerminal("stdout") && process.stdout.columns) || 80,
       // The help has no colours, so Commander does not need to strip them.
       getOutHasColors: () => true,

@@ -3,6 +3,7 @@ import { bech32 } from "@scure/base";
 import type { BackupConfig } from "./config.js";
 import { type DurationResult, parseDuration } from "./duration.js";
 import { type PathBase, readPath } from "./path-setting.js";
+import { hasPrivateKey } from "./private-keys.js";
 import type { TableReader } from "./table-reader.js";
 
 const KEEP_MAX = 1_000;
@@ -37,6 +38,20 @@ export const isAgeRecipient = (value: unknown): value is string => {
   return Boolean(decoded && bech32.fromWordsUnsafe(decoded.words));
 };
 
+/** Explains why `value` cannot be a recipient, and what to use instead. The result never contains the value. */
+export const describeRecipient = (value: unknown): { readonly problem: string; readonly instead: string } => {
+  const text = typeof value === "string" ? value : "";
+  if (/^(?:age1pq1|AGE-SECRET-KEY-PQ-)/.test(text))
+    return {
+      problem: "a post-quantum key, which Concordat cannot encrypt for",
+      instead: "a public key from `age-keygen` without -pq",
+    };
+  return {
+    problem: hasPrivateKey(text) ? "a private key, not an age public key" : "not a valid age public key",
+    instead: "the output of `age-keygen -y KEY-FILE`, which starts with age1",
+  };
+};
+
 const readRecipients = (table: TableReader): readonly string[] | undefined => {
   const list = table.any("recipients");
   if (list === undefined) return undefined;
@@ -46,8 +61,9 @@ const readRecipients = (table: TableReader): readonly string[] | undefined => {
     });
   const invalid = list.findIndex((one) => !isAgeRecipient(one));
   if (invalid === -1) return list;
-  return table.wrong(["recipients", invalid], "invalid_value", "this recipient is not a valid age public key", {
-    help: "copy the output of `age-keygen -y KEY-FILE`, which starts with age1",
+  const { problem, instead } = describeRecipient(list[invalid]);
+  return table.wrong(["recipients", invalid], "invalid_value", `this recipient is ${problem}`, {
+    help: `use ${instead}`,
   });
 };
 

@@ -31,7 +31,7 @@ export const parseDuration = (text: string): DurationResult => {
   const [, digits, unit] = /^(\d{1,15}(?:\.\d{1,6})?) ?([a-z]+)$/.exec(text) ?? [];
   const factor = unit === undefined || !Object.hasOwn(unitMs, unit) ? undefined : unitMs[unit];
   if (digits === undefined || factor === undefined) {
-    return { ok: false, reason: "expected a number and a unit (ms, s, m, h, d or w)" };
+    return { ok: false, reason: "expected a number and a unit (ms, s, m for minutes, h, d or w)" };
   }
   const ms = Math.round(Number(digits) * factor);
   if (ms < 1) return { ok: false, reason: "the minimum is 1ms" };

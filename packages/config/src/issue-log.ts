@@ -1,4 +1,5 @@
 import { type ConfigIssue, type ConfigIssueCode, issueTextMax } from "./config-issue.js";
+import { starPrivateKeys } from "./private-keys.js";
 import { starPasswords, starSecrets } from "./quote.js";
 import type { Span } from "./toml-outline.js";
 import type { SettingPath, TomlPlaces } from "./toml-places.js";
@@ -34,6 +35,8 @@ export const createIssueLog = (file: string, text: string, places: TomlPlaces): 
   const inFile: { readonly start: number; readonly issue: ConfigIssue }[] = [];
   const inEnvironment: ConfigIssue[] = [];
   const lineStarts = startsOfLines(text);
+  // A line from the middle of a PEM block cannot be recognized on its own.
+  const redacted = starPrivateKeys(text);
 
   const spanOf = (place: Place & { readonly kind: "key" | "value" | "span" }): Span => {
     if (place.kind === "span") return place.span;
@@ -49,8 +52,12 @@ export const createIssueLog = (file: string, text: string, places: TomlPlaces): 
       }
       const span = spanOf(place);
       const line = lineAt(lineStarts, span.start);
-      const source = { file, text, line, lineStart: lineStarts[line - 1] ?? 0 };
-      inFile.push({ start: span.start, issue: toIssue(source, span, code, message, remedy) });
+      const source = { file, text: redacted, line, lineStart: lineStarts[line - 1] ?? 0 };
+      const isInKey = redacted[span.start] !== text[span.start];
+      const issue = isInKey
+        ? toIssue(source, span, code, "this is part of a private key", { help: "remove the key from this file" })
+        : toIssue(source, span, code, message, remedy);
+      inFile.push({ start: span.start, issue });
     },
     lineOf: (path) => lineAt(lineStarts, places.nearest(path).key.start),
     issues: () => [...inFile.sort((a, b) => a.start - b.start).map(({ issue }) => issue), ...inEnvironment],

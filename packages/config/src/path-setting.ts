@@ -1,4 +1,5 @@
 import { join, resolve } from "node:path";
+import { hasPrivateKey } from "./private-keys.js";
 import type { TableReader } from "./table-reader.js";
 
 /** Relative paths are resolved against `directory`, and paths that begin with `~` against `home`. */
@@ -11,6 +12,11 @@ export const readPath = (table: TableReader, key: string, base: PathBase): strin
   const path = table.string(key);
   if (path === undefined) return undefined;
   if (path === "" || path.includes("\0")) return table.wrong(key, "invalid_value", `${key} is not a valid path`);
+  // Paths appear in the status and in reports to other nodes.
+  if (hasPrivateKey(path))
+    return table.wrong(key, "invalid_value", `${key} must be a path, but contains a private key`, {
+      help: "keep the key in a file of its own",
+    });
   if (/[\b\t\n\f\r]/.test(path))
     return table.wrong(
       key,

@@ -1,3 +1,5 @@
+import { starPrivateKeys } from "./private-keys.js";
+
 const quotedMax = 60;
 
 /** Quotes a string for an error message. The result is a single line, truncated with "…", with secrets redacted. */
@@ -21,6 +23,6 @@ export const starPasswords = (text: string): string =>
     /(?<=\/\/)[^\s/"']*:.*(?=@)/g,
     /(?<=\bpassword\s*=\s*)(?:\\?'(?:[^'\\]|\\.)*'?|[^\s&"']+)/g,
     /(?<=PRIVATE KEY-----).*?(?=-----END|$)/g,
-  ].reduce(starred, text);
+  ].reduce(starred, starPrivateKeys(text));
 
 const starred = (text: string, secret: RegExp): string => text.replace(secret, (found) => "*".repeat(found.length));

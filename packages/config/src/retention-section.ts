@@ -21,7 +21,7 @@ const readRule = (kind: string, table: TableReader, base: PathBase): RetentionCo
     table.wrongKey(key, "unknown_key", `unknown key ${quote(key)}`, { help });
   }
   table.require("by", 'name the date that gives an entry\'s age, as in by = "placedAt"');
-  const help = 'write a duration such as keep = "400d"';
+  const help = 'write a duration such as keep = "400d", and give months and years in days';
   return {
     kind,
     by: table.string("by") ?? "",

@@ -130,3 +130,42 @@ it("a replacement node inherits the recipients together with the backup schedule
   await successor.run("join", await token(b), "--origin", a.origin);
   expect(await successor.config()).toContain(line);
 });
+
+it("a backup uses the recipients of the last reload, and fails if the file makes them uncertain", async () => {
+  const { at, key, node, otherKey } = await startNode();
+  const original = await node.config();
+  const edit = (lines: string) => node.editConfig(() => `${original}\n[backup]\n${lines}\n`);
+  const expectNoBackup = async (): Promise<void> => {
+    for (const target of [at("uncertain"), "-"])
+      expect(await node.run("backup", target)).toMatchObject({
+        stdout: "",
+        stderr: expect.stringContaining("No backup"),
+      });
+    expect(await readdir(node.directory)).not.toContain("uncertain");
+  };
+  await edit("kep = 3");
+  expect(await node.json("backup", at("plain"))).not.toHaveProperty("recipients");
+  await edit(`recipents = ["${key.recipient}"]`);
+  await expectNoBackup();
+  for (const { recipient } of [key, otherKey]) {
+    await edit(`recipients = ["${recipient}"]`);
+    await node.reload();
+    await edit(`recipients = ["${recipient}"]\nkep = 3`);
+    expect(await node.json("backup", at(recipient))).toMatchObject({ recipients: [recipient] });
+  }
+  for (const lines of [`recipients = ["${key.recipient}"]\nkep = 3`, ""]) {
+    await edit(lines);
+    await expectNoBackup();
+  }
+});
+
+it("a key file may be in UTF-16, and no error repeats a private key that was typed instead", async () => {
+  const { at, key, node } = await startNode();
+  await node.json("backup", at("whole"), "--recipient", key.recipient);
+  const text = await readFile(key.file, "utf8");
+  const [secret = ""] = /AGE-SECRET-KEY-\w+/.exec(text) ?? [];
+  for (const args of [["restore", at("whole"), "--key-file", secret], ["backup", "-", `--key=${secret}`], [secret]])
+    expect(JSON.stringify(await node.run(...args))).not.toContain(secret.slice(20, 40));
+  await writeFile(key.file, `\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le");
+  await node.json("restore", at("whole"), "--key-file", key.file);
+});

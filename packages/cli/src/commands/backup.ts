@@ -1,13 +1,12 @@
 import { dirname, resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
-import { isAgeRecipient } from "@concordat/config";
 import { writeEncrypted, writeEncryptedFile, writeWholeFile } from "@concordat/daemon/files";
 import type { BackupOptions, BackupSummary } from "@concordat/replica";
 import { CommandError, formatBytes, formatEntries } from "@concordat/system";
 import { interruptible } from "../terminal/interruptible.js";
 import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";
-import { usageError } from "../terminal/usage-error.js";
+import { backupRecipients } from "./backup-recipients.js";
 import { type CommandContext, defineCommand, withDaemonOr, withStoppedReplica } from "./command-context.js";
 
 const KEEP_PRIVATE = "This backup contains the private key of this node. Keep it as private as the key file.";
@@ -33,7 +32,7 @@ export const addBackup = (program: Command): void => {
     command,
     example,
     async (context, { encrypt, force = false, recipient, withIdentity = false }, file) => {
-      const recipients = await recipientsOf(context, recipient, encrypt);
+      const recipients = await backupRecipients(context, recipient, encrypt);
       const summary = await interruptible((signal) => {
         const write = (append: Append) => backUp(context, append, withIdentity, signal);
         const print: Append = (bytes) => context.terminal.write(bytes);
@@ -58,22 +57,6 @@ export const addBackup = (program: Command): void => {
         ],
       };
     },
-  );
-};
-
-const recipientsOf = async (
-  { loadConfig }: CommandContext,
-  given: readonly string[] | undefined,
-  encrypt: boolean,
-): Promise<readonly string[] | undefined> => {
-  if (given === undefined) return encrypt ? (await loadConfig()).backup?.recipients : undefined;
-  if (!encrypt) throw usageError("--recipient and --no-encrypt cannot be combined.", "Omit one of them.");
-  const invalid = given.findIndex((key) => !isAgeRecipient(key));
-  if (invalid === -1) return given;
-  // The value is not printed, because it may be a private key.
-  throw usageError(
-    `Recipient ${invalid + 1} is not a valid age public key.`,
-    "Pass the output of `age-keygen -y KEY-FILE`, which starts with age1.",
   );
 };
 

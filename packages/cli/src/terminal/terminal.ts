@@ -1,3 +1,4 @@
+import { starPrivateKeys } from "@concordat/config/internal";
 import { allowsColour } from "@concordat/system";
 import { namingFile } from "./own-commands.js";
 import { shownOnTerminal } from "./printable.js";
@@ -62,7 +63,7 @@ export const createTerminal = (json: boolean, file?: string): Terminal => {
     print: (line) => writeOutput(`${isShown ? shownOnTerminal(line) : line}\n`),
     write: writeOutput,
     say: (line) => {
-      const named = json ? line : namingFile(line, file);
+      const named = starPrivateKeys(json ? line : namingFile(line, file));
       process.stderr.write(`${isTerminal("stderr") ? shownOnTerminal(named) : named}\n`);
     },
     draw: (text) => void process.stderr.write(text),

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { shownEncoding } from "@concordat/config";
 import { CommandError, EXIT_CODE, systemReason } from "@concordat/system";
 import { writeWholeFile } from "@concordat/system/files";
 
@@ -73,10 +74,12 @@ export const writeEncryptedFile = <T>(
  * @internal
  */
 export const decryptionWith = async (keyFile: string): Promise<(encrypted: Bytes) => Bytes> => {
-  const text = await readFile(keyFile, "utf8").catch((cause: unknown) => {
+  const bytes = await readFile(keyFile).catch((cause: unknown) => {
     throw new CommandError(`Cannot read ${keyFile}: ${systemReason(cause)}.`, { ...BAD_KEY_FILE, cause });
   });
-  const keys = text
+  // Windows PowerShell writes redirected output in UTF-16.
+  const keys = new TextDecoder(shownEncoding(bytes))
+    .decode(bytes)
     .split("\n")
     .map((line) => line.trim())
     .filter((line) => line !== "" && !line.startsWith("#"));

@@ -13,10 +13,17 @@ import { systemAbilities, systemShell } from "@concordat/storage/operating-syste
 import { CommandError, codeOf, EXIT_CODE, systemReason } from "@concordat/system";
 
 /** Reads and parses a configuration file. Throws a `CommandError` if the file cannot be read. */
-export const readConfigFile = async (file: string): Promise<ParseConfigResult> => {
-  const bytes = await readFile(file).catch((cause: unknown) => {
+export const readConfigFile = async (file: string): Promise<ParseConfigResult> =>
+  parseConfigFile(file, await readConfigBytes(file));
+
+/** Reads a configuration file without parsing it. Throws a `CommandError` if the file cannot be read. */
+export const readConfigBytes = (file: string): Promise<Uint8Array> =>
+  readFile(file).catch((cause: unknown) => {
     throw unreadable(file, cause);
   });
+
+/** Parses `bytes` as the content of the configuration file at `file`. */
+export const parseConfigFile = (file: string, bytes: Uint8Array): ParseConfigResult => {
   const directory = dirname(resolve(file));
   return parseConfig(bytes, { file, directory, environment: process.env, ...machineOptions(directory) });
 };

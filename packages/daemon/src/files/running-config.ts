@@ -1,40 +1,66 @@
 import { readFile, rm } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { type Config, parseConfig } from "@concordat/config";
+import type { Config } from "@concordat/config";
 import { writeWholeFile } from "@concordat/system/files";
 import { isDaemonListening } from "@concordat/system/sockets";
-import { machineOptions } from "./config-file.js";
+import { configAfterReload } from "./config-after-reload.js";
+import { parseConfigFile } from "./config-file.js";
+
+/** The copies of a running node's configuration file. Neither method rejects. */
+export interface RunningConfig {
+  /** Stores the content that a reload has applied. */
+  reloaded(bytes: Uint8Array): Promise<void>;
+  remove(): Promise<void>;
+}
 
 /**
- * Keeps a copy of the configuration file while the node is running, so that commands can find the node even after the
- * file is edited. If no location is writable, commands rely on the original file.
- *
- * @returns a function that removes the copy
+ * Keeps copies of the configuration file while the node is running, so that commands can find the node even after the
+ * file is edited. The copy from the start has the settings that need a restart, and the copy from the last reload has
+ * the others. If no location is writable, commands rely on the original file.
  */
-export const keepRunningConfig = async (file: string, dbPath: string): Promise<() => Promise<void>> => {
-  const text = await readFile(file).catch(() => undefined);
-  for (const path of text === undefined ? [] : [besideFile(file), inDatabase(file, dbPath)]) {
-    const isWritten = await writeWholeFile(path, { force: true }, (append) => append(text as Uint8Array)).then(
-      () => true,
-      () => false,
-    );
-    if (isWritten) return () => rm(path, { force: true }).catch(() => undefined);
+export const keepRunningConfig = async (
+  file: string,
+  dbPath: string,
+  started: Uint8Array,
+): Promise<RunningConfig | undefined> => {
+  for (const path of [besideFile(file), inDatabase(file, dbPath)]) {
+    const remove = async (): Promise<void> => {
+      for (const copy of [path, reloadedCopy(path)]) await rm(copy, { force: true }).catch(() => undefined);
+    };
+    await remove();
+    if (!(await writeCopy(path, started))) continue;
+    const reloaded = async (bytes: Uint8Array): Promise<void> => {
+      // Commands must not fall back on settings that the reload has replaced.
+      if (!(await writeCopy(reloadedCopy(path), bytes))) await remove();
+    };
+    return { reloaded, remove };
   }
-  return async () => undefined;
+  return undefined;
 };
 
 /** Returns the configuration of the node that was started with `file`, or `undefined` if that node is not running. */
 export const readRunningConfig = async (file: string): Promise<Config | undefined> => {
-  for (const path of [besideFile(file), inDatabase(file, await databaseNamedIn(file))]) {
+  const readCopy = async (path: string) => {
     const bytes = await readFile(path).catch(() => undefined);
-    if (bytes === undefined) continue;
-    const directory = dirname(resolve(file));
-    const read = parseConfig(bytes, { file, directory, environment: process.env, ...machineOptions(directory) });
-    // Check the socket, because a node that was killed leaves its copy of the configuration file behind.
-    if (read.ok && (await isDaemonListening(read.config.adminBindPath).catch(() => false))) return read.config;
+    return bytes && parseConfigFile(file, bytes);
+  };
+  for (const path of [besideFile(file), inDatabase(file, await databaseNamedIn(file))]) {
+    const started = await readCopy(path);
+    // Check the socket, because a node that was killed leaves its copies behind.
+    if (!started?.ok || !(await isDaemonListening(started.config.adminBindPath).catch(() => false))) continue;
+    const reloaded = (await readCopy(reloadedCopy(path))) ?? started;
+    if (reloaded.ok) return configAfterReload(started.config, reloaded.config);
   }
   return undefined;
 };
+
+const writeCopy = (path: string, bytes: Uint8Array): Promise<boolean> =>
+  writeWholeFile(path, { force: true }, (append) => append(bytes)).then(
+    () => true,
+    () => false,
+  );
+
+const reloadedCopy = (path: string): string => `${path}.reloaded`;
 
 const besideFile = (file: string): string => join(dirname(resolve(file)), `.${basename(file)}.running`);
 

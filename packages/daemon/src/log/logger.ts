@@ -1,5 +1,6 @@
 import { writeSync } from "node:fs";
 import { RecentWarnings } from "@concordat/cluster/node";
+import { starPrivateKeys } from "@concordat/config/internal";
 import { allowsColour } from "@concordat/system";
 import { type DestinationStream, type Logger, type LoggerOptions, levels, pino } from "pino";
 import { humanLogStream } from "./human-log.js";
@@ -17,6 +18,7 @@ export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal";
 export const createLogger = (level: LogLevel, destination?: DestinationStream): Logger => {
   const warnings = new RecentWarnings();
   const logger = loggerWith(level, destination, {
+    streamWrite: starPrivateKeys,
     logMethod(args, write, severity) {
       const [fields, message]: readonly unknown[] = args;
       const { event }: { readonly event?: unknown } = Object(fields);

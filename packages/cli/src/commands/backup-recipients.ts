@@ -1,0 +1,58 @@
+import { readFile } from "node:fs/promises";
+import { isDeepStrictEqual } from "node:util";
+import { isAgeRecipient, strictText } from "@concordat/config";
+import { describeRecipient } from "@concordat/config/internal";
+import type { BackupsAnswer } from "@concordat/daemon";
+import { readConfigFile, readRunningConfig } from "@concordat/daemon/files";
+import { CommandError, EXIT_CODE } from "@concordat/system";
+import { usageError } from "../terminal/usage-error.js";
+import type { CommandContext } from "./command-context.js";
+
+type Recipients = readonly string[] | undefined;
+
+/** Returns the keys to encrypt a backup for, or `undefined` for a plain backup. Throws if the keys are uncertain. */
+export const backupRecipients = async (
+  context: CommandContext,
+  given: Recipients,
+  encrypt: boolean,
+): Promise<Recipients> => {
+  if (given === undefined) return encrypt ? configuredRecipients(context) : undefined;
+  if (!encrypt) throw usageError("--recipient and --no-encrypt cannot be combined.", "Omit one of them.");
+  const invalid = given.findIndex((key) => !isAgeRecipient(key));
+  if (invalid === -1) return given;
+  const { problem, instead } = describeRecipient(given[invalid]);
+  throw usageError(`Recipient ${invalid + 1} is ${problem}.`, `Use ${instead}.`);
+};
+
+const configuredRecipients = async (context: CommandContext): Promise<Recipients> => {
+  const { file, loadConfig } = context;
+  const recipients = (await loadConfig()).backup?.recipients;
+  const isValid = (await readConfigFile(file).catch(() => undefined))?.ok;
+  if (!isValid && !(await mentionsExactly(file, recipients).catch(() => nodeAgrees(context, recipients))))
+    throw uncertain(`${file} cannot be used, and may have other recipients than the running node`);
+  if (recipients === undefined && (await readRunningConfig(file))?.backup?.recipients)
+    throw uncertain(`the running node has recipients, but ${file} has none`);
+  return recipients;
+};
+
+/** Searches the text of a file that cannot be parsed, because the faulty edit may be one that changes the recipients. */
+const mentionsExactly = async (file: string, recipients: Recipients): Promise<boolean> => {
+  const text = strictText(await readFile(file)).replace(/(^|\s)#.*/g, "");
+  const keys = new Set(text.match(/\b(?:age1|AGE-SECRET-KEY-)[\w-]{20,}/gi));
+  return isDeepStrictEqual(keys, new Set(recipients)) && (keys.size > 0 || !/\brecipients\s*=\s*["'[]/.test(text));
+};
+
+/** Asks the node whether it encrypts, because version 0.7 does not update its copy of the file after a reload. */
+const nodeAgrees = async ({ withDaemon }: CommandContext, recipients: Recipients): Promise<boolean> => {
+  const { isEncrypted } = await withDaemon((daemon) =>
+    daemon.json<BackupsAnswer>({ method: "GET", path: "/v1/admin/backups" }),
+  );
+  return recipients !== undefined || !isEncrypted;
+};
+
+const uncertain = (reason: string): CommandError =>
+  new CommandError(`No backup was written, because ${reason}.`, {
+    exitCode: EXIT_CODE.badConfiguration,
+    code: "bad_configuration",
+    remedy: "Check the file and run `concordat reload`, or pass --recipient or --no-encrypt.",
+  });

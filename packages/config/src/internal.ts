@@ -1,0 +1,2 @@
+export { describeRecipient } from "./backup-section.js";
+export { starPrivateKeys } from "./private-keys.js";
