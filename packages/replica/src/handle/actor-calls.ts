@@ -1,5 +1,5 @@
 import { expectOnlyOptions } from "../api/arguments.js";
-import type { EntryKinds } from "../api/entry-kinds.js";
+import type { EntryKind, EntryKinds } from "../api/entry-kinds.js";
 import type { Replica } from "../api/replica.js";
 import type { Transaction, TransactOptions } from "../api/transaction.js";
 import { resolveConflict } from "../conflict/resolve-conflict.js";
@@ -40,34 +40,44 @@ export const actorCalls = (services: ActorServices, actor: string): ActorCalls =
     expectOnlyOptions(options, { by: true });
     return actorWith(actor, options.by);
   };
-  const write = async <T>(work: (transaction: ApplicationTransaction & Transaction) => Promise<T>): Promise<T> =>
-    (await writable().transact(work, asActor)).result;
+  /** Runs `start` once the unique constraints of `kind`, or of all kinds, can be checked. */
+  const whenIndexed = <T>(kind: string | undefined, start: () => Promise<T>): Promise<T> =>
+    (services.closing.aborted ? undefined : services.schema.uniqueBuild.delayOf(kind))?.then(start) ?? start();
+  const write = async <T>(
+    work: (transaction: ApplicationTransaction & Transaction) => Promise<T>,
+    kind?: string,
+  ): Promise<T> => (await whenIndexed(kind, () => writable().transact(work, asActor))).result;
+  const callsOf = (kind: EntryKind): KindCalls => new KindCalls(kind, queries, (work) => write(work, kind.name));
 
   let kinds: [EntryKinds | undefined, Readonly<Record<string, KindCalls>>] = [undefined, {}];
 
   return {
     kinds: () => {
       const { entryKinds } = services.schema;
-      if (kinds[0] !== entryKinds)
-        kinds = [entryKinds, mapValues(entryKinds?.byName ?? [], (kind) => new KindCalls(kind, queries, write))];
+      if (kinds[0] !== entryKinds) kinds = [entryKinds, mapValues(entryKinds?.byName ?? [], callsOf)];
       return kinds[1];
     },
     writes: {
-      create: (attributes, options) => write((transaction) => transaction.create(attributes, options)),
+      create: (attributes, options) =>
+        write(
+          (transaction) => transaction.create(attributes, options),
+          typeof attributes?.kind === "string" ? attributes.kind : undefined,
+        ),
       modify: (uuid, changes, options) => write((transaction) => transaction.modify(uuid, changes, options)),
       delete: (uuid, options) => write((transaction) => transaction.delete(uuid, options)),
-      transact: async (work, options) => writable().transact(work, { actor: actorOf(options) }),
+      transact: async (work, options) =>
+        whenIndexed(undefined, () => writable().transact(work, { actor: actorOf(options) })),
       resolveConflict: async (id, resolution, options) =>
-        writable().transact((transaction) => resolveConflict(transaction, id, resolution), {
-          actor: actorOf(options),
-          readsStore: true,
-        }),
+        whenIndexed(undefined, () =>
+          writable().transact((transaction) => resolveConflict(transaction, id, resolution), {
+            actor: actorOf(options),
+            readsStore: true,
+          }),
+        ),
       revert: async (filter, options = {}) => {
         const read = queries.current.bind(queries);
-        return revert(
-          { writing: writer.context, writable, read, actor: actorWith(actor, options?.by) },
-          filter,
-          options,
+        return whenIndexed(undefined, () =>
+          revert({ writing: writer.context, writable, read, actor: actorWith(actor, options?.by) }, filter, options),
         );
       },
     },

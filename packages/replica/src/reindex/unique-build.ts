@@ -1,0 +1,77 @@
+import { isColumnOf } from "../api/column.js";
+import type { EntryKinds } from "../api/entry-kinds.js";
+import { ReplicaError } from "../api/replica-error.js";
+import type { ReplicaContext } from "../database/replica-context.js";
+
+interface BuildContext extends Pick<ReplicaContext, "database" | "log"> {
+  readonly entryKinds: EntryKinds | undefined;
+}
+
+interface Waiting {
+  readonly kinds: readonly string[];
+  readonly writes: { readonly resolve: () => void; readonly reject: (error: ReplicaError) => void }[];
+}
+
+/**
+ * Delays the writes that could violate one of the application's unique constraints while its index is incomplete. The
+ * writes must wait before they take the write lock, because the build needs that lock too.
+ */
+export class UniqueBuild {
+  #waiting: Waiting | undefined;
+
+  /** @param problem returns the reason why the build has failed, until a retry succeeds. */
+  constructor(
+    private readonly context: BuildContext,
+    private readonly problem: () => string | undefined,
+  ) {}
+
+  /**
+   * Returns a promise that a write must await, or `undefined` if it can start now. The promise rejects with
+   * `not_indexed` if the build fails.
+   *
+   * @param kind is `undefined` for a write that may change any kind.
+   */
+  delayOf(kind: string | undefined): Promise<void> | undefined {
+    const { constraints, rows } = this.context.database().index;
+    if (this.#waiting === undefined && constraints.former === undefined && rows === "whole") return undefined;
+    const kinds = this.#waiting?.kinds ?? this.#incompleteKinds();
+    if (kind === undefined ? kinds.length === 0 : !kinds.includes(kind)) return undefined;
+    const problem = this.problem();
+    if (problem !== undefined) return Promise.reject(buildFailed(kinds, problem));
+    if (this.#waiting === undefined) {
+      this.#waiting = { kinds, writes: [] };
+      const message = `Transactions and writes to ${kinds.join(", ")} wait until a new unique index is complete.`;
+      this.context.log.info("unique_index_awaited", message, { kinds });
+    }
+    const { writes } = this.#waiting;
+    return new Promise((resolve, reject) => writes.push({ resolve, reject }));
+  }
+
+  /** Resumes the waiting writes in their order, or rejects them if the build has failed with `problem`. */
+  release(problem?: string): void {
+    const { kinds = [], writes = [] } = this.#waiting ?? {};
+    this.#waiting = undefined;
+    for (const { resolve, reject } of writes)
+      if (problem === undefined) resolve();
+      else reject(buildFailed(kinds, problem));
+  }
+
+  #incompleteKinds(): string[] {
+    const { constraints, rows } = this.context.database().index;
+    const { entryKinds, former } = constraints;
+    // Kinds from the shared schema are built online, because one operator's change must not stop every node's writes.
+    if (entryKinds === undefined || entryKinds !== this.context.entryKinds) return [];
+    const lacksAll = rows !== "whole" && this.problem() !== undefined;
+    const isIncomplete = (column: string): boolean =>
+      isColumnOf("unique", column) && (lacksAll || former?.changed.has(column) === true);
+    return [...entryKinds.byName.values()]
+      .filter(({ attributes }) => [...attributes.values()].some(({ columns }) => columns.some(isIncomplete)))
+      .map(({ name }) => name);
+  }
+}
+
+const buildFailed = (kinds: readonly string[], problem: string): ReplicaError =>
+  new ReplicaError(
+    "not_indexed",
+    `Nothing was written, because the unique index of ${kinds.join(", ")} could not be built. Correct the cause, or open the replica without the constraint. Cause: ${problem}`,
+  );
