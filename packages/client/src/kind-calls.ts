@@ -6,6 +6,7 @@ import {
   type TotalsOptions,
   type WatchEntries,
 } from "@concordat/replica/portable";
+import { ClientError } from "./api/client-error.js";
 import type { DraftKind } from "./write/draft.js";
 import type { LocalWriter } from "./write/local-writer.js";
 
@@ -28,8 +29,8 @@ export class ClientKindCalls extends KindReader<MemorySource> {
   readonly create = this.#alone("create");
   readonly modify = this.#alone("modify");
   readonly delete = this.#alone("delete");
-  readonly modifyAll = this.#alone("modifyAll");
-  readonly deleteAll = this.#alone("deleteAll");
+  readonly modifyAll = unbatched(this.#alone("modifyAll"));
+  readonly deleteAll = unbatched(this.#alone("deleteAll"));
 
   live(options?: KindQueryOptions, signal?: AbortSignal): ReturnType<MemorySource["live"]> {
     return this.source.live(options, this.kind, this.context.watch, [signal, this.context.closing]);
@@ -47,3 +48,14 @@ export class ClientKindCalls extends KindReader<MemorySource> {
     return call as DraftKind[Name];
   }
 }
+
+/** Adds an explanation to the error of a bulk write that is too large, because the library's `batchSize` has no effect. */
+const unbatched =
+  <Given extends unknown[]>(write: (...given: Given) => Promise<number>) =>
+  (...given: Given): Promise<number> =>
+    write(...given).catch((error: unknown) => {
+      if (!(error instanceof ClientError && error.code === "transaction_too_large")) throw error;
+      const advice =
+        "The client does not batch, and ignores batchSize. Narrow the condition, or make the call on the server.";
+      throw new ClientError(error.code, `${error.message} ${advice}`);
+    });

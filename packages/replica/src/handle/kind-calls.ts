@@ -1,4 +1,5 @@
 import type { Uuid } from "@concordat/crdt";
+import { expectMembers } from "../api/arguments.js";
 import type { AttributeChanges, Entry } from "../api/entry.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import type {
@@ -16,8 +17,8 @@ import type { KindQueryOptions } from "../query/parsed-query.js";
 import type { Queries } from "../query/queries.js";
 import type { TotalsOptions, TotalsRow } from "../query/totals-query.js";
 import { batchSizeOf } from "../transaction/batch-size.js";
+import { writeInBatches } from "../transaction/batched-write.js";
 import type { ApplicationTransaction, EntryKindWriter } from "../transaction/kind-writer.js";
-import { type MatchBatch, nextMatchBatch } from "../transaction/match-batch.js";
 
 /** Implements `replica.kinds.NAME`. Each write runs in its own transaction. */
 export class KindCalls extends KindReader<Queries> {
@@ -73,26 +74,19 @@ export class KindCalls extends KindReader<Queries> {
     return this.source.liveTotals(options, signal, this.kind);
   }
 
-  /**
-   * Writes the matching entries in transactions of at most `limit` entries. Each transaction selects its own entries, so
-   * an entry that no longer matches is never written.
-   */
-  async #inBatches(
+  #inBatches(
     where: Where,
-    limit: number,
+    batchSize: number,
     writeEntry: (writer: EntryKindWriter, uuid: Uuid) => Promise<void>,
   ): Promise<number> {
-    let count = 0;
-    let previous: MatchBatch | undefined;
-    do {
-      previous = await this.write(async (transaction) => {
-        const batch = await nextMatchBatch(transaction, this.kind, { where, limit }, previous);
-        for (const uuid of batch.uuids) await writeEntry(transaction.kinds[this.kind.name] as EntryKindWriter, uuid);
-        return batch;
-      });
-      count += previous.uuids.length;
-    } while (previous.reached);
-    return count;
+    expectMembers(where, "conditions");
+    return writeInBatches({
+      queries: this.source,
+      query: this.source.parsed({ where }, this.kind),
+      batchSize,
+      transact: this.write,
+      writeEntry: ({ kinds }, uuid) => writeEntry(kinds[this.kind.name] as EntryKindWriter, uuid),
+    });
   }
 
   /** Wraps a method of `EntryKindWriter` so that it runs in its own transaction. */

@@ -28,7 +28,8 @@ export const queryStaged = async (
 ): Promise<MatchPage> => {
   const isReplaced = (uuid: Uuid): boolean => written.has(uuid) || written.earlier.has(uuid);
   const { matches, reached } =
-    (await onlyMatch(database, query)) ?? (await reading(database, (context) => runQuery(context, query), isReplaced));
+    (await onlyMatch(database, query)) ??
+    (await readingUnmasked(database, (context) => runQuery(context, query), isReplaced));
   const stored = { matches: matches.filter(({ entry }) => !isReplaced(entry.uuid)), reached };
   const staged = matchesIn(liveViews(database, written.soughtBy(query), query), query);
   return mergePages(stored, { matches: staged, reached: undefined }, query);
@@ -43,7 +44,7 @@ export const scanStaged = async (
   sink: MatchSink,
 ): Promise<void> => {
   const isReplaced = (uuid: Uuid): boolean => written.has(uuid) || written.earlier.has(uuid);
-  await reading(database, (context) => scanMatches(context, query, names, sink), isReplaced);
+  await readingUnmasked(database, (context) => scanMatches(context, query, names, sink), isReplaced);
   for (const { entry } of matchesIn(liveViews(database, written.soughtBy(query), query), query))
     sink.add(entry.attributes, uuidToBytes(entry.uuid));
 };
@@ -53,7 +54,7 @@ export const scanStaged = async (
  * hidden.
  */
 export const countStaged = (database: Database, written: WrittenEntries, query: ParsedQuery): Promise<number> =>
-  reading(database, async (context) => {
+  readingUnmasked(database, async (context) => {
     const all = written.all();
     const stored = await context.snapshot.getMany([...all.keys()].map(entryKey));
     const before = matchesIn(await context.viewsOf(stored, query.of), query);
@@ -62,7 +63,7 @@ export const countStaged = (database: Database, written: WrittenEntries, query: 
   });
 
 /** Runs `read` on the stored entries, without hiding any values. */
-const reading = <T>(
+export const readingUnmasked = <T>(
   database: Database,
   read: (context: QueryContext) => Promise<T>,
   isReplaced?: QueryContext["isReplaced"],

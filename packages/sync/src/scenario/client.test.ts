@@ -123,6 +123,15 @@ describe("writes", () => {
     expect([(await attributesOf(node.db, id))?.title, db.status().rejected]).toEqual(["abc", []]);
   });
 
+  test("a bulk write with batchSize works if it fits into one transaction, and is explained otherwise", async () => {
+    const { task } = await withTask();
+    // @ts-expect-error: a client has no batches.
+    const rename = (title: string) => task.modifyAll({}, { title }, { batchSize: 1 });
+    expect(await rename("short")).toBe(1);
+    const explained = { code: "transaction_too_large", message: expect.stringContaining("batchSize") };
+    await expect(rename("y".repeat(600_000))).rejects.toMatchObject(explained);
+  });
+
   test("an invalid write fails immediately, and is not queued", async () => {
     const { id, db, task } = await withTask();
     const mistakes = [
