@@ -81,6 +81,9 @@ importers:
       hyparquet-writer:
         specifier: 0.17.0
         version: 0.17.0
+      jose:
+        specifier: 6.3.1
+        version: 6.3.1
       lucide-preact:
         specifier: 1.74.0
         version: 1.74.0(preact@11.2.0)
@@ -701,6 +704,9 @@ importers:
       '@concordat/storage-postgres':
         specifier: workspace:^
         version: link:../storage-postgres
+      '@concordat/sync':
+        specifier: workspace:^
+        version: link:../sync
       '@concordat/system':
         specifier: workspace:^
         version: link:../system
@@ -926,12 +932,21 @@ importers:
       '@concordat/client':
         specifier: workspace:^
         version: link:../client
+      '@concordat/config':
+        specifier: workspace:^
+        version: link:../config
       '@concordat/json':
         specifier: workspace:^
         version: link:../json
       '@concordat/replica':
         specifier: workspace:^
         version: link:../replica
+      '@concordat/system':
+        specifier: workspace:^
+        version: link:../system
+      jose:
+        specifier: 6.3.1
+        version: 6.3.1
       valibot:
         specifier: 1.5.0
         version: 1.5.0(typescript@7.0.2)
@@ -3288,6 +3303,9 @@ packages:
 
   isomorphic.js@0.2.5:
     resolution: {integrity: sha512-PIeMbHqMt4DnUP3MA/Flc0HElYjMXArsw1qwJZcm9sqR8mq3l8NYizFMty0pWwE/tzIGH3EKK5+jes5mAr85yw==}
+
+  jose@6.3.1:
+    resolution: {integrity: sha512-mk93iX+xGxYGLrE4ClUZQ7ejfBIr6BO8ZZJ0/sFHlMAA1lJJRkVTN1eOOf+OWHvX6d0yEAixxyPOE7P6oZhOEg==}
 
   joycon@3.1.1:
     resolution: {integrity: sha512-34wB/Y7MW7bzjKRjUKTa46I2Z7eV62Rkhva+KkopW7Qvv/OSWBqvkSY7vusOPrNuZcUG3tApvdVgNB8POj3SPw==}
@@ -6717,6 +6735,8 @@ snapshots:
   isexe@2.0.0: {}
 
   isomorphic.js@0.2.5: {}
+
+  jose@6.3.1: {}
 
   joycon@3.1.1: {}
 

@@ -57,6 +57,7 @@ export const TIER_RULES = [
       "packages/membership/src/service/{member-capacity,site-rounds,stress}",
       "packages/membership/src/topology",
       "packages/simulator/src/kinds",
+      "packages/sync/src/login/*",
     ],
   ],
   ["quick", ["packages/*/{src,test}/**", "apps/ui/{src,test}/**"]],

@@ -3,7 +3,7 @@ import type { ApiConfig } from "./config.js";
 import { type PathBase, readPath } from "./path-setting.js";
 import type { TableReader } from "./table-reader.js";
 
-/** Reads the `[api]` table. `tls_cert` and `tls_key` must be set together. */
+/** Reads the `[api]` table. */
 export const readApi = (table: TableReader | undefined, base: PathBase): ApiConfig => {
   if (table === undefined) return { tls: undefined };
   table.rejectUnknownKeys("api");
@@ -12,13 +12,17 @@ export const readApi = (table: TableReader | undefined, base: PathBase): ApiConf
     ...(proxyHost !== undefined && { proxyHost }),
     ...(table.boolean("site_partner_metrics") === false && { sitePartnerMetrics: false as const }),
   };
-  if (isWithoutTls(table)) return { tls: undefined, ...others };
+  return { tls: isWithoutTls(table) ? undefined : readTls(table, base), ...others };
+};
+
+/** Reads `tls_cert` and `tls_key`, which must be set together. */
+export const readTls = (table: TableReader, base: PathBase): ApiConfig["tls"] => {
   const certificateFile = readPath(table, "tls_cert", base);
   const keyFile = readPath(table, "tls_key", base);
   table.require("tls_cert", 'add tls_cert = "fullchain.pem", the certificate that belongs to tls_key');
   table.require("tls_key", 'add tls_key = "privkey.pem", the private key that belongs to tls_cert');
   const isWhole = certificateFile !== undefined && keyFile !== undefined;
-  return { tls: isWhole ? { certificateFile, keyFile } : undefined, ...others };
+  return isWhole ? { certificateFile, keyFile } : undefined;
 };
 
 /**

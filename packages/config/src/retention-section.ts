@@ -1,8 +1,6 @@
 import type { RetentionConfig } from "./config.js";
 import { parseDuration } from "./duration.js";
-import { nearestKey } from "./nearest-key.js";
 import { type PathBase, readPath } from "./path-setting.js";
-import { quote } from "./quote.js";
 import type { TableReader } from "./table-reader.js";
 
 const KEYS = ["by", "keep", "filter", "archive"];
@@ -15,11 +13,7 @@ export const readRetention = (table: TableReader, base: PathBase): RetentionConf
   });
 
 const readRule = (kind: string, table: TableReader, base: PathBase): RetentionConfig => {
-  for (const key of table.keys.filter((one) => !KEYS.includes(one))) {
-    const nearest = nearestKey(key, KEYS);
-    const help = nearest ? `did you mean ${nearest}?` : `the valid keys here are ${KEYS.join(", ")}`;
-    table.wrongKey(key, "unknown_key", `unknown key ${quote(key)}`, { help });
-  }
+  table.rejectKeysExcept(KEYS);
   table.require("by", 'name the date that gives an entry\'s age, as in by = "placedAt"');
   const help = 'write a duration such as keep = "400d", and give months and years in days';
   return {

@@ -21,6 +21,7 @@ const MIGRATIONS = {
   sightings: [],
   invitation: [],
   backups: [],
+  issuerKeys: [],
   importJournal: [],
   importRecord: [],
 } as const satisfies Readonly<Record<string, readonly Migration[]>>;

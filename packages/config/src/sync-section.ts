@@ -1,0 +1,87 @@
+import { readTls } from "./api-section.js";
+import { addressesOverlap, type BindAddress, isLoopbackHost } from "./bind-address.js";
+import type { SyncConfig } from "./config.js";
+import { parseDuration } from "./duration.js";
+import { isKeyFile, type LoginFault, loginFaults, ruleFaults } from "./login-settings.js";
+import { type PathBase, readPath } from "./path-setting.js";
+import { readBindAddress } from "./replication-section.js";
+import type { TableReader } from "./table-reader.js";
+
+const KEYS = [
+  "bindaddress",
+  "tls_cert",
+  "tls_key",
+  "issuer",
+  "audience",
+  "keys",
+  "user_claim",
+  "offline_grace",
+  "page",
+  "rights",
+];
+
+const RULE_FIELDS = ["claim", "match", "reads", "writes", "kinds", "readOnlyKinds"] as const;
+
+const TOML_KEYS: Partial<Record<LoginFault["key"], string>> = {
+  userClaim: "user_claim",
+  offlineGraceMs: "offline_grace",
+  readOnlyKinds: "read_only_kinds",
+};
+
+const tomlKey = (field: LoginFault["key"]): string => TOML_KEYS[field] ?? field;
+
+/**
+ * Reads the `[sync]` table. The result is valid only if no issue was reported.
+ *
+ * @param taken the addresses of the node's other listeners.
+ */
+export const readSync = (
+  table: TableReader,
+  base: PathBase,
+  taken: readonly (BindAddress | undefined)[],
+): SyncConfig => {
+  table.rejectKeysExcept(KEYS);
+  const keys = table.string("keys");
+  const help = 'write a duration such as offline_grace = "3d"';
+  const login = {
+    issuer: table.any("issuer"),
+    audience: table.any("audience"),
+    keys: keys !== undefined && isKeyFile(keys) ? readPath(table, "keys", base) : keys,
+    userClaim: table.any("user_claim"),
+    offlineGraceMs: table.parsed("offline_grace", parseDuration, "invalid_duration", "not a valid duration", help)?.ms,
+  };
+  const rules = table.table("rights");
+  const rights = Object.fromEntries(rules?.keys.flatMap((name) => readRule(name, rules.table(name))) ?? []);
+  for (const { key: field, problem, rule } of [...loginFaults(login), ...ruleFaults(rights)]) {
+    const [at, key] = [rule === undefined ? table : rules?.table(rule), tomlKey(field)];
+    if (at?.has(key)) at.wrong(key, "invalid_value", `${key} ${problem}`);
+    else at?.require(key, key === "rights" ? "add a table such as [sync.rights.staff]" : `${key} ${problem}`);
+  }
+  return { ...readListener(table, base, taken), page: readPath(table, "page", base), ...login, rights } as SyncConfig;
+};
+
+const readRule = (name: string, table: TableReader | undefined): [string, Record<string, unknown>][] => {
+  if (table === undefined) return [];
+  table.rejectKeysExcept(RULE_FIELDS.map(tomlKey));
+  return [[name, Object.fromEntries(RULE_FIELDS.map((field) => [field, table.any(tomlKey(field))]))]];
+};
+
+const readListener = (table: TableReader, base: PathBase, taken: readonly (BindAddress | undefined)[]) => {
+  table.require("bindaddress", 'add the address that browsers connect to, as in bindaddress = "0.0.0.0:443"');
+  const bindAddress = readBindAddress(table);
+  const hasTls = table.has("tls_cert") || table.has("tls_key");
+  if (bindAddress && !hasTls && !isLoopbackHost(bindAddress.host))
+    table.wrong(
+      "bindaddress",
+      "tls_required",
+      `[sync] needs TLS, because ${bindAddress.host} is not a loopback address`,
+      {
+        help: "add tls_cert and tls_key to [sync], or listen on 127.0.0.1 behind a proxy",
+      },
+    );
+  if (bindAddress && taken.some((other) => other && addressesOverlap(bindAddress, other)))
+    table.wrong("bindaddress", "address_conflict", "the data API or replication already listens on this address", {
+      help: "give [sync] a port of its own",
+    });
+  return { bindAddress, tls: hasTls ? readTls(table, base) : undefined };
+};

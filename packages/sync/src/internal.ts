@@ -1,0 +1,4 @@
+export { readKeyFile } from "./login/key-source.js";
+export { Login } from "./login/login.js";
+export { Refusal } from "./login/refusal.js";
+export { SyncProblem } from "./request/sync-problem.js";

@@ -1,0 +1,118 @@
+import { createHmac, generateKeyPairSync } from "node:crypto";
+import { expect, test } from "vitest";
+import { signingKey } from "../../../../scripts/testing/test-issuer.js";
+import { CLERK, HOUR_MS, loginWorld, requestWith } from "../testing/login-world.js";
+
+test("only a current access token of the issuer for this audience is accepted", async () => {
+  const { clock, issuer, judge } = await loginWorld();
+  const now = clock.trueMs / 1_000;
+  const cases: readonly (readonly [outcome: string, claims: object, header?: object])[] = [
+    ["ok", { aud: ["wiki", "till"], typ: "Bearer" }, { typ: "JWT" }],
+    ["ok", { iat: undefined }, { typ: undefined }],
+    ["ok", {}, { typ: "Application/AT+JWT" }],
+    ["ok", { exp: now - 59, iat: now + 60, nbf: now + 60 }],
+    ["401 expired", { exp: now - 60 }],
+    ["503 clock", { iat: now + 61 }],
+    ["503 clock", { nbf: now + 61 }],
+    ...[undefined, null, `${now + 900}`, 1e300].map((exp) => ["401 malformed", { exp }] as const),
+    ["401 malformed", { nbf: "tomorrow" }],
+    ["401 malformed", {}, { crit: ["b64"], b64: true }],
+    ...[undefined, `${issuer.url}/`, [issuer.url]].map((iss) => ["401 issuer", { iss }] as const),
+    ...[undefined, "Till", "tills", [["till"]]].map((aud) => ["401 audience", { aud }] as const),
+    ...["logout+jwt", ["JWT"], null].map((typ) => ["401 token_type", {}, { typ }] as const),
+    ...[{ typ: "ID" }, { events: {} }, { cnf: {} }].map((claims) => ["401 token_type", claims] as const),
+    ...[undefined, 7, " ", "a\nb"].map((sub) => ["401 no_user", { sub }] as const),
+    ["401 no_rule", { scope: "openid shop_" }],
+  ];
+  for (const [outcome, claims, header] of cases)
+    expect(await judge(issuer.token(claims, header)), JSON.stringify([claims, header])).toBe(outcome);
+});
+
+test("unsigned, wrongly signed and misplaced tokens are rejected", async () => {
+  const { issuer, judge } = await loginWorld();
+  const unsigned = (alg: string): string => issuer.token({}, { alg }).replace(/\.[^.]*$/, "");
+  const publicKey = issuer.keys[0]?.publicKey.export({ type: "spki", format: "pem" }) ?? "";
+  const mac = createHmac("sha256", publicKey).update(unsigned("HS256")).digest("base64url");
+  const [token, foreign] = [issuer.token(), signingKey(undefined)];
+  expect(await judge(`${unsigned("none")}.`)).toBe("401 algorithm");
+  expect(await judge(`${unsigned("HS256")}.${mac}`)).toBe("401 algorithm");
+  expect(await judge(`${unsigned("ES256")}.`)).toBe("401 signature");
+  expect(await judge(issuer.token({}, {}, signingKey("first")))).toBe("401 signature");
+  expect(await judge(issuer.token({}, { jwk: foreign.publicKey.export({ format: "jwk" }) }, foreign))).toBe(
+    "401 unknown_key",
+  );
+  expect(await judge("opaque")).toBe("401 malformed");
+  expect(await judge(requestWith(token, "bearer"))).toBe("ok");
+  expect(await judge(requestWith(token, "DPoP"))).toBe("401 no_token");
+  expect(await judge(new Request(`http://localhost/?access_token=${token}`, { headers: { cookie: token } }))).toBe(
+    "401 no_token",
+  );
+});
+
+test("a token without a key ID is tried with every key, except for weak keys", async () => {
+  const { issuer, judge, pass } = await loginWorld();
+  const rsa = (modulusLength: number) =>
+    signingKey(`${modulusLength}`, "RS256", generateKeyPairSync("rsa", { modulusLength }));
+  issuer.keys = [
+    rsa(1_024),
+    rsa(2_048),
+    signingKey("a"),
+    signingKey("b"),
+    signingKey("c", "EdDSA", generateKeyPairSync("ed25519")),
+  ];
+  await pass(10_000);
+  const outcomes = await Promise.all(issuer.keys.map((key) => judge(issuer.token({}, { kid: undefined }, key))));
+  expect(outcomes).toEqual(["401 unknown_key", "ok", "ok", "ok", "ok"]);
+});
+
+test("a refusal has a challenge, and reveals the settings only after the signature has been verified", async () => {
+  const { issuer, login } = await loginWorld();
+  const refuse = (token: string): Promise<Response> =>
+    login.rightsOf(requestWith(token)).catch((error) => error.toResponse());
+  const signed = await refuse(issuer.token({ aud: "account" }));
+  expect(signed.headers.get("www-authenticate")).toBe('Bearer error="invalid_token"');
+  expect(await signed.text()).toMatch(/account.*till/);
+  expect(await (await refuse(issuer.token({ aud: "a", iss: "b" }, {}, signingKey("first")))).text()).not.toMatch(
+    /till|realm|eyJ/,
+  );
+  expect((await refuse("")).headers.get("www-authenticate")).toBe("Bearer");
+});
+
+test("a request's token is judged once, but new settings apply to the request", async () => {
+  const { issuer, judge, login, pass, settings } = await loginWorld();
+  const token = issuer.token();
+  const request = requestWith(token);
+  await judge(request);
+  await pass(HOUR_MS);
+  expect([await judge(request), await judge(token)]).toEqual(["ok", "401 expired"]);
+  login.configure({ ...settings, rights: { CLERK: { ...CLERK, match: "store_*" } } });
+  expect(await judge(request)).toBe("401 no_rule");
+  login.configure({ ...settings, audience: "wiki" });
+  expect(await judge(request)).toBe("401 audience");
+});
+
+test.for([
+  [HOUR_MS, "401 clock"],
+  [-HOUR_MS, "503 clock"],
+] as const)("a clock that is off by %i ms is named as the cause until it is set", async ([errorMs, outcome]) => {
+  const { clock, issuer, judge, login, pass } = await loginWorld();
+  clock.errorMs = errorMs;
+  await pass(600_000);
+  expect([await judge(issuer.token()), login.clockAheadMs]).toEqual([outcome, errorMs]);
+  await expect(login.rightsOf(requestWith(issuer.token()))).rejects.toThrow(
+    new Date(clock.trueMs + errorMs).toISOString(),
+  );
+  clock.errorMs = 0;
+  await pass(10_000);
+  expect([await judge(issuer.token()), login.clockAheadMs]).toEqual(["ok", undefined]);
+});
+
+test("neither a token nor the issuer's Date header sets the time", async () => {
+  const { clock, issuer, judge, pass } = await loginWorld();
+  const [old, thenMs] = [issuer.token(), clock.trueMs];
+  await judge(issuer.token({ iat: thenMs / 1_000 + 86_400 }));
+  expect(await judge(old)).toBe("ok");
+  issuer.nowMs = () => thenMs;
+  await pass(HOUR_MS);
+  expect(await judge(old)).toMatch(/^401/);
+});
