@@ -1,0 +1,58 @@
+import { plainRuv } from "../api/plain-ruv.js";
+import type { ReplicaStatus } from "../api/replica-status.js";
+import { damageMessage } from "../database/damage.js";
+import { historySettingsOf } from "../database/history-settings.js";
+import { unacknowledged } from "../database/losses.js";
+import { serverLimitOf } from "../lineage/server-limit.js";
+import { describeStampsAhead } from "../lineage/stamps-ahead.js";
+import type { Services } from "./services.js";
+
+/** Implements `Replica.status`. */
+export const collectStatus = (services: Services): ReplicaStatus => {
+  const { context, links, refreshing, restamping, supplying } = services;
+  const database = services.served.current;
+  const { damage, domainUuid, serverUuid, visibleEntries, state, writerUuid } = database;
+  const { ruv, totals } = state;
+  const { records = 0, bytes = 0 } = state.history ?? {};
+  const history = historySettingsOf(database.rules);
+  const { ahead } = restamping;
+  const following = services.following.status;
+  const differingAttributes = following ? services.schema.ownAttributes : [];
+  const site = following && differingAttributes.length > 0 ? { ...following, differingAttributes } : following;
+  const rollback = services.rollbacks.statusOf(database);
+  const serverLimit = serverLimitOf(database, context.limits, services.settings.remedies);
+  const searchIndex = services.queries.textIndexes.status;
+  const writerWarnings = services.writerWarnings.status;
+  const siteQuotas = context.siteQuotas.status;
+  const retention = services.retention.status;
+  const checksums = services.conversion.status;
+  const losses = unacknowledged(database.losses, database.rules);
+  const refresh = refreshing.progress ?? links.refresh;
+  return {
+    domainUuid,
+    serverUuid,
+    writerUuid,
+    readOnly: services.live.readOnly,
+    get ruv() {
+      return plainRuv(ruv);
+    },
+    totals: { ...totals, liveEntries: visibleEntries, tombstones: totals.tombstones - records },
+    partners: links.status(refresh?.origin, supplying.pullingPartners),
+    refresh,
+    ...(site && { site }),
+    ...(losses.length > 0 && { losses }),
+    ...(damage && { damage: { message: damageMessage(damage), repair: links.repairOf(damage) } }),
+    ...(services.memberLinks.awaitsFirstCopy() && { awaitsFirstCopy: true }),
+    ...(checksums && { checksums }),
+    ...(history && { history: { ...history, records, bytes } }),
+    ...(searchIndex && { searchIndex }),
+    ...(retention.length > 0 && { retention }),
+    ...(rollback && { rollback }),
+    ...(serverLimit && { serverLimit }),
+    ...(writerWarnings.length > 0 && { writerWarnings }),
+    ...(siteQuotas.length > 0 && { siteQuotas }),
+    ...(services.waiting.current && { waitingWrites: services.waiting.current }),
+    ...(services.schema.problem !== undefined && { indexProblem: services.schema.problem }),
+    ...(ahead.kind !== "none" && { stampedAhead: describeStampsAhead(ahead, context.clock.wallMicros()) }),
+  };
+};

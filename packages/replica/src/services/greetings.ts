@@ -1,0 +1,80 @@
+import { CANNOT_STORE_FEATURE, FEATURES, type Hello } from "@concordat/protocol";
+import type { CertificateExchange, ConnectionPeer } from "../api/certificate-exchange.js";
+import { limitToReport, observePartnerLimit, observeUpgraded } from "../lineage/server-limit.js";
+import { expectSiteFeature } from "../replication/site/site-rights.js";
+import type { Services } from "./services.js";
+
+/** Builds this node's `Hello` messages, and passes the contents of its partners' `Hello` messages to the services. */
+export class Greetings {
+  constructor(private readonly services: Services) {}
+
+  /** Returns the `Hello` message for the partner at `origin`. */
+  hello(origin: string): Hello {
+    const { links, served, settings, storageFailures } = this.services;
+    const { clock, limits, software } = settings;
+    const { requestFrameBytesMax, replyFrameBytesMax, entryBytesMax } = limits;
+    const { domainUuid, serverUuid } = served.current;
+    const site = links.get(origin)?.site;
+    return {
+      type: "hello",
+      minor: 0,
+      software,
+      domainUuid,
+      serverUuid,
+      clockMicros: clock.wallMicros(),
+      features: site && storageFailures.cannotStore() ? [...FEATURES, CANNOT_STORE_FEATURE] : FEATURES,
+      limits: { requestFrameBytesMax, replyFrameBytesMax, entryBytesMax },
+      certificates: this.#certificates?.tell(origin),
+      site,
+      limitedBy: limitToReport(served.current),
+    };
+  }
+
+  observeHello({ partner, peerCertificate }: ConnectionPeer, hello: Hello, dialled: boolean): void {
+    const { context, hubFaults, links, membershipDigests, restamping, served, waiting, writerWarnings } = this.services;
+    const link = links.get(partner);
+    if (link?.site) expectSiteFeature(hello, partner);
+    context.partnerClocks.observe(partner, hello.clockMicros);
+    this.#observeServersMax(partner, hello);
+    writerWarnings.observeHello(served.current, partner, hello.serverUuid);
+    context.liveWriters.observeHello(partner, hello.serverUuid, restamping.allowedMicros);
+    waiting.check();
+    this.#certificates?.hear({ partner, peerCertificate, certificates: hello.certificates, dialled });
+    if (hello.site && !link?.site) hubFaults.observeHello(partner, hello, dialled);
+    if (dialled && hello.site) membershipDigests?.hear(partner, undefined);
+    if (dialled) link?.record.observePeer(hello);
+    else link?.observeHello(hello);
+  }
+
+  observeUpgradedSites(origins: readonly string[]): void {
+    const { served } = this.services;
+    if (observeUpgraded(served.current, origins)) this.#reportLimit();
+  }
+
+  #observeServersMax(origin: string, hello: Hello): void {
+    const { limitWarnings, links, served, settings } = this.services;
+    const { current } = served;
+    const isSite = links.get(origin)?.site !== undefined;
+    const isReportChanged = observePartnerLimit(current, settings.limits, { origin, hello, isSite });
+    limitWarnings.check(current);
+    if (isReportChanged) this.#reportLimit(origin);
+  }
+
+  /** Tells the full nodes, except the node at `origin`, that the lowest known server limit has changed. */
+  #reportLimit(origin?: string): void {
+    const { links, supplying } = this.services;
+    // Reconnect, because the server limit report is sent only in a hello message. Sites can wait until their next
+    // connection, because they do not forward the report.
+    for (const { origin: other, site } of links.partners) {
+      const link = links.get(other);
+      if (site || other === origin || !link?.record.features?.includes("vector-pages")) continue;
+      if (link.record.channel) void link.reconnect();
+      else void supplying.end(({ partner }) => partner === other);
+    }
+  }
+
+  get #certificates(): CertificateExchange | undefined {
+    const { network, settings } = this.services;
+    return network?.certificates ?? settings.certificates;
+  }
+}

@@ -1,0 +1,101 @@
+// Each test makes one background loop wait for its next attempt, and then closes the replica.
+import { memoryStorage, StorageError } from "@concordat/storage";
+import { expect, test, vi } from "vitest";
+import { backupOf, inPieces } from "../testing/backups.js";
+import { settled } from "../testing/event-loop.js";
+import { admit, follow, give } from "../testing/sites.js";
+import { restart, testNode } from "../testing/test-topology.js";
+
+const DAY_MS = 86_400_000;
+
+/** Opens a node on a disk that the test can fill. */
+const observedNode = async (options = {}) => {
+  const disk = { isFull: false, commits: 0 };
+  const storage = memoryStorage();
+  const openStore = storage.openStore.bind(storage);
+  const stores: object[] = [];
+  storage.openStore = async (name) => {
+    const store = await openStore(name);
+    const commit = store.commit.bind(store);
+    store.commit = (batch) => {
+      disk.commits += 1;
+      return disk.isFull ? Promise.reject(new StorageError("store_full", "The disk is full.")) : commit(batch);
+    };
+    stores.push(store);
+    return store;
+  };
+  const node = await testNode("hq", { storage, attributes: {}, ...options });
+  /** The stack traces of the pending sleeps. */
+  const sleepers = new Set<Error>();
+  const sleep = node.clock.sleep;
+  node.clock.sleep = (ms, signal) => {
+    const sleeper = new Error();
+    sleepers.add(sleeper);
+    return sleep(ms, signal).finally(() => sleepers.delete(sleeper));
+  };
+
+  const sleeping = () => [...sleepers].map(({ stack }) => stack).join();
+  const expectCloseToEnd = async (file: string) => {
+    await vi.waitFor(() => expect(sleeping()).toContain(file));
+    await node.replica.close();
+    const { commits } = disk;
+    await settled();
+    expect(sleeping()).not.toContain(file);
+    node.clock.advance(DAY_MS);
+    await settled();
+    expect(node.clock.sleepsMs).toEqual([]);
+    expect(disk.commits).toBe(commits);
+  };
+  return { disk, expectCloseToEnd, node, storage, stores };
+};
+
+test("closing ends the purge", async () => {
+  const { expectCloseToEnd, node } = await observedNode();
+  await restart(node);
+  await expectCloseToEnd("purging");
+});
+
+test.each(["area-feed-build", "family-sweep"])("closing ends the retries of %s", async (file) => {
+  const kinds = { order: { area: {} }, line: { area: {}, order: { reference: "order", belongs: true } } };
+  const { disk, expectCloseToEnd, node } = await observedNode({ kinds });
+  await node.replica.create({ kind: "order", area: "s1" });
+  disk.isFull = true;
+  node.replica.adjust({ area: "area" });
+  await expectCloseToEnd(file);
+});
+
+test("closing ends the retries of an index build", async () => {
+  const { disk, expectCloseToEnd, node } = await observedNode();
+  await node.replica.create({ name: "Tea" });
+  disk.isFull = true;
+  await restart(node, { attributes: { name: { index: true } } });
+  await expectCloseToEnd("reindex");
+});
+
+test("closing ends the retries of the conversion to checksums", async () => {
+  const { disk, expectCloseToEnd, node, storage, stores } = await observedNode();
+  for (const store of stores) Object.assign(store, { integrity: { hasChecksums: false } });
+  const enableChecksums = () => {
+    disk.isFull = true;
+  };
+  Object.assign(storage, { recovery: { enableChecksums } });
+  await node.replica.enableChecksums();
+  await expectCloseToEnd("checksum-conversion");
+});
+
+test("closing ends the recounts of waiting writes", async () => {
+  const { expectCloseToEnd, node: hq } = await observedNode();
+  const site = await testNode("s1", { attributes: {} });
+  admit(hq, [site]);
+  const uuid = await hq.replica.create({ area: "s2" });
+  const backup = await backupOf(hq);
+  await hq.replica.modify(uuid, { area: "s1" });
+  await follow(site, hq);
+  await site.replica.modify(uuid, { note: "paid" });
+  // The restore loses the move, so the site's write now concerns another site's entry.
+  await hq.replica.restore({ backup: inPieces(backup), discardLocalChanges: true });
+  await follow(site, hq);
+  await give(site, hq);
+  await site.replica.close();
+  await expectCloseToEnd("waiting-count");
+});

@@ -1,0 +1,163 @@
+import { adjusted, type LiveChanges } from "../api/live-settings.js";
+import type { PartnerOptions } from "../api/partner.js";
+import { ReplicaError } from "../api/replica-error.js";
+import { damageMessage } from "../database/damage.js";
+import type { Database, DatabaseState } from "../database/database.js";
+import { keepUnwritten } from "../database/keep-unwritten.js";
+import { announceUnclaimed } from "../replication/consumer/applied-stream.js";
+import { expectPartnerOptions } from "../replication/site/site-rights.js";
+import { repairCopies } from "../restored/repair-copies.js";
+import { parseRules } from "../retention/parsed-rule.js";
+import { within } from "../runtime/abort-scope.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
+import type { Services } from "./services.js";
+
+/** Starts and stops a replica's services in order, and tells them when the data or the settings change. */
+export class LifeCycle {
+  /**
+   * Delays writes after startup until partners have had time to report a fork. It is `undefined` once that delay is
+   * over.
+   */
+  startupGate: Promise<void> | undefined;
+  /** Whether the replica has started, and may rewrite its files in the background. */
+  #maintainsFiles = false;
+
+  /** @param controller aborts `services.closing`. */
+  constructor(
+    private readonly services: Services,
+    private readonly controller: AbortController,
+  ) {}
+
+  /** Applies the schema, and starts the links and background tasks. It must be called before the replica is used. */
+  async start({ maintainsFiles }: { readonly maintainsFiles: boolean }): Promise<void> {
+    const {
+      closing,
+      context,
+      conversion,
+      limitWarnings,
+      links,
+      purging,
+      retention,
+      schema,
+      served,
+      settings,
+      waiting,
+      writeLock,
+      writerWarnings,
+    } = this.services;
+    const { clock, partners } = settings;
+    await waiting.start();
+    await context.siteQuotas.start();
+    await schema.start();
+    if (!served.current.damage) await writeLock.run(() => repairCopies(served.current, settings.log));
+    await links.loadPaused();
+    this.setPartners(partners);
+    await purging.start();
+    limitWarnings.check(served.current);
+    writerWarnings.check(served.current);
+    this.#maintainsFiles = maintainsFiles;
+    if (maintainsFiles) conversion.check();
+    const rules = parseRules(settings.retention);
+    // A partner can change the cluster's schema, so a rule that does not fit that schema only fails in the status.
+    if (!served.current.damage && settings.rules !== "domain") retention.check(rules, false);
+    retention.set(rules);
+    if (partners.length === 0) return;
+    this.startupGate = within(clock, REPLICA_LIMITS.partnerReplyTimeoutMs, closing, links.tried()).then(() => {
+      this.startupGate = undefined;
+    });
+  }
+
+  setPartners(partners: readonly PartnerOptions[]): void {
+    const { areaFeedBuild, context, familySweep, links } = this.services;
+    partners.forEach(expectPartnerOptions);
+    links.set(partners);
+    context.partnerClocks.keepOnly(new Set(partners.map(({ origin }) => origin)));
+    familySweep.check();
+    areaFeedBuild.check();
+  }
+
+  adjust(changes: LiveChanges): void {
+    const { areaFeedBuild, familySweep, links, purging } = this.services;
+    const before = this.services.live;
+    this.services.live = adjusted(before, changes);
+    const { changelogMaxAgeMs, clockSkewMaxMs, pollIntervalMs } = this.services.live;
+    // Restart the timers that were scheduled under the old settings.
+    if (changelogMaxAgeMs !== before.changelogMaxAgeMs) purging.restartWait();
+    if (pollIntervalMs !== before.pollIntervalMs || clockSkewMaxMs !== before.clockSkewMaxMs) links.wake();
+    familySweep.check();
+    areaFeedBuild.check();
+  }
+
+  /** Prepares a restored database before it is served. */
+  async prepareRestored(restored: Database): Promise<void> {
+    const { links, schema, settings } = this.services;
+    await schema.holdTo(restored);
+    await repairCopies(restored, settings.log);
+    await restored.store.commit({ operations: links.pausedRows() });
+  }
+
+  /** Reports damage to the database, and ends the connections that would use it. */
+  observeDamage({ message }: { readonly message: string }): void {
+    const { closing, settings } = this.services;
+    settings.log.warn("database_damaged", damageMessage({ reason: message }));
+    if (!closing.aborted) this.meetAgain();
+  }
+
+  /** Closes the connections that were established for the old database. */
+  meetAgain(): void {
+    const { links, supplying } = this.services;
+    supplying.endGreeted();
+    links.reconnect();
+  }
+
+  observeCommit(state: DatabaseState): void {
+    const { links, purging, served, waiting, writerWarnings } = this.services;
+    links.observeCommit(state);
+    waiting.check();
+    purging.observeCommit();
+    writerWarnings.check(served.current);
+    this.observeRules();
+  }
+
+  /** Starts the background work that the cluster's rules require of the current database. */
+  observeRules(): void {
+    const { areaFeedBuild, conversion, familySweep } = this.services;
+    familySweep.check();
+    areaFeedBuild.check();
+    if (this.#maintainsFiles) conversion.check();
+  }
+
+  /**
+   * If a pull was interrupted before the last shutdown, announces the changes that it had already applied to this
+   * node's partners. The promise never rejects.
+   *
+   * This method is called when a partner connects, and first waits until the remaining changes have been requested from
+   * the supplier. Announcing earlier would be wrong if the database turns out to be a backup, because a backup must not
+   * write under its old UUID.
+   */
+  async announceUnclaimed(): Promise<void> {
+    const { served, writeLock } = this.services;
+    await this.startupGate;
+    if (served.current.state.unclaimed.size === 0 || served.current.damage) return;
+    // If this fails, it is retried the next time a partner connects.
+    await writeLock.run(() => announceUnclaimed(served.current)).catch(() => undefined);
+  }
+
+  /** Stops all activity, and closes the storage. */
+  async end(): Promise<void> {
+    const { context, links, network, purging, retention, served, settings, supplying, writeLock } = this.services;
+    this.controller.abort(new ReplicaError("closed", "The replica is closed."));
+    await network?.close();
+    await Promise.all([
+      links.close(),
+      supplying.endAll(),
+      context.replacing.settled(),
+      purging.settled(),
+      retention.settled(),
+    ]);
+    await writeLock.run(async () => {
+      await keepUnwritten(served.current);
+      await settings.storage.close();
+    });
+  }
+}

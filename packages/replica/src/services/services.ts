@@ -1,0 +1,81 @@
+import type { ReplicaNetwork } from "../api/certificate-exchange.js";
+import type { LiveSettings } from "../api/live-settings.js";
+import type { AreaFeedBuild } from "../areas/area-feed-build.js";
+import type { FamilySweep } from "../areas/family-sweep.js";
+import type { WaitingCount } from "../conflict/waiting-count.js";
+import type { ServedDatabase } from "../database/replica-context.js";
+import type { ReplicaSettings } from "../handle/replica-options.js";
+import type { Restamping } from "../lineage/restamping.js";
+import type { Rollbacks } from "../lineage/rollbacks.js";
+import type { ServerLimitWarnings } from "../lineage/server-limit.js";
+import type { WriterWarnings } from "../lineage/writer-budget.js";
+import type { LossReports } from "../maintenance/salvage/loss-reports.js";
+import type { Purging } from "../purge/purging.js";
+import type { Queries } from "../query/queries.js";
+import type { SchemaInForce } from "../reindex/schema-in-force.js";
+import type { ChecksumConversion } from "../replacement/checksum-conversion.js";
+import type { CompactContext } from "../replacement/compact.js";
+import type { Healing } from "../replacement/healing.js";
+import type { RefreshService } from "../replacement/refresh-service.js";
+import type { RestoreInPlaceContext } from "../replacement/restore.js";
+import type { PullingContext } from "../replication/consumer/pull.js";
+import type { MemberLinks, MembershipDigests } from "../replication/link/member-links.js";
+import type { PartnerLinks } from "../replication/link/partner-links.js";
+import type { Remedies } from "../replication/link/remedies.js";
+import type { StorageFailures } from "../replication/link/storage-failures.js";
+import type { Supplying } from "../replication/link/supplying.js";
+import type { Following } from "../replication/site/following.js";
+import type { HubFaults } from "../replication/site/hub-faults.js";
+import type { RetentionJob } from "../retention/retention-job.js";
+import type { Mutex } from "../runtime/mutex.js";
+import type { NewsDemand } from "../runtime/news-demand.js";
+import type { Writer } from "../transaction/writer.js";
+
+/**
+ * The services of one replica.
+ *
+ * Services share one context, whose most important members are the write lock and the current database. A refresh,
+ * restore, compaction or new server UUID replaces the `Database` object. A service must therefore call
+ * `context.database()` each time, and check under the write lock that any database it obtained earlier is still the
+ * current one.
+ */
+export interface Services {
+  readonly settings: ReplicaSettings;
+  readonly served: ServedDatabase;
+  readonly schema: SchemaInForce;
+  readonly queries: Queries;
+  readonly writer: Writer;
+  /** The context for operations that are plain functions and not services, such as backup, restore and verify. */
+  readonly context: PullingContext & RestoreInPlaceContext & CompactContext;
+  readonly remedies: Remedies;
+  readonly links: PartnerLinks;
+  readonly supplying: Supplying;
+  readonly refreshing: RefreshService;
+  readonly healing: Healing;
+  readonly following: Following;
+  readonly restamping: Restamping;
+  readonly purging: Purging;
+  readonly retention: RetentionJob;
+  readonly conversion: ChecksumConversion;
+  readonly lossReports: LossReports;
+  readonly rollbacks: Rollbacks;
+  readonly writerWarnings: WriterWarnings;
+  readonly waiting: WaitingCount;
+  readonly hubFaults: HubFaults;
+  readonly storageFailures: StorageFailures;
+  readonly areaFeedBuild: AreaFeedBuild;
+  readonly familySweep: FamilySweep;
+  readonly limitWarnings: ServerLimitWarnings;
+  readonly writeLock: Mutex;
+  readonly newsDemand: NewsDemand;
+  readonly memberLinks: MemberLinks;
+  /** Aborts when the replica closes. */
+  readonly closing: AbortSignal;
+  live: LiveSettings;
+  network?: ReplicaNetwork;
+  membershipDigests?: MembershipDigests | undefined;
+}
+
+/** Returns the name of the attribute that stores an entry's area, or `undefined` if the cluster has no sites. */
+export const areaAttribute = ({ links, live, served }: Services): string | undefined =>
+  served.current.site?.rights.attribute ?? links.area ?? live.area;
