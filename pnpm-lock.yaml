@@ -529,6 +529,9 @@ importers:
       '@concordat/replica':
         specifier: workspace:^
         version: link:../replica
+      '@concordat/storage':
+        specifier: workspace:^
+        version: link:../storage
     devDependencies:
       '@types/react':
         specifier: 19.3.4
@@ -837,6 +840,9 @@ importers:
       '@concordat/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@concordat/storage':
+        specifier: workspace:^
+        version: link:../storage
 
   packages/protocol:
     dependencies:
@@ -846,6 +852,9 @@ importers:
       '@concordat/identity':
         specifier: workspace:^
         version: link:../identity
+      '@concordat/storage':
+        specifier: workspace:^
+        version: link:../storage
       msgpackr:
         specifier: 2.1.3
         version: 2.1.3

@@ -1,3 +1,4 @@
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ServedReplica, ServeOptions } from "@concordat/cluster";
 import type { Replica } from "@concordat/replica";
@@ -67,5 +68,6 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
  */
 export const inspect = async (replica: Replica, options: InspectOptions = {}): Promise<InspectedReplica> => {
   const ui = await import("@concordat/ui-server");
-  return ui.inspect(replica, options, () => fileURLToPath(new URL("./ui/", import.meta.url)));
+  // Bundlers would treat a URL relative to this module as an import, and cannot import a directory.
+  return ui.inspect(replica, options, () => join(dirname(fileURLToPath(import.meta.url)), "ui"));
 };

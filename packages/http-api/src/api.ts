@@ -1,5 +1,6 @@
 import { Problem, problemOfError, problemResponse } from "@concordat/json";
-import { SILENT_LOG } from "@concordat/replica";
+import { type Replica, type ReplicaSource, SILENT_LOG } from "@concordat/replica";
+import { findInternals } from "@concordat/replica/internal";
 import { Hono } from "hono";
 import { HTTP_LIMITS } from "./request/http-limits.js";
 import { expectWholeAddress } from "./request/request-address.js";
@@ -24,7 +25,7 @@ import { statusJson } from "./status/status-json.js";
  *
  * The API does not authenticate requests, so the server in front of it has to. It handles every path, so mount it last.
  * Errors are returned as `application/problem+json` (RFC 9457), and server errors are logged as `http_request_failed`.
- * Change feeds end when the replica closes.
+ * Change feeds end when the replica closes. `replica` may also be the result of `sharedReplica`.
  *
  * @example
  * ```ts
@@ -36,12 +37,48 @@ import { statusJson } from "./status/status-json.js";
  * const response = await api.request("/v1/entries");
  * ```
  */
-export const createApi = (options: ApiOptions): Hono => {
+export const createApi = ({
+  replica,
+  ...options
+}: Omit<ApiOptions, "replica"> & { readonly replica: Replica | ReplicaSource<Replica> }): Hono =>
+  typeof replica === "function" ? createLazyApi(replica, options) : createRoutes({ replica, ...options });
+
+/** Creates the routes with the first request, and again if the replica has been reopened. */
+const createLazyApi = (source: ReplicaSource<Replica>, options: Omit<ApiOptions, "replica">): Hono => {
+  const mounted = new Map<string, { readonly replica: Replica; readonly app: Hono }>();
+  return new Hono().all("*", async ({ env, req }) => {
+    let replica: Replica;
+    try {
+      replica = await source();
+    } catch (error) {
+      const fields = { method: req.method, path: req.path, code: "shutting_down", error };
+      options.log?.error("http_request_failed", `${req.method} ${req.path} could not open the replica.`, fields);
+      return problemResponse(new Problem("shutting_down", "The database is not available. Try again later."));
+    }
+    // The application may have mounted the API below a path.
+    const prefix = req.routePath.replace(/\/?\*$/, "");
+    const known = mounted.get(prefix);
+    const app =
+      known?.replica === replica
+        ? known.app
+        : new Hono().route(prefix, createRoutes({ replica, ...options }, source.stopping));
+    mounted.set(prefix, { replica, app });
+    const response = await app.fetch(req.raw, env);
+    // A connection that is kept alive would delay the shutdown of the HTTP server.
+    if (source.stopping?.aborted) response.headers.set("connection", "close");
+    return response;
+  });
+};
+
+const createRoutes = (options: ApiOptions, stopping?: AbortSignal): Hono => {
+  // Reject a replica from another release now, and not with the first query.
+  findInternals(options.replica);
   const context: ApiContext = {
     bodyBytesMax: HTTP_LIMITS.bodyBytesMax,
     heartbeatIntervalMs: HTTP_LIMITS.heartbeatIntervalMs,
     log: SILENT_LOG,
-    isStopping: () => false,
+    stopping,
+    isStopping: () => stopping?.aborted === true,
     status: (detail) => statusJson(options.replica.status(), options.version, undefined, detail),
     ...options,
   };

@@ -1,3 +1,5 @@
+import { brand } from "@concordat/storage/internal";
+
 /**
  * Identifies the cause of an `IdentityError`. Branch on this code, because messages may change.
  *
@@ -56,6 +58,10 @@ const blameByCode: Readonly<Record<IdentityErrorCode, IdentityErrorBlame>> = {
 
 /** The error class of this package. Its messages never contain key material. */
 export class IdentityError extends Error {
+  static {
+    brand(IdentityError, "IdentityError");
+  }
+
   override readonly name = "IdentityError";
   readonly code: IdentityErrorCode;
   readonly blame: IdentityErrorBlame;

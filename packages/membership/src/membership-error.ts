@@ -1,3 +1,5 @@
+import { brand } from "@concordat/storage/internal";
+
 /**
  * The codes of a `MembershipError`. Branch on the code, because the message is meant for people and may change.
  *
@@ -46,6 +48,10 @@ export type MembershipErrorCode =
 
 /** The error class of this package. Its message never contains a secret. */
 export class MembershipError extends Error {
+  static {
+    brand(MembershipError, "MembershipError");
+  }
+
   override readonly name = "MembershipError";
 
   constructor(

@@ -1,4 +1,5 @@
 import { BOUNDS_PER_OPERATION, DELETION, type Row } from "@concordat/storage";
+import { uncheckedRows } from "./checked-rows.js";
 import { type Environment, pageBytesOf } from "./environment.js";
 import { type PackedBatch, packBatch } from "./packed-batch.js";
 
@@ -103,7 +104,7 @@ const rowsAfter = (environment: Environment, firstByte: number): Row[] => {
   let bytes = 0;
   // The shared read transaction may be older than the last commit.
   environment.resetReadTxn();
-  for (const { key, value } of environment.getRange({ start: Uint8Array.of(firstByte + 1) })) {
+  for (const { key, value } of uncheckedRows(environment, Uint8Array.of(firstByte + 1))) {
     rows.push({ key, value });
     bytes += key.length + value.length;
     if (bytes >= MOVED_BYTES_MAX) break;

@@ -1,4 +1,5 @@
 import type { Row } from "@concordat/storage";
+import { uncheckedRows } from "./checked-rows.js";
 import { openEnvironment } from "./environment.js";
 import { readableRuns } from "./leaf-rows.js";
 import { PageFile } from "./page-file.js";
@@ -24,7 +25,7 @@ export const detectChecksums = (path: string, areExpected = false): Promise<bool
     if (isLayoutKnown()) return haveChecksums(someRowsOf(new PageFile(file)), areExpected);
     const environment = await openEnvironment(path);
     try {
-      return haveChecksums(environment.getRange({ start: EMPTY }), areExpected);
+      return haveChecksums(uncheckedRows(environment, EMPTY), areExpected);
     } finally {
       await environment.close();
     }

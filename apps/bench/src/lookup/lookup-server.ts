@@ -36,7 +36,7 @@ export const fill = async (directory: string, size: number, paths: readonly stri
 /** Serves the customers in `directory` with the daemon's HTTP server. Returns the port. */
 export const serveCustomers = async (directory: string): Promise<number> => {
   const api = createApi({ replica: await openCustomers(directory), version: "bench" });
-  const { address } = await listenHttp(api.fetch, { host: HOST, port: 0 }, "bench");
+  const { address } = await listenHttp(api.fetch, { host: HOST, port: 0 }, "bench", { ownsProcess: true });
   return Number(address.split(":").at(-1));
 };
 

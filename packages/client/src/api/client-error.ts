@@ -1,3 +1,4 @@
+import { brand } from "@concordat/storage/internal";
 import type { SyncProblemCode } from "./messages.js";
 
 /** The stable code of a `ClientError`. */
@@ -21,6 +22,10 @@ export type ClientErrorCode =
  * library. Branch on `code`, because the wording of the message may change.
  */
 export class ClientError extends Error {
+  static {
+    brand(ClientError, "ClientError");
+  }
+
   override readonly name = "ClientError";
 
   constructor(

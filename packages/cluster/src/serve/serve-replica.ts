@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import { type BindAddress, isCaller, isLoopbackHost, type Origin, parseBindAddress } from "@concordat/config";
 import { isCaller as isCallerName, profileOf } from "@concordat/membership";
 import { type Log, type Replica, ReplicaError, SILENT_LOG } from "@concordat/replica";
+import { internalsOf } from "@concordat/replica/internal";
 import { misspelt } from "@concordat/replica/text";
 import { ensureDirectory } from "@concordat/storage/durable-files";
 import { CommandError } from "@concordat/system";
@@ -151,6 +152,8 @@ const expectArguments = (replica: Replica, options: ServeOptions): void => {
       "invalid_argument",
       "The first argument of serve() is not a replica. Pass the result of `await openReplica(…)`.",
     );
+  // Reject a replica from another release before any file is created.
+  internalsOf(replica);
   const unknown = expectOptions(options, SERVE_CHECKS, "The options of serve()");
   const log = options.log ?? SILENT_LOG;
   for (const option of unknown) {

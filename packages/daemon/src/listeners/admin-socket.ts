@@ -56,10 +56,11 @@ const isAdminSocket = (path: string, found: Stats): boolean =>
 export const listenOnAdminSocket = async (
   fetch: Parameters<typeof listenHttp>[0],
   path: string,
+  hosting: Parameters<typeof listenHttp>[3] = { ownsProcess: true },
 ): Promise<HttpServer> => {
   const pipe = systemAbilities().hasUnixSockets ? undefined : newAdminPipe();
   const address = pipe ? { path: pipe.name, tls: pipeServerOptions(pipe) } : { path };
-  const server = await listenHttp(fetch, address, "adminbindpath");
+  const server = await listenHttp(fetch, address, "adminbindpath", hosting);
   try {
     await (pipe ? writePipeFile(path, pipe) : chmod(path, 0o600));
   } catch (error) {

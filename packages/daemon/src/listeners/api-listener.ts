@@ -65,6 +65,7 @@ export const listenForClients = async (
       ).catch(toProblem(logger)),
     { ...bindAddress, tls },
     "bindaddress",
+    { ownsProcess: true },
   );
   const prepareTls = async ({ api: next }: Pick<Config, "api">): Promise<() => void> => {
     const renewed: ApiTls | undefined = await readApiTls(next);

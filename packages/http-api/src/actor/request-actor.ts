@@ -1,11 +1,12 @@
 import { Problem } from "@concordat/json";
 import { actingAs, type Replica } from "@concordat/replica";
+import { hiddenProperty } from "@concordat/storage/internal";
 
 /** The header that a client uses to identify the user on whose behalf it writes. */
 const BY_HEADER = "Concordat-By";
 const CHARACTERS_MAX = 200;
 
-const actors = new WeakMap<Request, string>();
+const actors = hiddenProperty<Request, string>("actor");
 
 /**
  * Sets the actor (the sender) of a request, so that the history records its writes under that actor instead of `app`.

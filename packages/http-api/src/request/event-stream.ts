@@ -1,3 +1,5 @@
+import { onAbort } from "@concordat/replica/portable";
+
 export interface EventStreamOptions<Item> {
   /** The event ID from which a client resumes if the stream is interrupted before its first event. */
   readonly firstId?: string;
@@ -6,6 +8,8 @@ export interface EventStreamOptions<Item> {
   /** Called when the stream ends for any reason. It should close the source. */
   readonly onEnd: () => void;
   readonly heartbeatIntervalMs: number;
+  /** Ends the stream when it aborts. */
+  readonly stopping?: AbortSignal | undefined;
 }
 
 export const EVENT_STREAM_HEADERS = {
@@ -31,7 +35,7 @@ const opening = (id: string): string => `:\nid: ${id}\n\n`;
  */
 export const eventStream = <Item>(
   source: AsyncIterable<Item>,
-  { firstId, render, onEnd, heartbeatIntervalMs }: EventStreamOptions<Item>,
+  { firstId, render, onEnd, heartbeatIntervalMs, stopping }: EventStreamOptions<Item>,
 ): ReadableStream<Uint8Array> => {
   const encoder = new TextEncoder();
   const items = source[Symbol.asyncIterator]();
@@ -40,7 +44,9 @@ export const eventStream = <Item>(
   // unhandled.
   first.catch(() => undefined);
   let heartbeat: NodeJS.Timeout | undefined;
+  const stopWatching = stopping && onAbort(stopping, onEnd);
   const end = (): void => {
+    stopWatching?.();
     clearInterval(heartbeat);
     onEnd();
   };

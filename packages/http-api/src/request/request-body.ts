@@ -111,9 +111,15 @@ async function* bodyParts(request: Request): AsyncGenerator<Uint8Array> {
 }
 
 const incomplete = (cause: unknown): Problem =>
-  new Problem("incomplete_body", "The connection closed before the body was complete. Send the request again.", {
-    cause,
-  });
+  (Object(cause).statusCode ?? Object(cause).status) === 413
+    ? new Problem(
+        "body_too_large",
+        "The body exceeds the size limit of the HTTP server. Raise that limit, or split the request.",
+        { cause },
+      )
+    : new Problem("incomplete_body", "The connection closed before the body was complete. Send the request again.", {
+        cause,
+      });
 
 const tooLarge = (bytesMax: number): Problem =>
   new Problem("body_too_large", `The body must not exceed ${bytesMax} bytes. Split it into several requests.`);

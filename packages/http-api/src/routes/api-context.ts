@@ -1,4 +1,4 @@
-import type { Log, Replica } from "@concordat/replica";
+import type { Log, Replica, ReplicaSource } from "@concordat/replica";
 import type { ObserveRequest } from "../request/request-timing.js";
 import type { SiteJson } from "../status/site-shape.js";
 import type { StatusDetail, StatusJson } from "../status/status-json.js";
@@ -34,4 +34,6 @@ export interface ApiMetrics {
   readonly observeRequest: ObserveRequest;
 }
 
-export type ApiContext = Required<Omit<ApiOptions, "metrics" | "sites">> & Pick<ApiOptions, "metrics" | "sites">;
+export type ApiContext = Required<Omit<ApiOptions, "metrics" | "sites">> &
+  Pick<ApiOptions, "metrics" | "sites"> &
+  Pick<ReplicaSource<Replica>, "stopping">;

@@ -10,7 +10,7 @@ import type { ApiContext } from "./api-context.js";
  * `Last-Event-ID` header or the `after` parameter, and otherwise starts at the current position. It sends an ID before
  * any event.
  */
-export const registerChangesRoute = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
+export const registerChangesRoute = (app: Hono, { replica, heartbeatIntervalMs, stopping }: ApiContext): void => {
   app.get("/v1/changes", ({ req }) => {
     // Do not open a feed for a HEAD request, because the response body would never be read or cancelled.
     if (req.method === "HEAD") return new Response(null, { headers: EVENT_STREAM_HEADERS });
@@ -20,7 +20,7 @@ export const registerChangesRoute = (app: Hono, { replica, heartbeatIntervalMs }
     const after = req.header("Last-Event-ID") ?? req.query("after");
     const changes = replica.changes({ signal: ended.signal, ...(after && { after }) });
     const onEnd = (): void => ended.abort();
-    const options = { firstId: changes.position, render: changeEvent, onEnd, heartbeatIntervalMs };
+    const options = { firstId: changes.position, render: changeEvent, onEnd, heartbeatIntervalMs, stopping };
     return new Response(eventStream(changes, options), { headers: EVENT_STREAM_HEADERS });
   });
 };

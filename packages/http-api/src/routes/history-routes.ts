@@ -17,7 +17,7 @@ const FILTER = ["transactions", "by", "site", "since", "until"] as const;
  * Registers the routes that read the history: the transaction list, the transaction feed, past versions of entries, and
  * deleted entries.
  */
-export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs }: ApiContext): void => {
+export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs, stopping }: ApiContext): void => {
   app.get(PATH, async (context) => {
     const query = queryOf(context, ...FILTER, "entry", "order", "entries", "entriesFrom", "limit", "cursor");
     const { entry, entriesMax } = entryOptionsOf(query);
@@ -76,6 +76,7 @@ export const registerHistoryRoutes = (app: Hono, { replica, heartbeatIntervalMs 
       render: transactionEvent,
       onEnd: () => ended.abort(),
       heartbeatIntervalMs,
+      stopping,
     });
     return new Response(events, { headers: EVENT_STREAM_HEADERS });
   });

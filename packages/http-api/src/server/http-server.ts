@@ -47,21 +47,38 @@ export interface HttpServer {
   close(): Promise<void>;
 }
 
+/** How a server relates to the process that it runs in. */
+interface Hosting {
+  /** Replaces the global `Request` and `Response` with faster classes. Only the daemon may do this. */
+  readonly ownsProcess?: boolean;
+  /** Lets the process exit while the server is listening. */
+  readonly isBackground?: boolean;
+}
+
 const CLOSE_GRACE_MS = 1_000;
 
 /**
  * Serves `fetch` over HTTP or HTTPS. Throws a `CommandError` if the address is unavailable. `key` is the server.toml
  * key or the option to mention in that error.
  */
-export const listenHttp = async (fetch: Fetch, at: ListenAddress, key: string): Promise<HttpServer> => {
+export const listenHttp = async (
+  fetch: Fetch,
+  at: ListenAddress,
+  key: string,
+  { ownsProcess = false, isBackground = false }: Hosting = {},
+): Promise<HttpServer> => {
   const running = new RunningRequests();
-  const answer = getRequestListener(running.counting(fetch), { errorHandler: toProblem });
+  const answer = getRequestListener(running.counting(fetch), {
+    errorHandler: toProblem,
+    overrideGlobalObjects: ownsProcess,
+  });
   const listener: typeof answer = (incoming, outgoing) => answer(withHost(incoming as IncomingMessage), outgoing);
   const server = serverOf(at, listener);
   server.on("checkExpectation", listener);
   server.on("clientError", answerUnreadRequest);
   server.on("connection", () => running.noteClient());
   const closed = new Promise<void>((resolve) => server.once("close", resolve));
+  if (isBackground) server.unref().on("connection", (socket) => socket.unref());
   await listen(server, at, key);
   return {
     address: describeAddress(server, at),

@@ -1,4 +1,5 @@
 import { UUID_BYTES, type Uuid } from "@concordat/crdt";
+import { hiddenProperty } from "@concordat/storage/internal";
 import type { Entry } from "../api/entry.js";
 import type { EntryKind } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
@@ -39,7 +40,7 @@ interface Misfits {
   readonly byKind: Map<string, Map<string, Set<Uuid>>>;
 }
 
-const KNOWN = new WeakMap<Database, Misfits>();
+const KNOWN = hiddenProperty<Database, Misfits>("misfits");
 
 const misfitsAt = async (context: QueryContext): Promise<Misfits> => {
   const { database, snapshot } = context;

@@ -1,5 +1,6 @@
 import { type ServerUuid, sameBytes, type Value, type ValueBytes } from "@concordat/crdt";
 import { DEFAULT_LIMITS, decodeValue, encodeValue } from "@concordat/protocol";
+import { brand } from "@concordat/storage/internal";
 import type { DefinedKind } from "../api/merge-kind.js";
 import { messageOf } from "../api/replica-error.js";
 
@@ -29,6 +30,10 @@ export type MergeKindLaw =
 
 /** The error that `checkMergeKind` throws when a merge type violates a law. */
 export class MergeKindLawError extends Error {
+  static {
+    brand(MergeKindLawError, "MergeKindLawError");
+  }
+
   override readonly name = "MergeKindLawError";
 
   constructor(

@@ -1,4 +1,5 @@
 import type { Snapshot } from "@concordat/storage";
+import { hiddenProperty } from "@concordat/storage/internal";
 import type { EntryKind } from "../api/entry-kinds.js";
 import type { SearchIndexStatus } from "../api/replica-status.js";
 import type { Database } from "../database/database.js";
@@ -29,7 +30,7 @@ interface SearchedKind {
 /** After a failed build, searches scan this many times as much as usual before the next attempt. */
 const RETRY_FACTOR = 10;
 
-const SERVED = new WeakMap<Database, TextIndexes>();
+const SERVED = hiddenProperty<Database, TextIndexes>("textIndexes");
 
 /** Decides when the text indexes of a replica are built and dropped, and keeps them within one memory budget. */
 export class TextIndexes {
@@ -103,7 +104,7 @@ export class TextIndexes {
     const stop = database.news.listen(() => {
       if (database === this.context.database() && database.index === index) return;
       stop();
-      SERVED.delete(database);
+      SERVED.set(database, undefined);
       for (const { scope } of this.#kinds.values()) scope.abort();
       this.#kinds.clear();
       this.#serve(this.context.database());

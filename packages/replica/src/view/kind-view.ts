@@ -1,4 +1,5 @@
 import type { Value } from "@concordat/crdt";
+import { hiddenProperty } from "@concordat/storage/internal";
 import type { Attributes, Entry, UnreadAttribute } from "../api/entry.js";
 import { type EntryAttribute, type EntryKind, KIND } from "../api/entry-kinds.js";
 import { storedValue } from "../api/given-value.js";
@@ -39,7 +40,7 @@ export const setVisible = (attributes: Record<string, Value>, attribute: EntryAt
 };
 
 /** Maps a view's `attributes` object to the names of the required attributes that have no readable value. */
-const PLACEHOLDERS = new WeakMap<Attributes, readonly string[]>();
+const PLACEHOLDERS = hiddenProperty<Attributes, readonly string[]>("placeholders");
 
 /**
  * Returns the written value of an attribute, or its declared default. Unlike `attributes[name]`, it never returns the

@@ -1,4 +1,5 @@
 import type { Value } from "@concordat/crdt";
+import { hiddenProperty } from "@concordat/storage/internal";
 import type { Entry } from "../api/entry.js";
 import type { EntryAttribute } from "../api/entry-kinds.js";
 
@@ -10,4 +11,4 @@ export type NewestMatching = (attribute: EntryAttribute) => Value | undefined;
  * several values. A kind uses the fallback if it cannot read the newest value. The map stores functions instead of
  * states, so that a browser can use kinds without loading the code for merging.
  */
-export const SEVERAL_VALUES = new WeakMap<Entry, NewestMatching>();
+export const SEVERAL_VALUES = hiddenProperty<Entry, NewestMatching>("severalValues");

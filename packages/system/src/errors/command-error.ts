@@ -1,3 +1,4 @@
+import { brand } from "@concordat/storage/internal";
 import { EXIT_CODE, type ExitCode } from "./exit-code.js";
 
 /** The error codes of the CLI and the daemon. Errors from the libraries and the data API keep their own codes. */
@@ -89,6 +90,10 @@ export interface CommandErrorOptions extends ErrorOptions {
 
 /** An expected failure that ends a command with a message, a remedy and an exit code, but without a stack trace. */
 export class CommandError extends Error {
+  static {
+    brand(CommandError, "CommandError");
+  }
+
   override readonly name = "CommandError";
   readonly exitCode: ExitCode;
   readonly code: string;

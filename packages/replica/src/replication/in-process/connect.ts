@@ -1,5 +1,6 @@
 import type { DomainUuid } from "@concordat/crdt";
 import { channelPair } from "@concordat/protocol";
+import { processWide } from "@concordat/storage/internal";
 import type { Replica } from "../../api/replica.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { isBusy } from "../../replacement/refresh-service.js";
@@ -43,7 +44,9 @@ export const connect = (left: Replica, right: Replica): Connection => {
   ageOf(left);
   ageOf(right);
   const removals = [link(left, right, names.left, names.right), link(right, left, names.right, names.left)];
-  if (isEmpty(left) && isEmpty(right)) joined = joined.then(() => join(left, right, names)).catch(() => undefined);
+  const domains = connectedDomains();
+  if (isEmpty(left) && isEmpty(right))
+    domains.joined = domains.joined.then(() => join(left, right, names)).catch(() => undefined);
   return {
     disconnect: () => {
       for (const remove of removals) remove();
@@ -63,10 +66,14 @@ const join = async (left: Replica, right: Replica, names: Record<"left" | "right
   }
 };
 
-/**
- * The queue of domain merges. They run one at a time, because a replica that is being refreshed cannot supply a copy.
- */
-let joined: Promise<unknown> = Promise.resolve();
+/** The state that all connections in the process share. */
+interface Domains {
+  /** The queue of domain merges. They run one at a time, because a replica that is being refreshed cannot supply a copy. */
+  joined: Promise<unknown>;
+  readonly ages: Map<DomainUuid, number>;
+}
+
+const connectedDomains = (): Domains => processWide("domains", () => ({ joined: Promise.resolve(), ages: new Map() }));
 
 const link = (from: Replica, to: Replica, fromName: string, toName: string): (() => void) =>
   from.addPartner({
@@ -94,12 +101,11 @@ const isEmpty = (replica: Replica): boolean => replica.status().totals.liveEntri
  * connected first.
  */
 const ageOf = ({ domainUuid }: Replica): number => {
+  const { ages } = connectedDomains();
   const age = ages.get(domainUuid) ?? ages.size;
   ages.set(domainUuid, age);
   return age;
 };
-
-const ages = new Map<DomainUuid, number>();
 
 const freeOrigin = (replica: Replica, name: string): string => {
   const taken = new Set(replica.status().partners.map(({ origin }) => origin));

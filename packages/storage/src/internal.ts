@@ -1,0 +1,3 @@
+// Exports for sibling packages. They may change in any release.
+
+export { brand, type HiddenProperty, hiddenProperty, processWide } from "./package-copies.js";
