@@ -52,7 +52,7 @@ export const newestChangeOfEntry = (entry: EntryState): ChangeId => {
   let newest = entry.kind === "tombstone" ? laterChangeId(entry.createdAt, entry.deletion.changeId) : entry.createdAt;
   for (const state of entry.attributes.values()) {
     const change = newestChangeOf(state);
-    if (change !== undefined) newest = laterChangeId(newest, change);
+    if (change !== undefined && change !== newest) newest = laterChangeId(newest, change);
   }
   return newest;
 };

@@ -1,4 +1,4 @@
-import { type CausalChange, contextOver, isKnownTo, sameContext } from "./causal-context.js";
+import { type CausalChange, contextOver, isKnownTo, NO_CONTEXT, sameContext } from "./causal-context.js";
 import { type ChangeId, compareChangeIds } from "./change-id.js";
 import { DuplicateChangeError } from "./duplicate-change-error.js";
 import { isUnseen, type Seen } from "./ruv.js";
@@ -29,7 +29,7 @@ export const writtenRegister = (
   changeId: ChangeId,
   value: ValueBytes | undefined,
 ): RegisterState => {
-  const context = contextOver(before ? versionsOf(before) : [], changeId.server);
+  const context = before ? contextOver(versionsOf(before), changeId.server) : NO_CONTEXT;
   return { changeId, value, context, siblings: NO_SIBLINGS };
 };
 
@@ -77,10 +77,10 @@ export const valuesIn = (state: RegisterState | undefined): readonly ValueBytes[
   state ? versionsOf(state).flatMap(({ value }) => value ?? []) : [];
 
 /** Builds a register from concurrent versions, which must be sorted newest first. */
-export const registerOf = ([newest, ...siblings]: readonly [Version, ...Version[]]): RegisterState => ({
-  ...plain(newest),
-  siblings: siblings.length === 0 ? NO_SIBLINGS : siblings.map(plain),
-});
+export const registerOf = (versions: readonly [Version, ...Version[]]): RegisterState => {
+  const { changeId, value, context } = versions[0];
+  return { changeId, value, context, siblings: versions.length === 1 ? NO_SIBLINGS : versions.slice(1).map(plain) };
+};
 
 /**
  * Copies a version without its `siblings` property, which is present if the version was the newest in another register

@@ -7,18 +7,13 @@ export type ElementKey = string;
 
 /** Converts an encoded set element to the key under which a set stores it. */
 export const elementKey = (bytes: ValueBytes): ElementKey => {
+  if (bytes.length <= ARGUMENTS_MAX) return String.fromCharCode.apply(undefined, bytes as unknown as number[]);
   let key = "";
-  if (bytes.length <= SHORT_ELEMENT_BYTES) {
-    for (let index = 0; index < bytes.length; index += 1) key += String.fromCharCode(bytes[index] as number);
-    return key;
-  }
   for (let at = 0; at < bytes.length; at += ARGUMENTS_MAX)
     key += String.fromCharCode.apply(undefined, bytes.subarray(at, at + ARGUMENTS_MAX) as unknown as number[]);
   return key;
 };
 
-/** Up to this size, a loop is faster than passing all bytes to one `String.fromCharCode` call. */
-const SHORT_ELEMENT_BYTES = 64;
 const ARGUMENTS_MAX = 8_192;
 
 /** Converts a set element's key back to its encoded bytes. */

@@ -14,10 +14,19 @@ export type DomainUuid = string & { readonly uuid: "domain" };
 export const UUID_BYTES = 16;
 
 const DIGITS = "0123456789abcdef";
-/** The layout of a UUID, with a zero at the position of each digit. */
-const FORM = "00000000-0000-0000-0000-000000000000";
+const UUID_LENGTH = 36;
+const HYPHEN = 0x2d;
+const NO_DIGIT = 0x100;
 
-const startsGroup = (index: number): boolean => index === 4 || index === 6 || index === 8 || index === 10;
+/** The position of each byte's first digit in a UUID. */
+const POSITIONS = Uint8Array.of(0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34);
+
+/** The character code of each hexadecimal digit. */
+const CODES = Uint8Array.from(DIGITS, (digit) => digit.charCodeAt(0));
+
+/** The value of each hexadecimal digit by character code, or `NO_DIGIT` for any other ASCII character. */
+const VALUES = new Uint16Array(128).fill(NO_DIGIT);
+for (const [value, code] of CODES.entries()) VALUES[code] = value;
 
 /** Parses a UUID in upper or lower case. Returns `undefined` for any other string. */
 export const parseUuid = <U extends Uuid | ServerUuid | DomainUuid = Uuid>(text: string): U | undefined => {
@@ -31,46 +40,38 @@ export const parseUuid = <U extends Uuid | ServerUuid | DomainUuid = Uuid>(text:
  * slower.
  */
 const isUuid = (text: string): boolean => {
-  if (text.length !== FORM.length) return false;
-  for (let at = 0; at < FORM.length; at += 1) {
-    const code = text.charCodeAt(at);
-    const isDigit = (code >= 0x30 && code <= 0x39) || (code >= 0x61 && code <= 0x66);
-    if (isDigit ? FORM.charCodeAt(at) !== 0x30 : code !== FORM.charCodeAt(at)) return false;
+  if (text.length !== UUID_LENGTH) return false;
+  for (let at = 8; at <= 23; at += 5) if (text.charCodeAt(at) !== HYPHEN) return false;
+  let bits = 0;
+  for (let index = 0; index < UUID_BYTES; index += 1) {
+    const at = POSITIONS[index] as number;
+    bits |= (VALUES[text.charCodeAt(at)] ?? NO_DIGIT) | (VALUES[text.charCodeAt(at + 1)] ?? NO_DIGIT);
   }
-  return true;
+  return bits < NO_DIGIT;
 };
 
 /**
  * A scratch array for building each UUID in one call. A concatenated string would make map lookups four times slower.
  */
-const characters = new Array<number>(36).fill("-".charCodeAt(0));
+const characters = Array.from({ length: UUID_LENGTH }, () => HYPHEN);
 
 /** Reads a UUID from the 16 bytes at `offset`. The caller must ensure that they exist. */
 export const uuidFromBytes = <U extends Uuid | ServerUuid | DomainUuid = Uuid>(bytes: Uint8Array, offset = 0): U => {
-  let position = 0;
   for (let index = 0; index < UUID_BYTES; index += 1) {
-    if (startsGroup(index)) position += 1;
+    const at = POSITIONS[index] as number;
     const byte = bytes[offset + index] as number;
-    characters[position] = DIGITS.charCodeAt(byte >> 4);
-    characters[position + 1] = DIGITS.charCodeAt(byte & 0xf);
-    position += 2;
+    characters[at] = CODES[byte >> 4] as number;
+    characters[at + 1] = CODES[byte & 0xf] as number;
   }
-  return String.fromCharCode(...characters) as U;
+  return String.fromCharCode.apply(undefined, characters) as U;
 };
-
-/** The value of each hexadecimal digit, by character code. */
-const DIGIT = new Uint8Array(128);
-for (let digit = 0; digit < 16; digit += 1) DIGIT[DIGITS.charCodeAt(digit)] = digit;
 
 /** Writes the 16 bytes of a UUID into `target` at `offset`. */
 export const writeUuid = (uuid: Uuid | ServerUuid | DomainUuid, target: Uint8Array, offset = 0): void => {
-  let position = 0;
   for (let index = 0; index < UUID_BYTES; index += 1) {
-    if (startsGroup(index)) position += 1;
-    const high = DIGIT[uuid.charCodeAt(position)] as number;
-    const low = DIGIT[uuid.charCodeAt(position + 1)] as number;
-    target[offset + index] = (high << 4) | low;
-    position += 2;
+    const at = POSITIONS[index] as number;
+    target[offset + index] =
+      ((VALUES[uuid.charCodeAt(at)] as number) << 4) | (VALUES[uuid.charCodeAt(at + 1)] as number);
   }
 };
 

@@ -15,10 +15,17 @@ import type { ServerUuid } from "./uuid.js";
  * @internal
  */
 export const wellFormedEntry = (entry: EntryState): EntryState => {
-  const formed = filteredEntry(entry, WELL_FORMED);
+  const formed = hasOnlySimpleRegisters(entry) ? entry : filteredEntry(entry, WELL_FORMED);
   if (formed.kind === "live") return formed;
   const deletion = wellFormedRegister(formed.deletion);
   return deletion === formed.deletion ? formed : { ...formed, deletion };
+};
+
+/** Returns whether each attribute is a register with one valid version. This is a fast path for most entries. */
+const hasOnlySimpleRegisters = ({ attributes }: EntryState): boolean => {
+  for (const { register, set, map, counter, named } of attributes.values())
+    if (set || map || counter || named || register?.siblings.length !== 0 || !hasValidContext(register)) return false;
+  return true;
 };
 
 const wellFormedRegister = (register: RegisterState): RegisterState => {

@@ -13,6 +13,8 @@ const TWO_TO_THE_32 = 0x1_0000_0000;
 const SHORT_TEXT_LENGTH = 64;
 /** For copies of up to this many bytes, a loop is faster than creating a view and copying it. */
 const SHORT_COPY_BYTES = 64;
+/** The same limit for copying a whole array, which needs no view. */
+const SHORT_ARRAY_BYTES = 8;
 
 const encoder = new TextEncoder();
 
@@ -38,13 +40,19 @@ export const writtenBytes = (write: (writer: ByteWriter) => void): Uint8Array =>
 /** Writes MessagePack in its shortest forms into a growing buffer. */
 export class ByteWriter {
   #bytes = new Uint8Array(BLOCK_BYTES);
-  #view = new DataView(this.#bytes.buffer);
+  #buffer = this.#bytes.buffer;
+  #view = new DataView(this.#buffer);
   /** The offset at which the current result starts. Earlier bytes have already been returned to callers. */
   #start = 0;
   #at = 0;
 
+  /** The number of bytes written since the last `take`. */
+  get length(): number {
+    return this.#at - this.#start;
+  }
+
   take(): Uint8Array {
-    const taken = this.#bytes.subarray(this.#start, this.#at);
+    const taken = new Uint8Array(this.#buffer, this.#start, this.#at - this.#start);
     this.#start = this.#at;
     return taken;
   }
@@ -137,10 +145,17 @@ export class ByteWriter {
   raw(bytes: Uint8Array, start = 0, end = bytes.length): void {
     const length = end - start;
     this.#reserve(length);
-    if (length > SHORT_COPY_BYTES)
-      this.#bytes.set(length < bytes.length ? bytes.subarray(start, end) : bytes, this.#at);
-    else for (let index = 0; index < length; index += 1) this.#bytes[this.#at + index] = bytes[start + index] as number;
+    const target = this.#bytes;
+    const at = this.#at;
+    if (length === bytes.length && length > SHORT_ARRAY_BYTES) target.set(bytes, at);
+    else if (length > SHORT_COPY_BYTES) target.set(bytes.subarray(start, end), at);
+    else for (let index = 0; index < length; index += 1) target[at + index] = bytes[start + index] as number;
     this.#at += length;
+  }
+
+  /** Writes a part of the current result again. */
+  repeat(start: number, end: number): void {
+    this.raw(this.#bytes, this.#start + start, this.#start + end);
   }
 
   /** Copies already encoded bytes from a Latin-1 string, which has one character per byte. */
@@ -253,6 +268,7 @@ export class ByteWriter {
     this.#at -= this.#start;
     this.#start = 0;
     this.#bytes = bytes;
+    this.#buffer = bytes.buffer;
     this.#view = new DataView(bytes.buffer);
   }
 }

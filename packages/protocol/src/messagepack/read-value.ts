@@ -1,4 +1,5 @@
 import type { Value } from "@concordat/crdt";
+import { malformed } from "./malformed.js";
 import { decodeName } from "./name-cache.js";
 import { compareSpans, decodeText } from "./utf8.js";
 import type { WireReader } from "./wire-reader.js";
@@ -63,10 +64,15 @@ const setOwn = (object: Record<string, Value>, key: string, value: Value): void 
   else Object.defineProperty(object, key, { value, enumerable: true, configurable: true, writable: true });
 };
 
+/** Copying a number to this view is faster than creating a view of its bytes. */
+const view = new DataView(new ArrayBuffer(8));
+
 const readWideNumber = (reader: WireReader, token: number): number | bigint => {
-  const { bytes } = reader;
-  const view = new DataView(bytes.buffer, bytes.byteOffset + reader.at + 1, bytes.length - reader.at - 1);
-  reader.at += WIDE_BYTES.get(token) as number;
+  const { at, bytes } = reader;
+  const size = WIDE_BYTES.get(token) as number;
+  if (!(at + size <= bytes.length)) malformed("the data is truncated", at);
+  for (let index = 1; index < size; index += 1) view.setUint8(index - 1, bytes[at + index] as number);
+  reader.at += size;
   switch (token) {
     case 0xcb:
       return view.getFloat64(0);

@@ -4,7 +4,7 @@ import { type ByteWriter, writtenBytes } from "./byte-writer.js";
 import { malformed, shapeError } from "./malformed.js";
 import { NULL_BYTES, takeValue } from "./read-value.js";
 import { scanValue, VALUE_CONTAINERS_MAX } from "./scan-value.js";
-import { compareUtf8 } from "./utf8.js";
+import { compareUtf8, decodeText } from "./utf8.js";
 import { WireReader } from "./wire-reader.js";
 
 /**
@@ -57,6 +57,8 @@ export const decodeValue = (bytes: Uint8Array, depthMax: number = DEFAULT_LIMITS
  * validated entry. The behavior for other bytes is undefined.
  */
 export const readValue = (bytes: Uint8Array): Value => {
+  // Most values that are read on their own are short strings, such as the name of a kind.
+  if (bytes.length <= 32 && bytes[0] === 0xa0 + bytes.length - 1) return decodeText(bytes, 1, bytes.length);
   try {
     return takeValue(new WireReader(bytes));
   } catch (error) {

@@ -18,10 +18,13 @@ const switchView = (bytes: Uint8Array): DataView => {
   return view;
 };
 
-/** Returns whether two byte ranges are equal, comparing four bytes at a time. `length` must be at least 4. */
+/**
+ * Returns whether two byte ranges are equal, comparing four bytes at a time. Both ranges must exist, and `length` must
+ * be at least 4.
+ */
 export const isSame = (one: DataView, oneAt: number, other: DataView, otherAt: number, length: number): boolean => {
-  if (oneAt + length > one.byteLength) return false;
   const last = length - 4;
-  for (let at = 0; at < last; at += 4) if (one.getInt32(oneAt + at) !== other.getInt32(otherAt + at)) return false;
-  return one.getInt32(oneAt + last) === other.getInt32(otherAt + last);
+  for (let at = 0; at < last; at += 4)
+    if (one.getInt32(oneAt + at, true) !== other.getInt32(otherAt + at, true)) return false;
+  return one.getInt32(oneAt + last, true) === other.getInt32(otherAt + last, true);
 };

@@ -20,8 +20,9 @@ export class WireReader {
 
   /** Skips the next `length` bytes if they equal the bytes at `start`, and returns whether they did. */
   repeats(start: number, length: number): boolean {
+    if (length < 4 || this.at + length > this.bytes.length) return false;
     const view = viewOf(this.bytes);
-    if (length < 4 || !isSame(view, this.at, view, start, length)) return false;
+    if (!isSame(view, this.at, view, start, length)) return false;
     this.at += length;
     return true;
   }
@@ -69,6 +70,12 @@ export class WireReader {
   /** Reads an array header and returns the number of elements. */
   array(): number {
     const start = this.at;
+    // Every change ID and every register starts with a short array.
+    const count = (this.bytes[start] as number) - 0x90;
+    if (count >= 0 && count < 16 && start + count < this.end) {
+      this.at = start + 1;
+      return count;
+    }
     return this.#items(this.#length(0x90, 16, 0xdc, 2, "an array"), 1, start);
   }
 
@@ -90,6 +97,11 @@ export class WireReader {
   /** Reads a string like `text`, but skips the UTF-8 check because the string has already been validated. */
   knownText(): number {
     const start = this.at;
+    const length = (this.bytes[start] as number) - 0xa0;
+    if (length >= 0 && length < 32 && start + length < this.end) {
+      this.at = start + 1 + length;
+      return start + 1;
+    }
     return this.#content(this.#length(0xa0, 32, 0xd9, 1, "a string"), start);
   }
 

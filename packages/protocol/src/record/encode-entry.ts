@@ -21,6 +21,7 @@ import { decodeName } from "../messagepack/name-cache.js";
 import { compareUtf8 } from "../messagepack/utf8.js";
 import { WireReader } from "../messagepack/wire-reader.js";
 import { identityEnd } from "./entry-record.js";
+import { writeRegisterName } from "./recurring-attributes.js";
 
 /** An entry state, together with the record from which it was fully or partly decoded. */
 export interface EncodedEntry {
@@ -78,6 +79,10 @@ const undecodedIn = ({ state: { attributes }, record }: EncodedEntry): EncodedAt
 class EntryEncoder {
   #lastServer: ServerUuid | undefined;
   #lastIndex = 0;
+  /** The last change ID and its position in the record. Most attributes repeat that ID. */
+  #lastChangeId: ChangeId | undefined;
+  #lastStart = 0;
+  #lastEnd = 0;
   #name: string | undefined;
 
   constructor(private readonly indexOf: (server: ServerUuid) => number) {}
@@ -114,15 +119,21 @@ class EntryEncoder {
       else {
         this.#name = name;
         if (name === "") malformed("an attribute name is empty");
-        writer.text(name);
-        this.#attribute(writer, attribute);
+        this.#attribute(writer, name, attribute);
       }
     }
     this.#name = undefined;
   }
 
-  #attribute(writer: ByteWriter, state: AttributeState): void {
-    writer.map(kindsIn(state));
+  #attribute(writer: ByteWriter, name: string, state: AttributeState): void {
+    const kinds = kindsIn(state);
+    if (kinds === 1 && state.register) {
+      writeRegisterName(writer, name);
+      this.#register(writer, state.register);
+      return;
+    }
+    writer.text(name);
+    writer.map(kinds);
     for (const kind of kindsByName(state)) {
       if (kind === "counter") this.#counter(writer, state.counter);
       else if (kind === "map") this.#map(writer, state.map);
@@ -210,10 +221,17 @@ class EntryEncoder {
     }
   }
 
-  #changeId(writer: ByteWriter, { ts, server }: ChangeId): void {
+  #changeId(writer: ByteWriter, changeId: ChangeId): void {
+    if (changeId === this.#lastChangeId) {
+      writer.repeat(this.#lastStart, this.#lastEnd);
+      return;
+    }
+    this.#lastChangeId = changeId;
+    this.#lastStart = writer.length;
     writer.array(2);
-    this.#server(writer, server);
-    writer.count(ts);
+    this.#server(writer, changeId.server);
+    writer.count(changeId.ts);
+    this.#lastEnd = writer.length;
   }
 
   #server(writer: ByteWriter, server: ServerUuid): void {
@@ -231,7 +249,9 @@ const byServer = ([left]: readonly [ServerUuid, unknown], [right]: readonly [Ser
 
 const namesIn = (attributes: ReadonlyMap<string, AttributeState>): string[] => {
   const names: string[] = [];
-  for (const [name, state] of attributes) if (kindsIn(state) > 0) names.push(name);
+  attributes.forEach((state, name) => {
+    if (kindsIn(state) > 0) names.push(name);
+  });
   return names;
 };
 
@@ -242,13 +262,17 @@ const kindsIn = ({ register, set, map, counter, named }: AttributeState): number
   (counter && counter.totals.size > 0 ? 1 : 0) +
   (named?.size ?? 0);
 
-/**
- * Sorts strings by their UTF-8 bytes. The sort is skipped if they are already in order, as is usual for a decoded
- * state.
- */
+/** Up to this many strings, an insertion sort is faster than `Array.prototype.sort`. */
+const INSERTED_MAX = 16;
+
+/** Sorts strings by their UTF-8 bytes. */
 const ascending = (texts: string[]): string[] => {
+  if (texts.length > INSERTED_MAX) return texts.sort(compareUtf8);
   for (let index = 1; index < texts.length; index += 1) {
-    if (compareUtf8(texts[index - 1] as string, texts[index] as string) > 0) return texts.sort(compareUtf8);
+    const text = texts[index] as string;
+    let at = index;
+    for (; at > 0 && compareUtf8(texts[at - 1] as string, text) > 0; at -= 1) texts[at] = texts[at - 1] as string;
+    texts[at] = text;
   }
   return texts;
 };

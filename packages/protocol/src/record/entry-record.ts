@@ -72,8 +72,7 @@ const NIL = 0xc0;
 const UUID_HEADER_BYTES = 2;
 
 /** Returns the offset of `conflictOf` in a validated record. It follows the UUID and the creation change ID. */
-const conflictOfStart = (record: Uint8Array): number =>
-  itemEnd(record, itemEnd(record, 1, record.length), record.length);
+const conflictOfStart = (record: Uint8Array): number => itemEnd(record, ENTRY_UUID_OFFSET + UUID_BYTES, record.length);
 
 /** Returns the offset after the UUID, the creation change ID and `conflictOf` in a validated record. */
 export const identityEnd = (record: Uint8Array): number => itemEnd(record, conflictOfStart(record), record.length);

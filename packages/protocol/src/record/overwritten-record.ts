@@ -19,11 +19,13 @@ export interface IncomingWrites {
  *
  * @param record A record with the same UUID. Both records must be validated.
  * @param excepted The attributes for which the fast path must not be used.
+ * @param isHarmless Allows the fast path for one write to an excepted attribute, given the old and the new encoded value.
  */
 export const overwrittenRecord = (
   record: Uint8Array,
   writes: IncomingWrites,
   excepted: ReadonlySet<string>,
+  isHarmless?: (name: string, before: Uint8Array | undefined, after: Uint8Array) => boolean,
 ): Uint8Array | undefined => {
   const ours = new PlainRecord(record);
   const theirs = new PlainRecord(writes.record);
@@ -39,7 +41,8 @@ export const overwrittenRecord = (
   while (places.length < writesCount) {
     const start = theirs.reader.at;
     const name = theirs.next()?.text;
-    if (name === undefined || !theirs.hasValue || excepted.has(name)) return undefined;
+    if (name === undefined || !theirs.hasValue) return undefined;
+    const valueAt = theirs.reader.at;
     const context = theirs.value();
     const write = {
       server: theirs.server,
@@ -52,19 +55,25 @@ export const overwrittenRecord = (
     let from = ours.reader.at;
     let order = 1;
     let isPlain = false;
+    let heldAt = 0;
+    let heldEnd = 0;
     while (left > 0) {
       const held = ours.next()?.text;
       isPlain = held !== undefined && ours.hasValue;
-      if (held !== undefined) ours.value();
+      heldAt = ours.reader.at;
+      if (held !== undefined) heldEnd = ours.value();
       order = compareUtf8(held ?? ours.other(), name);
       if (order >= 0) break;
       from = ours.reader.at;
       left -= 1;
     }
-    if (order === 0) {
-      if (!isPlain || !isOverwritten(ours, write, writes)) return undefined;
-      left -= 1;
-    } else {
+    if (order === 0 && !(isPlain && isOverwritten(ours, write, writes))) return undefined;
+    if (excepted.has(name)) {
+      const before = order === 0 ? record.subarray(heldAt, heldEnd) : undefined;
+      if (!isHarmless?.(name, before, writes.record.subarray(valueAt, context))) return undefined;
+    }
+    if (order === 0) left -= 1;
+    else {
       ours.back(from);
       added += 1;
     }

@@ -69,7 +69,8 @@ export const readPlainEntryTo = (
 ): boolean => {
   const entry = new PlainRecord(bytes, start, end);
   const { reader } = entry;
-  let changeId: ChangeId = { ts: entry.micros, server: servers.at(entry.server) as ServerUuid };
+  let { server } = entry;
+  let changeId: ChangeId = { ts: entry.micros, server: servers.at(server) as ServerUuid };
   const count = entry.attributes();
   if (count === undefined) return false;
   sink.begin(changeId);
@@ -81,8 +82,10 @@ export const readPlainEntryTo = (
       else if (!readRemovalStampTo(sink, servers, reader)) return false;
       continue;
     }
-    const server = servers.at(entry.server) as ServerUuid;
-    if (entry.micros !== changeId.ts || server !== changeId.server) changeId = { ts: entry.micros, server };
+    if (entry.micros !== changeId.ts || entry.server !== server) {
+      server = entry.server;
+      changeId = { ts: entry.micros, server: servers.at(server) as ServerUuid };
+    }
     sink.attribute(name, changeId, isText(bytes[reader.at] as number) ? takeText(reader) : takeValue(reader));
     entry.end();
   }

@@ -1,3 +1,4 @@
+import type { ByteWriter } from "../messagepack/byte-writer.js";
 import { decodeName } from "../messagepack/name-cache.js";
 import { isSame, viewOf } from "../messagepack/views.js";
 import type { WireReader } from "../messagepack/wire-reader.js";
@@ -16,18 +17,21 @@ export interface AttributeName {
 interface RecurringAttribute {
   readonly name: AttributeName;
   /** The bytes that start this attribute in a record: its name followed by `ONE_REGISTER`. */
-  readonly opening: DataView;
+  readonly opening: Uint8Array;
+  readonly openingView: DataView;
 }
 
 /** The start of a map whose only key is the merge type `register`. */
-const ONE_REGISTER = new DataView(Uint8Array.of(0x81, 0xa8, ...new TextEncoder().encode("register")).buffer);
+const ONE_REGISTER = Uint8Array.of(0x81, 0xa8, ...new TextEncoder().encode("register"));
+const ONE_REGISTER_VIEW = new DataView(ONE_REGISTER.buffer);
 
 const NAMES_MAX = 1024;
 
 /** Caches attributes by name. The cache is cleared when it is full. */
 const known = new Map<string, RecurringAttribute>();
 
-const PLACES = 64;
+/** The number of leading attributes in a record whose names are remembered by position. */
+export const PLACES = 64;
 
 /**
  * The attribute most recently seen at each position in a record. Most entries have the same layout as the previous one.
@@ -36,29 +40,40 @@ const recent = new Array<RecurringAttribute | undefined>(PLACES).fill(undefined)
 
 /**
  * Reads the name of the attribute at position `place` in a validated record, and stops before its register state. In
- * most cases, this requires only a byte comparison. Returns `undefined` unless the attribute consists of just a
- * register.
+ * most cases, this requires only a byte comparison. Returns `undefined` without advancing unless the attribute consists
+ * of just a register.
  */
 export const takeRegisterName = (reader: WireReader, place: number): AttributeName | undefined => {
   const { bytes, at } = reader;
   const view = viewOf(bytes);
   const expected = recent[place];
-  if (expected !== undefined && isSame(view, at, expected.opening, 0, expected.opening.byteLength)) {
-    reader.at = at + expected.opening.byteLength;
+  const length = expected?.opening.length ?? 0;
+  if (expected && at + length <= reader.end && isSame(view, at, expected.openingView, 0, length)) {
+    reader.at = at + length;
     return expected.name;
   }
   const start = reader.knownText();
   const end = reader.at;
-  if (!isSame(view, end, ONE_REGISTER, 0, ONE_REGISTER.byteLength)) return undefined;
-  reader.at = end + ONE_REGISTER.byteLength;
+  reader.at += ONE_REGISTER.length;
+  if (reader.at > reader.end || !isSame(view, end, ONE_REGISTER_VIEW, 0, ONE_REGISTER.length)) {
+    reader.at = at;
+    return undefined;
+  }
   const text = decodeName(bytes, start, end);
-  const attribute = known.get(text) ?? learn(text, bytes.slice(at, reader.at));
+  const attribute = known.get(text) ?? learn(text, new Uint8Array(bytes.subarray(at, reader.at)));
   if (place < PLACES) recent[place] = attribute;
   return attribute.name;
 };
 
+/** Writes the bytes that `takeRegisterName` reads. */
+export const writeRegisterName = (writer: ByteWriter, name: string): void => {
+  const opening = known.get(name)?.opening;
+  if (opening === undefined) writer.text(name);
+  writer.raw(opening ?? ONE_REGISTER);
+};
+
 const learn = (text: string, opening: Uint8Array): RecurringAttribute => {
-  const attribute = { name: nameOf(text), opening: new DataView(opening.buffer) };
+  const attribute = { name: nameOf(text), opening, openingView: new DataView(opening.buffer) };
   if (known.size === NAMES_MAX) known.clear();
   known.set(attribute.name.text, attribute);
   return attribute;
