@@ -59,7 +59,7 @@ export const writtenAtSite = (batch: WriteBatch, state: EntryState, site: SiteRi
  */
 export const completeMove = (batch: WriteBatch, uuid: Uuid, attribute: string, at: ChangeId): void => {
   const creations = batch.creationsOf(batch.nameOf(uuid));
-  const moves = creations.flatMap((one) => one.attributes.get(attribute)?.register ?? []);
+  const moves = creations.map((one) => one.attributes.get(attribute)?.register).filter((one) => one !== undefined);
   const written = moves.filter(({ changeId }) => compareChangeIds(changeId, at) === 0);
   if (written.length === 0) return;
   const value = written.find((one) => one.value !== undefined)?.value;

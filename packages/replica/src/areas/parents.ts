@@ -30,9 +30,8 @@ const RULES_BY_LIST = new WeakMap<RuleList, ParentRules>();
  * two nodes that disagreed about an entry's parent would move the entry back and forth.
  */
 export const parentRulesOf = ({ rules }: Pick<Database, "rules">): ParentRules => {
-  const known = RULES_BY_LIST.get(rules) ?? readParentRules(rules);
-  RULES_BY_LIST.set(rules, known);
-  return known;
+  if (!RULES_BY_LIST.has(rules)) RULES_BY_LIST.set(rules, readParentRules(rules));
+  return RULES_BY_LIST.get(rules) as ParentRules;
 };
 
 /** Returns the `belongs` rule for entries of the given `kind`. */
@@ -47,7 +46,7 @@ export const parentOf = (database: Database, entry: EntryState | undefined): Par
   const reference = rule && entry.attributes.get(rule.attribute)?.register;
   const value = reference?.value && readValue(reference.value);
   const uuid = typeof value === "string" ? parseUuid(value) : undefined;
-  return rule && reference && uuid && { ...rule, uuid, changeId: reference.changeId };
+  return rule && reference && uuid && { uuid, changeId: reference.changeId, ...rule };
 };
 
 /**

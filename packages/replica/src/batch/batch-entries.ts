@@ -1,4 +1,5 @@
 import { type EntryState, sameBytes, sameCreation, type Uuid, uuidFromBytes } from "@concordat/crdt";
+import { ByteArena, type UseValue } from "@concordat/storage";
 import { type CombinedRow, combinedRowOf } from "../database/combined-rows.js";
 import type { DeclaredMerges } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
@@ -12,6 +13,16 @@ import { EntrySlot } from "./entry-slot.js";
  */
 export type Creation = Pick<EntryState, "uuid" | "createdAt" | "conflictOf">;
 
+/** Allocating a buffer for each row would cost more than reading the row. */
+const ARENA = new ByteArena();
+
+const copyRow: UseValue<Uint8Array | undefined> = (buffer, length) => {
+  if (buffer === undefined) return undefined;
+  const copy = ARENA.take(length);
+  copy.set(buffer.length === length ? buffer : buffer.subarray(0, length));
+  return copy;
+};
+
 /** Caches the entries that a batch has read, with the batch's own writes applied. */
 export class BatchEntries {
   protected readonly slots = new Map<Uuid, EntrySlot>();
@@ -19,8 +30,8 @@ export class BatchEntries {
   protected readonly later = new Map<Uuid, Set<Uuid>>();
   /** The stored combined row for each UUID that has been looked up. */
   protected readonly combinedRows = new Map<Uuid, CombinedRow | undefined>();
-  /** Maps each derived UUID that is no longer in use to the entry's real UUID. */
-  readonly #former = new Map<Uuid, Uuid>();
+  /** Maps each derived UUID that is no longer in use to the entry's real UUID, and other absent UUIDs to nothing. */
+  readonly #former = new Map<Uuid, Uuid | undefined>();
 
   constructor(readonly database: Database) {}
 
@@ -28,9 +39,9 @@ export class BatchEntries {
   async load(uuids: readonly Uuid[]): Promise<void> {
     await this.#loadStored(uuids);
     if (!this.database.hasCombined) return;
-    const absent = uuids.filter((uuid) => this.slots.get(uuid)?.stored === undefined);
+    const absent = [...new Set(uuids)].filter((uuid) => !this.slots.get(uuid)?.stored && !this.#former.has(uuid));
     for (const [uuid, row] of await this.#read(absent, derivedKey))
-      if (row) this.#former.set(uuid, uuidFromBytes<Uuid>(row));
+      this.#former.set(uuid, row && uuidFromBytes<Uuid>(row));
     await this.loadCreations(uuids.map((uuid) => this.nameOf(uuid)));
   }
 
@@ -39,7 +50,7 @@ export class BatchEntries {
     if (!this.database.hasCombined && this.slots.has(uuid)) return undefined;
     const { store, hasCombined } = this.database;
     if (!store.readNow || hasCombined) return this.load([uuid]);
-    const value = store.readNow(entryKey(uuid), (buffer, length) => buffer?.slice(0, length));
+    const value = store.readNow(entryKey(uuid), copyRow);
     return value instanceof Promise ? value.then((read) => this.#take(uuid, read)) : this.#take(uuid, value);
   }
 
@@ -88,8 +99,10 @@ export class BatchEntries {
   }
 
   async #loadStored(uuids: readonly Uuid[]): Promise<void> {
-    const missing = uuids.filter((uuid) => !this.slots.has(uuid));
-    for (const [uuid, value] of await this.#read(missing, entryKey)) this.#take(uuid, value);
+    const missing = [...new Set(uuids.filter((uuid) => !this.slots.has(uuid)))];
+    if (missing.length === 0) return;
+    const values = await this.database.store.getMany(missing.map(entryKey));
+    for (let at = 0; at < missing.length; at += 1) this.#take(missing[at] as Uuid, values[at]);
   }
 
   /** Reads one row for each of `uuids`, in a single call. */

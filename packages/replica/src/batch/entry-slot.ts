@@ -12,15 +12,18 @@ export interface SlotWrite {
   state: EntryState | undefined;
   /**
    * `put` moves the entry to the end of the feed, whereas `in place` keeps the entry's feed position. `plain` is like
-   * `put`, but does not affect any derived rows.
+   * `put`, but does not affect any derived rows. `record` adds a new history record, whose only derived row is its
+   * purge row.
    */
-  readonly kind: "put" | "in place" | "plain";
+  readonly kind: "put" | "in place" | "plain" | "record";
 }
 
 /** Holds the stored and the written state of one UUID in a batch. States are decoded on demand. */
 export class EntrySlot {
   readonly stored: (StoredEntry & { readonly kind: EntryState["kind"] }) | undefined;
   write: SlotWrite | undefined;
+  /** Whether this batch has generated the UUID at random, so that no stored entry can refer to it. */
+  isDrawn = false;
   /** The decoded stored entry, or only the part that is needed to merge `#partFor`. */
   #before: EntryState | undefined;
   #partFor: EntryState | undefined;
@@ -68,6 +71,8 @@ export class EntrySlot {
 
   /** The entry's real UUID, if this is a later creation that is stored under a derived UUID. */
   get lostUuid(): Uuid | undefined {
+    const state = this.write?.record ? this.write.state : this.#before;
+    if (state) return state.conflictOf;
     const record = this.write?.record ?? this.stored?.record;
     return record && readLostUuid(record);
   }

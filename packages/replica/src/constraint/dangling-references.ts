@@ -4,8 +4,9 @@ import type { ConstraintIndex } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
 import { canResumeFrom, type FeedPosition } from "../database/feed-position.js";
 import { behind, referenceKey, referencesTo, SPACES, uuidAtEnd, uuidsOfReferenceKey } from "../database/key-space.js";
-import { feedPagesBetween, firstRowOf, pagesOf, readHead, withSnapshot } from "../database/snapshot-reads.js";
+import { feedPagesBetween, firstRowOf, pageOf, pagesOf, readHead, withSnapshot } from "../database/snapshot-reads.js";
 import { stateOf } from "../database/stored-state.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { readTargets, referencesOf, targetsOf } from "./ruled-values.js";
 
 /**
@@ -26,8 +27,8 @@ interface DanglingReferences {
 const KNOWN = new WeakMap<ConstraintIndex, DanglingReferences>();
 
 /**
- * Yields the keys of possibly dangling references in order, starting after the key `after`. The first call scans all
- * references. Later calls check only the cached ones and the entries that have changed.
+ * Yields the keys of possibly dangling references in order, starting after the key `after`. The first call checks all
+ * targets. Later calls check only the cached ones and the entries that have changed.
  *
  * @param index the database's constraints from just before the snapshot was taken, so that the snapshot contains their
  * index rows.
@@ -49,14 +50,38 @@ export async function* doubtfulReferences(
     return;
   }
   const found: Uint8Array[] = [];
-  for await (const rows of pagesOf(snapshot, behind(SPACES.reference, after))) {
-    const all = rows.map(({ key }) => key);
-    const keys = await doubtfulOf(database, snapshot, all);
+  for await (const keys of scanReferences(database, snapshot, after)) {
     // Copy the keys, because each may be a view that keeps its whole page alive.
     if (found.length <= REMEMBERED_MAX) found.push(...keys.map((key) => Uint8Array.from(key)));
     yield keys;
   }
   if (isRemembered && !after && found.length <= REMEMBERED_MAX) KNOWN.set(index, { position, keys: found });
+}
+
+/** The page size while each target has more references than fit on a page. */
+const SKIPPING_ROWS = 4;
+
+/** Yields the keys of the references without a target. After a live target, it skips that target's other references. */
+async function* scanReferences(
+  database: Database,
+  snapshot: Snapshot,
+  after: Uint8Array | undefined,
+): AsyncGenerator<readonly Uint8Array[]> {
+  let rest = behind(SPACES.reference, after);
+  for (let rowsMax: number = REPLICA_LIMITS.pageRowsMax; ; ) {
+    const { rows, more } = await pageOf(snapshot, rest, rowsMax);
+    const keys = rows.map(({ key }) => key);
+    const [first, last] = [keys[0], keys.at(-1)];
+    if (first === undefined || last === undefined) return;
+    const doubtful = await doubtfulOf(database, snapshot, keys);
+    const isLive = doubtful.at(-1) !== last;
+    yield doubtful;
+    if (!more) return;
+    const { target } = uuidsOfReferenceKey(last);
+    rest = isLive ? { ...rest, from: referencesTo(target).to as Uint8Array } : behind(rest, last);
+    const isOneTarget = isLive && uuidsOfReferenceKey(first).target === target;
+    rowsMax = isOneTarget ? SKIPPING_ROWS : Math.min(2 * rowsMax, REPLICA_LIMITS.pageRowsMax);
+  }
 }
 
 /**

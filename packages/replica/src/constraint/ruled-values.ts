@@ -1,4 +1,5 @@
 import {
+  type AttributeState,
   type ChangeId,
   type EntryState,
   elementBytes,
@@ -9,18 +10,17 @@ import {
   visibleKind,
 } from "@concordat/crdt";
 import { joinedBytes, readEntryKind, readValue } from "@concordat/protocol";
-import { isColumn } from "../api/column.js";
 import type { CreateHash } from "../api/ports.js";
 import { type RowSource, visibleRows } from "../database/combined-rows.js";
 import type { Constraints, DeclaredMerges, RowRules } from "../database/constraint-index.js";
 import type { Database } from "../database/database.js";
-import { entryKey } from "../database/key-space.js";
+import { entryKey, SPACES } from "../database/key-space.js";
 import { storedEntryOf } from "../database/rows.js";
 import { visibleState } from "../merge-type/visible-state.js";
-import { hexadecimal, hexadecimalBytes } from "../runtime/hexadecimal.js";
+import { hexadecimal, hexadecimalBytes, writeHexadecimal } from "../runtime/hexadecimal.js";
 import { remembered } from "../runtime/remembered.js";
 import { sha256Of } from "../runtime/sha256-of.js";
-import { withColumns } from "./with-columns.js";
+import { columnPlanOf } from "./column-plan.js";
 
 /** One visible value of an entry: an element of a set, or the value of a register. */
 export interface VisibleValue {
@@ -38,18 +38,18 @@ export const visibleValues = (state: EntryState, names: readonly string[], merge
   const values: VisibleValue[] = [];
   for (const attribute of names) {
     const stored = state.attributes.get(attribute);
-    if (stored === undefined) continue;
-    const visible = visibleState(stored, merges.get(attribute));
-    const kind = visibleKind(visible);
-    if (kind === "register" && visible.register?.value) {
-      values.push({ attribute, bytes: visible.register.value, changeId: visible.register.changeId });
-    }
-    if (kind !== "set") continue;
-    for (const [key, { changeId, present }] of visible.set?.elements ?? []) {
-      if (present) values.push({ attribute, bytes: elementBytes(key), changeId });
-    }
+    if (stored) addValues(values, attribute, visibleState(stored, merges.get(attribute)));
   }
   return values;
+};
+
+const addValues = (values: VisibleValue[], attribute: string, visible: AttributeState): void => {
+  const kind = visibleKind(visible);
+  if (kind === "register" && visible.register?.value)
+    values.push({ attribute, bytes: visible.register.value, changeId: visible.register.changeId });
+  if (kind !== "set") return;
+  for (const [key, { changeId, present }] of visible.set?.elements ?? [])
+    if (present) values.push({ attribute, bytes: elementBytes(key), changeId });
 };
 
 /** Hashes an attribute's value. The key is a truncated SHA-256 of the name's length, the name and the encoded value. */
@@ -73,29 +73,47 @@ const prefixOf = remembered((attribute) => {
   return joinedBytes([Uint8Array.of(name.length >> 8, name.length), name]);
 });
 
-/** Returns the unique values of `state`. If `names` is given, only those attributes or columns are considered. */
+/** Returns the unique values of `state`. If `names` is given, only those attributes are considered, and no columns. */
 export const uniqueValuesOf = (
   state: EntryState | undefined,
   { constraints, createHash }: RowRules,
-  names = constraints.claimed,
+  names?: readonly string[],
 ): Map<ValueKey, UniqueClaim & VisibleValue> => {
   const claims = new Map<ValueKey, UniqueClaim & VisibleValue>();
-  for (const value of ruledValues(state, constraints, names))
-    claims.set(valueKeyOf(value, createHash), { uuid: (state as EntryState).uuid, ...value });
+  for (const { attribute, bytes, changeId } of ruledValues(state, constraints, "unique", names)) {
+    const claim = { uuid: (state as EntryState).uuid, attribute, bytes, changeId };
+    claims.set(valueKeyOf(claim, createHash), claim);
+  }
   return claims;
 };
 
-/** Returns the values of a live entry in the given attributes or columns. */
+/** Returns the values of a live entry to which a rule applies. */
 const ruledValues = (
   state: EntryState | undefined,
   constraints: Constraints,
-  names: readonly string[],
+  rule: "unique" | "reference",
+  names: readonly string[] | undefined,
 ): VisibleValue[] => {
-  if (state?.kind !== "live" || names.length === 0) return [];
-  return visibleValues(names.some(isColumn) ? withColumns(state, constraints) : state, names, constraints.merges);
+  const { claimed, merges, referring } = constraints;
+  if (state?.kind !== "live" || (rule === "unique" ? claimed : referring).length === 0) return [];
+  const values = visibleValues(state, names ?? constraints[rule], merges);
+  if (names) return values;
+  for (const { name, read } of columnPlanOf(state, constraints)[rule]) {
+    const found = read(state, merges);
+    if (found) addValues(values, name, visibleState(found, undefined));
+  }
+  return values;
 };
 
 export const valueKeyBytes: (key: ValueKey) => Uint8Array = hexadecimalBytes;
+
+/** Returns the key of the row that lists the claims on a unique value. */
+export const uniqueRowKey = (key: ValueKey): Uint8Array => {
+  const bytes = new Uint8Array(1 + CLAIM_KEY_BYTES);
+  bytes[0] = SPACES.unique.byte;
+  writeHexadecimal(key, bytes, 1);
+  return bytes;
+};
 
 export const valueKeyOfBytes = (bytes: Uint8Array): ValueKey =>
   hexadecimal(bytes.subarray(0, CLAIM_KEY_BYTES)) as ValueKey;
@@ -105,15 +123,15 @@ export interface Reference extends VisibleValue {
   readonly target: Uuid | undefined;
 }
 
-/** Returns the references in `state`. If `names` is given, only those attributes or columns are considered. */
+/** Returns the references in `state`. If `names` is given, only those attributes are considered, and no columns. */
 export const referencesOf = (
   state: EntryState | undefined,
   constraints: Constraints,
-  names = constraints.referring,
+  names?: readonly string[],
 ): Reference[] =>
-  ruledValues(state, constraints, names).map((value) => {
-    const decoded = readValue(value.bytes);
-    return { ...value, target: typeof decoded === "string" ? parseUuid(decoded) : undefined };
+  ruledValues(state, constraints, "reference", names).map(({ attribute, bytes, changeId }) => {
+    const decoded = readValue(bytes);
+    return { attribute, bytes, changeId, target: typeof decoded === "string" ? parseUuid(decoded) : undefined };
   });
 
 export const targetsOf = (references: readonly Reference[]): Set<Uuid> =>

@@ -8,17 +8,18 @@ import {
   UUID_BYTES,
   type Uuid,
   uuidFromBytes,
-  uuidToBytes,
+  writeUuid,
 } from "@concordat/crdt";
-import { decodeValue, encodeValue, joinedBytes } from "@concordat/protocol";
-import type { Operation } from "@concordat/storage";
+import { encodeValue, readValue } from "@concordat/protocol";
 import type { CreateHash } from "../api/ports.js";
 import type { RowSource } from "../database/combined-rows.js";
+import type { WriteRow } from "../database/commit-builder.js";
 import type { RowRules } from "../database/constraint-index.js";
-import { contestedKey, NOTHING, NUMBER_BYTES, numberBytes, readNumber, uniqueKey } from "../database/key-space.js";
+import { contestedKey, NOTHING, NUMBER_BYTES, readNumber, writeNumber } from "../database/key-space.js";
+import { inTurns } from "../runtime/in-turns.js";
 import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
-import { uniqueValuesOf, type ValueKey, type VisibleValue, valueKeyBytes, valueKeyOf } from "./ruled-values.js";
-import { haveSameRows } from "./with-columns.js";
+import { haveSameRows } from "./column-plan.js";
+import { uniqueRowKey, uniqueValuesOf, type ValueKey, type VisibleValue, valueKeyOf } from "./ruled-values.js";
 
 type Claims = ReadonlyMap<Uuid, UniqueClaim>;
 const NO_CLAIMS: Claims = new Map();
@@ -28,7 +29,7 @@ export const CLAIM_BYTES = 2 * UUID_BYTES + NUMBER_BYTES;
 /** Reads which entries claim each of the unique values, in a single call. */
 export const readUniqueRows = async (source: RowSource, keys: readonly ValueKey[]): Promise<Map<ValueKey, Claims>> => {
   if (keys.length === 0) return new Map();
-  const rows = await source.getMany(keys.map((key) => uniqueKey(valueKeyBytes(key))));
+  const rows = await source.getMany(keys.map(uniqueRowKey));
   return new Map(keys.map((key, index) => [key, holdersOfRow(rows[index])]));
 };
 
@@ -49,90 +50,130 @@ export const maskedHolders = (claims: Claims, policy: UniquePolicy): ReadonlySet
 
 const NO_ENTRIES: ReadonlySet<Uuid> = new Set();
 
-/** Collects the changes that one commit makes to the claims on unique values. */
+/** A unique value that a commit reads or changes. */
+interface ValueClaims {
+  readonly rowKey: Uint8Array;
+  /** The stored claims, once the row has been loaded. */
+  stored: Claims;
+  /** The new claim of each entry, or `undefined` if the entry gives up the value. */
+  readonly changes: Map<Uuid, UniqueClaim | undefined>;
+}
+
+/** Collects the changes that one commit makes to the claims on unique values. It reads the row of each value once. */
 export class UniqueChanges {
-  readonly #changes = new Map<ValueKey, Map<Uuid, UniqueClaim | undefined>>();
-  readonly #stored = new Map<ValueKey, Claims>();
+  readonly #values = new Map<ValueKey, ValueClaims>();
+  #unloaded: ValueClaims[] = [];
 
   constructor(private readonly index: RowRules) {}
+
+  get isEmpty(): boolean {
+    return this.#values.size === 0;
+  }
 
   /** Records that an entry changes from `before` to `after`, and returns the values that it newly claims. */
   replace(uuid: Uuid, before: EntryState | undefined, after: EntryState | undefined): [ValueKey, VisibleValue][] {
     if (haveSameRows(before, after, this.index.constraints)) return [];
-    const gone = uniqueValuesOf(before, this.index);
-    const made = uniqueValuesOf(after, this.index);
-    for (const key of gone.keys()) if (!made.has(key)) this.#change(key, uuid, undefined);
-    for (const [key, { changeId }] of made) {
-      // Skip an unchanged claim, so that unrelated writes do not rewrite the row of a widely shared value.
-      const claimed = gone.get(key);
-      if (claimed && compareChangeIds(claimed.changeId, changeId) === 0) continue;
-      this.#change(key, uuid, { uuid, changeId });
-    }
-    return [...made].filter(([key]) => !gone.has(key));
+    return this.#change(uuid, before && uniqueValuesOf(before, this.index), uniqueValuesOf(after, this.index));
+  }
+
+  /** Records that an unchanged entry is indexed under other rules. */
+  convert(state: EntryState, from: RowRules, to: RowRules): void {
+    this.#change(state.uuid, uniqueValuesOf(state, from), uniqueValuesOf(state, to));
   }
 
   /** Returns an entry other than `uuid` that claims a value after these changes. The value's row must be loaded. */
   otherClaimant(key: ValueKey, uuid: Uuid): Uuid | undefined {
-    const changes = this.#changes.get(key);
-    for (const one of this.#stored.get(key)?.keys() ?? []) if (one !== uuid && !changes?.has(one)) return one;
-    for (const [one, claim] of changes ?? []) if (one !== uuid && claim) return one;
+    const { changes, stored } = this.#valueOf(key);
+    for (const one of stored.keys()) if (one !== uuid && !changes.has(one)) return one;
+    for (const one of changes.keys()) if (one !== uuid && changes.get(one)) return one;
     return undefined;
   }
 
   /** Returns the claims on a value after these changes. The value's row must be loaded. */
   claimants(key: ValueKey): Claims {
-    const claims = new Map(this.#stored.get(key));
-    for (const [uuid, claim] of this.#changes.get(key) ?? []) {
-      if (claim) claims.set(uuid, claim);
-      else claims.delete(uuid);
-    }
-    return claims;
+    return claimsAfter(this.#valueOf(key));
   }
 
   /** Loads the rows of all changed values, and of the values in `others`. */
   async load(source: RowSource, others: readonly ValueKey[] = []): Promise<void> {
-    const missing = [...this.#changes.keys(), ...others].filter((key) => !this.#stored.has(key));
+    for (const key of others) this.#valueOf(key);
     const { entriesReadMax: together } = REPLICA_LIMITS;
-    for (let start = 0; start < missing.length; start += together)
-      for (const [key, claims] of await readUniqueRows(source, missing.slice(start, start + together)))
-        this.#stored.set(key, claims);
-  }
-
-  /** Yields the entries that win or lose a unique value through these changes. All rows must be loaded. */
-  *withChangedVisibility(policy: UniquePolicy): Generator<Uuid> {
-    for (const [key, changes] of this.#changes) {
-      const stored = this.#stored.get(key) ?? new Map();
-      if (stored.size + changes.size < 2) continue;
-      const [was, is] = [maskedHolders(stored, policy), maskedHolders(this.claimants(key), policy)];
-      for (const uuid of was) if (!is.has(uuid)) yield uuid;
-      for (const uuid of is) if (!was.has(uuid)) yield uuid;
+    for (let start = 0; start < this.#unloaded.length; start += together) {
+      const some = this.#unloaded.slice(start, start + together);
+      const rows = await source.getMany(some.map(({ rowKey }) => rowKey));
+      for (let at = 0; at < some.length; at += 1) (some[at] as ValueClaims).stored = holdersOfRow(rows[at]);
     }
+    this.#unloaded = [];
   }
 
-  get changed(): Iterable<ValueKey> {
-    return this.#changes.keys();
+  /** Returns the entries that win or lose a unique value through these changes. All rows must be loaded. */
+  withChangedVisibility(policy: UniquePolicy): Uuid[] {
+    const uuids: Uuid[] = [];
+    for (const value of this.#values.values()) {
+      if (value.stored.size + value.changes.size < 2) continue;
+      const [was, is] = [maskedHolders(value.stored, policy), maskedHolders(claimsAfter(value), policy)];
+      for (const uuid of was) if (!is.has(uuid)) uuids.push(uuid);
+      for (const uuid of is) if (!was.has(uuid)) uuids.push(uuid);
+    }
+    return uuids;
   }
 
-  /** Returns the operations that store the claims on a value. The value's row must be loaded. */
-  operationsFor(key: ValueKey): Operation[] {
-    const [bytes, claims] = [valueKeyBytes(key), this.claimants(key)];
-    const row = { key: uniqueKey(bytes), value: claims.size === 0 ? undefined : holdersRow(claims) };
-    const [wasContested, isContested] = [(this.#stored.get(key)?.size ?? 0) > 1, claims.size > 1];
-    if (isContested === wasContested) return [row];
-    return [row, { key: contestedKey(bytes), value: isContested ? NOTHING : undefined }];
+  /** Loads the missing rows, and passes the changed rows to `write`. */
+  async writeTo(source: RowSource, write: WriteRow): Promise<void> {
+    if (this.#unloaded.length > 0) await this.load(source);
+    await inTurns(source, this.#values.values(), (value) => {
+      const { changes, rowKey, stored } = value;
+      if (changes.size === 0) return;
+      const claims = claimsAfter(value);
+      write(rowKey, claims.size === 0 ? undefined : holdersRow(claims));
+      const isContested = claims.size > 1;
+      if (isContested !== stored.size > 1) write(contestedKey(rowKey.slice(1)), isContested ? NOTHING : undefined);
+    });
   }
 
-  #change(key: ValueKey, uuid: Uuid, claim: UniqueClaim | undefined): void {
-    this.#changes.set(key, (this.#changes.get(key) ?? new Map()).set(uuid, claim));
+  #change(uuid: Uuid, gone: UniqueValues | undefined, made: UniqueValues): [ValueKey, VisibleValue][] {
+    if (gone) for (const key of gone.keys()) if (!made.has(key)) this.#valueOf(key).changes.set(uuid, undefined);
+    const added: [ValueKey, VisibleValue][] = [];
+    made.forEach((value, key) => {
+      const { changeId } = value;
+      const claimed = gone?.get(key);
+      if (claimed === undefined) added.push([key, value]);
+      // Skip an unchanged claim, so that unrelated writes do not rewrite the row of a widely shared value.
+      if (claimed === undefined || compareChangeIds(claimed.changeId, changeId) !== 0)
+        this.#valueOf(key).changes.set(uuid, { uuid, changeId });
+    });
+    return added;
+  }
+
+  #valueOf(key: ValueKey): ValueClaims {
+    const known = this.#values.get(key);
+    if (known) return known;
+    const value: ValueClaims = { rowKey: uniqueRowKey(key), stored: NO_CLAIMS, changes: new Map() };
+    this.#values.set(key, value);
+    this.#unloaded.push(value);
+    return value;
   }
 }
+
+type UniqueValues = ReadonlyMap<ValueKey, VisibleValue>;
+
+const claimsAfter = ({ changes, stored }: ValueClaims): Claims => {
+  const claims = new Map(stored.size === 0 ? undefined : stored);
+  changes.forEach((claim, uuid) => {
+    if (claim) claims.set(uuid, claim);
+    else claims.delete(uuid);
+  });
+  return claims;
+};
 
 /**
  * Returns the keys for the other Unicode normalization forms of a string. These forms look identical but have different
  * bytes (https://unicode.org/reports/tr15).
  */
 export const otherSpellingsOf = ({ attribute, bytes }: VisibleValue, createHash: CreateHash): ValueKey[] => {
-  const value = bytes.some((byte, index) => index > 0 && byte > 0x7f) && decodeValue(bytes);
+  let bits = 0;
+  for (let at = 1; at < bytes.length; at += 1) bits |= bytes[at] as number;
+  const value = bits > 0x7f && readValue(bytes);
   if (typeof value !== "string") return [];
   const others = new Set([value.normalize("NFC"), value.normalize("NFD")]);
   others.delete(value);
@@ -140,9 +181,16 @@ export const otherSpellingsOf = ({ attribute, bytes }: VisibleValue, createHash:
 };
 
 /** Encodes the claims on one value, sorted by UUID. */
-export const holdersRow = (claims: Claims): Uint8Array =>
-  joinedBytes(
-    [...claims.values()]
-      .sort((left, right) => (left.uuid < right.uuid ? -1 : 1))
-      .flatMap(({ uuid, changeId }) => [uuidToBytes(uuid), uuidToBytes(changeId.server), numberBytes(changeId.ts)]),
-  );
+export const holdersRow = (claims: Claims): Uint8Array => {
+  const sorted =
+    claims.size < 2 ? claims.values() : [...claims.values()].sort((left, right) => (left.uuid < right.uuid ? -1 : 1));
+  const row = new Uint8Array(claims.size * CLAIM_BYTES);
+  let offset = 0;
+  for (const { uuid, changeId } of sorted) {
+    writeUuid(uuid, row, offset);
+    writeUuid(changeId.server, row, offset + UUID_BYTES);
+    writeNumber(changeId.ts, row, offset + 2 * UUID_BYTES);
+    offset += CLAIM_BYTES;
+  }
+  return row;
+};

@@ -1,6 +1,6 @@
 import { type AttributeState, type EntryState, shownNamed, type Value, visibleKind } from "@concordat/crdt";
 import type { Violation } from "../api/conflict.js";
-import { type EntryAttribute, fitsType, KIND } from "../api/entry-kinds.js";
+import { type EntryAttribute, type EntryKind, fitsType, KIND } from "../api/entry-kinds.js";
 import { withDates } from "../api/given-value.js";
 import type { AttributeSchema } from "../api/schema.js";
 import { issuesOf } from "../api/standard-schema.js";
@@ -8,6 +8,9 @@ import { dayProblem, isValueType, typedPartsOf, typeProblem } from "../api/value
 import type { Constraints, DeclaredMerge } from "../database/constraint-index.js";
 import { visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, visibleValue } from "../merge-type/visible-value.js";
+import { cachedByPair } from "../runtime/cached-by-pair.js";
+import { changedNames } from "./column-plan.js";
+import { hasFittingValue, type TypeCheck, typeCheckOf } from "./plain-value.js";
 import { referencesOf } from "./ruled-values.js";
 
 /**
@@ -21,27 +24,59 @@ export const violationsOf = (
   constraints: Constraints,
   other?: EntryState,
 ): Violation[] => {
-  if (state?.kind !== "live") return [];
+  if (state?.kind !== "live" || constraints.named.size === 0) return [];
   const { attributes } = state;
-  const others = other?.kind === "live" ? other.attributes : undefined;
-  const isAlike = (name: string): boolean => others !== undefined && others.get(name) === attributes.get(name);
-  const { merges, schema } = constraints;
-  const violations: Violation[] = [];
-  const add = (attribute: string, messages: readonly string[]): void => {
-    for (const message of messages) violations.push({ attribute, message });
-  };
-  for (const { attribute, target } of referencesOf(state, constraints, constraints.reference))
-    if (target === undefined && !isAlike(attribute)) add(attribute, ["must be the UUID of an entry"]);
-  for (const [name, rules] of Object.entries(schema))
-    if (!isAlike(name)) add(name, problemsOf(attributes.get(name), rules, merges.get(name)));
-  const isOfSameKind = isAlike(KIND);
-  for (const attribute of kindOfEntry(attributes, constraints)?.attributes.values() ?? []) {
-    if (isOfSameKind && isAlike(attribute.stored)) continue;
-    const stored = attributes.get(attribute.stored);
-    add(attribute.stored, problemsInKind(stored && visibleValue(stored, merges.get(attribute.stored)), attribute));
+  const isOfSameKind = other?.kind === "live" && other.attributes.get(KIND) === attributes.get(KIND);
+  const { byName, required } = planChecks(constraints, kindOfEntry(attributes, constraints));
+  const names = isOfSameKind ? changedNames(other, state) : [...attributes.keys()];
+  if (!isOfSameKind) for (const name of required) if (!attributes.has(name)) names.push(name);
+  const found: (Violation & { readonly rank: number })[] = [];
+  for (const attribute of names) {
+    const stored = attributes.get(attribute);
+    for (const { check, isOfKind, problems, rank } of byName.get(attribute) ?? []) {
+      if (stored && hasFittingValue(stored, check)) continue;
+      if (!isOfKind && other?.kind === "live" && other.attributes.get(attribute) === stored) continue;
+      for (const message of problems(stored, state)) found.push({ attribute, message, rank });
+    }
   }
-  return violations;
+  if (found.length === 0) return found;
+  return found.sort((one, next) => one.rank - next.rank).map(({ attribute, message }) => ({ attribute, message }));
 };
+
+/** The validation of one attribute against one declaration. */
+interface AttributeCheck {
+  /** The position of the check's violations among all violations of an entry. */
+  readonly rank: number;
+  readonly isOfKind: boolean;
+  /** A plain value that passes this check has no problems. */
+  readonly check: TypeCheck | undefined;
+  readonly problems: (stored: AttributeState | undefined, entry: EntryState) => readonly string[];
+}
+
+/** Compiles the checks for the entries of one kind, and lists the attributes that they may be required to have. */
+const planChecks = /* @__PURE__ */ cachedByPair((constraints: Constraints, kind: EntryKind | undefined) => {
+  const { merges, reference, schema } = constraints;
+  const byName = new Map<string, AttributeCheck[]>();
+  const required = new Set<string>();
+  let rank = 0;
+  const add = (name: string, rules: AttributeSchema, isOfKind: boolean, problems: AttributeCheck["problems"]): void => {
+    const check = rules.validate || merges.has(name) ? undefined : typeCheckOf(rules);
+    rank += 1;
+    byName.set(name, [...(byName.get(name) ?? []), { rank, isOfKind, check, problems }]);
+    if (rules.required) required.add(name);
+  };
+  for (const name of reference)
+    add(name, { type: "uuid" }, false, (_, entry) =>
+      referencesOf(entry, constraints, [name]).flatMap(({ target }) => (target ? [] : "must be the UUID of an entry")),
+    );
+  for (const [name, rules] of Object.entries(schema))
+    add(name, rules, false, (stored) => problemsOf(stored, rules, merges.get(name)));
+  for (const [name, attribute] of kind?.byStored ?? [])
+    add(name, attribute.rules, true, (stored) =>
+      problemsInKind(stored && visibleValue(stored, merges.get(name)), attribute),
+    );
+  return { byName, required };
+});
 
 /**
  * Describes a violation as a clause without a full stop, such as `"price" is required`. A built-in message directly

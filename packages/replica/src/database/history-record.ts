@@ -2,7 +2,6 @@ import {
   type AttributeState,
   type ChangeId,
   compareChangeIds,
-  deletedEntry,
   type EntryState,
   isElsewhere,
   type NamedKind,
@@ -134,8 +133,9 @@ const stateWith = (uuid: Uuid, changeId: ChangeId, area: RecordArea | undefined,
   const attributes = new Map<string, AttributeState>([
     [ATTRIBUTE, { named: new Map([[HISTORY, registerOf(content)]]) }],
   ]);
-  if (area) attributes.set(area.attribute, { ...attributes.get(area.attribute), register: registerOf(area.name) });
-  return deletedEntry({ kind: "live", uuid, createdAt: changeId, conflictOf: undefined, attributes }, changeId);
+  if (area) attributes.set(area.attribute, { register: registerOf(area.name), ...attributes.get(area.attribute) });
+  const deletion = writtenRegister(undefined, changeId, undefined);
+  return { kind: "tombstone", uuid, createdAt: changeId, conflictOf: undefined, deletion, attributes };
 };
 
 const contentValue = (content: RecordContent): Value => [

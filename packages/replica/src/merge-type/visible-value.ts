@@ -22,6 +22,8 @@ import { isAlone, isLeft, PARTED_TYPES, statesOf, takesValue, visibleState, visi
 
 /** Returns the value of an attribute as readers see it, or `undefined` if it is removed, empty or unreadable. */
 export const visibleValue = (attribute: AttributeState, kind: DeclaredMerge): Value | undefined => {
+  const { register, set, map, counter, named } = attribute;
+  if (!(kind || set || map || counter || named)) return register?.value && readValue(register.value);
   const state = visibleState(attribute, kind);
   switch (visibleKind(state)) {
     case "register":

@@ -6,6 +6,7 @@ import type { ValueTypeName } from "../api/value-type.js";
 import { hasValidators } from "../constraint/constraints.js";
 import { encodedName, indexKeyOf, isOwnIndexed } from "../constraint/indexed-values.js";
 import { orderedValue } from "../constraint/ordered-value.js";
+import { provesType } from "../constraint/plain-value.js";
 import { CLAIM_KEY_BYTES, valueTextOf } from "../constraint/ruled-values.js";
 import type { RowRules } from "../database/constraint-index.js";
 import { NUMBER_BYTES, SPACES, writeNumber } from "../database/key-space.js";
@@ -120,14 +121,3 @@ export class PlainRows {
     }
   }
 }
-
-/**
- * Whether the first byte of an encoded value is enough to confirm its type, which avoids most decoding. See "Values" in
- * docs/internals/protocol.md.
- */
-const provesType = (first: number, type: ValueTypeName): boolean => {
-  if (type === "string") return (first & 0xe0) === 0xa0 || (first >= 0xd9 && first <= 0xdb);
-  if (type === "integer" || type === "number") return first < 0x80 || first >= 0xe0 || (first >= 0xcc && first <= 0xce);
-  if (type === "boolean") return first === 0xc2 || first === 0xc3;
-  return type === "json" || (type === "bytes" && first >= 0xc4 && first <= 0xc6);
-};

@@ -7,7 +7,9 @@ const NAMES_MAX = 1_000;
 export const remembered = (make: (name: string) => Uint8Array): ((name: string) => Uint8Array) => {
   const known = new Map<string, Uint8Array>();
   return (name) => {
-    const bytes = known.get(name) ?? make(name);
+    const found = known.get(name);
+    if (found) return found;
+    const bytes = make(name);
     if (known.size < NAMES_MAX) known.set(name, bytes);
     return bytes;
   };

@@ -30,6 +30,7 @@ import { isAlone, visibleState } from "../merge-type/visible-state.js";
 import { kindOfEntry, partedFor, unreadView, visibleValue } from "../merge-type/visible-value.js";
 import { transformedEdit } from "./unchanged-parts.js";
 import { withAssignment, withStandings } from "./write-notes.js";
+import { type WritePlan, writePlanOf } from "./write-plan.js";
 
 /** The schema that applies to a caller's writes. */
 export interface SchemaRules extends Pick<Constraints, "schema" | "isTyped"> {
@@ -60,25 +61,41 @@ export interface Modification {
  * @throws ReplicaError `invalid_change`.
  */
 export const changedEntry = (entry: LiveEntry, context: Modification): LiveEntry => {
-  const { kind } = context.rules;
-  const schema = schemaFor(entry, context);
+  const { changeId, changes } = context;
+  const plan = planFor(entry, context);
+  const isModify = context.write !== replacedAttribute;
   let attributes: Map<string, AttributeState> | undefined;
-  for (const [name, change] of Object.entries(context.changes)) {
+  for (const name of Object.keys(changes)) {
     checkName(name, context.limits.attributeNameBytesMax);
     const before = entry.attributes.get(name);
-    let after: AttributeState | undefined;
-    try {
-      after = ofAttribute(nameInKind(kind, name), () => writeBySchema(name, change, entry, schema, context));
-    } catch (error) {
-      // Writing back an attribute's current value is always allowed, even if the schema would reject it.
-      if (before && isSameGiven(visibleValue(before, context.constraints.merges.get(name)), change)) continue;
-      throw error;
-    }
+    const change = changes[name];
+    const after =
+      plan.tryWrite(name, before, change, changeId, isModify) ??
+      writeUnplanned(name, change, entry, plan.schema, context);
     if (after === undefined || after === before) continue;
-    attributes ??= new Map(entry.attributes);
+    attributes ??= new Map(entry.attributes.size === 0 ? undefined : entry.attributes);
     attributes.set(name, after);
   }
-  return attributes ? { ...entry, attributes } : entry;
+  const { uuid, createdAt, conflictOf } = entry;
+  return attributes ? { kind: "live", uuid, createdAt, conflictOf, attributes } : entry;
+};
+
+/** Writes any change to one attribute. Returns its previous state, or `undefined`, if nothing changes. */
+const writeUnplanned = (
+  name: string,
+  change: AttributeChange,
+  entry: LiveEntry,
+  schema: Schema,
+  context: Modification,
+): AttributeState | undefined => {
+  try {
+    return ofAttribute(nameInKind(context.rules.kind, name), () => writeBySchema(name, change, entry, schema, context));
+  } catch (error) {
+    // Writing back an attribute's current value is always allowed, even if the schema would reject it.
+    const before = entry.attributes.get(name);
+    if (before && isSameGiven(visibleValue(before, context.constraints.merges.get(name)), change)) return before;
+    throw error;
+  }
 };
 
 /** Returns whether `given` equals the stored `value`. `undefined` never equals anything. */
@@ -92,16 +109,15 @@ export const isSameGiven = (value: Value | undefined, given: AttributeChange): b
 };
 
 /**
- * Returns the caller's schema, extended with the rules for the entry's kind. If the change sets the kind, the new kind
- * is used.
+ * Returns the plan for the caller's schema and the entry's kind. If the change sets the kind, the new kind is used.
  */
-const schemaFor = ({ attributes }: LiveEntry, { changes, constraints, rules }: Modification): Schema => {
+const planFor = ({ attributes }: LiveEntry, { changes, constraints, rules }: Modification): WritePlan => {
   const { entryKinds } = constraints;
-  if (entryKinds === undefined || rules.kind) return rules.schema;
+  if (entryKinds === undefined || rules.kind) return writePlanOf(rules, undefined);
   const kind = Object.hasOwn(changes, KIND)
     ? kindNamed(entryKinds, changes[KIND])
     : kindOfEntry(attributes, constraints);
-  return { ...kind?.stored, ...rules.schema };
+  return writePlanOf(rules, kind);
 };
 
 /**

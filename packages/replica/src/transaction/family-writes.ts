@@ -1,6 +1,6 @@
 import { type ChangeId, compareChangeIds, deletedEntry, type EntryState, type Uuid } from "@concordat/crdt";
 import { ReplicaError } from "../api/replica-error.js";
-import { inAreaOf } from "../areas/area-notes.js";
+import { hasFollowed, inAreaOf } from "../areas/area-notes.js";
 import { parentOf, parentRulesOf } from "../areas/parents.js";
 import type { WriteBatch } from "../batch/write-batch.js";
 import { referrersOf } from "../constraint/dangling-references.js";
@@ -44,23 +44,25 @@ export const placeChild = async (transaction: FamilyTransaction, uuid: Uuid, nam
  */
 export const completeFamilies = async (transaction: FamilyTransaction): Promise<void> => {
   const { area, batch, written } = transaction;
-  const rules = [...parentRulesOf(batch.database).values()];
-  if (area !== undefined && rules.length > 0)
-    for (const uuid of [...written.keys()]) await followParent(transaction, uuid, area);
-  if (rules.some(({ cascades }) => cascades)) await deleteChildren(transaction);
+  if (area !== undefined) for (const uuid of [...written.keys()]) await followParent(transaction, uuid, area);
+  const deleted = new Set<Uuid>();
+  for (const { kind, uuid } of written.values()) if (kind === "tombstone") deleted.add(uuid);
+  if (deleted.size > 0 && [...parentRulesOf(batch.database).values()].some(({ cascades }) => cascades))
+    await deleteChildren(transaction, deleted);
 };
 
 const followParent = async (transaction: FamilyTransaction, uuid: Uuid, attribute: string): Promise<void> => {
   const { batch, changeId, movedByName, written } = transaction;
   const reference = parentOf(batch.database, written.get(uuid));
   if (reference === undefined || !(isWrittenBy(reference, changeId) || movedByName.has(uuid))) return;
-  await batch.load([reference.uuid]);
+  await batch.loadOne(reference.uuid);
   // Other operations in the transaction may have written either entry during the read.
   const [child, parent] = [written.get(uuid), currentIn(transaction, reference.uuid)];
   if (child?.kind !== "live" || parent?.kind !== "live") return;
   const { area } = placementOf(child, attribute);
   if (!movedByName.has(uuid) || area === placementOf(parent, attribute).area) {
-    written.set(uuid, inAreaOf(child, parent, attribute, changeId));
+    if (!hasFollowed(child, parent, attribute, changeId))
+      written.set(uuid, inAreaOf(child, parent, attribute, changeId));
     return;
   }
   // The parent's own area may be about to change, if this transaction moves one of its ancestors.
@@ -85,12 +87,11 @@ const topmostAncestor = async (transaction: FamilyTransaction, entry: EntryState
 };
 
 /** Deletes descendants level by level. A site skips the children that it is not allowed to write. */
-const deleteChildren = async (transaction: FamilyTransaction): Promise<void> => {
+const deleteChildren = async (transaction: FamilyTransaction, roots: Set<Uuid>): Promise<void> => {
   const { batch, changeId, written } = transaction;
   const { database } = batch;
   const rights = database.site?.rights;
-  let deleted = new Set([...written].flatMap(([uuid, { kind }]) => (kind === "tombstone" ? [uuid] : [])));
-  if (deleted.size === 0) return;
+  let deleted = roots;
   // The reference rows do not yet reflect this transaction, or earlier transactions in the same commit.
   const uncommitted = [...batch.staged().keys(), ...written.keys()];
   while (deleted.size > 0) {

@@ -1,4 +1,11 @@
-import { type ChangeId, type EntryState, type LiveEntry, parseUuid, writtenRegister } from "@concordat/crdt";
+import {
+  type AttributeState,
+  type ChangeId,
+  type EntryState,
+  type LiveEntry,
+  parseUuid,
+  writtenRegister,
+} from "@concordat/crdt";
 import { encodeValue } from "@concordat/protocol";
 import type { Attributes } from "../api/entry.js";
 import { KIND, kindNamed } from "../api/entry-kinds.js";
@@ -9,12 +16,13 @@ import { currentIn, type FamilyTransaction } from "./family-writes.js";
 
 /** Returns the new `entry` with initial values filled in for the attributes that were not specified. */
 export const withInitialValues = (database: Database, entry: LiveEntry, kind: unknown, at: ChangeId): LiveEntry => {
-  const missing = [...initialValuesOf(database, kind)].filter(([name]) => !entry.attributes.has(name));
-  if (missing.length === 0) return entry;
-  const attributes = new Map(entry.attributes);
-  for (const [name, value] of missing)
+  let attributes: Map<string, AttributeState> | undefined;
+  for (const [name, value] of initialValuesOf(database, kind)) {
+    if (entry.attributes.has(name)) continue;
+    attributes ??= new Map(entry.attributes);
     attributes.set(name, { register: writtenRegister(undefined, at, encodeValue(value)) });
-  return { ...entry, attributes };
+  }
+  return attributes ? { ...entry, attributes } : entry;
 };
 
 /**
@@ -34,14 +42,17 @@ export const asCreated = async (transaction: FamilyTransaction, given: Attribute
 };
 
 /**
- * A kind's initial value takes precedence over an initial value that is declared for all entries. Both take precedence
- * over a site's default area.
+ * Lists the initial values by rising precedence: a site's default area, the values that are declared for all entries,
+ * and the kind's values.
  */
-const initialValuesOf = ({ index, site }: Database, kind: unknown): ReadonlyMap<string, string> => {
+const initialValuesOf = ({ index, site }: Database, kind: unknown): (readonly [name: string, value: string])[] => {
   const { declared } = index.constraints;
   const firstArea = site?.rights.writes[0];
-  const ofSite = site && firstArea !== undefined ? [[site.rights.attribute, firstArea] as const] : [];
-  return new Map([...ofSite, ...(declared.every?.initial ?? []), ...(kindNamed(declared, kind)?.initial ?? [])]);
+  const values = site && firstArea !== undefined ? [[site.rights.attribute, firstArea] as const] : [];
+  const ofKind = kindNamed(declared, kind)?.initial;
+  if (declared.every?.initial.size) values.push(...declared.every.initial);
+  if (ofKind?.size) values.push(...ofKind);
+  return values;
 };
 
 const parentNamedBy = async (transaction: FamilyTransaction, given: Attributes): Promise<EntryState | undefined> => {

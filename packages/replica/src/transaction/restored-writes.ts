@@ -28,11 +28,11 @@ export const copyIn = (transaction: EntryTransaction, lines: readonly Line[], ro
  * entry too.
  */
 export const markDeletedCopies = ({ batch, changeId, creations, written }: EntryTransaction): void => {
-  for (const [uuid, state] of written) {
+  for (const state of written.values()) {
     // Recreating an entry replaces its earlier restored copies, whereas restoring the entry again builds on those
     // copies.
     if (state.kind === "live" && (state.createdAt.ts !== changeId.ts || isCopy(state))) continue;
-    for (const one of batch.creationsOf(uuid)) {
+    for (const one of batch.creationsOf(state.uuid)) {
       if (one.kind === "live" || creations.has(one.uuid)) continue;
       const note = compareChangeIds(one.deletion.changeId, changeId) === 0 && lineNoteOf(one);
       if (note) batch.stage(markedDeleted(one, note));

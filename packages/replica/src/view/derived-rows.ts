@@ -1,20 +1,25 @@
-import { type EntryState, elementBytes, elementKey, purgeableSince, type Uuid, uuidToBytes } from "@concordat/crdt";
-import { readValue } from "@concordat/protocol";
-import type { Operation, Row, Store } from "@concordat/storage";
 import {
-  encodedName,
-  entriesOfRow,
-  fitsRow,
-  indexedBytes,
-  indexKeyOf,
-  isMany,
-  rowsOfValue,
-} from "../constraint/indexed-values.js";
+  type AttributeState,
+  type EntryState,
+  elementBytes,
+  elementKey,
+  purgeableSince,
+  UUID_BYTES,
+  type Uuid,
+  uuidToBytes,
+  writeUuid,
+} from "@concordat/crdt";
+import { joinedBytes, readValue } from "@concordat/protocol";
+import type { Operation, Row, Store } from "@concordat/storage";
+import { KIND } from "../api/entry-kinds.js";
+import { type Column, changedNames, columnPlanOf } from "../constraint/column-plan.js";
+import { encodedName, entriesOfRow, fitsRow, indexedBytes, indexKeyOf, isMany } from "../constraint/indexed-values.js";
+import { keepsRowsOf } from "../constraint/keeps-rows.js";
 import { orderedValue } from "../constraint/ordered-value.js";
-import { referencesOf, targetsOf, uniqueValuesOf, valueKeyBytes } from "../constraint/ruled-values.js";
+import { referencesOf, targetsOf, uniqueRowKey, uniqueValuesOf } from "../constraint/ruled-values.js";
 import { holdersRow } from "../constraint/unique-index.js";
 import { violationsOf } from "../constraint/violations.js";
-import { haveSameRows, withColumns } from "../constraint/with-columns.js";
+import type { WriteRow } from "../database/commit-builder.js";
 import type { DeclaredMerges, RowRules } from "../database/constraint-index.js";
 import {
   conflictKey,
@@ -22,63 +27,66 @@ import {
   memberKey,
   membersOf,
   NOTHING,
+  numberBytes,
   orderedKey,
   purgeKey,
   referenceKey,
   SPACES,
-  uniqueKey,
   uuidAtEnd,
 } from "../database/key-space.js";
 import { uuidsIn } from "../database/rows.js";
-import { firstPageOf, removalsOfRows } from "../database/snapshot-reads.js";
+import { firstPageOf } from "../database/snapshot-reads.js";
+import { inTurns } from "../runtime/in-turns.js";
+import { REPLICA_LIMITS } from "../runtime/replica-limits.js";
 import { hasConflicts } from "./visible-conflicts.js";
 
-/** Returns the rows from `ruledRowsOf`, plus a marker row if the entry is invalid. */
-const rowsOf = (state: EntryState | undefined, index: RowRules, other?: EntryState): Row[] => {
-  if (state?.kind !== "live" || index.constraints.named.size === 0) return [];
-  return [...ruledRowsOf(state, index, other), ...checkedRowsOf(state, index)];
-};
-
 /**
- * Returns the index and reference rows of one entry. Unique values are handled by `uniqueValuesOf`. Several entries can
- * share an index row, so each returned row holds only this entry's contribution.
+ * Returns the keys of the index and reference rows of one entry. Unique values are handled by `uniqueValuesOf`.
  *
- * @param other another state of the same entry. Index rows of attributes that are identical in both states are skipped.
+ * @param changed if given, the index rows that depend on none of these attributes are skipped.
  */
-const ruledRowsOf = (stored: EntryState, { constraints, createHash }: RowRules, other?: EntryState): Row[] => {
-  if (stored.kind !== "live" || constraints.named.size === 0) return [];
-  const { attributes, uuid } = withColumns(stored, constraints);
-  const others = other?.kind === "live" ? withColumns(other, constraints).attributes : undefined;
-  const isOther = (name: string): boolean => attributes.has(name) && attributes.get(name) !== others?.get(name);
-  const valuesOf = (name: string) => indexedBytes(attributes.get(name), constraints.merges.get(name));
-  const own = uuidToBytes(uuid);
-  const rows: Row[] = [];
-  for (const name of constraints.indexed.filter(isOther))
-    for (const value of valuesOf(name)) rows.push({ key: indexKeyOf(name, value, createHash), value: own });
-  for (const name of constraints.ordered.filter(isOther))
-    for (const value of eachOnce(valuesOf(name).map((one) => orderedValue(readValue(one)))))
-      rows.push({ key: orderedKey(encodedName(name), value, own), value: NOTHING });
-  for (const name of constraints.compound.filter(isOther)) {
-    const values = attributes.get(name)?.register?.value as Uint8Array;
-    rows.push({ key: orderedKey(encodedName(name), values, own), value: NOTHING });
+const ruledKeysOf = (state: EntryState | undefined, index: RowRules, changed?: ReadonlySet<string>): Uint8Array[] => {
+  const { constraints, createHash } = index;
+  if (state?.kind !== "live" || constraints.named.size === 0) return [];
+  const plan = columnPlanOf(state, constraints);
+  const stateIn = ({ inputs, read }: Column): AttributeState | undefined =>
+    changed && !inputs.some((name) => changed.has(name)) ? undefined : read(state, constraints.merges);
+  const own = uuidToBytes(state.uuid);
+  const keys: Uint8Array[] = [];
+  for (const column of plan.index)
+    for (const value of indexedBytes(stateIn(column), undefined)) keys.push(indexKeyOf(column.name, value, createHash));
+  for (const column of plan.ordered)
+    for (const value of eachOnce(indexedBytes(stateIn(column), undefined).map(sortKeyOf)))
+      keys.push(orderedKey(encodedName(column.name), value, own));
+  for (const column of plan.compound) {
+    const values = stateIn(column)?.register?.value;
+    if (values) keys.push(orderedKey(encodedName(column.name), values, own));
   }
   // An entry has one row per target, no matter how many of its attributes refer to that target.
-  for (const target of targetsOf(referencesOf(stored, constraints)))
-    rows.push({ key: referenceKey(target, uuid), value: NOTHING });
-  return rows;
+  if (plan.reference.length + constraints.reference.length > 0)
+    for (const target of targetsOf(referencesOf(state, constraints))) keys.push(referenceKey(target, state.uuid));
+  return keys;
 };
+
+const sortKeyOf = (encoded: Uint8Array): Uint8Array => orderedValue(readValue(encoded));
 
 const eachOnce = (values: readonly Uint8Array[]): readonly Uint8Array[] =>
   values.length < 2 ? values : [...new Set(values.map(elementKey))].map(elementBytes);
 
-/** Returns all rows that the schema derives from an entry, including the rows for its unique values. */
-export const allRowsOf = (state: EntryState, index: RowRules): Row[] => [
-  ...rowsOf(state, index),
-  ...[...uniqueValuesOf(state, index)].map(([key, claim]) => ({
-    key: uniqueKey(valueKeyBytes(key)),
-    value: holdersRow(new Map([[state.uuid, claim]])),
-  })),
-];
+/**
+ * Returns all rows that the schema derives from an entry, including the rows for its unique values. Several entries can
+ * share a row, so each returned row holds only this entry's contribution.
+ */
+export const allRowsOf = (state: EntryState, index: RowRules): Row[] => {
+  const own = uuidToBytes(state.uuid);
+  const rows = ruledKeysOf(state, index).map(
+    (key): Row => ({ key, value: key[0] === SPACES.index.byte ? own : NOTHING }),
+  );
+  rows.push(...checkedRowsOf(state, index));
+  for (const [key, claim] of uniqueValuesOf(state, index))
+    rows.push({ key: uniqueRowKey(key), value: holdersRow(new Map().set(state.uuid, claim)) });
+  return rows;
+};
 
 /** Returns the row that marks an entry as invalid, if it violates the schema. */
 export const checkedRowsOf = (state: EntryState, { constraints }: RowRules): Row[] =>
@@ -111,85 +119,121 @@ interface SharedRow {
   readonly shows: Map<Uuid, boolean>;
 }
 
-/** Collects the changes to derived rows for the entries in one commit. */
+/** Writes the changes to derived rows for the entries in one commit. */
 export class RowChanges {
   readonly #shared = new Map<string, SharedRow>();
-  readonly #operations: Operation[] = [];
   /** The entries that were created or deleted. Other entries may refer to them. */
   readonly targets: Uuid[] = [];
 
-  constructor(private readonly index: RowRules) {}
+  constructor(
+    private readonly index: RowRules,
+    private readonly write: WriteRow,
+  ) {}
 
   /** Records a new, valid entry that no stored entry can refer to. */
   create(after: EntryState): void {
-    for (const { key } of ruledRowsOf(after, this.index)) this.#change(key, after.uuid, true);
+    for (const key of ruledKeysOf(after, this.index)) this.#change(key, after.uuid, true);
   }
 
   /** Records that an entry changes from `before` to `after`. It must be called at most once per UUID. */
   replace(uuid: Uuid, before: EntryState | undefined, after: EntryState | undefined): void {
+    const { index } = this;
+    const { constraints } = index;
     if ((before?.kind === "live") !== (after?.kind === "live")) this.targets.push(uuid);
-    if (this.#areRowsSame(before, after)) return;
-    const [had, has] = [rowsOf(before, this.index, after), rowsOf(after, this.index, before)];
-    for (const { key } of without(had, has)) this.#change(key, uuid, false);
-    for (const { key } of without(has, had)) this.#change(key, uuid, true);
+    const names = before?.kind === "live" && after?.kind === "live" ? changedNames(before, after) : undefined;
+    if (
+      names?.every((name) => keepsRowsOf(constraints, name, before?.attributes.get(name), after?.attributes.get(name)))
+    )
+      return;
+    const changed = names && !names.includes(KIND) ? new Set(names) : undefined;
+    if (names?.some((name) => constraints.ruling.has(name)) ?? true)
+      this.#replaceKeys(uuid, ruledKeysOf(before, index, changed), ruledKeysOf(after, index, changed));
+    if (violationsOf(before, constraints, after).length + violationsOf(after, constraints, before).length === 0) return;
+    const [wasInvalid, isInvalid] = [before, after].map((state) => violationsOf(state, constraints).length > 0);
+    if (wasInvalid !== isInvalid) this.write(invalidKey(uuid), isInvalid ? NOTHING : undefined);
+  }
+
+  /** Records that an unchanged entry is indexed under other rules. It does not validate the entry. */
+  convert(state: EntryState, from: RowRules, to: RowRules): void {
+    this.#replaceKeys(state.uuid, ruledKeysOf(state, from), ruledKeysOf(state, to));
+  }
+
+  /** Writes the rows that entries share. The caller must hold the write lock until it has committed them. */
+  async finish(store: Store): Promise<void> {
+    if (this.#shared.size === 0) return;
+    const all = [...this.#shared.values()];
+    for (let start = 0; start < all.length; start += REPLICA_LIMITS.entriesReadMax) {
+      const some = all.slice(start, start + REPLICA_LIMITS.entriesReadMax);
+      const rows = await store.getMany(some.map(({ key }) => key));
+      for (const [at, change] of some.entries()) {
+        const row = rows[at] ?? NOTHING;
+        if (isMany(row)) await this.#writeAmongMany(store, change, entriesOfRow(row));
+        else await this.#writeAmongFew(store, change, uuidsIn(row));
+      }
+    }
+  }
+
+  #replaceKeys(uuid: Uuid, had: readonly Uint8Array[], has: readonly Uint8Array[]): void {
+    for (const key of without(had, has)) this.#change(key, uuid, false);
+    for (const key of without(has, had)) this.#change(key, uuid, true);
   }
 
   #change(key: Uint8Array, uuid: Uuid, isThere: boolean): void {
     if (key[0] !== SPACES.index.byte) {
-      this.#operations.push({ key, value: isThere ? NOTHING : undefined });
+      this.write(key, isThere ? NOTHING : undefined);
       return;
     }
     const name = elementKey(key);
-    const row = this.#shared.get(name) ?? { key, shows: new Map() };
-    this.#shared.set(name, row);
-    row.shows.set(uuid, isThere);
+    const row = this.#shared.get(name);
+    if (row) row.shows.set(uuid, isThere);
+    else this.#shared.set(name, { key, shows: new Map().set(uuid, isThere) });
   }
 
-  #areRowsSame(before: EntryState | undefined, after: EntryState | undefined): boolean {
-    const { constraints } = this.index;
-    if (!haveSameRows(before, after, constraints)) return false;
-    return violationsOf(before, constraints, after).length + violationsOf(after, constraints, before).length === 0;
+  /** Updates the index for a value whose row lists the entries `stored`. */
+  #writeAmongFew(store: Store, { key, shows }: SharedRow, stored: readonly Uuid[]): Promise<void> | undefined {
+    const showing = stored.filter((uuid) => !shows.has(uuid));
+    for (const [uuid, isThere] of shows) if (isThere) showing.push(uuid);
+    if (!fitsRow(showing.length)) return this.#writeMembers(store, { key, shows }, showing, showing.length);
+    this.write(key, showing.length === 0 ? undefined : joinedBytes(showing.sort().map(uuidToBytes)));
+    return undefined;
   }
 
-  /** Returns the operations for the commit. The caller must hold the write lock until it has committed them. */
-  async operations(store: Store): Promise<readonly Operation[]> {
-    const changes = [...this.#shared.values()];
-    if (changes.length === 0) return this.#operations;
-    const rows = await store.getMany(changes.map(({ key }) => key));
-    for (const [at, change] of changes.entries()) {
-      const row = rows[at] ?? NOTHING;
-      const changed = isMany(row) ? await amongMany(store, change, entriesOfRow(row)) : amongFew(change, uuidsIn(row));
-      for (const operation of changed) this.#operations.push(operation);
-    }
-    return this.#operations;
+  /**
+   * Updates the index for a value that is so common that each entry with that value has its own member row. After
+   * removals, the remaining entries may fit into one row again.
+   */
+  async #writeAmongMany(store: Store, change: SharedRow, before: number): Promise<void> {
+    let count = before;
+    for (const isThere of change.shows.values()) count += isThere ? 1 : -1;
+    if (!fitsRow(count)) return this.#writeMembers(store, change, change.shows.keys(), count);
+    const { rows } = await firstPageOf(store, membersOf(change.key), before + 1);
+    for (const { key } of rows) this.write(key, undefined);
+    return this.#writeAmongFew(
+      store,
+      change,
+      rows.map(({ key }) => uuidAtEnd(key)),
+    );
+  }
+
+  /** Writes the number of entries with a value, and adds or removes the member rows of `uuids`. */
+  #writeMembers(
+    store: Store,
+    { key, shows }: SharedRow,
+    uuids: Iterable<Uuid>,
+    count: number,
+  ): Promise<void> | undefined {
+    this.write(key, numberBytes(count));
+    const member = memberKey(key, new Uint8Array(UUID_BYTES));
+    return inTurns(store, uuids, (uuid) => {
+      writeUuid(uuid, member, member.length - UUID_BYTES);
+      this.write(member, shows.get(uuid) === false ? undefined : NOTHING);
+    });
   }
 }
 
-/** Returns the `rows` whose keys are not in `others`. */
-const without = (rows: readonly Row[], others: readonly Row[]): readonly Row[] => {
-  if (rows.length === 0 || others.length === 0) return rows;
-  const names = new Set(others.map(({ key }) => elementKey(key)));
-  return rows.filter(({ key }) => !names.has(elementKey(key)));
-};
-
-const amongFew = ({ key, shows }: SharedRow, uuids: readonly Uuid[]): Operation[] => {
-  const showing = [...new Set([...uuids, ...shows.keys()])].filter((uuid) => shows.get(uuid) ?? true);
-  return rowsOfValue(key, showing.sort().map(uuidToBytes));
-};
-
-/**
- * Updates the index for a value that is so common that each entry with that value has its own index row. After
- * removals, the remaining entries may fit into one row again.
- */
-const amongMany = async (store: Store, change: SharedRow, before: number): Promise<Operation[]> => {
-  const { key, shows } = change;
-  const [added, gone]: [Uint8Array[], Uint8Array[]] = [[], []];
-  for (const [uuid, isVisible] of shows) (isVisible ? added : gone).push(uuidToBytes(uuid));
-  if (!fitsRow(before - gone.length + added.length)) {
-    const removals = gone.map((uuid) => ({ key: memberKey(key, uuid), value: undefined }));
-    return [...removals, ...rowsOfValue(key, added, before - gone.length)];
-  }
-  const { rows } = await firstPageOf(store, membersOf(key), before + 1);
-  const stored = rows.map((row) => uuidAtEnd(row.key));
-  return [...removalsOfRows(rows), ...amongFew(change, stored)];
+/** Returns the `keys` that are not in `others`. */
+const without = (keys: readonly Uint8Array[], others: readonly Uint8Array[]): readonly Uint8Array[] => {
+  if (keys.length === 0 || others.length === 0) return keys;
+  const names = new Set(others.map(elementKey));
+  return keys.filter((key) => !names.has(elementKey(key)));
 };

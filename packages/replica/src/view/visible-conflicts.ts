@@ -17,6 +17,7 @@ import {
   versionsOf,
 } from "@concordat/crdt";
 import { encodeValue, readValue } from "@concordat/protocol";
+import { isPlainOrCounter } from "../constraint/plain-value.js";
 import type { DeclaredMerge, DeclaredMerges } from "../database/constraint-index.js";
 import { assignmentWithoutReverts, concurrentAssignments } from "../merge-type/counter-assignments.js";
 import {
@@ -53,12 +54,19 @@ export const hasLostValues = (state: AttributeState, kind: DeclaredMerge): boole
 
 /** Returns whether an entry has any conflict. Most entries are plain, and are ruled out without a search. */
 export const hasConflicts = (state: EntryState | undefined, merges: DeclaredMerges): boolean =>
-  state !== undefined && !isPlainUnder(state, merges) && visibleConflicts(state, merges).length > 0;
+  state !== undefined && !isUndisputed(state, merges) && visibleConflicts(state, merges).length > 0;
+
+const isUndisputed = ({ attributes, conflictOf, kind }: EntryState, merges: DeclaredMerges): boolean => {
+  if (kind !== "live" || conflictOf) return false;
+  for (const [name, state] of attributes) if (!isPlainOrCounter(state) || merges.has(name)) return false;
+  return true;
+};
 
 /** Returns whether the entry has only single-valued registers, and the schema declares no other merge type for them. */
 export const isPlainUnder = (state: EntryState, merges: DeclaredMerges): boolean => {
   if (!isPlainEntry(state)) return false;
-  for (const [name, kind] of merges) if (typeof kind === "string" && state.attributes.has(name)) return false;
+  if (merges.size > 0)
+    for (const name of state.attributes.keys()) if (typeof merges.get(name) === "string") return false;
   return true;
 };
 
