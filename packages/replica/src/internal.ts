@@ -1,3 +1,4 @@
 // Exports for sibling packages. They may change in any release.
 
 export { findInternals, internalsOf } from "./internals/internals-of.js";
+export { isBackwardCursor } from "./query/order-position.js";

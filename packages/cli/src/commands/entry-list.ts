@@ -22,6 +22,7 @@ export const addList = (entry: Command): void => {
     .option("--kind <kind>", "List only the entries of this kind, and use its indexes.")
     .option("--filter <filter>", `List only matching entries, such as 'title sw "hel" and tags pr'.`)
     .option("--search <words>", "List only the entries that contain all of these words, ignoring case and accents.")
+    .option("--search-in <attributes>", "Search only these attributes, such as title,notes.")
     .option("--sort <attribute>", "Sort by one attribute. Prefix it with - for descending order.")
     .option("--order-by <keys>", "Sort by several attributes or by a time, such as shop,-cents,-@createdAt.")
     .option("--locale <language>", "Sort strings in the alphabetical order of this language, such as de or sv.")
@@ -39,8 +40,21 @@ export const addList = (entry: Command): void => {
     .option("--cursor <cursor>", "Continue from where the previous page ended.");
   const example = `concordat entry list --filter 'title eq "hello"' --limit 10\nconcordat entry list --kind order --filter 'customer[town eq "Bern"]' --order-by=-@createdAt`;
   defineCommand(command, example, async ({ terminal, withDaemon }, options) => {
-    const { kind, filter, search, sort, orderBy, locale, missing, limit, cursor, total: hasTotal, explain } = options;
-    const path = `/v1/entries?${queryString({ kind, filter, search, sort, orderBy, locale, missing, limit, cursor, total: hasTotal, explain })}`;
+    const {
+      kind,
+      filter,
+      search,
+      searchIn,
+      sort,
+      orderBy,
+      locale,
+      missing,
+      limit,
+      cursor,
+      total: hasTotal,
+      explain,
+    } = options;
+    const path = `/v1/entries?${queryString({ kind, filter, search, searchIn, sort, orderBy, locale, missing, limit, cursor, total: hasTotal, explain })}`;
     if (explain) {
       const { plan } = await withDaemon((daemon) => daemon.json<{ readonly plan: QueryPlan }>({ method: "GET", path }));
       return { json: [plan], lines: planLines(plan, kind) };

@@ -8,6 +8,10 @@ import { Problem } from "@concordat/json";
 export const encodeListCursor = (after: Uuid): string =>
   Buffer.from([FORMAT, ...uuidToBytes(after)]).toString("base64url");
 
+/** Converts one of the library's cursors for the order of UUIDs. Such a cursor ends with a UUID. */
+export const listCursorOf = (cursor: string): string =>
+  encodeListCursor(uuidFromBytes<Uuid>(Buffer.from(cursor, "base64url").subarray(-UUID_BYTES)));
+
 /** Decodes a pagination cursor. Throws the problem `invalid_cursor` if this API did not issue it. */
 export const decodeListCursor = (cursor: string): Uuid => {
   const bytes = Buffer.from(cursor, "base64url");
@@ -19,7 +23,7 @@ export const decodeListCursor = (cursor: string): Uuid => {
 export const invalidCursor = (cause?: unknown): Problem =>
   new Problem(
     "invalid_cursor",
-    "The cursor is not valid for this query. Use the `next` value of the previous page, or omit it to start over.",
+    "The cursor is not valid for this query. Use the `next` or `previous` value of one of its pages, or omit it to start over.",
     { cause },
   );
 

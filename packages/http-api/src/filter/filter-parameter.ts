@@ -11,10 +11,11 @@ import { parseFilter, parseSortKeys } from "./parse-filter.js";
 export const filterOf = ({
   filter,
   search,
-}: Readonly<Partial<Record<"filter" | "search", string>>>): Filter | undefined => {
+  searchIn,
+}: Readonly<Partial<Record<"filter" | "search" | "searchIn", string>>>): Filter | undefined => {
   const filters = [
     ...(filter === undefined ? [] : [filterParameter(filter)]),
-    ...(search?.trim() ? [searchParameter(search)] : []),
+    ...(search?.trim() ? [searchParameter(search, searchIn)] : []),
   ];
   return filters.length > 1 ? { kind: "and", filters } : filters[0];
 };
@@ -30,12 +31,14 @@ export const filterParameter = (text: string): Filter => {
 };
 
 /** Parses the `orderBy` parameter. Throws the problem `invalid_parameter` for a syntax error. */
-export const orderParameter = (text: string): SortKey[] => {
+export const orderParameter = (text: string): SortKey[] => sortKeysIn("orderBy", text);
+
+const sortKeysIn = (parameter: string, text: string): SortKey[] => {
   try {
     return parseSortKeys(text);
   } catch (error) {
     if (!(error instanceof FilterError)) throw error;
-    throw new Problem("invalid_parameter", `Invalid orderBy: ${error.message}.`, { cause: error });
+    throw new Problem("invalid_parameter", `Invalid ${parameter}: ${error.message}.`, { cause: error });
   }
 };
 
@@ -45,12 +48,19 @@ export const queryProblem = (error: unknown): unknown =>
     ? new Problem("invalid_parameter", error.message, { cause: error })
     : error;
 
-/** @throws Problem `invalid_parameter` if the search is too long */
-const searchParameter = (words: string): Filter => {
+/** @throws Problem `invalid_parameter` if the search is too long, or if `names` is malformed */
+const searchParameter = (words: string, names: string | undefined): Filter => {
   try {
     searchTest(words);
-    return { kind: "search", words };
+    return { kind: "search", words, ...(names !== undefined && { searchIn: searchedNames(names) }) };
   } catch (error) {
     throw queryProblem(error);
   }
 };
+
+/** Parses the `searchIn` parameter, whose names are written like ascending sort keys. */
+const searchedNames = (text: string): string[] =>
+  sortKeysIn("searchIn", text).map((key) => {
+    if ("attribute" in key && key.direction !== "desc") return key.attribute;
+    throw new Problem("invalid_parameter", "searchIn must list attribute names, as in title,notes.");
+  });

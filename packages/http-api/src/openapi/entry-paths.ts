@@ -50,6 +50,7 @@ export const entryPaths = {
       parameters: [
         inQuery("filter", FILTER, { type: "string", maxLength: 8192 }),
         inQuery("search", SEARCH, { type: "string", maxLength: 8192 }),
+        inQuery("searchIn", "Limits `search` to these comma-separated attributes. Names are written as in a filter."),
         inQuery(
           "kind",
           "Return only entries whose `kind` attribute has this value. If the kind is declared in the schema, the " +
@@ -88,7 +89,7 @@ export const entryPaths = {
             enum: ["omit", "last"],
           },
         ),
-        inQuery("cursor", "The `next` value of the previous page, for pagination."),
+        inQuery("cursor", "The `next` or `previous` value of another page, for pagination."),
         inQuery("total", "Also return the total number of matching entries across all pages.", { type: "boolean" }),
         inQuery("explain", "Return the query plan instead of entries.", { type: "boolean" }),
         inQuery(

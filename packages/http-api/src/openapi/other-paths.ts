@@ -79,6 +79,7 @@ export const schemaPaths = {
         inQuery("kind", "Include only entries of this kind."),
         inQuery("filter", "A filter, as in `GET /v1/entries`."),
         inQuery("search", "Search words, as in `GET /v1/entries`."),
+        inQuery("searchIn", "The attributes to search, as in `GET /v1/entries`."),
       ],
       answers: { "200": answer("The totals.", "Totals") },
       problems: ["invalid_filter", "invalid_parameter"],
@@ -91,6 +92,7 @@ export const schemaPaths = {
       parameters: [
         inQuery("filter", "A filter, as in `GET /v1/entries`."),
         inQuery("search", "Search words, as in `GET /v1/entries`."),
+        inQuery("searchIn", "The attributes to search, as in `GET /v1/entries`."),
       ],
       answers: { "200": answer("One entry per line.", TEXT, { mediaType: "application/x-ndjson" }) },
       problems: ["invalid_filter", "invalid_parameter"],

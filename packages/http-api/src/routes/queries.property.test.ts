@@ -229,10 +229,18 @@ const get = async <T>({ send }: ApiUnderTest, path: string, parameters: Record<s
   return (await response.json()) as T;
 };
 
-/** Reads all pages, and returns the UUIDs and the distinct totals. */
-const allPages = async (read: (after: string | undefined) => Promise<QueryPage>) => {
+/** Reads all pages, checks that paging back gives the same pages, and returns the UUIDs and the distinct totals. */
+const allPages = async (read: (after?: string, before?: string) => Promise<QueryPage>) => {
   const pages = [await read(undefined)];
   for (let next = pages[0]?.next; next !== undefined; next = pages.at(-1)?.next) pages.push(await read(next));
+  let page = pages.at(-1) as QueryPage;
+  for (let at = pages.length - 2; at >= 0; at -= 1) {
+    expect(page.previous).toBeDefined();
+    page = await read(undefined, page.previous);
+    expect([page.entries, page.total]).toEqual([pages[at]?.entries, pages[at]?.total]);
+    if (at === 0) expect((await read(page.next)).entries).toEqual(pages[1]?.entries);
+  }
+  expect(page.previous).toBeUndefined();
   const uuids = pages.flatMap(({ entries }) => entries.map(({ uuid }) => uuid));
   return { uuids, totals: [...new Set(pages.map(({ total }) => total))] };
 };
@@ -292,10 +300,12 @@ it("the library and HTTP agree with a reference model, and HTTP uses an index wh
         const filter = filterOf(selected);
         const orderBy = keys.map(({ name, isDescending }) => `${isDescending ? "-" : ""}${name}`).join();
         const parameters = { filter, orderBy, missing: orderBy && missing, limit: String(limit), total: "true" };
-        expect(await allPages((after) => library.query({ ...options, after }))).toEqual(expected("library"));
-        expect(await allPages((cursor) => get(api, "/v1/entries", { ...parameters, cursor }))).toEqual(
-          expected("http"),
+        expect(await allPages((after, before) => library.query({ ...options, after, before }))).toEqual(
+          expected("library"),
         );
+        expect(
+          await allPages((after, before) => get(api, "/v1/entries", { ...parameters, cursor: after ?? before })),
+        ).toEqual(expected("http"));
 
         const { name, per, timeZone } = by as Grouping;
         const ours = await library.totals({ where, of: "cents", by: per ? { attribute: name, per, timeZone } : name });

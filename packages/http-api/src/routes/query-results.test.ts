@@ -169,12 +169,19 @@ describe("a sort key with a locale", () => {
     }
   });
 
-  it("rejects an unknown locale, and the cursor of another locale", async () => {
+  it("sorts a language without a collation in the root order", async () => {
+    const { customer } = await open();
+    for (const name of ["Zoe", "Äke 10", "Äke 9"]) await customer.create({ name });
+    const { entries } = await customer.query({ orderBy: byName("xx-u-kn") });
+    expect(entries.map(({ attributes }) => attributes.name)).toEqual(["Äke 9", "Äke 10", "Zoe"]);
+  });
+
+  it("rejects a malformed locale, and the cursor of another locale", async () => {
     const { customer, get } = await open();
     for (const name of ["a", "b"]) await customer.create({ name });
     const { next: after } = await customer.query({ orderBy: byName("de"), limit: 1 });
     await expect(customer.query({ orderBy: byName("sv"), after })).rejects.toMatchObject(INVALID);
-    for (const locale of ["de_CH", "xx", ""]) expect((await get("entries", { sort: "name", locale })).status).toBe(400);
+    for (const locale of ["de_CH", ""]) expect((await get("entries", { sort: "name", locale })).status).toBe(400);
     expect((await get("entries", { locale: "de" })).status).toBe(400);
   });
 });

@@ -22,6 +22,7 @@ export const registerSchemaRoutes = (app: Hono, { replica }: ApiContext): void =
       "kind",
       "filter",
       "search",
+      "searchIn",
     );
     if (query.by === undefined && list.length > 0)
       throw invalidParameter("The thenBy parameter requires the by parameter, as in by=shop&thenBy=status.");
@@ -29,7 +30,7 @@ export const registerSchemaRoutes = (app: Hono, { replica }: ApiContext): void =
     return Response.json(await totalsToJson(replica, { ...query, by, filter: filterOf(query) }));
   });
   app.get("/v1/export", (context) => {
-    const lines = entryLines(replica, filterOf(queryOf(context, "filter", "search")));
+    const lines = entryLines(replica, filterOf(queryOf(context, "filter", "search", "searchIn")));
     return new Response(ReadableStream.from(lines), { headers: { "Content-Type": "application/x-ndjson" } });
   });
 };

@@ -70,6 +70,9 @@ export const entryShape = shape({
 export const entryPageShape = shape({
   entries: listOf(entryShape),
   next: v.exactOptional(v.string()),
+  previous: v.exactOptional(
+    v.pipe(v.string(), v.description("The cursor of the previous page. Absent on the first page.")),
+  ),
   searched: v.exactOptional(
     v.pipe(
       v.number(),

@@ -110,7 +110,7 @@ export const ofAttribute = <T>(name: string, write: () => T): T => {
     throw new ReplicaError(
       "invalid_change",
       `Invalid value for attribute ${JSON.stringify(name)}: ${messageOf(cause)}`,
-      { cause },
+      { cause, attribute: name },
     );
   }
 };

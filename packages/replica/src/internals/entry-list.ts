@@ -7,7 +7,7 @@ import { untypedEntry } from "../filter/filtered-query.js";
 import { type ListOrder, pagingOf } from "../filter/list-order.js";
 import { checkCondition, entryTest } from "../filter/resolve-filter.js";
 import { runFilter } from "../filter/run-filter.js";
-import { nextOf, type OrderPosition } from "../query/order-position.js";
+import { nextOf, type OrderPosition, returnCursor } from "../query/order-position.js";
 import { internalsOf } from "./internals-of.js";
 
 /**
@@ -30,6 +30,8 @@ export interface EntryList {
   readonly next: { readonly cursor: string; readonly uuid: Uuid } | undefined;
   /** Returns the value of `next` for a page that ends with the entry at this index. */
   readonly nextAfter: (index: number) => EntryList["next"];
+  /** The cursor that leads in the opposite direction, if the page was requested with a cursor. */
+  readonly back?: string | undefined;
   /** The number of entries that were examined for this page. */
   readonly searched: number;
   readonly total: number | undefined;
@@ -52,6 +54,7 @@ export const listEntries = (replica: Replica, options: EntryListOptions): Promis
       entries: matches.map(({ entry }) => untypedEntry(entry)),
       next: nextAt(reached),
       nextAfter: (index) => nextAt(matches[index]?.position),
+      back: paging.after && returnCursor(matches[0]?.position, paging.after, paging),
       searched: query.searched,
       total: !options.total ? undefined : isWhole ? matches.length : await query.count(paging),
     };

@@ -104,7 +104,7 @@ const addBestFirst = async (
   const project = rowProjection(context.database.index.constraints, of, [first.name]);
   const condition = conditionOn(first, conditions);
   const compare = (left: Uint8Array, right: Uint8Array): number =>
-    compareKeys(left, right) * (first.reverse && !isMissing(left) && !isMissing(right) ? -1 : 1);
+    compareKeys(left, right) * ((isMissing(left) || isMissing(right) ? query.isBackward : first.reverse) ? -1 : 1);
   let end = best.end()?.value;
   const isBeforeEnd = (rank: Uint8Array): boolean => end === undefined || compare(rank, end) <= 0;
   const [ranked, unranked]: [RankedCandidate[], Candidate[]] = [[], []];

@@ -14,12 +14,13 @@ const UTF8 = new TextDecoder();
 
 /** @throws ReplicaError `invalid_argument`. */
 export const collationOf = (locale: unknown): Collation => {
-  if (!isSupported(locale))
+  if (!isWellFormed(locale))
     throw new ReplicaError(
       "invalid_argument",
-      `Unknown locale ${JSON.stringify(locale)}. Use a language tag, such as "de" or "sv-SE".`,
+      `Invalid locale ${JSON.stringify(locale)}. Use a language tag, such as "de" or "sv-SE".`,
     );
-  const collator = new Intl.Collator(locale);
+  // Without a fallback, an unsupported locale would get the language of the machine. English has Unicode's root order.
+  const collator = new Intl.Collator([locale, `en${/-u(-\w{2,8})+/i.exec(locale)?.[0] ?? ""}`]);
   const texts = new WeakMap<Uint8Array, string>();
   const textOf = (value: Uint8Array): string => {
     if (!texts.has(value)) texts.set(value, UTF8.decode(value).slice(1, -2));
@@ -34,10 +35,9 @@ export const collationOf = (locale: unknown): Collation => {
   };
 };
 
-/** For an unsupported locale, `Intl.Collator` would silently use the language of the machine. */
-const isSupported = (locale: unknown): locale is string => {
+const isWellFormed = (locale: unknown): locale is string => {
   try {
-    return typeof locale === "string" && Intl.Collator.supportedLocalesOf(locale).length > 0;
+    return typeof locale === "string" && Intl.getCanonicalLocales(locale).length > 0;
   } catch {
     return false;
   }

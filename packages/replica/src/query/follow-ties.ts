@@ -44,8 +44,10 @@ export const followTies = async (
       for (const match of page.matches) matches.push(match);
       if (matches.length > limit) return pageOfMatches(matches, query);
       if (page.reached) return { matches, reached: page.reached };
-      if (bytesLeft <= 0 || (query.mayEndEarly && rejected >= REPLICA_LIMITS.refusedEntriesMax))
-        return { matches, reached: endOfTies(tied, query) };
+      const isSpent = bytesLeft <= 0 || (query.mayEndEarly && rejected >= REPLICA_LIMITS.refusedEntriesMax);
+      // In a mirrored order, no value sorts after all others, so a page can end only at a match.
+      const reached = isSpent && (query.isBackward ? matches.at(-1)?.position : endOfTies(tied, query));
+      if (reached) return { matches, reached };
     }
     if (lookedAt - matches.length >= 2 * gatheredAt) {
       gatheredAt *= 2;
@@ -91,7 +93,7 @@ export const pageOfTies = async (
   const { matches, reached } = await run({
     ...query,
     ...where,
-    ...orderOf(keys.slice(1)),
+    ...orderOf(keys.slice(1), query.isBackward),
     missing: "last",
     mayScan: true,
     limit: Math.max(wanted, 1),

@@ -15,6 +15,7 @@ import { type Match, type MatchPage, pageOfMatches } from "./match-page.js";
 import type { MatchSink } from "./match-sink.js";
 import { matchesIn } from "./matching.js";
 import type { KindQueryOptions, ParsedQuery } from "./parsed-query.js";
+import type { ParsedWhere } from "./parsed-where.js";
 import { QuerySource } from "./query-source.js";
 import { type TotalsOptions, TotalsQuery, type TotalsRow } from "./totals-query.js";
 
@@ -24,8 +25,8 @@ export interface MemoryEntries {
   ofKind(kind: string): readonly Entry[];
 }
 
-/** Calls `listener` with the UUIDs of the entries that change, until the returned function is called. */
-export type WatchEntries = (listener: (uuids: readonly Uuid[]) => void) => () => void;
+/** Calls `listener` with the UUIDs and the kinds of the entries that change, until the returned function is called. */
+export type WatchEntries = (listener: (uuids: readonly Uuid[], kinds?: readonly unknown[]) => void) => () => void;
 
 type Signals = readonly (AbortSignal | undefined)[];
 
@@ -76,9 +77,10 @@ export class MemorySource extends QuerySource {
 
   /** Yields the result of a query, and then each changed result. The iteration ends when any of `signals` aborts. */
   live(options: KindQueryOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
-    const window = new LiveWindow(expectLiveQuery(this.parsed(options, of)), this);
+    const query = expectLiveQuery(this.parsed(options, of));
+    const window = new LiveWindow(query, this);
     let told: readonly Match[] | undefined;
-    return this.#follow(watch, signals, async (changes): Promise<LiveResult | undefined> => {
+    return this.#follow(query, watch, signals, async (changes): Promise<LiveResult | undefined> => {
       const [before, now] = [told, await window.take(changes)];
       const result = resultAfter(before ?? [], now);
       told = now;
@@ -93,7 +95,7 @@ export class MemorySource extends QuerySource {
   liveTotals(options: TotalsOptions | undefined, of: EntryKind, watch: WatchEntries, signals: Signals) {
     const totals = new TotalsQuery(of, options);
     let told: readonly TotalsRow[] | undefined;
-    return this.#follow(watch, signals, async () => {
+    return this.#follow(totals.query, watch, signals, async () => {
       const before = told;
       const { all } = await this.resolving(totals.query, (_, query) =>
         this.scan(query, [], () => totals.createTotals()),
@@ -112,17 +114,32 @@ export class MemorySource extends QuerySource {
     return matchesIn(this.entries.ofKind(of.name).map(viewOf), query);
   }
 
-  /** Calls `take` at the start and after changes, and yields its results other than `undefined`. */
+  /** Returns the names of the kinds whose entries can affect the result of a query. */
+  #kindsReadBy(query: ParsedQuery): unknown[] {
+    const { name, referrers, targets } = query.of as EntryKind;
+    const referencedIn = ({ tests }: ParsedWhere): unknown[] =>
+      tests.flatMap((test) => {
+        if (test.kind === "or") return test.branches.flatMap(referencedIn);
+        return test.kind === "reference" ? this.#kindsReadBy(this.targetQuery(test, query.of)) : [];
+      });
+    return [name, ...query.include.map((one) => referrers.get(one)?.kind ?? targets.get(one)), ...referencedIn(query)];
+  }
+
+  /** Calls `take` at the start and after relevant changes, and yields its results other than `undefined`. */
   #follow<T>(
+    query: ParsedQuery,
     watch: WatchEntries,
     signals: Signals,
     take: (changes: readonly Change[]) => Promise<T | undefined>,
   ): AsyncGenerator<T> {
     const changesOf = (uuids: readonly Uuid[]): Change[] =>
       uuids.length > SINGLE_CHANGES_MAX ? [{ kind: "reset", position: "" }] : uuids.map((one) => this.#changeOf(one));
+    const kindsRead = (): unknown[] => this.#kindsReadBy(query);
     return endedByReturn(async function* (returned) {
       const [scope, news, changed] = [new AbortScope([...signals, returned]), new CommitSignal(), new Set<Uuid>()];
-      const stop = watch((uuids) => {
+      let relevant: readonly unknown[] | undefined;
+      const stop = watch((uuids, kinds) => {
+        if (relevant && kinds && !relevant.some((kind) => kinds.includes(kind))) return;
         for (const uuid of uuids) changed.add(uuid);
         news.notify();
       });
@@ -131,6 +148,8 @@ export class MemorySource extends QuerySource {
           const changes = changesOf([...changed]);
           changed.clear();
           const result = await take(changes);
+          // The first read has validated the conditions on referenced entries.
+          relevant ??= kindsRead();
           if (result !== undefined && !scope.signal.aborted) yield result;
           if (changed.size === 0) await news.next(scope.signal);
         }

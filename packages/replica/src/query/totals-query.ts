@@ -11,7 +11,7 @@ import { expectAttributes, type KindQueryOptions, type ParsedQuery, parseQuery }
 type GivenGrouping = string | { readonly attribute: string; readonly per: Period; readonly timeZone?: string };
 
 /** Options for `totals`, which specify the attribute to aggregate and the attributes to group by. */
-export interface TotalsOptions extends Pick<KindQueryOptions, "where" | "search"> {
+export interface TotalsOptions extends Pick<KindQueryOptions, "where" | "search" | "searchIn"> {
   readonly of?: string | undefined;
   readonly by?: GivenGrouping | readonly GivenGrouping[] | undefined;
 }
@@ -38,8 +38,8 @@ export class TotalsQuery {
     private readonly kind: EntryKind,
     options: TotalsOptions = {},
   ) {
-    expectKnownOptions(options, { where: true, search: true, of: true, by: true });
-    const { of, by = [], where, search } = options;
+    expectKnownOptions(options, { where: true, search: true, searchIn: true, of: true, by: true });
+    const { of, by = [], where, search, searchIn } = options;
     if (of !== undefined && typeof of !== "string") throw invalid('"of" must be the name of one attribute.');
     this.attribute = of;
     this.by = [by].flat().map((one) => parseGrouping(one, kind));
@@ -47,7 +47,7 @@ export class TotalsQuery {
     if (new Set(grouped).size < grouped.length) throw invalid('"by" names an attribute twice. Remove one of them.');
     this.names = of === undefined ? grouped : [...grouped, of];
     expectAttributes(kind, this.names);
-    this.query = parseQuery({ where, search }, kind.schema, kind);
+    this.query = parseQuery({ where, search, searchIn }, kind.schema, kind);
   }
 
   createTotals(): GroupTotals {
