@@ -37,6 +37,15 @@ const bundle = async () => {
   return Object.keys(metafile.inputs);
 };
 
+/** Makes the React hooks import the client's main entry point, so that a page does not get a second copy of it. */
+const oneClient = {
+  name: "one-client",
+  setup: (bundler) =>
+    bundler.onResolve({ filter: /\/open-client\.js$/ }, ({ importer }) =>
+      importer.endsWith("react.ts") ? { path: "./index.js", external: true } : undefined,
+    ),
+};
+
 /**
  * Bundles the client for browsers. The bundle shares no chunks with the library. The build fails if the client imports
  * a Node.js module.
@@ -54,7 +63,7 @@ const bundleClient = async () => {
     // The shared code has fast paths for Node.js, which must not pick up an application's polyfill.
     define: { "globalThis.Buffer": "undefined" },
     logLevel: "warning",
-    plugins: [withoutBuiltins, workspaceSources],
+    plugins: [withoutBuiltins, oneClient, workspaceSources],
   });
   return Object.keys(metafile.inputs);
 };

@@ -17,6 +17,7 @@ export type {
   ClientStatus,
   ClientTransaction,
   CloseOptions,
+  Mismatch,
   RejectedTransaction,
   RejectedWrite,
   SyncRequestInit,

@@ -1,10 +1,11 @@
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
-/** A React form that saves every keystroke. `type` inserts text at the caret, as a keyboard does. */
+/** A React list, and a form that saves every keystroke. `type` inserts text at the caret, as a keyboard does. */
 const SOURCE = `
-  import { useDraft, useLiveQuery } from "concordat/client/react";
+  import { useClient, useDraft, useLiveQuery } from "concordat/client/react";
   import { StrictMode } from "react";
+  import { renderToString } from "react-dom/server";
   import { createRoot } from "react-dom/client";
 
   const Fields = ({ db, entry }) => {
@@ -30,6 +31,28 @@ const SOURCE = `
   const root = createRoot(document.body.appendChild(document.createElement("div")));
 
   export const show = (url) => root.render(<StrictMode><Form key={url} db={clients[url]} /></StrictMode>);
+
+  /** The distinct outputs of the list, in order, and the clients that it has received. */
+  const outputs = [];
+  const opened = new Set();
+
+  const List = ({ options, search }) => {
+    const db = useClient(options ? { ...options } : undefined);
+    const result = useLiveQuery(db && (() => db.kinds.task.live({ search })), [db, search], { keepPrevious: true });
+    const output = String(result?.entries.length ?? "loading");
+    if (db) opened.add(db);
+    if (outputs.at(-1) !== output) outputs.push(output);
+    return output;
+  };
+
+  export const list = (options, search) => root.render(<StrictMode><List options={options} search={search} /></StrictMode>);
+
+  export const prerender = (options) => renderToString(<List options={options} />);
+
+  export const listed = async () => ({
+    outputs,
+    clients: await Promise.all([...opened].map((db) => db.sync().then(() => "open", ({ code }) => code))),
+  });
 
   export const read = () => [...document.querySelectorAll("input, output")].map(({ value }) => value);
 

@@ -219,7 +219,7 @@ export class Tab {
   }
 
   /** Calls a function that the form in `form-page.ts` exports. */
-  form(name: "show" | "read" | "type", ...given: unknown[]): Promise<unknown> {
+  form(name: "show" | "read" | "type" | "list" | "listed" | "prerender", ...given: unknown[]): Promise<unknown> {
     return this.page.evaluate(`import("/form.js").then((form) => form.${name}(...${JSON.stringify(given)}))`);
   }
 

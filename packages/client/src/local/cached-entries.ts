@@ -21,13 +21,13 @@ export class CachedEntries implements MemoryEntries {
     return [...this.#rowsOf(kind).values()].map((row) => this.#entryOf(row));
   }
 
-  /** Updates the index after a bucket has been replaced, and returns the UUIDs of the entries that have changed. */
-  noteChange(key: string, before: Bucket = {}): Uuid[] {
+  /** Updates the index after a bucket has been replaced, and returns the old and new rows of the changed entries. */
+  noteChange(key: string, before: Bucket = {}): CachedEntry[] {
     const after = this.state.bucket(key);
     for (const row of Object.values(before)) this.#rowsOf(row.kind).delete(row.uuid);
     for (const row of Object.values(after)) this.#rowsOf(row.kind).set(row.uuid, row);
-    return (Object.keys({ ...before, ...after }) as Uuid[]).filter(
-      (uuid) => before[uuid]?.version !== after[uuid]?.version,
+    return [...Object.values(before), ...Object.values(after)].filter(
+      ({ uuid }) => before[uuid]?.version !== after[uuid]?.version,
     );
   }
 

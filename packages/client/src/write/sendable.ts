@@ -7,9 +7,8 @@ import { decodeValue } from "../local/prediction.js";
 /** A value with less JSON than this is hardly longer than its digest. */
 const DIGESTED_LENGTH_MIN = 100;
 
-/** Returns the number of bytes that the operations take up in a request. */
-export const bytesOf = (operations: readonly Operation[]): number =>
-  new TextEncoder().encode(JSON.stringify(operations)).length;
+/** Returns the number of bytes that operations or other items take up in a request. */
+export const bytesOf = (items: readonly unknown[]): number => new TextEncoder().encode(JSON.stringify(items)).length;
 
 /**
  * Returns the operations of a transaction in a form that fits into a request. The overwritten values are replaced by

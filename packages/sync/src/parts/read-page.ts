@@ -1,4 +1,4 @@
-import { type PartChange, PROTOCOL_LIMITS } from "@concordat/client/protocol";
+import { keyOfPart, type PartChange, PROTOCOL_LIMITS } from "@concordat/client/protocol";
 import type { VisitEntries } from "@concordat/replica/sync";
 import { type ByteString, encodeEntry } from "./encode-entry.js";
 import type { Item, Part } from "./part.js";
@@ -85,10 +85,11 @@ const readMissing = async (
   { plan, texts }: Draft,
   visit: VisitEntries,
 ): Promise<void> => {
+  const parts = new Map(lease.parts.map((part) => [keyOfPart([part.area, part.kind.name]), part]));
   for (const { area, kind, items } of plan.parts) {
     const uuids = items.filter((item) => !texts.has(item)).map(({ uuid }) => uuid);
     if (uuids.length === 0) continue;
-    const part = lease.parts.find((one) => one.area === area && one.kind.name === kind) as Part;
+    const part = parts.get(keyOfPart([area, kind])) as Part;
     await visit(uuids, (uuid, entry) => {
       const [item, encoded] = [part.items.get(uuid), entry && encodeEntry(entry, area, part.kind)];
       if (item && encoded?.hash === item.version) texts.set(item, encoded.json);
