@@ -25,6 +25,7 @@ const PARTS = {
   kills: { times: 200, run: (cycles) => pnpm("run", "chaos", "--cycles", String(cycles), "--cuts", String(cycles)) },
   damage: { times: 1_000, run: (trials) => pnpm("run", "damage", "--trials", String(trials)) },
   retention: { times: 300, run: (seeds) => testRetention("histories.property", "SEEDS", seeds) },
+  renewals: { times: 300, run: (seeds) => testRetention("renewals.property", "SEEDS", seeds) },
   archive: { times: 100, run: (kills) => testRetention("archive-kills", "KILLS", kills) },
   spark: { run: () => testRetention("archive-kills", "SPARK", true) },
   failover: { run: () => testFailover() },

@@ -169,7 +169,7 @@ export const mutants = [
     suite: `${SCENARIO}/retention.test.ts`,
     test: "keeps a family that changes while it is being archived",
     file: `${REPLICA}/retention/retention-pass.ts`,
-    find: " && familyVersion(family) === version",
+    find: " || familyVersion(members) !== deletion.version",
     replace: "",
   },
   {
@@ -196,8 +196,8 @@ export const mutants = [
     suite: `${SCENARIO}/retention.test.ts`,
     test: "holds imported and reverted entries until they are released",
     file: `${REPLICA}/retention/old-entries.ts`,
-    find: "root.createdAt.ts > createdMicrosMax",
-    replace: "false",
+    find: "root.createdAt.ts <= createdMicrosMax",
+    replace: "true",
   },
   {
     promise: "retention guards",
@@ -205,8 +205,8 @@ export const mutants = [
     suite: `${SCENARIO}/retention.test.ts`,
     test: "holds an entry that another entry refers to",
     file: `${REPLICA}/retention/family.ts`,
-    find: "others.some(({ uuid }) => !members.has(uuid))",
-    replace: "false",
+    find: "others.filter(({ uuid }) => !members.has(uuid))",
+    replace: "[]",
   },
   {
     promise: "retention guards",

@@ -60,3 +60,14 @@ export const suppliersAfter = (members: readonly Member[], self: MemberKey): rea
 };
 
 const isSupplier = (member: Member): boolean => member.role !== "reader" && isReachable(member);
+
+/**
+ * Returns the members that `self` always pulls from while it can reach them. Unlike `pullPartners`, the result changes
+ * only with the membership. It includes the outbound-only members that prefer `self`.
+ */
+export const plannedPartners = (members: readonly Member[], self: MemberKey): readonly Member[] => {
+  // The additional member of the first round is the next one in the ring, which is a regular partner anyway.
+  const regular = (key: MemberKey): readonly Member[] => pullPartners(members, key, () => true, 0);
+  const callers = members.filter(({ origin, site }) => site === undefined && isCaller(origin));
+  return [...regular(self), ...callers.filter((caller) => regular(caller.key).some(({ key }) => key === self))];
+};

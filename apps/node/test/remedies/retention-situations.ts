@@ -1,6 +1,6 @@
 import { mkdir, rmdir } from "node:fs/promises";
 import { join } from "node:path";
-import { addOrderRule, nodeWithOldOrders } from "../testing/old-orders.js";
+import { addOrderRule, archivingPair, nodeWithOldOrders, ORDER_RULE } from "../testing/old-orders.js";
 import type { Situation } from "./follow-remedy.js";
 
 const newRule = async (): Promise<Situation> => ({ node: await addOrderRule(await nodeWithOldOrders()) });
@@ -19,8 +19,16 @@ const fullHistory = async (): Promise<Situation> => {
   return { node };
 };
 
+const lostRule = async (): Promise<Situation> => {
+  const [node, archiver] = await archivingPair();
+  await archiver.stop();
+  await node.json("members", "remove", archiver.origin);
+  return { node, acts: { "edit-configuration": () => node.editConfig((text) => text + ORDER_RULE) } };
+};
+
 export const RETENTION_SITUATIONS = {
   "retention-waiting": [newRule],
   "retention-failed": [missingArchive],
   "retention-behind": [fullHistory],
+  "retention-missing": [lostRule, lostRule],
 } as const;

@@ -1,4 +1,4 @@
-import { mkdir } from "node:fs/promises";
+import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { eventually } from "./eventually.js";
 import type { TestNode } from "./node.js";
@@ -42,3 +42,21 @@ export const addOrderRule = async (node: TestNode): Promise<TestNode> => {
   await node.reload();
   return node;
 };
+
+/** Starts two members with old orders. Only the second has a rule, and the first knows that. */
+export const archivingPair = async (): Promise<[TestNode, TestNode]> => {
+  const [node, archiver] = [await nodeWithOldOrders(), await createNode()];
+  await mkdir(join(archiver.directory, "archive"));
+  await archiver.start();
+  await archiver.json("join", (await node.run("invite")).stdout.trim());
+  await addOrderRule(archiver);
+  await learnsDuty(node, "active");
+  return [node, archiver];
+};
+
+/** Waits until a node has stored the given state of the cluster's retention rule. */
+export const learnsDuty = ({ directory }: TestNode, state: string): Promise<string> =>
+  eventually(
+    () => readFile(join(directory, "data/retention.json"), "utf8").catch(() => ""),
+    (text) => text.includes(`"${state}"`),
+  );

@@ -7,7 +7,8 @@ const HOLDS: readonly (readonly [keyof RetentionReport["held"], string])[] = [
   ["recent", "created, imported or restored recently (see `concordat retention run --include-recent`)"],
   ["referenced", "referenced by other entries"],
   ["conflict", "with an open conflict (see `concordat conflicts`)"],
-  ["oversized", "with too many children or references"],
+  ["oversized", "with too many children or references, or in a cycle that is too large"],
+  ["unsynced", "possibly renewed on another node"],
 ];
 
 export const retentionLines = ({ nowMs, rules }: RetentionAnswer): string[] => [
@@ -15,9 +16,9 @@ export const retentionLines = ({ nowMs, rules }: RetentionAnswer): string[] => [
   ...rules.flatMap((rule) => ["", rule.kind, ...formatTable(ruleRows(rule)).map((line) => `  ${line}`)]),
 ];
 
-export const passLines = ({ kind, lastPass, message }: RetentionStatus): string[] => [
+export const passLines = ({ kind, lastPass, message, waitsFor }: RetentionStatus): string[] => [
   `${kind}: deleted ${formatEntries(lastPass?.deleted ?? 0)}.`,
-  ...(message === undefined ? [] : [`${message} Run \`concordat status\` to see what to do.`]),
+  ...(message === undefined ? [] : [waitsFor ? message : `${message} Run \`concordat status\` to see what to do.`]),
 ];
 
 const ruleRows = ({
@@ -26,6 +27,7 @@ const ruleRows = ({
   cutoffMs,
   due,
   held,
+  invalidDates,
   lastPass,
   message,
   state,
@@ -34,7 +36,10 @@ const ruleRows = ({
   ["action", `${archives ? "archive and delete" : "delete"} entries dated before ${timeText(cutoffMs)}`],
   ["due", formatEntries(due)],
   ...(children > 0 ? [["children", formatEntries(children)]] : []),
-  ...HOLDS.filter(([hold]) => held[hold] > 0).map(([hold, why]) => ["held", `${formatCount(held[hold])} ${why}`]),
+  ...HOLDS.filter(([hold]) => held[hold]).map(([hold, why]) => ["held", `${formatCount(held[hold] ?? 0)} ${why}`]),
+  ...(invalidDates
+    ? [["never due", `${formatCount(invalidDates)} with an invalid date (see \`concordat conflicts\`)`]]
+    : []),
   ["last pass", lastPass ? `${timeText(lastPass.atMs)}, deleted ${formatEntries(lastPass.deleted)}` : "none"],
 ];
 

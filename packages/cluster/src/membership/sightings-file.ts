@@ -6,14 +6,14 @@ import { sightingsPath } from "../files/membership-path.js";
 const ABOUT =
   "When the full nodes last saw each site. It is safe to delete this file while the node is stopped. The node maintains it.";
 
-const key = v.custom<MemberKey>((text) => typeof text === "string" && /^[0-9a-f]{64}$/.test(text));
+export const memberKey = v.custom<MemberKey>((text) => typeof text === "string" && /^[0-9a-f]{64}$/.test(text));
 const time = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 
 const LIST = v.object({
   sightings: v.array(
     v.object({
-      hub: key,
-      site: key,
+      hub: memberKey,
+      site: memberKey,
       atMs: time,
       isOnline: v.boolean(),
       seenAtMs: time,
@@ -23,7 +23,7 @@ const LIST = v.object({
       hasWaitingWrites: v.boolean(),
     }),
   ),
-  heartbeats: v.array(v.object({ hub: key, atMs: time, localAtMs: time })),
+  heartbeats: v.array(v.object({ hub: memberKey, atMs: time, localAtMs: time })),
 });
 
 const FILE = v.object({ shared: LIST, inferred: LIST });

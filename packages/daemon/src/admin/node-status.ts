@@ -33,7 +33,7 @@ export interface NodeDescription {
   /** Present only if `[replication]` is configured. */
   readonly certificates: NodeCertificates | undefined;
   readonly membership?:
-    | Pick<NodeMembership, "memberOrigins" | "occasionalPartners" | "readOnlyBecause" | "service">
+    | Pick<NodeMembership, "memberOrigins" | "occasionalPartners" | "readOnlyBecause" | "retention" | "service">
     | undefined;
   /** Present only if `bindaddress` is configured. */
   readonly clients: Pick<ApiListener, "certificate" | "tlsFiles" | "tokens"> | undefined;
@@ -102,6 +102,7 @@ const factsOf = (node: NodeDescription, refused: readonly RefusedConnection[]): 
     isDiskFull: room.isFull,
     ...(node.backups && { backups: node.backups }),
     ...(node.topologyBackups && { topologyBackups: node.topologyBackups }),
+    stoppedRetention: membership?.retention.stopped ?? [],
     isInUseElsewhere: membership?.service.isInUseElsewhere === true,
     isCopied,
     copiedCallers,

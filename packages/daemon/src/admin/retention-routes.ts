@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import { Problem } from "@concordat/http-api";
 import type { Replica, RetentionReport, RetentionStatus } from "@concordat/replica";
 import { Hono } from "hono";
 import * as v from "valibot";
@@ -18,12 +19,19 @@ export interface RetentionRunAnswer {
   readonly rules: readonly RetentionStatus[];
 }
 
-const RUN = v.strictObject({ includeRecent: v.optional(v.boolean()), takeOver: v.optional(v.boolean()) });
+const RUN = v.strictObject({
+  includeRecent: v.optional(v.boolean()),
+  takeOver: v.optional(v.boolean()),
+  forget: v.optional(v.array(v.string())),
+});
 
-export const retentionRoutes = (replica: Replica, stopping: AbortSignal): Hono => {
+export const retentionRoutes = (replica: Replica, stopping: AbortSignal, dismiss: (kind: string) => boolean): Hono => {
   const app = new Hono();
   app.get("/retention", async (c) => {
-    const rules = await replica.retention({ includeRecent: c.req.query("includeRecent") === "true" });
+    const rules = await replica.retention({
+      includeRecent: c.req.query("includeRecent") === "true",
+      forget: c.req.queries("forget"),
+    });
     return c.json({ nowMs: Date.now(), rules } satisfies RetentionAnswer);
   });
   app.post("/retention", async (c) => {
@@ -33,6 +41,14 @@ export const retentionRoutes = (replica: Replica, stopping: AbortSignal): Hono =
       const aborted = once(signal, "abort").then(() => Promise.reject(signal.reason));
       return { kind: "ran", rules: await Promise.race([replica.runRetention(options), aborted]) };
     });
+  });
+  app.post("/retention/dismiss", async (c) => {
+    const { kind } = await readBody(c.req.raw, v.strictObject({ kind: v.string() }), '{"kind": "order"}');
+    if (dismiss(kind)) return c.json({ dismissed: kind });
+    throw new Problem(
+      "retention_failed",
+      `No retention rule is missing for "${kind}". \`concordat status\` lists the missing rules.`,
+    );
   });
   return app;
 };

@@ -37,3 +37,9 @@ export interface PartnerOptions {
    */
   readonly formerOrigins?: readonly string[] | undefined;
 }
+
+/**
+ * The property of a replica that holds its ID. Unlike the server UUID, the ID outlives a refresh and a restore. `connect`
+ * copies the property to the partner's options, because its origins name only the link.
+ */
+export const NODE_ID = Symbol.for("concordat.nodeId");

@@ -63,12 +63,21 @@ export interface ArchiveRow {
 export interface RetentionStatus {
   readonly kind: string;
   /**
-   * A `waiting` rule needs a confirmation with `runRetention`. A `failed` rule is retried every minute. A rule is
-   * `behind` if the history has no space for more deletions, or if a pass has been running for over a day.
+   * A `waiting` rule needs a confirmation with `runRetention`, unless `waitsFor` is set. A `failed` rule is retried
+   * every minute. A rule is `behind` if the history has no space for more deletions, or if a pass has been running for
+   * over a day.
    */
   readonly state: "active" | "waiting" | "failed" | "behind";
   /** Explains any state other than `active`. */
   readonly message?: string;
+  /** The full nodes that may have renewed due entries. Those entries stay until this node has pulled from them. */
+  readonly waitsFor?: readonly {
+    readonly origin: string;
+    /** The time of the last pull from the node, or else the start of the wait. */
+    readonly sinceMs: number;
+    /** Whether that was over a day ago. */
+    readonly isOverdue: boolean;
+  }[];
   /** The last completed pass. The count of deleted entries does not include their children. */
   readonly lastPass?: { readonly atMs: number; readonly deleted: number; readonly held: number };
 }
@@ -86,13 +95,17 @@ export interface RetentionReport extends RetentionStatus {
   readonly held: {
     /** The entry was created, imported or restored less than `keepMs` ago. */
     readonly recent: number;
-    /** Another entry refers to the entry or to one of its children. */
+    /** An entry that will remain refers to the entry or to one of its children. */
     readonly referenced: number;
     /** The entry or one of its children has a conflict whose losing value the archive would lack. */
     readonly conflict: number;
-    /** The entry has too many children to delete in one transaction. */
+    /** The entry has too many children, or is in a cycle that is too large, to delete in one transaction. */
     readonly oversized: number;
+    /** A node in `waitsFor` may have renewed the entry. The field is absent if there is no such entry. */
+    readonly unsynced?: number;
   };
+  /** The number of entries of the kind that never become due because their date is invalid, if there are any. */
+  readonly invalidDates?: number;
 }
 
 /** Options for `Replica.runRetention`. */
@@ -101,4 +114,9 @@ export interface RunRetentionOptions {
   readonly includeRecent?: boolean | undefined;
   /** Makes this node the owner of its Parquet archives, even if a marker is missing or names another node. */
   readonly takeOver?: boolean | undefined;
+  /**
+   * Stops waiting for the nodes with these origins, until this node pulls from them again. Entries that only those nodes
+   * have renewed will be deleted.
+   */
+  readonly forget?: readonly string[] | undefined;
 }

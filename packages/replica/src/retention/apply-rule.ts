@@ -1,18 +1,23 @@
 import type { RetentionStatus, RunRetentionOptions } from "../api/retention.js";
+import type { SupplierState } from "../replication/link/full-suppliers.js";
 import { durationText } from "../runtime/duration-text.js";
 import { entriesText } from "../runtime/entries-text.js";
 import { becomeOwner, checkOwner } from "./archive-owner.js";
+import type { ActiveRule, OrderContext } from "./deletion-order.js";
 import type { JobMemory } from "./job-memory.js";
-import type { RuleRecord } from "./job-record.js";
+import type { JobRecord, RuleRecord } from "./job-record.js";
 import { isClockDoubtful } from "./job-time.js";
 import { pacing } from "./pacing.js";
 import type { ParsedRule } from "./parsed-rule.js";
 import type { RetentionContext } from "./retention-context.js";
 import { RetentionPass } from "./retention-pass.js";
 import { checkRule, expectKnownReferences } from "./rule-schema.js";
-import { ageLimitsAt, needsConfirmation } from "./rule-survey.js";
+import { ageLimitsAt, hasUnsynced, needsConfirmation, syncedTime } from "./rule-survey.js";
 
-export type RuleOutcome = Pick<RetentionStatus, "state" | "message">;
+export interface RuleOutcome extends Pick<RetentionStatus, "state" | "message"> {
+  /** The nodes that may have renewed entries which an active rule would otherwise delete. */
+  readonly awaited?: readonly SupplierState[];
+}
 
 export interface RuleContext extends RetentionContext {
   readonly memory: JobMemory;
@@ -25,12 +30,12 @@ export const ACTIVE: RuleOutcome = { state: "active" };
 
 /** Accepts the wall clock and all rules. Throws before accepting anything if a rule cannot run. */
 export const confirmRules = async (context: RuleContext, options: RunRetentionOptions): Promise<void> => {
-  const { clock, memory, rules, takeOverRemedy } = context;
+  const { clock, memory, remedies, rules } = context;
   for (const rule of rules) expectRunnable(context, rule);
   const job = await memory.load(rules);
   for (const marker of rules.flatMap(({ archive }) => archive?.marker ?? [])) {
     if (options.takeOver) await becomeOwner(marker, job);
-    else await checkOwner(marker, job, takeOverRemedy);
+    else await checkOwner(marker, job, remedies.takeOver);
   }
   job.timeMs = clock.wallMicros() / 1_000;
   for (const record of job.rules) {
@@ -43,46 +48,114 @@ export const confirmRules = async (context: RuleContext, options: RunRetentionOp
 /**
  * Checks whether a rule may delete entries now. If it may, and `startsPass` returns true, it runs a pass. Throws if the
  * rule, the database or the archive is unusable.
+ *
+ * @param deleted the number of entries of each kind that the passes of this round have deleted.
  */
 export const applyRule = async (
   context: RuleContext,
   rule: ParsedRule,
   startsPass: () => boolean,
+  deleted: Map<string, number>,
 ): Promise<RuleOutcome> => {
-  const { clock, database, log, memory, queries, rules, signal, takeOverRemedy } = context;
-  const { kind } = rule;
-  const marker = rule.archive?.marker;
+  const { clock, memory, queries, rules, signal, suppliers } = context;
   expectRunnable(context, rule);
   const job = await memory.load(rules);
-  const record = job.rules[rules.indexOf(rule)] as RuleRecord;
-  const isNewArchive = marker && !(await checkOwner(marker, job, takeOverRemedy));
-  await memory.save(job);
+  const waiting = await whyWaiting(context, job, rule);
+  if (waiting) return waiting;
+  const awaited = suppliers.states().filter(({ isAwaited }) => isAwaited);
+  if (startsPass() && (await runPass(context, job, rule, deleted)) !== "complete") return HISTORY_FULL;
+  const { limits } = ruleAt(syncedTime(job.timeMs, awaited), job, rule);
+  const pause = pacing(clock, signal);
+  return (await hasUnsynced({ queries, pause }, ruleAt(job.timeMs, job, rule), limits))
+    ? { ...ACTIVE, awaited }
+    : ACTIVE;
+};
 
+/**
+ * Returns a function that looks up the rule of a kind, and checks each rule only once. A rule is left out if it cannot
+ * run, or if `activate` throws or returns `undefined`.
+ */
+export const activeRules = (
+  context: RuleContext,
+  activate: (rule: ParsedRule) => Promise<ActiveRule | undefined>,
+): OrderContext["activeRule"] => {
+  const known = new Map<string, ActiveRule | undefined>();
+  const check = async (rule: ParsedRule): Promise<ActiveRule | undefined> => {
+    expectRunnable(context, rule);
+    return activate(rule);
+  };
+  return async (kind) => {
+    const rule = context.rules.find((one) => one.kind === kind);
+    if (rule && !known.has(kind)) known.set(kind, await check(rule).catch(() => undefined));
+    return known.get(kind);
+  };
+};
+
+/** Returns the outcome of a rule that needs a confirmation. Otherwise, it claims the rule's archive if that is new. */
+const whyWaiting = async (context: RuleContext, job: JobRecord, rule: ParsedRule): Promise<RuleOutcome | undefined> => {
+  const { clock, memory, queries, remedies, signal } = context;
+  const marker = rule.archive?.marker;
+  const isNewArchive = marker && !(await checkOwner(marker, job, remedies.takeOver));
+  await memory.save(job);
   const wallMs = clock.wallMicros() / 1_000;
   if (isClockDoubtful(job.timeMs, wallMs)) return doubtfulClock(wallMs - job.timeMs);
-  const limits = ageLimitsAt(job.timeMs, rule, record.releasedMicros);
-  const pause = pacing(clock, signal);
-  if (await needsConfirmation(queries, rule, record, limits, pause))
+  // Unconfirmed rules count as active here, because two of them can share a cycle.
+  const activeRule = activeRules(context, async (other) => ruleAt(job.timeMs, job, other));
+  const survey = { queries, activeRule, pause: pacing(clock, signal) };
+  if (await needsConfirmation(survey, ruleAt(job.timeMs, job, rule), recordOf(job, rule.kind)))
     return unconfirmed(isNewArchive ? marker.location : undefined);
   if (isNewArchive) await becomeOwner(marker, job);
   await memory.save(job);
-  if (!startsPass()) return ACTIVE;
+  return undefined;
+};
 
-  const checkpoint = async (): Promise<void> => {
-    expectRunnable(context, rule);
+const runPass = async (
+  context: RuleContext,
+  job: JobRecord,
+  rule: ParsedRule,
+  totals: Map<string, number>,
+): ReturnType<RetentionPass["run"]> => {
+  const { clock, database, log, memory, remedies, signal, suppliers } = context;
+  const timeMs = syncedTime(job.timeMs, suppliers.states());
+  const isCurrent = (): boolean => syncedTime(timeMs, suppliers.states()) === timeMs;
+  const activeRule = activeRules(context, async (other) =>
+    other !== rule && (await whyWaiting(context, job, other)) ? undefined : ruleAt(timeMs, job, other),
+  );
+  const checkpoint = async (checked: ParsedRule): Promise<void> => {
+    expectRunnable(context, checked);
     if (database().domainUuid !== job.domainUuid) throw new Error("The node joined another cluster during the pass.");
-    if (marker) await checkOwner(marker, job, takeOverRemedy);
+    if (checked.archive?.marker) await checkOwner(checked.archive.marker, job, remedies.takeOver);
     await memory.save(job);
   };
-  const pass = new RetentionPass({ ...context, job, pause, checkpoint }, rule);
-  const end = await pass.run(limits);
-  const { deleted, held } = pass;
-  record.lastPass = { atMs: Math.floor(clock.wallMicros() / 1_000), deleted, held };
+  const pause = pacing(clock, signal);
+  const pass = new RetentionPass(
+    { ...context, job, pause, activeRule, checkpoint, isCurrent },
+    ruleAt(timeMs, job, rule),
+  );
+  const end = await pass.run();
+  for (const [kind, deleted] of new Map([[rule.kind, 0], ...pass.deleted])) {
+    const record = recordOf(job, kind);
+    const held = kind === rule.kind ? pass.held : (record.lastPass?.held ?? 0);
+    record.lastPass = {
+      atMs: Math.floor(clock.wallMicros() / 1_000),
+      deleted: (totals.get(kind) ?? 0) + deleted,
+      held,
+    };
+    totals.set(kind, record.lastPass.deleted);
+    if (deleted > 0)
+      log.info("retention_pass", `Deleted ${entriesText(deleted)} of the kind "${kind}".`, { kind, deleted, held });
+  }
   await memory.save(job);
-  if (deleted > 0)
-    log.info("retention_pass", `Deleted ${entriesText(deleted)} of the kind "${kind}".`, { kind, deleted, held });
-  return end === "complete" ? ACTIVE : HISTORY_FULL;
+  return end;
 };
+
+const recordOf = (job: JobRecord, kind: string): RuleRecord =>
+  job.rules.find((record) => record.kind === kind) as RuleRecord;
+
+const ruleAt = (timeMs: number, job: JobRecord, rule: ParsedRule): ActiveRule => ({
+  rule,
+  limits: ageLimitsAt(timeMs, rule, recordOf(job, rule.kind).releasedMicros),
+});
 
 const expectRunnable = ({ database, queries, rules, signal, writable }: RuleContext, rule: ParsedRule): void => {
   signal.throwIfAborted();

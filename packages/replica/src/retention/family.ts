@@ -13,11 +13,15 @@ import { entryVersion } from "../view/entry-version.js";
 /** The reason why an entry that is past its date is kept. */
 export type Hold = keyof RetentionReport["held"];
 
-/** An entry, followed by the descendants that its deletion cascades to. */
-export type Family = readonly LiveEntry[];
+export interface Family {
+  /** An entry, followed by the descendants that its deletion cascades to. */
+  readonly members: readonly LiveEntry[];
+  /** The other entries that refer to a member. */
+  readonly referrers: readonly LiveEntry[];
+}
 
 /** A family is deleted in one transaction, which needs about 14 KB of memory for each member. */
-const MEMBERS_MAX = 10_000;
+export const MEMBERS_MAX = 10_000;
 
 /** Reads the family of `root`, or returns the reason why the family must be kept. */
 export const readFamily = async (
@@ -42,21 +46,20 @@ export const readFamily = async (
       } else others.push(entry);
     }
   }
-  if (others.some(({ uuid }) => !members.has(uuid))) return "referenced";
-  const family = [...members.values()];
+  const family = { members: [...members.values()], referrers: others.filter(({ uuid }) => !members.has(uuid)) };
   return isArchived && (await hasLosingValues(database, family)) ? "conflict" : family;
 };
 
 /** Returns a string that changes whenever a member is added, removed or modified. */
-export const familyVersion = (family: Family): string =>
-  family
+export const familyVersion = (members: readonly LiveEntry[]): string =>
+  members
     .map((entry) => `${entry.uuid} ${entryVersion(entry, "")} ${newestChangeOfEntry(entry).ts}`)
     .sort()
     .join();
 
-const hasLosingValues = async (database: Database, family: Family): Promise<boolean> => {
-  const rows = await database.store.getMany(family.map(({ uuid }) => conflictKey(uuid)));
-  for (const { uuid } of family.filter((_, at) => rows[at] !== undefined)) {
+const hasLosingValues = async (database: Database, { members }: Family): Promise<boolean> => {
+  const rows = await database.store.getMany(members.map(({ uuid }) => conflictKey(uuid)));
+  for (const { uuid } of members.filter((_, at) => rows[at] !== undefined)) {
     const { conflicts } = await listConflicts(database, { uuid });
     if (conflicts.some(({ kind }) => kind === "overwrite" || kind === "creation")) return true;
   }

@@ -1,23 +1,29 @@
-import type { LiveEntry } from "@concordat/crdt";
+import type { LiveEntry, Uuid } from "@concordat/crdt";
 import { dateAt, dateOf, type GivenDate, isDate } from "../api/date-value.js";
 import type { Entry } from "../api/entry.js";
 import type { EntryAttribute } from "../api/entry-kinds.js";
+import { SPACES, uuidAtEnd } from "../database/key-space.js";
+import { pagesOf } from "../database/snapshot-reads.js";
 import { readStates } from "../database/stored-state.js";
 import { FilteredQuery } from "../filter/filtered-query.js";
 import { entryTest } from "../filter/resolve-filter.js";
+import { EntrySelector } from "../query/entry-selector.js";
 import type { Queries } from "../query/queries.js";
+import type { QueryContext } from "../query/query-context.js";
 import { SnapshotSource } from "../query/snapshot-source.js";
 import { entryView } from "../view/entry-view.js";
-import { acceptedOf } from "../view/kind-view.js";
-import { type Family, type Hold, readFamily } from "./family.js";
+import { acceptedOf, isOfKind } from "../view/kind-view.js";
+import { DAY_MS } from "./job-time.js";
 import type { ParsedRule } from "./parsed-rule.js";
 import { ruleSchemaOf } from "./rule-schema.js";
 
-/** An entry that matches a rule and is past its date. */
+/** An entry that matches a rule and has a valid date. */
 export interface OldEntry {
   readonly root: LiveEntry;
   readonly date: GivenDate;
-  readonly family: Family | Hold;
+  /** The first time after `date`, which can be a whole day. */
+  readonly endMs: number;
+  readonly rule: ParsedRule;
 }
 
 export interface AgeLimits {
@@ -29,22 +35,21 @@ export interface AgeLimits {
 
 const PAGE_ENTRIES = 32;
 
+export const isDue = ({ endMs, root }: OldEntry, { createdMicrosMax, cutoffMs }: AgeLimits): boolean =>
+  endMs <= cutoffMs && root.createdAt.ts <= createdMicrosMax;
+
 /** Yields the entries that are past their date, oldest first. `pause` is called between reads. */
 export async function* oldEntries(
   queries: Queries,
   rule: ParsedRule,
-  { cutoffMs, createdMicrosMax }: AgeLimits,
+  { cutoffMs }: AgeLimits,
   pause?: () => Promise<void>,
 ): AsyncGenerator<OldEntry> {
   let after: string | undefined;
   do {
     const page = await readPage(queries, rule, dateAt(cutoffMs), after);
-    for (const { root, date } of page.roots) {
-      const family =
-        root.createdAt.ts > createdMicrosMax
-          ? "recent"
-          : await queries.byIndex(({ database, snapshot }) => readFamily(database, snapshot, root, !!rule.archive));
-      yield { root, date, family };
+    for (const entry of page.roots) {
+      yield entry;
       await pause?.();
     }
     await pause?.();
@@ -53,30 +58,58 @@ export async function* oldEntries(
 }
 
 interface RootPage {
-  readonly roots: readonly Omit<OldEntry, "family">[];
+  readonly roots: readonly OldEntry[];
   readonly next: string | undefined;
 }
 
 /** Reads the matches and their states in one snapshot, so that each state is known to match the rule. */
 const readPage = (queries: Queries, rule: ParsedRule, cutoff: GivenDate, after?: string): Promise<RootPage> =>
   queries.byIndex(async (context) => {
-    const { database, snapshot } = context;
-    const { constraints } = database.index;
-    const { kind, by } = ruleSchemaOf(database, rule);
+    const { kind, by } = ruleSchemaOf(context.database, rule);
     const where = { ...rule.where, [by.name]: { lt: by.rules.format ? cutoff.toISOString().slice(0, 10) : cutoff } };
     const options = { where, orderBy: by.name, limit: PAGE_ENTRIES, after };
     const { entries, next } = await new SnapshotSource(context).query(options, kind);
-    if (entries.length === 0) return { roots: [], next };
-    const { condition } = await FilteredQuery.open(context, kind, rule.condition);
-    const matches = condition ? entryTest(condition, constraints, kind) : () => true;
     const uuids = entries.map(({ uuid }) => uuid);
-    const roots = (await readStates(database, uuids, snapshot)).flatMap((root) => {
-      if (root?.kind !== "live") return [];
-      const entry = entryView(root, constraints.merges);
-      const date = storedDate(entry, by);
-      return date && matches(entry) ? [{ root, date }] : [];
-    });
-    return { roots, next };
+    return { roots: await readFiltered(context, rule, uuids), next };
+  });
+
+/** Reads one entry, whatever its age. Returns `undefined` unless it matches the rule and has a valid date. */
+export const readOldEntry = (queries: Queries, rule: ParsedRule, uuid: Uuid): Promise<OldEntry | undefined> =>
+  queries.byIndex(async (context) => {
+    const source = new SnapshotSource(context);
+    const matches = await source.askTwice(
+      source.parsed({ where: rule.where }, ruleSchemaOf(context.database, rule).kind),
+      (query) => new EntrySelector(query).among(source, [uuid]),
+      (found) => found.length === 0,
+    );
+    return (await readFiltered(context, rule, matches))[0];
+  });
+
+const readFiltered = async (context: QueryContext, rule: ParsedRule, uuids: readonly Uuid[]): Promise<OldEntry[]> => {
+  if (uuids.length === 0) return [];
+  const { database, snapshot } = context;
+  const { constraints } = database.index;
+  const { kind, by } = ruleSchemaOf(database, rule);
+  const { condition } = await FilteredQuery.open(context, kind, rule.condition);
+  const matches = condition ? entryTest(condition, constraints, kind) : () => true;
+  return (await readStates(database, uuids, snapshot)).flatMap((root) => {
+    if (root?.kind !== "live") return [];
+    const entry = entryView(root, constraints.merges);
+    const date = storedDate(entry, by);
+    return date && matches(entry) ? [{ root, date, endMs: date.getTime() + (by.rules.format ? DAY_MS : 1), rule }] : [];
+  });
+};
+
+/** Counts the entries of the rule's kind whose date is invalid. It reads only entries that violate the schema. */
+export const countInvalidDates = (queries: Queries, rule: ParsedRule): Promise<number> =>
+  queries.byIndex(async (context) => {
+    const { kind, by } = ruleSchemaOf(context.database, rule);
+    let count = 0;
+    for await (const rows of pagesOf(context.snapshot, SPACES.invalid))
+      for (const entry of await new SnapshotSource(context).getMany(rows.map(({ key }) => uuidAtEnd(key))))
+        if (entry && isOfKind(entry, kind) && Object.hasOwn(entry.attributes, by.stored) && !storedDate(entry, by))
+          count += 1;
+    return count;
   });
 
 /** Returns an entry's own date. The index also lists entries under defaults and placeholders, which do not count. */

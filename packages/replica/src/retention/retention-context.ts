@@ -1,5 +1,7 @@
 import type { ReplicaContext } from "../database/replica-context.js";
 import type { Queries } from "../query/queries.js";
+import type { FullSuppliers } from "../replication/link/full-suppliers.js";
+import type { Remedies } from "../replication/link/remedies.js";
 import type { Writer } from "../transaction/writer.js";
 
 /** The author of the job's transactions in the history. */
@@ -9,6 +11,6 @@ export interface RetentionContext extends Pick<ReplicaContext, "clock" | "closin
   readonly queries: Queries;
   /** Returns the writer, or throws if the replica is closed, damaged or read-only. */
   readonly writable: () => Writer;
-  /** The command or the call that adopts an archive, for error messages. */
-  readonly takeOverRemedy: string;
+  readonly suppliers: FullSuppliers;
+  readonly remedies: Remedies;
 }

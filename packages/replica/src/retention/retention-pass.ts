@@ -1,143 +1,153 @@
-import { newestChangeOfEntry, type Uuid } from "@concordat/crdt";
-import type { GivenDate } from "../api/date-value.js";
-import type { EntryKind } from "../api/entry-kinds.js";
-import type { ArchiveRow } from "../api/retention.js";
-import { withVisible } from "../database/combined-rows.js";
-import { kindOfEntry } from "../merge-type/visible-value.js";
-import { ValueBudget } from "../read/value-budget.js";
+import type { LiveEntry, Uuid } from "@concordat/crdt";
+import type { WriteBatch } from "../batch/write-batch.js";
+import { type RowSource, withVisible } from "../database/combined-rows.js";
 import type { EntryTransaction } from "../transaction/entry-transaction.js";
-import { entryView } from "../view/entry-view.js";
-import { undatedRow } from "./archive-row.js";
-import { type Family, familyVersion, readFamily } from "./family.js";
+import { type Deletion, DeletionBatch } from "./deletion-batch.js";
+import { type ActiveRule, DeletionOrder, type OrderContext } from "./deletion-order.js";
+import { familyVersion, readFamily } from "./family.js";
 import { historyAllowance, historyBytes, spendHistory } from "./history-allowance.js";
 import type { JobRecord } from "./job-record.js";
-import { type AgeLimits, oldEntries } from "./old-entries.js";
 import type { ParsedRule } from "./parsed-rule.js";
 import { ACTOR, type RetentionContext } from "./retention-context.js";
 import { isReferenced } from "./rule-schema.js";
 
-/** A batch is large enough to compress well, and small enough to keep in memory. */
-const BATCH_ENTRIES = 5_000;
-const BATCH_BYTES = 16 * 1024 * 1024;
-/** Other writes wait for one transaction, so transactions are small. */
-const TRANSACTION_ENTRIES = 8;
-
-export interface PassContext extends RetentionContext {
+export interface PassContext extends RetentionContext, Required<OrderContext> {
   readonly job: JobRecord;
   readonly signal: AbortSignal;
-  readonly pause: () => Promise<void>;
-  /** Stores the job's record, and throws if the pass must not continue. */
-  readonly checkpoint: () => Promise<void>;
+  /** Stores the job's record, and throws if the rule must not continue. */
+  readonly checkpoint: (rule: ParsedRule) => Promise<void>;
+  /** Returns whether the data is still as current as at the start of the pass. A restore can make it older. */
+  readonly isCurrent: () => boolean;
 }
 
-interface DueFamily {
-  readonly uuid: Uuid;
-  readonly version: string;
-}
+type PassEnd = "complete" | "history-full";
 
-/** The families that are archived together. */
-class Batch {
-  readonly members = new Set<Uuid>();
-  readonly rows: ArchiveRow[] = [];
-  readonly budget = new ValueBudget(BATCH_BYTES);
-  readonly transactions: { readonly families: DueFamily[]; entries: number }[] = [];
-
-  add(uuid: Uuid, family: Family, rows: readonly ArchiveRow[]): void {
-    for (const member of family) this.members.add(member.uuid);
-    for (const { attributes, rest } of rows) this.budget.spend({ attributes, rest });
-    this.rows.push(...rows);
-    const due = { uuid, version: familyVersion(family) };
-    const last = this.transactions.at(-1);
-    if (last && last.entries < TRANSACTION_ENTRIES) {
-      last.families.push(due);
-      last.entries += family.length;
-    } else this.transactions.push({ families: [due], entries: family.length });
-  }
-}
-
-/** One pass over the entries of one rule. It archives and deletes them in batches. */
+/** One pass over the entries of one rule, and the due entries that refer to them. It archives and deletes in batches. */
 export class RetentionPass {
-  deleted = 0;
+  /** The number of deleted entries by kind, without their children. */
+  readonly deleted = new Map<string, number>();
   held = 0;
+  /** The kinds of the other rules whose archives have failed. Their own passes report that. */
+  readonly #failedKinds = new Set<string>();
   #fileCheck: Promise<void> | undefined;
 
   constructor(
     private readonly context: PassContext,
-    private readonly rule: ParsedRule,
+    private readonly active: ActiveRule,
   ) {}
 
-  async run(limits: AgeLimits): Promise<"complete" | "history-full"> {
-    const { database, job, pause, queries } = this.context;
-    let batch = new Batch();
-    let allowance = 0;
-    for await (const { root, date, family } of oldEntries(queries, this.rule, limits, pause)) {
-      if (typeof family === "string") {
-        this.held += 1;
-        continue;
-      }
-      // Families overlap if a kind cascades to itself. The next pass deletes whatever remains of this family.
-      if (family.some(({ uuid }) => batch.members.has(uuid))) continue;
-      if (batch.members.size === 0) allowance = historyAllowance(database(), job, this.rule.kind);
-      if (allowance <= 0) return "history-full";
-      batch.add(root.uuid, family, this.rule.archive ? this.#rowsOf(family, date) : []);
-      if (batch.members.size < Math.min(BATCH_ENTRIES, allowance) && !batch.budget.isSpent) continue;
-      await this.#finish(batch);
-      batch = new Batch();
+  async run(): Promise<PassEnd> {
+    const { size } = this.#failedKinds;
+    try {
+      return await this.#attempt();
+    } catch (error) {
+      if (this.#failedKinds.size === size) throw error;
+      // Another rule's failure holds only the entries that its kind refers to.
+      return this.run();
     }
-    if (batch.members.size > 0) await this.#finish(batch);
-    return "complete";
   }
 
-  #rowsOf(family: Family, date: GivenDate): ArchiveRow[] {
-    const { constraints } = this.context.database().index;
-    return family.map((state) => ({
-      ...undatedRow(entryView(state, constraints.merges), kindOfEntry(state.attributes, constraints) as EntryKind),
-      changedAt: newestChangeOfEntry(state),
-      date,
-    }));
+  async #attempt(): Promise<PassEnd> {
+    const { activeRule, database, isCurrent, job } = this.context;
+    const order = new DeletionOrder({
+      ...this.context,
+      activeRule: async (kind) => (this.#failedKinds.has(kind) ? undefined : activeRule(kind)),
+    });
+    let batch = new DeletionBatch();
+    let allowance = Number.POSITIVE_INFINITY;
+    this.held = 0;
+    for await (const step of order.steps(this.active)) {
+      if (step.kind === "held") this.held += 1;
+      if (step.kind !== "delete") continue;
+      for (const { rule } of step.families)
+        if (!batch.rows.has(rule)) allowance = Math.min(allowance, historyAllowance(database(), job, rule.kind));
+      if (allowance <= 0) break;
+      batch.add(step.families, database().index.constraints);
+      if (!batch.isFull(allowance)) continue;
+      await this.#finish(batch);
+      [batch, allowance] = [new DeletionBatch(), Number.POSITIVE_INFINITY];
+      if (!isCurrent()) break;
+    }
+    await this.#finish(batch);
+    return allowance > 0 ? "complete" : "history-full";
   }
 
-  async #finish({ rows, transactions }: Batch): Promise<void> {
-    const { checkpoint, database, job, pause, writable } = this.context;
-    this.#fileCheck ??= this.#checkFile();
-    await this.#fileCheck;
-    await checkpoint();
-    await this.rule.archive?.(rows);
-    // The archive may have been unmounted or adopted by another node during the write.
-    await checkpoint();
-    for (const { families } of transactions) {
+  async #finish(batch: DeletionBatch): Promise<void> {
+    const { database, job, pause, writable } = this.context;
+    const own = this.active.rule;
+    // The rule's own archive comes first, so that its retries do not fill other archives with duplicates.
+    if (batch.rows.has(own)) await this.#archive(own, batch);
+    for (const rule of [...batch.rows.keys()].filter((other) => other !== own))
+      await this.#archive(rule, batch).catch((error: unknown) => {
+        this.#failedKinds.add(rule.kind);
+        throw error;
+      });
+    for (const { deletions } of batch.transactions) {
       await pause();
       const bytesBefore = historyBytes(database());
       const options = { actor: ACTOR, readsStore: true };
-      const { result } = await writable().transact((transaction) => this.#delete(transaction, families), options);
-      this.deleted += result;
+      const { result } = await writable().transact((transaction) => this.#delete(transaction, deletions), options);
+      for (const { rule } of result) this.deleted.set(rule.kind, (this.deleted.get(rule.kind) ?? 0) + 1);
       spendHistory(job, historyBytes(database()) - bytesBefore);
     }
   }
 
-  /** A damaged page can hide a child from a read. Its parent's deletion would then remove the child unarchived. */
-  async #checkFile(): Promise<void> {
-    const { database, signal } = this.context;
-    if (this.rule.archive && isReferenced(database(), this.rule.kind)) await database().store.integrity?.check(signal);
+  async #archive(rule: ParsedRule, batch: DeletionBatch): Promise<void> {
+    const { checkpoint, database, signal } = this.context;
+    // A damaged page can hide a child from a read. Its parent's deletion would then remove the child unarchived.
+    if (rule.archive && isReferenced(database(), rule.kind))
+      this.#fileCheck ??= database().store.integrity?.check(signal);
+    await this.#fileCheck;
+    await checkpoint(rule);
+    const rows = batch.rows.get(rule) ?? [];
+    if (rows.length > 0) await rule.archive?.(rows);
+    // The archive may have been unmounted or adopted by another node during the write.
+    await checkpoint(rule);
   }
 
-  /** Deletes the families that have not changed since they were read, and returns their number. */
-  async #delete(transaction: EntryTransaction, families: readonly DueFamily[]): Promise<number> {
+  /** Deletes the families that have not changed since they were read, and returns their roots. */
+  async #delete(transaction: EntryTransaction, deletions: readonly Deletion[]): Promise<Deletion["roots"]> {
     const { batch, calls, database } = transaction;
     // Children and references cannot be found without the indexes.
-    if (database.index.rows !== "whole") return 0;
-    const unchanged: Uuid[] = [];
+    if (database.index.rows !== "whole" || !this.context.isCurrent()) return [];
+    const unchanged: Deletion[] = [];
     await calls.run(() =>
       withVisible(database, async (visible) => {
-        await batch.load(families.map(({ uuid }) => uuid));
-        for (const { uuid, version } of families) {
-          const root = batch.visible(uuid);
-          const family = root?.kind === "live" && (await readFamily(database, visible, root, !!this.rule.archive));
-          if (typeof family === "object" && familyVersion(family) === version) unchanged.push(uuid);
+        await batch.load(deletions.flatMap(({ roots }) => roots.map(({ uuid }) => uuid)));
+        const gone = new Set<Uuid>();
+        for (const deletion of deletions) {
+          const members = await unreferencedMembers(batch, visible, deletion, gone);
+          if (!members || familyVersion(members) !== deletion.version) continue;
+          for (const { uuid } of members) gone.add(uuid);
+          unchanged.push(deletion);
         }
       }),
     );
-    for (const uuid of unchanged) await transaction.delete(uuid);
-    return unchanged.length;
+    const roots = unchanged.flatMap((deletion) => deletion.roots);
+    for (const { uuid } of roots) await transaction.delete(uuid);
+    return roots;
   }
 }
+
+/**
+ * Returns the entries that a deletion would remove now, or `undefined` if they are held.
+ *
+ * @param gone the entries that the same transaction deletes earlier.
+ */
+const unreferencedMembers = async (
+  batch: WriteBatch,
+  visible: RowSource,
+  { roots }: Deletion,
+  gone: ReadonlySet<Uuid>,
+): Promise<LiveEntry[] | undefined> => {
+  const members = new Map<Uuid, LiveEntry>();
+  const referrers: LiveEntry[] = [];
+  for (const { uuid, rule } of roots) {
+    const root = batch.visible(uuid);
+    const family = root?.kind === "live" && (await readFamily(batch.database, visible, root, !!rule.archive));
+    if (typeof family !== "object") return undefined;
+    for (const member of family.members) if (!gone.has(member.uuid)) members.set(member.uuid, member);
+    referrers.push(...family.referrers);
+  }
+  return referrers.every(({ uuid }) => members.has(uuid) || gone.has(uuid)) ? [...members.values()] : undefined;
+};

@@ -151,6 +151,7 @@ describe("holds", () => {
     await expect.poll(conflicts, { interval: 1, timeout: 30_000 }).toHaveLength(1);
     link.disconnect();
     await other.close();
+    await db.runRetention({ forget: ["repl://right"] });
     expect(await after(11 * DAY)).toMatchObject({ due: 0, held: { conflict: 1 } });
   });
 
@@ -276,6 +277,7 @@ describe("an archive's marker", () => {
     expect(await node.db.refresh({ discardLocalChanges: true })).toMatchObject({ kind: "refreshed" });
     link.disconnect();
     await node.restart(0);
+    await node.db.runRetention({ forget: ["repl://right"] });
     expect(await node.after(10 * DAY)).toMatchObject({ state: "active", lastPass: { deleted: 1 } });
   });
 });

@@ -21,6 +21,7 @@ const MIGRATIONS = {
   sightings: [],
   invitation: [],
   backups: [],
+  retention: [],
   issuerKeys: [],
   importJournal: [],
   importRecord: [],

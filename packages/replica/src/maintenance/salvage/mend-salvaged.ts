@@ -15,6 +15,7 @@ import { FEED_MARKS } from "../../database/feed-marks.js";
 import { INHERITED } from "../../database/inherited-writers.js";
 import { intactStateOf, type RecordSource } from "../../database/intact-state.js";
 import { ALL_ENTRIES, entryKey, numberBytes } from "../../database/key-space.js";
+import { KNOWN_SUPPLIERS } from "../../database/known-suppliers.js";
 import { LOSSES } from "../../database/losses.js";
 import {
   DOMAIN,
@@ -44,7 +45,7 @@ export interface SalvagedStore {
 }
 
 /** The rows that a repair does not need. They are removed, because they may be outdated or undecodable. */
-const DISPENSABLE = [FEED_MARKS, PULL_TIMES, LOWER_LIMITS, PARTNER_REPORTS];
+const DISPENSABLE = [FEED_MARKS, PULL_TIMES, KNOWN_SUPPLIERS, LOWER_LIMITS, PARTNER_REPORTS];
 
 /** The rows that a repair uses if they can be decoded. */
 const USEFUL = [ACKNOWLEDGEMENTS, INHERITED, UNCOVERED, RULES, DECLARED_HISTORY, ...Object.values(DECLARED)];

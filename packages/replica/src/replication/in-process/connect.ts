@@ -1,6 +1,7 @@
 import type { DomainUuid } from "@concordat/crdt";
 import { channelPair } from "@concordat/protocol";
 import { processWide } from "@concordat/storage/internal";
+import { NODE_ID } from "../../api/partner.js";
 import type { Replica } from "../../api/replica.js";
 import { ReplicaError } from "../../api/replica-error.js";
 import { isBusy } from "../../replacement/refresh-service.js";
@@ -78,6 +79,7 @@ const connectedDomains = (): Domains => processWide("domains", () => ({ joined: 
 const link = (from: Replica, to: Replica, fromName: string, toName: string): (() => void) =>
   from.addPartner({
     origin: toName,
+    ...{ [NODE_ID]: Reflect.get(to, NODE_ID) },
     type: "mutual-pull",
     connect: async () => {
       const [near, far] = channelPair({ partners: [toName, fromName] });

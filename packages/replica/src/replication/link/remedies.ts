@@ -8,6 +8,10 @@ export interface Remedies {
   readonly resume: (origin: string) => string;
   /** A clause that explains how to make a read-only node accept writes. */
   readonly takeWrites: string;
+  /** The command or the call that adopts an archive. */
+  readonly takeOver: string;
+  /** Returns the command or the call that ends retention's wait for a node. */
+  readonly forget: (origin: string) => string;
 }
 
 /** The advice for operators of the daemon. */
@@ -17,6 +21,8 @@ export const COMMANDS: Remedies = {
     `To copy its data to this node instead, run refresh-replication-consumer --from ${origin} with --keep-local-changes or --discard-local-changes.`,
   resume: (origin) => `To resume replication, run: concordat resume ${origin}`,
   takeWrites: "set read_only = false",
+  takeOver: "`concordat retention run --take-over`",
+  forget: (origin) => `\`concordat retention run --forget ${origin}\``,
 };
 
 /** The advice for applications that embed a replica. */
@@ -24,6 +30,8 @@ export const CALLS: Remedies = {
   replaceLost: (origin) => `If ${origin} has lost its database, refresh it from this node. ${mergeDomainsCall(origin)}`,
   resume: (origin) => `To resume replication, call resumePartner(${JSON.stringify(origin)}).`,
   takeWrites: "call adjust({ readOnly: false })",
+  takeOver: "runRetention({ takeOver: true })",
+  forget: (origin) => `runRetention({ forget: [${JSON.stringify(origin)}] })`,
 };
 
 /** Returns the advice for merging two unrelated databases. */

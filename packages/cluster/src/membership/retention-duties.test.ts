@@ -1,0 +1,39 @@
+import type { MemberKey } from "@concordat/membership";
+import { expect, it, vi } from "vitest";
+import { RetentionDuties } from "./retention-duties.js";
+
+const logger = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
+
+/**
+ * Lets a cluster settle after each step, and returns how many members report a stopped rule. A step lists the members.
+ * A `+` marks a member with the rule, and a `'` marks a new machine with the same identity.
+ */
+const alarmsAfter = (steps: readonly string[]): number => {
+  const machines = new Map<string, RetentionDuties>();
+  let running: RetentionDuties[] = [];
+  for (const names of steps.flatMap((step) => Array<string[]>(3).fill(step.split(" ")))) {
+    const members = (): MemberKey[] => names.map((name) => name[0] as MemberKey);
+    running = names.map((name) => {
+      const origin = name.replace("+", "");
+      const duties = machines.get(origin) ?? new RetentionDuties(origin, logger);
+      machines.set(origin, duties);
+      duties.update({ key: name[0] as MemberKey, origin, kinds: name === origin ? [] : ["order"], members });
+      return duties;
+    });
+    for (const duties of running) duties.merge(running.flatMap(({ all }) => all));
+  }
+  return running.filter(({ stopped }) => stopped.length > 0).length;
+};
+
+it.each([
+  ["its node is removed", ["a+ b c", "b c"], 2],
+  ["its node is replaced", ["a+ b", "b c"], 2],
+  ["its node is restored without it", ["a+ b", "a' b"], 2],
+  ["its node is restored with it", ["a+ b", "a'+ b"], 0],
+  ["it is removed before its node", ["a+ b", "a b", "b"], 0],
+  ["another node has it too", ["a+ b+ c", "b+ c"], 0],
+  ["it moves, and its new node is removed", ["a+ b c", "a+ b+ c", "a b+ c", "a c"], 2],
+  ["another node adds it later", ["a+ b c", "b c", "b c+"], 0],
+])("counts the members that miss a rule if %s", (_, steps, alarms) => {
+  expect(alarmsAfter(steps)).toBe(alarms);
+});

@@ -1,0 +1,1 @@
+export { DUTIES_MAX, type RetentionDuty } from "./service/node-report.js";
