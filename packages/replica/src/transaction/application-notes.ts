@@ -34,6 +34,7 @@ export const notesIn = (transaction: Transaction): ProgramNotes => {
     read: async (names) => {
       const missing = names.filter((name) => !notes.has(name) && !batch.localNotes.has(name));
       const stored = missing.length === 0 ? [] : await readLocalNotes(batch.database.store, missing);
+      if (missing.length === names.length) return stored;
       const found = new Map(missing.map((name, at) => [name, stored[at]]));
       return names.map((name) => [notes, batch.localNotes, found].find((some) => some.has(name))?.get(name));
     },

@@ -14,12 +14,12 @@ import { encodeEntry, encodeValue, readEntry, readPlainEntry } from "@concordat/
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { dateOf } from "../api/date-value.js";
-import type { Entry } from "../api/entry.js";
 import { entryKindsOf } from "../api/entry-kinds.js";
 import { removalStamp } from "../batch/removal-stamp.js";
+import { constraintsOf } from "../constraint/constraints.js";
 import { NO_MERGES } from "../database/constraint-index.js";
 import { entryView } from "./entry-view.js";
-import { listedView } from "./kind-view.js";
+import { kindView, listedView } from "./kind-view.js";
 import { plainEntryView } from "./plain-entry-view.js";
 
 const SERVERS = ["11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"] as ServerUuid[];
@@ -27,6 +27,7 @@ const UUID = "66666666-6666-4666-8666-666666666666" as Uuid;
 
 const CREATED = { ts: 2 ** 40, server: SERVERS[0] as ServerUuid };
 
+const storedTime = fc.date({ noInvalidDate: true, min: new Date("0000-01-01"), max: new Date("9999-12-31") });
 const rarely = fc.integer({ min: 0, max: 19 }).map((number) => number === 0);
 const changeId = fc.record({ ts: fc.integer({ min: 10, max: 2 ** 50 }), server: fc.constantFrom(...SERVERS) });
 
@@ -114,7 +115,7 @@ test("rejects a record that is truncated or has trailing bytes", () => {
 });
 
 test("the fast path for a kind returns the same view as the general path", () => {
-  const { byName } = entryKindsOf(
+  const kinds = entryKindsOf(
     {
       order: {
         title: { type: "string", required: true, stored: "name" },
@@ -122,23 +123,32 @@ test("the fast path for a kind returns the same view as the general path", () =>
         tags: { type: "date", merge: "set" },
         count: { merge: "counter" },
         any: { type: "json" },
+        other: { reference: "other" },
       },
-      other: {},
+      other: { at: { type: "number" }, tags: { type: "string" } },
     },
     "order",
   );
-  const time = fc.date({ noInvalidDate: true, min: new Date("0000-01-01"), max: new Date("9999-12-31") });
-  const text = time.map((date) => date.toISOString());
-  const value = fc.oneof(text, fc.integer(), fc.constantFrom("order", "other", null), fc.array(text, { maxLength: 2 }));
-  const values = fc.dictionary(fc.constantFrom("kind", "name", "at", "tags", "count", "any", "more"), value, {
-    maxKeys: 3,
-  });
+  const schemas = [{}, { more: { type: "date" }, any: { merge: "set" } }] as const;
+  const merges = fc.constantFrom(...schemas.map((schema) => constraintsOf(schema, "earliest", kinds).merges));
+  const text = storedTime.map((date) => date.toISOString());
+  const value = fc.oneof(
+    text,
+    fc.array(text, { maxLength: 2 }),
+    fc.constantFrom("order", "other", null, UUID, "2026-02-30T00:00:00.000Z", 2n ** 60n, -1.5),
+    fc.oneof(fc.maxSafeInteger(), fc.string({ unit: "grapheme" }), fc.string({ maxLength: 40, size: "max" })),
+  );
+  const names = fc.constantFrom("kind", "name", "at", "tags", "count", "any", "other", "more");
+  const values = fc.dictionary(names, fc.tuple(value, fc.oneof(fc.constant(CREATED), changeId)), { maxKeys: 5 });
   let direct = 0;
   fc.assert(
-    fc.property(values, fc.constantFrom(...byName.values()), (given, of) => {
-      const registers = Object.entries(given).map(
-        ([name, one]) => [name, { register: writtenRegister(undefined, CREATED, encodeValue(one as Value)) }] as const,
-      );
+    fc.property(values, merges, fc.constantFrom(...kinds.byName.values()), (given, merges, of) => {
+      const registers = Object.entries(given)
+        .sort(([one], [other]) => (one < other ? -1 : 1))
+        .map(
+          ([name, [one, at]]) =>
+            [name, { register: writtenRegister(undefined, { ...at }, encodeValue(one as Value)) }] as const,
+        );
       const state: LiveEntry = {
         kind: "live",
         uuid: UUID,
@@ -147,15 +157,28 @@ test("the fast path for a kind returns the same view as the general path", () =>
         attributes: new Map(registers),
       };
       const record = encodeEntry(state, (server) => SERVERS.indexOf(server));
-      const view = plainEntryView(NO_MERGES, SERVERS, record, 0, record.length, undefined, of);
-      const slow = listedView(plainEntryView(NO_MERGES, SERVERS, record) as Entry, of);
-      expect(view).not.toBeUndefined();
-      if (view) direct += 1;
-      expect(view ?? undefined).toStrictEqual(slow);
-      expect(JSON.stringify(view ?? undefined)).toBe(JSON.stringify(slow));
+      for (const isListed of [true, false]) {
+        const view = plainEntryView(merges, SERVERS, record, 0, record.length, undefined, of, isListed);
+        if (!("tags" in given || "any" in given)) expect(view).not.toBeUndefined();
+        if (view === undefined) continue;
+        if (view) direct += 1;
+        const slow = (isListed ? listedView : kindView)(entryView(state, merges), of);
+        expect(view ?? undefined).toStrictEqual(slow);
+        expect(Object.keys(view ?? {})).toEqual(Object.keys(slow ?? {}));
+        expect(Object.keys(view?.attributes ?? {})).toEqual(Object.keys(slow?.attributes ?? {}));
+      }
     }),
     { numRuns: 1_000 },
   );
-  expect(direct).toBeGreaterThan(50);
-  fc.assert(fc.property(time, (date) => dateOf(date.toISOString())?.getTime() === date.getTime()));
+  expect(direct).toBeGreaterThan(100);
+});
+
+test("a stored date is read as JavaScript reads it, and a day that does not exist is rejected", () => {
+  fc.assert(fc.property(storedTime, (date) => dateOf(date.toISOString())?.getTime() === date.getTime()));
+  for (const year of ["0000", "0001", "1900", "2000", "2026", "2028"])
+    for (let month = 0; month <= 13; month += 1)
+      for (const day of ["00", "01", "28", "29", "30", "31", "32"]) {
+        const text = `${year}-${String(month).padStart(2, "0")}-${day}T23:59:59.999Z`;
+        expect(dateOf(text), text).toEqual(new Date(text).toJSON() === text ? new Date(text) : undefined);
+      }
 });

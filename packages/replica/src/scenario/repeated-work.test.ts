@@ -1,0 +1,79 @@
+import type { Uuid } from "@concordat/crdt";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { defineKinds } from "../api/entry-kinds.js";
+import { openReplica } from "../open-replica.js";
+import { countingStorage, readsOf } from "../testing/counted-reads.js";
+import { exposedStorage, rawRows } from "../testing/raw-rows.js";
+
+const kinds = defineKinds({
+  product: { title: { type: "string" } },
+  order: {
+    number: { type: "string", unique: true },
+    status: { type: "string", index: true },
+    product: { reference: "product" },
+  },
+});
+
+const open = async () => {
+  const storage = exposedStorage(countingStorage());
+  const db = await openReplica({ storage, kinds });
+  onTestFinished(() => db.close());
+  return { db, getMany: vi.spyOn(storage.store, "getMany") };
+};
+
+test("a transaction reads each key once", async () => {
+  const { db, getMany } = await open();
+  const product = await db.kinds.product.create({ title: "Tea" });
+  getMany.mockClear();
+  await db.transact(async (tx) => {
+    for (const number of ["1", "2", "é"]) await tx.kinds.order.create({ number, status: "open", product });
+  });
+  const keys = getMany.mock.calls.flatMap(([some]) => some.map(String));
+  expect(keys.length).toBeGreaterThan(5);
+  expect(keys).toEqual([...new Set(keys)]);
+});
+
+test("a loop that only creates entries lets the store yield to the event loop", async () => {
+  const { db, getMany } = await open();
+  await db.transact(async (tx) => {
+    getMany.mockClear();
+    for (let at = 0; at < 300; at += 1) await tx.kinds.product.create({});
+    expect(getMany).toHaveBeenCalledTimes(2);
+  });
+});
+
+test("the kinds of a transaction can be listed and copied, although they are created on demand", async () => {
+  const { db } = await open();
+  await db.transact((tx) => {
+    const { order } = tx.kinds;
+    expect(["product" in tx.kinds, "other" in tx.kinds]).toEqual([true, false]);
+    expect(Object.keys(tx.kinds)).toEqual(["product", "order"]);
+    expect({ ...tx.kinds }.order).toBe(order);
+  });
+});
+
+test("the first list of conflicts skips the references of live targets, and finds all other references", async () => {
+  const { db } = await open();
+  // Each digit starts the UUID of a target. The targets with odd digits do not exist.
+  const referencesByDigit = [900, 2, 1, 1, 600, 7, 3, 1];
+  await db.transact(async (tx) => {
+    for (const [digit, count] of referencesByDigit.entries()) {
+      const uuid = `${digit}0000000-0000-4000-8000-000000000000` as Uuid;
+      if (digit % 2 === 0) await tx.kinds.product.create({}, { uuid });
+      for (let at = 0; at < count; at += 1) await tx.kinds.order.create({ product: uuid });
+    }
+  });
+  const { others } = await readsOf(async () => expect((await db.conflicts()).conflicts).toHaveLength(11));
+  expect(others).toBeLessThan(400);
+});
+
+test("removing a kind from the schema removes its index rows", async () => {
+  const storage = exposedStorage();
+  const first = await openReplica({ storage, kinds });
+  await first.kinds.order.create({ number: "1", status: "open" });
+  await first.close();
+  const second = await openReplica({ storage, kinds: { product: kinds.product } });
+  onTestFinished(() => second.close());
+  await vi.waitFor(async () => expect((await rawRows(storage.store)).u).toEqual([]));
+  expect((await second.verify()).problems).toEqual([]);
+});
