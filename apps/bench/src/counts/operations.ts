@@ -61,6 +61,18 @@ const singleWriteWithHistory: Operation = async (nodes) => {
   return { items: CALLS, run: modifyOneByOne };
 };
 
+/** Each write must cost the same as if the other 100 kinds were not declared. */
+const createWithManyKinds: Operation = async (nodes) => {
+  const others = Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`other${at}`, ORDER_KINDS.order]));
+  const node = await nodes.open({ ...others, ...ORDER_KINDS });
+  let number = 0;
+  const create = (): Promise<unknown> => {
+    number += 1;
+    return node.db.transact(({ kinds }) => kinds.order.create(orderAt(number)));
+  };
+  return { items: CALLS, run: () => repeat(CALLS, create) };
+};
+
 const SHOP_KINDS = defineKinds({
   product: { area: { type: "string" }, title: { type: "string", required: true } },
   stock: { area: { type: "string" }, product: { reference: "product" }, units: { merge: "counter" } },
@@ -166,6 +178,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
   modify: async (nodes) => ({ items: BATCH, run: (await openOrders(nodes)).modifyBatch }),
   single: async (nodes) => ({ items: CALLS, run: (await openOrders(nodes)).modifyOneByOne }),
   history: singleWriteWithHistory,
+  schema: createWithManyKinds,
   sale: saleAtSite,
   pull,
   refresh: refreshOrders,

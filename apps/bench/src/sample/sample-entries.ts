@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { randomUuid, type Uuid } from "@concordat/crdt";
-import type { Attributes } from "@concordat/replica";
+import type { Attributes, Kinds } from "@concordat/replica";
 
 /** Returns the UUID of sample entry `index`. The UUIDs are pseudorandom, but the same in every process. */
 export const sampleUuid = (index: number): Uuid => randomUuid<Uuid>(digestOf(`uuid ${index}`).subarray(0, 16));
@@ -20,6 +20,20 @@ export const sampleAttributes = (index: number): Attributes => {
     phone: `+49 ${words.readUInt32BE(0)} ${words.readUInt16BE(8)}`,
     publicKey: words.toString("base64"),
   };
+};
+
+/** Declares the type of each attribute of a sample entry. */
+export const SAMPLE_KINDS: Kinds = {
+  person: {
+    name: { type: "string", required: true },
+    displayName: { type: "string" },
+    mail: { type: "string" },
+    description: { type: "string" },
+    city: { type: "string" },
+    employeeNumber: { type: "integer" },
+    phone: { type: "string" },
+    publicKey: { type: "string" },
+  },
 };
 
 const digestOf = (text: string): Buffer => createHash("sha256").update(text).digest();

@@ -32,7 +32,6 @@ export interface Chain {
   sumByShop(since?: number): number | Promise<number>;
   countByStatus(): number | Promise<number>;
   search(word: string): number | Promise<number>;
-  close(): void | Promise<void>;
 }
 
 export interface ReplicatedChain extends Chain {
@@ -163,7 +162,6 @@ export const chainHere = async (): Promise<ReplicatedChain> => {
     },
     countByStatus: async () => sum((await order.countBy("status")).values()),
     search: async (search) => (await order.query({ search })).entries.length,
-    close: () => replica.close(),
   };
 };
 
@@ -214,6 +212,5 @@ export const chainInSqlite = (folder: string): Chain => {
     sumByShop: (since) => (since === undefined ? byShop() : byShopSince(since)),
     countByStatus: report("select status, count(*) as figure from orders group by status"),
     search: (word) => search.all({ word: `%${word}%` }).length,
-    close: () => database.close(),
   };
 };

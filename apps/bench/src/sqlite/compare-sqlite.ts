@@ -2,8 +2,8 @@ import { median } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
 import { endSubjects, startSubject } from "../subject/start-subject.js";
 import { installedCrSqlite, installedSqlite } from "./installed-packages.js";
-import type { OrderFigures } from "./measure-orders.js";
-import type { Results } from "./measure-reports.js";
+import type { DatabaseName, OrderFigures } from "./measure-orders.js";
+import { measureReports, type Results } from "./measure-reports.js";
 
 /** The maximum CPU time for each job after warm-up, as a multiple of SQLite's CPU time. */
 const GOALS: Readonly<Record<string, number>> = {
@@ -23,10 +23,10 @@ const GOALS: Readonly<Record<string, number>> = {
  */
 export const compareSqlite = async (runs: number): Promise<string> => {
   const [sqlite, crSqlite] = [installedSqlite(), installedCrSqlite()];
-  const [ours, theirs]: [(readonly OrderFigures[])[], (readonly OrderFigures[])[]] = [[], []];
+  const [ours, theirs]: [Run[], Run[]] = [[], []];
   for (let run = 0; run < runs; run += 1) {
-    ours.push(await startSubject("orders").measureOrders(sqlite).finally(endSubjects));
-    theirs.push(await startSubject("orders").measureCrSqlite(crSqlite).finally(endSubjects));
+    ours.push(await measureRun("concordat", "sqlite", sqlite).finally(endSubjects));
+    theirs.push(await measureRun("cr-sqlite", "wasm-sqlite", crSqlite).finally(endSubjects));
   }
   const withGoals = rowsOf(ours).map(({ what, cells, ratio }) => {
     const goal = GOALS[what] ?? 0;
@@ -41,16 +41,31 @@ export const compareSqlite = async (runs: number): Promise<string> => {
   ].join("\n\n");
 };
 
+/** The figures of each job, for a database and for its baseline. */
+type Run = (readonly [measured: OrderFigures, baseline: OrderFigures])[];
+
+/** Alternates between two fresh processes, so that background load affects both. */
+const measureRun = async (measured: DatabaseName, baseline: DatabaseName, folder: string): Promise<Run> => {
+  const [first, second] = [startSubject("orders"), startSubject("orders")];
+  await Promise.all([first.open(measured, folder), second.open(baseline, folder)]);
+  const run: Run = [];
+  for (;;) {
+    const [one, other] = [await first.measureNext(), await second.measureNext()];
+    if (one === undefined || other === undefined) return run;
+    run.push([one, other]);
+  }
+};
+
 const COLUMNS = ["Cold", "Ratio", "Warm", "Ratio"];
 
 /** Returns each job's cells for `COLUMNS`, and its ratio when warm. */
-const rowsOf = (runs: readonly (readonly OrderFigures[])[]) =>
-  (runs[0] ?? []).map(({ what }, at) => {
-    const timesOf = (phase: "cold" | "warm") => runs.flatMap((run) => run[at]?.[phase] ?? []);
+const rowsOf = (runs: readonly Run[]) =>
+  (runs[0] ?? []).map(([{ what }], at) => {
+    const pairs = runs.flatMap((run) => run.slice(at, at + 1));
     const ratioOf = (phase: "cold" | "warm"): number =>
-      median(timesOf(phase).map(({ microseconds, baseline }) => microseconds / baseline));
+      median(pairs.map(([measured, baseline]) => measured[phase] / baseline[phase]));
     const cells = (["cold", "warm"] as const).flatMap((phase) => [
-      `${median(timesOf(phase).map(({ microseconds }) => microseconds)).toFixed(1)} µs`,
+      `${median(pairs.map(([measured]) => measured[phase])).toFixed(1)} µs`,
       `${ratioOf(phase).toFixed(1)} ×`,
     ]);
     return { what, cells, ratio: ratioOf("warm") };
@@ -61,7 +76,7 @@ const rowsOf = (runs: readonly (readonly OrderFigures[])[]) =>
  * Markdown table.
  */
 export const compareReports = async (sizes: readonly number[]): Promise<string> => {
-  const figures = await startSubject("reports").measureReports(installedSqlite(), sizes).finally(endSubjects);
+  const figures = await measureReports(installedSqlite(), sizes).finally(endSubjects);
   const orders = sizes.map((size) => `${size.toLocaleString("en-US")} orders`);
   // Only the smallest size is measured in a cold process.
   const header = ["Report", "Goal", `First call, ${orders[0]}`, ...orders.map((size) => `Warm, ${size}`)];

@@ -16,16 +16,17 @@ interface WasmSqlite {
 }
 
 /**
- * Opens two in-memory databases in cr-sqlite's WebAssembly build, which is installed in `folder`. The orders of the
- * first database are replicated. The second database is the baseline, and has an ordinary table.
+ * Opens an in-memory database in cr-sqlite's WebAssembly build, which is installed in `folder`.
+ *
+ * @param isReplicated false for the baseline, which has an ordinary table.
  */
-export const ordersInCrSqlite = async (folder: string): Promise<readonly [BulkWrites, BulkWrites]> => {
+export const ordersInCrSqlite = async (folder: string, isReplicated: boolean): Promise<BulkWrites> => {
   const pathOf = (file: string): string => join(folder, "node_modules/@vlcn.io", file);
   const load = (file: string) => import(pathToFileURL(pathOf(file)).href);
   const wasmBinary = readFileSync(pathOf("crsqlite-wasm/dist/crsqlite.wasm"));
   const wasm: unknown = await (await load("crsqlite-wasm/dist/crsqlite.mjs")).default({ wasmBinary });
   const sqlite: WasmSqlite = (await load("wa-sqlite/src/sqlite-api.js")).Factory(wasm);
-  return [await openOrders(sqlite, true), await openOrders(sqlite, false)];
+  return openOrders(sqlite, isReplicated);
 };
 
 const openOrders = async (sqlite: WasmSqlite, isReplicated: boolean): Promise<BulkWrites> => {

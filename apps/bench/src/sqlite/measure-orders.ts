@@ -1,19 +1,20 @@
-import { median } from "../report/measurement.js";
 import { processorMs } from "../subject/processor-time.js";
 import { ordersInCrSqlite } from "./cr-sqlite.js";
 import { type BulkWrites, type Orders, ordersHere, ordersInSqlite } from "./orders.js";
 
-/** CPU times in microseconds, per entry written or read, or per query. */
-export interface Times {
-  readonly microseconds: number;
-  readonly baseline: number;
-}
+/*
+ * Measures one database. Each database needs its own process, because the CPU time of a process includes the threads
+ * of the compiler, the garbage collector and the checkpoints.
+ */
 
-/** A job's CPU times in its first round (`cold`), and after V8 has optimised the code (`warm`). */
+/**
+ * A job's CPU times in its first round (`cold`), and after V8 has optimised the code (`warm`). They are in microseconds
+ * per entry written or read, or per query.
+ */
 export interface OrderFigures {
   readonly what: string;
-  readonly cold: Times;
-  readonly warm: Times;
+  readonly cold: number;
+  readonly warm: number;
 }
 
 const ENTRIES = 20_000;
@@ -78,53 +79,47 @@ export const cpuMs = async (work: () => unknown): Promise<number> => {
   return processorMs() - beforeMs;
 };
 
-/**
- * Measures all jobs on Concordat, with better-sqlite3 as the baseline. Call this function in a fresh process, because
- * V8 has already optimised any code that ran earlier.
- */
-export const measureOrders = async (sqliteFolder: string): Promise<readonly OrderFigures[]> => {
-  const stores = [await ordersHere(), ordersInSqlite(sqliteFolder)];
-  const figures = await measureJobs(JOBS, stores);
-  for (const store of stores) await store.close();
-  return figures;
+const DATABASES = {
+  concordat: async () => measureJobs(JOBS, await ordersHere()),
+  sqlite: async (folder: string) => measureJobs(JOBS, ordersInSqlite(folder)),
+  "cr-sqlite": async (folder: string) => measureJobs(BULK_JOBS, await ordersInCrSqlite(folder, true)),
+  "wasm-sqlite": async (folder: string) => measureJobs(BULK_JOBS, await ordersInCrSqlite(folder, false)),
 };
 
-/** Measures the bulk writes on cr-sqlite. The baseline is the same build of SQLite without replication. */
-export const measureCrSqlite = async (folder: string): Promise<readonly OrderFigures[]> =>
-  measureJobs(BULK_JOBS, await ordersInCrSqlite(folder));
+export type DatabaseName = keyof typeof DATABASES;
 
-/** @param stores The measured database, followed by its baseline. */
-const measureJobs = async <Store>(
+let figures: AsyncGenerator<OrderFigures, undefined>;
+
+/** @param folder where the database's package is installed. */
+export const open = async (name: DatabaseName, folder: string): Promise<void> => {
+  figures = await DATABASES[name](folder);
+};
+
+/** Measures the next job, or returns `undefined` after the last one. */
+export const measureNext = async (): Promise<OrderFigures | undefined> => (await figures.next()).value;
+
+async function* measureJobs<Store extends BulkWrites>(
   jobs: readonly Job<Store>[],
-  stores: readonly Store[],
-): Promise<readonly OrderFigures[]> => {
-  const figures: OrderFigures[] = [];
+  store: Store,
+): AsyncGenerator<OrderFigures, undefined> {
   let entries = 0;
   for (const { what, calls, warmUp, prepare, run } of jobs) {
-    for (const store of stores) await prepare?.(store);
+    await prepare?.(store);
+    await store.checkpoint?.();
     let done = 0;
-    /** Alternates between the databases, and returns the median time for each. */
-    const timesOf = async (rounds: number): Promise<readonly number[]> => {
-      const times = stores.map((): number[] => []);
-      for (let round = 0; round < rounds; round += 1, done += calls)
-        for (const [at, store] of stores.entries()) times[at]?.push(await cpuMs(() => run(store, done, done + calls)));
-      return times.map(median);
+    /** Each measurement starts with an empty log and ends with a checkpoint, so it covers whole checkpoint cycles. */
+    const measure = async (rounds: number): Promise<number> => {
+      const ms = await cpuMs(async () => {
+        for (let round = 0; round < rounds; round += 1, done += calls) await run(store, done, done + calls);
+        await store.checkpoint?.();
+      });
+      return (ms * 1_000) / rounds / (what === "read all" ? entries : calls);
     };
-    const skip = async (until: number): Promise<void> => {
-      for (; done < until; done += calls) for (const store of stores) await run(store, done, done + calls);
-    };
-    const cold = await timesOf(1);
-    await skip(warmUp);
-    const warm = await timesOf(ROUNDS);
+    const cold = await measure(1);
+    await measure(warmUp / calls - 1);
+    const warm = await measure(ROUNDS);
     // The first job creates the entries, so its call count gives the number of entries.
     entries ||= done;
-    const perItem = (times: readonly number[]): Times => {
-      const [microseconds = 0, baseline = 0] = times.map(
-        (ms) => (ms * 1_000) / (what === "read all" ? entries : calls),
-      );
-      return { microseconds, baseline };
-    };
-    figures.push({ what, cold: perItem(cold), warm: perItem(warm) });
+    yield { what, cold, warm };
   }
-  return figures;
-};
+}

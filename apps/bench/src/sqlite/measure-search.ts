@@ -6,8 +6,8 @@ import { median } from "../report/measurement.js";
 import { markdownTable } from "../report/table.js";
 import { articleMaker, RARE_WORD } from "../sample/sample-articles.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
+import { msPerCall } from "./chain-reports.js";
 import { cpuMs } from "./measure-orders.js";
-import { msPerCall } from "./measure-reports.js";
 import { openSqlite } from "./orders.js";
 
 const kinds = defineKinds({

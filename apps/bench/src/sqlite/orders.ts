@@ -2,12 +2,15 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { defineKinds, openReplica, type Uuid } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
+import { untilIdle } from "../subject/processor-time.js";
 import { temporaryDirectory } from "../subject/temporary-directory.js";
 
 /** Writes that share one transaction. `from` and `to` are the numbers of the calls. */
 export interface BulkWrites {
   create(from: number, to: number): void | Promise<void>;
   modify(from: number, to: number): void | Promise<void>;
+  /** Completes the work that the writes have left for later, if the database has a write-ahead log. */
+  checkpoint?(): unknown;
 }
 
 /** The operations on orders that are benchmarked with both Concordat and SQLite. `at` is the number of the call. */
@@ -20,7 +23,6 @@ export interface Orders extends BulkWrites {
   byNumber(at: number): unknown;
   newestPaid(): unknown;
   all(): unknown;
-  close(): void | Promise<void>;
 }
 
 interface Order {
@@ -71,7 +73,8 @@ export const ordersHere = async (): Promise<Orders> => {
     byNumber: (at) => order.first({ where: { number: `n${(at * 7_919) % uuids.length}` } }),
     newestPaid: () => order.query({ where: { status: "paid" }, orderBy: "placedAt", reverse: true, limit: 20 }),
     all: () => order.query(),
-    close: () => replica.close(),
+    // A checkpoint starts as soon as the writes pause.
+    checkpoint: untilIdle,
   };
 };
 
@@ -121,7 +124,7 @@ export const ordersInSqlite = (folder: string): Orders => {
     byNumber: (at) => byNumber.get(`n${(at * 7_919) % ids.length}`),
     newestPaid: () => newest.all("paid"),
     all: () => all.all(),
-    close: () => database.close(),
+    checkpoint: () => database.pragma("wal_checkpoint(RESTART)"),
   };
 };
 

@@ -1,5 +1,5 @@
 export { measureLibrary } from "../growth/measure-library.js";
-export { address, digest, empty, open, setPartners } from "./node.js";
+export { address, declareKinds, digest, empty, open, setPartners } from "./node.js";
 export { readHistories, turnHistoryOn, writeEntries } from "./node-history.js";
 export { readFirstOfKind, readOneByOne } from "./node-reads.js";
 export { pull, purgeDeletion, refresh, refreshCounted, refreshWatched } from "./node-replication.js";

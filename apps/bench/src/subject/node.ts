@@ -4,6 +4,7 @@ import { DEFAULT_LIMITS } from "@concordat/protocol";
 import { type Bandwidth, connectTls, listenTls, type TlsListener } from "@concordat/protocol/tls";
 import { openReplica, type PartnerOptions, type Replica, type Schema } from "@concordat/replica";
 import { lmdbStorage } from "@concordat/storage-lmdb";
+import { SAMPLE_KINDS } from "../sample/sample-entries.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
 export interface NodeAddress {
@@ -67,6 +68,18 @@ export const empty = async (): Promise<void> => {
   await opened().replica.close();
   opened().directory = temporaryDirectory("node");
   opened().replica = await replicaIn(opened().directory, opened().schema);
+};
+
+/** Reopens the database with a kind for the sample entries. */
+export const declareKinds = async (): Promise<void> => {
+  await opened().replica.close();
+  const storage = lmdbStorage(opened().directory);
+  opened().replica = await openReplica({
+    storage,
+    kinds: SAMPLE_KINDS,
+    unnamed: "person",
+    keepReplacedDatabase: false,
+  });
 };
 
 /** Sets the node's partners. If `links` is true, the node pulls from them automatically instead of only on request. */

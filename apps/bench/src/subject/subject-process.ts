@@ -24,7 +24,7 @@ const SUBJECTS = {
   peer: () => import("../peer/peer-replica.js"),
   "raw-lmdb": () => import("./raw-lmdb.js"),
   "raw-tls": () => import("./raw-tls.js"),
-  reports: () => import("../sqlite/measure-reports.js"),
+  reports: () => import("../sqlite/chain-reports.js"),
   shops: () => import("../fleet/shops.js"),
 };
 

@@ -46,10 +46,12 @@ export const refresh = async (entries = 20_000): Promise<readonly Measurement[]>
  */
 const OUTAGE_MS = 500;
 
-/** Measures pulling and durably applying changed attributes after an outage. */
+/** Measures pulling and durably applying changed attributes after an outage. Both nodes declare their types. */
 export const pull = async (entries = 10_000): Promise<readonly Measurement[]> => {
   const changes = entries / 2;
-  const [supplier, consumer] = await startPair(entries);
+  const [supplier, consumer] = await startPair(0);
+  await Promise.all([supplier.declareKinds(), consumer.declareKinds()]);
+  await supplier.fill(entries);
   const raw = startSubject("raw-lmdb");
   await consumer.refresh();
   const { pullMs, rawMs, cold, usage } = await mediansOf(8, {
