@@ -124,8 +124,10 @@ const areaProblem = (area: string, match: string, patterns: readonly string[]): 
 
 const invalidValue = (key: LoginFault["key"], demand: string, value: unknown): LoginFault => ({
   key,
-  problem: `${demand}, but ${value === undefined ? "is missing" : `got ${JSON.stringify(value)}`}`,
+  problem: `${demand}, but ${value === undefined ? "is missing" : `got ${withoutCredentials(value)}`}`,
 });
+
+const withoutCredentials = (value: unknown): string => String(JSON.stringify(value)).replace(/\/\/.*@/, "//***@");
 
 const isName = (value: unknown): value is string => typeof value === "string" && value !== "";
 

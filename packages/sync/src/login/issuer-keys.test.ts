@@ -49,9 +49,11 @@ test.for<readonly [string, boolean, (response: ServerResponse) => void]>([
 ])("the old keys are kept after %s (outage: %s)", async ([, isOutage, fault]) => {
   const { issuer, judge, pass, restart, warnings } = await loginWorld(GRACE);
   const expired = issuer.token();
+  const keys = `${issuer.url}/keys`;
+  restart({ keys });
   await pass(HOUR_MS);
   issuer.fault = fault;
-  restart({ keys: `${issuer.url}/keys` });
+  restart({ keys });
   expect(await judge(expired)).toBe(isOutage ? "ok" : "401 expired");
   await pass(600_000);
   expect(await judge(issuer.token())).toBe("ok");
@@ -119,12 +121,14 @@ test("turning the clock back during an outage revives no token, even after a res
   expect(await judge(fresh)).toBe("401 expired");
 });
 
-test("saved keys never expire, and belong to one issuer", async () => {
+test("saved keys never expire, and belong to one issuer and one URL", async () => {
   const { issuer, judge, pass, restart } = await loginWorld();
   issuer.disconnect();
   await pass(10_000 * HOUR_MS);
   restart();
   expect(await judge(issuer.token())).toBe("ok");
+  restart({ keys: `${issuer.url}/keys` });
+  expect(await judge(issuer.token())).toBe("503 keys_unavailable");
   restart({ issuer: `${issuer.url}2` });
   expect(await judge(issuer.token({ iss: `${issuer.url}2` }))).toBe("503 keys_unavailable");
 });

@@ -121,12 +121,12 @@ export class IssuerKeys {
     this.#floorOffsetMs = fetchedAtMs - clock.monotonicMs();
     this.#issuerOffsetMs = issuerTimeMs && issuerTimeMs - clock.monotonicMs();
     if (this.#directory === undefined || this.#lifetime.signal.aborted) return;
-    const saving = saveKeys(this.#directory, this.settings.issuer, { keys, fetchedAtMs });
+    const saving = saveKeys(this.#directory, this.settings, { keys, fetchedAtMs });
     await saving.catch((error: unknown) => this.#warn("save the", error));
   }
 
   async #load(): Promise<void> {
-    const saved = this.#directory && (await loadKeys(this.#directory, this.settings.issuer));
+    const saved = this.#directory && (await loadKeys(this.#directory, this.settings));
     if (!saved) return;
     this.current = saved.keys;
     this.#floorOffsetMs = saved.fetchedAtMs - this.context.clock.monotonicMs();

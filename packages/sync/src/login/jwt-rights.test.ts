@@ -8,11 +8,12 @@ test.for<readonly [string, object]>([
   ["audience", { audience: undefined }],
   ["offlineGrace", { offlineGrace: "3d" }],
   ["offlineGraceMs", { offlineGraceMs: Number.POSITIVE_INFINITY }],
+  ["//***@", { keys: "https://ann:secret@127.0.0.1/keys" }],
   ["directory", { directory: 7 }],
   ["rights", { rights: [CLERK] }],
   ["read_only_kinds", { rights: { clerk: { ...CLERK, read_only_kinds: ["task"] } } }],
   ["rights.clerk.writes", { rights: { clerk: { ...CLERK, writes: ["{match}"] } } }],
-])("jwtRights rejects an invalid %s", ([name, given]) => {
+])("jwtRights rejects invalid options with a message that contains %s", ([name, given]) => {
   const options = { issuer: "http://127.0.0.1", audience: "till", rights: { CLERK }, signal: AbortSignal.abort() };
   const error = expect.objectContaining({ code: "invalid_argument", message: expect.stringContaining(name) });
   expect(() => jwtRights({ ...options, ...given })).toThrow(error);

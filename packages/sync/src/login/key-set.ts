@@ -71,6 +71,7 @@ export const verifySignature = async (token: string, keys: readonly PublicKey[])
 
 const decodeToken = (token: string): SignedToken => {
   try {
+    if (/[^\w.-]/.test(token)) throw new SyntaxError("A JWT is encoded as base64url.");
     return { header: decodeProtectedHeader(token), claims: decodeJwt(token) };
   } catch {
     throw new Refusal(

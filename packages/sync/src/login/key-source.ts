@@ -12,7 +12,12 @@ import type { PublicKey } from "./key-set.js";
 const DOCUMENT_BYTES_MAX = 2 ** 20;
 
 const SAVED_FILE = "issuer-keys.json";
-const SAVED = v.object({ issuer: v.string(), fetchedAtMs: v.number(), keys: v.array(v.unknown()) });
+const SAVED = v.object({
+  issuer: v.string(),
+  url: v.optional(v.string()),
+  fetchedAtMs: v.number(),
+  keys: v.array(v.unknown()),
+});
 
 /** A failure to reach the issuer. Any other error means that the issuer has answered. */
 export class Outage extends Error {}
@@ -67,7 +72,8 @@ const getJson = async (url: string, signal: AbortSignal): Promise<{ json: unknow
   const bytes = await readLimited(body).catch(throwOutage);
   if (bytes === undefined) throw new Error(`${url} returned more than ${DOCUMENT_BYTES_MAX} bytes`);
   const json = parseJson(bytes);
-  if (json === undefined) throw new Outage(`${url} did not return JSON, so a captive portal may have answered`);
+  if (json === undefined)
+    throw new Outage(`${url} did not return JSON, so a captive portal or a maintenance page may have answered`);
   return { json, headers };
 };
 
@@ -91,15 +97,24 @@ const parseJson = (bytes: Uint8Array): unknown => {
   }
 };
 
-/** Returns the keys that `saveKeys` has saved, unless they belong to another issuer. */
-export const loadKeys = async (directory: string, issuer: string): Promise<SavedKeys | undefined> => {
+/** Returns the keys that `saveKeys` has saved, unless they come from another issuer or another URL. */
+export const loadKeys = async (
+  directory: string,
+  { issuer, keys: url }: LoginSettings,
+): Promise<SavedKeys | undefined> => {
   const unreadable = { code: "bad_configuration", remedy: "Delete the file." } as const;
   const saved = await readKeptFile(join(directory, SAVED_FILE), "issuerKeys", v.parser(SAVED), unreadable);
-  return saved?.issuer === issuer ? { keys: await importKeys(saved), fetchedAtMs: saved.fetchedAtMs } : undefined;
+  return saved?.issuer === issuer && saved.url === url
+    ? { keys: await importKeys(saved), fetchedAtMs: saved.fetchedAtMs }
+    : undefined;
 };
 
-export const saveKeys = async (directory: string, issuer: string, { fetchedAtMs, keys }: SavedKeys): Promise<void> => {
+export const saveKeys = async (
+  directory: string,
+  { issuer, keys: url }: LoginSettings,
+  { fetchedAtMs, keys }: SavedKeys,
+): Promise<void> => {
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  const content = { issuer, fetchedAtMs, keys: [...new Set(keys.map(({ jwk }) => jwk))] };
+  const content = { issuer, url, fetchedAtMs, keys: [...new Set(keys.map(({ jwk }) => jwk))] };
   await writeKeptFile(join(directory, SAVED_FILE), "The public keys that verify users' access tokens.", content);
 };

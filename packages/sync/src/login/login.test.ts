@@ -41,12 +41,18 @@ test("unsigned, wrongly signed and misplaced tokens are rejected", async () => {
   expect(await judge(issuer.token({}, { jwk: foreign.publicKey.export({ format: "jwk" }) }, foreign))).toBe(
     "401 unknown_key",
   );
-  expect(await judge("opaque")).toBe("401 malformed");
+  for (const malformed of ["opaque", `${token}==`]) expect(await judge(malformed)).toBe("401 malformed");
   expect(await judge(requestWith(token, "bearer"))).toBe("ok");
   expect(await judge(requestWith(token, "DPoP"))).toBe("401 no_token");
   expect(await judge(new Request(`http://localhost/?access_token=${token}`, { headers: { cookie: token } }))).toBe(
     "401 no_token",
   );
+});
+
+test("no signature is checked for a client that has disconnected", async () => {
+  const { issuer, login } = await loginWorld();
+  const request = new Request(requestWith(issuer.token()), { signal: AbortSignal.abort() });
+  await expect(login.rightsOf(request)).rejects.toMatchObject({ name: "AbortError" });
 });
 
 test("a token without a key ID is tried with every key, except for weak keys", async () => {

@@ -1,4 +1,5 @@
 import type { ClaimRule, LoginSettings } from "@concordat/config";
+import { Mutex } from "@concordat/replica/portable";
 import type { Rights } from "../request/sync-options.js";
 import { isUserId } from "../request/user-rights.js";
 import { applyRules, readClaim } from "./claim-rules.js";
@@ -22,6 +23,8 @@ export interface LoginRules extends LoginSettings {
 /** Derives the rights of a request from its bearer token. The settings must be valid. */
 export class Login {
   #keys: IssuerKeys;
+  /** Anybody can send tokens, and the database needs the same thread pool, so one signature is checked at a time. */
+  readonly #checking = new Mutex();
   /** `createSync` asks again after a long poll, but a token is judged only when its request arrives. */
   #admitted = new WeakMap<Request, Claims>();
   #clockRefusal: { readonly aheadMs: number; readonly wallMs: number; readonly monotonicMs: number } | undefined;
@@ -85,23 +88,25 @@ export class Login {
     throw new Refusal("no_rule", `No rule gives this user any rights. The token has the claims ${names}.`);
   }
 
-  async #verify({ headers }: Request): Promise<Claims> {
+  async #verify({ headers, signal }: Request): Promise<Claims> {
     if (this.context.signal?.aborted)
       throw new Refusal("keys_unavailable", "The server is shutting down. Try again later.", "server_busy");
     const [, token] = /^Bearer +(.+)$/i.exec(headers.get("authorization") ?? "") ?? [];
     if (token === undefined) throw new Refusal("no_token", "The request has no access token. Sign in.");
-    const signed = await this.#verifySignature(token);
+    const signed = await this.#verifySignature(token, signal);
     await this.#expectCurrent(checkClaims(signed, this.settings));
     return signed.claims;
   }
 
-  async #verifySignature(token: string): Promise<SignedToken> {
+  async #verifySignature(token: string, signal: AbortSignal): Promise<SignedToken> {
     const keys = this.#keys;
     const [{ verifySignature }] = await Promise.all([import("./key-set.js"), keys.loaded]);
+    const check = () =>
+      this.#checking.run(() => (signal.aborted ? Promise.reject(signal.reason) : verifySignature(token, keys.current)));
     const known = keys.current;
-    let signed = await verifySignature(token, known);
+    let signed = await check();
     if (!signed) await keys.refreshAndWait();
-    if (keys.current !== known) signed = await verifySignature(token, keys.current);
+    if (keys.current !== known) signed = await check();
     if (signed) return signed;
     throw keys.failure
       ? new Refusal("keys_unavailable", "The server cannot get this token's key from the issuer.", "server_busy")
