@@ -1,5 +1,9 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { RuleAnswer, RuleJson, RuleRequest } from "@concordat/daemon";
+import type { KindsAnswer } from "@concordat/daemon/internal";
+import { parseJson } from "@concordat/http-api/json";
+import { CommandError, EXIT_CODE, systemReason } from "@concordat/system";
+import { readText } from "../client/typed-text.js";
 import { formatTable } from "../terminal/table.js";
 import { type CommandContext, defineCommand } from "./command-context.js";
 import { readServerNames } from "./server-names.js";
@@ -38,6 +42,42 @@ const addSchemaAs = (program: Command, name: "schema" | "rules"): void => {
   });
   addSet(command);
   addUnset(command);
+  addApply(command);
+};
+
+const addApply = (rules: Command): void => {
+  const command = rules
+    .command("apply")
+    .description(
+      "Publish an application's kinds. Replaces the settings of the attributes in the file, all or nothing, and leaves other attributes alone.",
+    )
+    .argument("<file>", "A file with the result of JSON.stringify(kinds), or - for stdin.")
+    .option("--dry-run", "Only list the changes, and count the entries that would violate them.");
+  defineCommand(command, "concordat schema apply kinds.json", async (context, { dryRun = false }, file) => {
+    const body = parseKinds(await readText(file), file);
+    const path = `/v1/admin/kinds?dry-run=${dryRun}`;
+    const answer = await context.withDaemon((daemon) => daemon.json<KindsAnswer>({ method: "POST", path, body }));
+    if (answer.changed.length === 0) return { json: [answer], says: ["✔ No attribute needs to change"] };
+    const rows = answer.changed.map((one) => [one.name, one.rules.join(" ") || "none"]);
+    return {
+      json: [answer],
+      lines: formatTable([["ATTRIBUTE", "NEW SETTINGS"], ...rows], context.terminal.style.width),
+      says: [breaksText(answer), dryRun ? "Nothing was changed (dry run)." : "✔ Applied the kinds"],
+    };
+  });
+};
+
+const parseKinds = (text: string, file: string): unknown => {
+  try {
+    return parseJson(text);
+  } catch (cause) {
+    throw new CommandError(`${file === "-" ? "stdin" : file} is not valid JSON: ${systemReason(cause)}`, {
+      exitCode: EXIT_CODE.usage,
+      code: "usage",
+      remedy: "Write the file with JSON.stringify(kinds).",
+      cause,
+    });
+  }
 };
 
 const addSet = (rules: Command): void => {

@@ -18,12 +18,15 @@ export const originFindings = async ({ origin }: ReplicationConfig): Promise<Fou
   }
 };
 
-/** Checks that the replication address can be bound. Call this only while the daemon is stopped. */
-export const listenFindings = async ({ bindAddress }: ReplicationConfig): Promise<Found[]> => {
+/** Checks that a listener's address can be bound. Call this only while the daemon is stopped. */
+export const listenFindings = async (
+  { bindAddress }: Pick<ReplicationConfig, "bindAddress">,
+  section: "replication" | "sync",
+): Promise<Found[]> => {
   const code = await listenError(bindAddress);
   if (code === undefined) return [];
   const address = formatAddress(bindAddress);
-  const words = "set bindaddress in [replication] to a free address of this machine";
+  const words = `set bindaddress in [${section}] to a free address of this machine`;
   if (code !== "EADDRINUSE") {
     const remedy = oneWay(doing("edit-configuration", words));
     return [found("bind-unavailable", address, `Cannot listen on ${address} on this machine (${code}).`, remedy)];
@@ -38,7 +41,10 @@ export const listenFindings = async ({ bindAddress }: ReplicationConfig): Promis
       when: "if the other process is not needed",
       steps: [doing("replace-program", `stop it (find it with ${search})`)],
     },
-    { when: "otherwise", steps: [doing("edit-configuration", `${words}, and change origin to match`)] },
+    {
+      when: "otherwise",
+      steps: [doing("edit-configuration", section === "sync" ? words : `${words}, and change origin to match`)],
+    },
   ];
   return [found("port-taken", address, `Another process is listening on ${address}.`, remedy)];
 };

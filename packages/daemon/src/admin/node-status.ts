@@ -37,6 +37,8 @@ export interface NodeDescription {
     | undefined;
   /** Present only if `bindaddress` is configured. */
   readonly clients: Pick<ApiListener, "certificate" | "tlsFiles" | "tokens"> | undefined;
+  /** Present only if `[sync]` is configured. */
+  readonly sync?: NodeFacts["sync"];
   readonly watch: Pick<FileWatch, "issues"> | undefined;
   readonly discardedFiles: Pick<DiscardedFiles, "paths">;
 }
@@ -110,6 +112,7 @@ const factsOf = (node: NodeDescription, refused: readonly RefusedConnection[]): 
     ...(succession && { succession }),
     ...(removal && { removal }),
     ...(clients?.certificate && { apiCertificate: { ...clients.certificate, file: clients.tlsFiles[0] ?? "" } }),
+    sync: node.sync,
     tokens: clients?.tokens ?? [],
     configIssues: watch?.issues ?? [],
     thresholds,

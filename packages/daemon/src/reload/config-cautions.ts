@@ -1,4 +1,4 @@
-import type { Config } from "@concordat/config";
+import type { ApiConfig, Config } from "@concordat/config";
 import { networkDisk } from "../files/network-disk.js";
 
 /** A warning about a configuration that is valid but is likely to cause problems later. */
@@ -11,7 +11,13 @@ export interface ConfigCaution {
 
 /** Checks the environment of a node with a valid configuration, without changing anything. */
 export const configCautions = async (config: Config): Promise<readonly ConfigCaution[]> => {
-  const looks = [remoteDatabase(config), ignoredParameters(config), shortChain(config), openKey(config)];
+  const { api, sync } = config;
+  const looks = [
+    remoteDatabase(config),
+    ignoredParameters(config),
+    ...[api, sync].flatMap((listener) => (listener ? [shortChain(listener), openKey(listener)] : [])),
+    sync && import("./sync-cautions.js").then(({ syncCautions }) => syncCautions(sync, config)),
+  ];
   return (await Promise.all(looks)).flatMap((caution) => caution ?? []);
 };
 
@@ -49,22 +55,22 @@ const remoteDatabase = async ({ dbPath, storage }: Config): Promise<ConfigCautio
 export const onNetworkDisk = (dbPath: string, kind: string): string =>
   `${dbPath} is on a network file system (${kind}), where unreliable locks and memory mapping will corrupt the database. Set db_path to a local disk.`;
 
-const shortChain = async ({ api }: Config): Promise<ConfigCaution | undefined> => {
-  if (api.tls === undefined) return undefined;
+const shortChain = async ({ tls }: ApiConfig): Promise<ConfigCaution | undefined> => {
+  if (tls === undefined) return undefined;
   const { readApiTls } = await import("../listeners/api-tls.js");
   const { missingIssuer } = await import("../listeners/missing-issuer.js");
-  const found = await readApiTls(api).catch(() => undefined);
+  const found = await readApiTls({ tls }).catch(() => undefined);
   const issuer = found && (await missingIssuer(found.cert));
   if (issuer === undefined) return undefined;
-  const { certificateFile: file } = api.tls;
+  const { certificateFile: file } = tls;
   const message = `${file} lacks the certificate of its issuer (${issuer}), so clients that do not already trust that issuer cannot connect. Set tls_cert to a file with the full chain, such as certbot's fullchain.pem.`;
   return { about: file, message };
 };
 
-const openKey = async ({ api }: Config): Promise<ConfigCaution | undefined> => {
-  if (api.tls === undefined) return undefined;
+const openKey = async ({ tls }: ApiConfig): Promise<ConfigCaution | undefined> => {
+  if (tls === undefined) return undefined;
   const { isOpenToAll } = await import("../listeners/api-tls.js");
-  const { keyFile: file } = api.tls;
+  const { keyFile: file } = tls;
   if (!(await isOpenToAll(file))) return undefined;
   const message = `The private key ${file} is readable by every user of this machine. Unless this is a single-user container, run chmod o= on it as its owner.`;
   return { about: file, message };

@@ -33,6 +33,8 @@ export const configRefusals = async (config: Config): Promise<readonly Failure[]
     refuseUnusableFiles(config),
     refuseForeignAddress(config.replication?.bindAddress),
     refuseForeignAddress(config.bindAddress),
+    refuseForeignAddress(config.sync?.bindAddress),
+    refuseUnusableSync(config),
     refuseUnusableServer(config),
     ...(config.retention ?? []).map(async (rule) => retentionFilter(rule)),
   ];
@@ -47,6 +49,13 @@ export const configRefusals = async (config: Config): Promise<readonly Failure[]
 const refuseUnusableTls = async ({ api }: Config): Promise<void> => {
   const { readApiTls } = await import("../listeners/api-tls.js");
   await readApiTls(api);
+};
+
+/** Checks the page, the key file and the TLS files in `[sync]`. */
+export const refuseUnusableSync = async (config: Config): Promise<void> => {
+  if (config.sync === undefined) return;
+  const { readSyncFiles } = await import("../sync/sync-files.js");
+  await readSyncFiles(config.sync, config);
 };
 
 const refuseUnusableServer = async ({ storage }: Config): Promise<void> => {

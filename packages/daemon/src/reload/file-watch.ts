@@ -1,11 +1,13 @@
 import { stat } from "node:fs/promises";
 import type { ApiListener } from "../listeners/api-listener.js";
+import type { SyncListener } from "../sync/sync-listener.js";
 import type { Reload } from "./reload.js";
 
 export interface WatchedNode {
   readonly file: string;
   readonly reload: Reload;
   readonly clients: ApiListener | undefined;
+  readonly browsers: SyncListener | undefined;
 }
 
 interface Refusal {
@@ -18,7 +20,7 @@ interface Refusal {
 const LOOK_EVERY_MS = 5_000;
 
 /**
- * Polls the files that can change while the node is running. It loads a renewed data API certificate, and gives early
+ * Polls the files that can change while the node is running. It loads renewed TLS certificates, and gives early
  * warning if the node could not restart with its current configuration file.
  */
 export class FileWatch {
@@ -65,17 +67,18 @@ export class FileWatch {
   }
 
   async #look(): Promise<void> {
-    const { clients } = this.node;
+    const { browsers, clients } = this.node;
     await clients?.readTokens();
     const state = await this.#stateOfFiles();
     if (state === this.#seen) return;
     this.#seen = state;
-    await clients?.renewTls().catch(() => undefined);
+    for (const listener of [clients, browsers]) await listener?.renewTls().catch(() => undefined);
     await this.reload({ dryRun: true }).catch(() => undefined);
   }
 
   async #stateOfFiles(): Promise<string> {
-    const states = [this.node.file, ...(this.node.clients?.tlsFiles ?? [])].map(async (path) => {
+    const { browsers, clients, file } = this.node;
+    const states = [file, ...(clients?.tlsFiles ?? []), ...(browsers?.tlsFiles ?? [])].map(async (path) => {
       const found = await stat(path, { bigint: true }).catch(() => undefined);
       return `${found?.ino} ${found?.size} ${found?.mtimeNs} ${found?.mode}`;
     });

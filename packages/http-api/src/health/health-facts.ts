@@ -52,6 +52,8 @@ export interface NodeFacts {
   readonly removal?: RemovalFacts;
   /** The data API's TLS certificate, if it has one. */
   readonly apiCertificate?: CertificateFacts & { readonly file: string };
+  /** The state of the listener for browsers, if `[sync]` is configured. */
+  readonly sync?: SyncFacts | undefined;
   /** The data API tokens that have an expiry date. */
   readonly tokens?: readonly TokenFacts[];
   /** The reasons why the last reload failed, or why the node could not start with its current configuration file. */
@@ -191,3 +193,16 @@ export const DEFAULT_THRESHOLDS: Thresholds = {
   clockDriftSeconds: 30,
   clockSkewSeconds: 300,
 };
+
+/** The state of the listener for browsers. */
+export interface SyncFacts {
+  readonly issuer: string;
+  /** Why the last attempt to get the issuer's keys has failed. */
+  readonly failure: { readonly message: string; readonly isOutage: boolean } | undefined;
+  readonly offlineGraceMs: number | undefined;
+  /** How far the node's clock is ahead of the issuer's, if that has caused refusals. Negative if it is behind. */
+  readonly clockAheadMs: number | undefined;
+  /** The kinds that a rule names and the schema lacks. */
+  readonly missingKinds: readonly string[];
+  readonly certificate: NodeFacts["apiCertificate"];
+}

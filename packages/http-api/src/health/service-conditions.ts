@@ -2,6 +2,7 @@ import { type Condition, conditionOf, type Severity } from "./condition.js";
 import type { BackupFacts, NodeFacts, TokenFacts, TopologyBackupFacts } from "./health-facts.js";
 import { type Lifetime, type Stage, setClockOr, stageOf, timeText } from "./lifetime.js";
 import { doing, oneWay, type Remedy, run, runAsAdministrator, runOn, type Step } from "./remedy.js";
+import { syncConditions } from "./sync-conditions.js";
 
 const DAY_MS = 86_400_000;
 const NOTICE_MS = 14 * DAY_MS;
@@ -9,13 +10,15 @@ const IN_USE_MS = 7 * DAY_MS;
 
 /**
  * Returns the conditions about things that the node cannot renew or fix itself: its configuration file, the data API's
- * certificate and tokens, and backups.
+ * certificate and tokens, the sync listener, and backups.
  *
  * @param hub the full node that this node follows, if it is a site
  */
 export const serviceConditions = (node: NodeFacts, hub?: string): readonly Condition[] => [
   ...configConditions(node),
-  ...apiCertificateConditions(node),
+  ...tlsConditions("the data API", node.apiCertificate, node),
+  ...tlsConditions("the sync listener", node.sync?.certificate, node),
+  ...(node.sync ? syncConditions(node.sync, hub) : []),
   ...backupConditions(node, hub),
   ...(node.tokens ?? []).flatMap((token) => tokenConditions(token, node)),
 ];
@@ -86,15 +89,19 @@ const missingBackups = (
   return [conditionOf("backups", everyMs === 0 ? "no-backups" : "backup-missing", message, remedy)];
 };
 
-const apiCertificateConditions = ({ apiCertificate, nowMs }: NodeFacts): Condition[] => {
-  const life = apiCertificate && stageOf(apiCertificate, nowMs, NOTICE_MS);
-  if (!apiCertificate || !life) return [];
-  const { file } = apiCertificate;
+const tlsConditions = (
+  listener: string,
+  certificate: NodeFacts["apiCertificate"],
+  { nowMs }: NodeFacts,
+): Condition[] => {
+  const life = certificate && stageOf(certificate, nowMs, NOTICE_MS);
+  if (!certificate || !life) return [];
+  const { file } = certificate;
   const words = `renew the certificate in ${file} and its key (the node loads them automatically)`;
   const replaced = doing("replace-file", words);
   const remedy = life.stage === "not-yet-valid" ? setClockOr("behind", [replaced]) : oneWay(replaced);
-  const message = `The certificate of the data API ${life.text}.`;
-  const severity = severityAt(life, apiCertificate, nowMs);
+  const message = `The certificate of ${listener} ${life.text}.`;
+  const severity = severityAt(life, certificate, nowMs);
   return [conditionOf(file, `api-certificate-${life.stage}`, message, remedy, severity)];
 };
 

@@ -1,4 +1,4 @@
-import { createServer, type IncomingMessage, type Server } from "node:http";
+import { createServer, type IncomingMessage, type Server, type ServerOptions } from "node:http";
 import { createServer as createTlsServer, type Server as TlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { TlsOptions } from "node:tls";
@@ -55,6 +55,12 @@ interface Hosting {
   readonly isBackground?: boolean;
 }
 
+/** Replaces the default limits of a server. */
+interface ServerLimits extends ServerOptions {
+  /** Receives the server before it starts to listen. */
+  readonly prepare?: (server: Server) => void;
+}
+
 const CLOSE_GRACE_MS = 1_000;
 
 /**
@@ -65,7 +71,7 @@ export const listenHttp = async (
   fetch: Fetch,
   at: ListenAddress,
   key: string,
-  { ownsProcess = false, isBackground = false }: Hosting = {},
+  { ownsProcess = false, isBackground = false, prepare, ...limits }: Hosting & ServerLimits = {},
 ): Promise<HttpServer> => {
   const running = new RunningRequests();
   const answer = getRequestListener(running.counting(fetch), {
@@ -73,10 +79,11 @@ export const listenHttp = async (
     overrideGlobalObjects: ownsProcess,
   });
   const listener: typeof answer = (incoming, outgoing) => answer(withHost(incoming as IncomingMessage), outgoing);
-  const server = serverOf(at, listener);
+  const server = serverOf(at, { ...REQUEST_OPTIONS, ...limits }, listener);
   server.on("checkExpectation", listener);
   server.on("clientError", answerUnreadRequest);
   server.on("connection", () => running.noteClient());
+  prepare?.(server);
   const closed = new Promise<void>((resolve) => server.once("close", resolve));
   if (isBackground) server.unref().on("connection", (socket) => socket.unref());
   await listen(server, at, key);
@@ -127,10 +134,14 @@ const REQUEST_OPTIONS = {
   requireHostHeader: false,
 };
 
-const serverOf = (at: ListenAddress, listener: ReturnType<typeof getRequestListener>): Server | TlsServer =>
+const serverOf = (
+  at: ListenAddress,
+  options: ServerOptions,
+  listener: ReturnType<typeof getRequestListener>,
+): Server | TlsServer =>
   at.tls !== undefined
-    ? createTlsServer({ ...REQUEST_OPTIONS, ...at.tls, handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS }, listener)
-    : createServer(REQUEST_OPTIONS, listener);
+    ? createTlsServer({ ...options, ...at.tls, handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS }, listener)
+    : createServer(options, listener);
 
 const listen = (server: Server | TlsServer, at: ListenAddress, key: string): Promise<void> =>
   new Promise((resolve, reject) => {

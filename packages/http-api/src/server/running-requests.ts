@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import { Problem, problemResponse } from "@concordat/json";
@@ -29,6 +30,8 @@ export class RunningRequests {
       if (this.#state === "draining") return problemResponse(SHUTTING_DOWN);
       this.noteClient();
       const outgoing = bindings.outgoing as ServerResponse;
+      // A pipelined request waits for its turn. If the connection closes first, its response never emits `close`.
+      if (outgoing.socket === null) await once(outgoing, "socket");
       this.#running.add(outgoing);
       outgoing.once("close", () => this.#ended(outgoing));
       const response = await fetch(request, bindings);

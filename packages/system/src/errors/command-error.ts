@@ -33,7 +33,7 @@ export type CommandErrorCode =
   | "admin_directory_writable"
   /** A listen address is already in use, or does not belong to this machine. */
   | "cannot_listen"
-  /** The files in `[api]` are not a certificate and its matching key. */
+  /** The TLS files in `[api]` or `[sync]` are not a certificate and its matching key. */
   | "api_certificate"
   /** Other users can read a private key. */
   | "key_file_permissions"

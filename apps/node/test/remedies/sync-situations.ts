@@ -1,0 +1,49 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { MovableClock } from "../testing/clock-shift.js";
+import { eventually } from "../testing/eventually.js";
+import type { TestNode } from "../testing/node.js";
+import { createNode } from "../testing/nodes.js";
+import { applyKinds, configureSync, TILL_KINDS } from "../testing/sync-node.js";
+import type { Situation } from "./follow-remedy.js";
+
+export const issuerDown = async (node: TestNode, hub = node): Promise<Situation> => {
+  const { issuer } = await configureSync(node);
+  issuer.disconnect();
+  await node.start();
+  await applyKinds(hub);
+  const reconnect = async (): Promise<void> => {
+    issuer.fault = undefined;
+  };
+  return { node, acts: { "make-reachable": reconnect } };
+};
+
+export const clockBehindIssuer = async (node: TestNode, hub = node): Promise<Situation> => {
+  const { issuer, metrics, outcomeOf } = await configureSync(node);
+  const clock = new MovableClock(-180);
+  node.clock = clock;
+  await node.start();
+  await applyKinds(hub);
+  await eventually(
+    () => outcomeOf(issuer.token()).then(metrics),
+    (text) => text.includes('reason="clock"'),
+  );
+  const setClock = async (): Promise<void> => {
+    clock.secondsAhead = 0;
+  };
+  return { node, acts: { "set-clock": setClock } };
+};
+
+export const kindsMissing = async (node: TestNode): Promise<Situation> => {
+  await configureSync(node);
+  await node.start();
+  const file = join(node.directory, "kinds.json");
+  await writeFile(file, JSON.stringify(TILL_KINDS));
+  return { node, words: { "kinds.json": file } };
+};
+
+export const SYNC_SITUATIONS = {
+  "issuer-unreachable": [() => createNode().then(issuerDown)],
+  "sync-clock-skew": [() => createNode().then(clockBehindIssuer)],
+  "sync-kinds-missing": [() => createNode().then(kindsMissing)],
+} as const;

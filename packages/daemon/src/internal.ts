@@ -1,0 +1,2 @@
+export type { KindsAnswer } from "./admin/rule-routes.js";
+export { refuseUnusableSync } from "./reload/config-refusals.js";

@@ -1,0 +1,95 @@
+import { type Server, STATUS_CODES } from "node:http";
+import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
+import type { BindAddress } from "@concordat/config";
+import { type HttpServer, listenHttp, type ServerTls } from "@concordat/http-api/server";
+import { codeOf } from "@concordat/system";
+import type { ConnectionLimit } from "./connection-limit.js";
+
+/** A token that lists a few hundred groups takes about half of this. */
+const HEADER_BYTES_MAX = 32 * 1024;
+const HEADERS_TIMEOUT_MS = 10_000;
+/** The largest transaction takes almost this long at 16 kbit/s. */
+const REQUEST_TIMEOUT_MS = 600_000;
+/** A request can wait almost two minutes for replication and changes, and Caddy keeps a connection for two minutes. */
+const IDLE_TIMEOUT_MS = 130_000;
+/** Browsers do not pipeline requests. Node.js would otherwise queue any number of them for one connection. */
+const PIPELINED_MAX = 4;
+
+/** Every origin may call the route, because it accepts only bearer tokens, which a browser never adds automatically. */
+const CORS_HEADERS = {
+  "access-control-allow-origin": "*",
+  "access-control-allow-methods": "POST",
+  "access-control-allow-headers": "authorization, content-type",
+  "access-control-expose-headers": "date, retry-after, www-authenticate",
+  "access-control-max-age": "7200",
+};
+
+/** Serves HTTP with limits that suit a port on the internet. */
+export const listenPublicly = (
+  respond: (request: Request, socket: Socket) => Promise<Response>,
+  at: BindAddress & { readonly tls: ServerTls | undefined },
+  connections: ConnectionLimit,
+): Promise<HttpServer> =>
+  listenHttp(
+    async (request, { incoming: { socket } }) => closingOnError(await respond(request, socket), socket),
+    at,
+    "bindaddress in [sync]",
+    {
+      ownsProcess: true,
+      maxHeaderSize: HEADER_BYTES_MAX,
+      requestTimeout: REQUEST_TIMEOUT_MS,
+      keepAliveTimeout: IDLE_TIMEOUT_MS,
+      connectionsCheckingInterval: 1_000,
+      prepare: (server) => guard(server, connections),
+    },
+  );
+
+const guard = (server: Server, connections: ConnectionLimit): void => {
+  server.headersTimeout = HEADERS_TIMEOUT_MS;
+  server.timeout = IDLE_TIMEOUT_MS;
+  server.on("connection", (socket) => connections.add(socket));
+  server.removeAllListeners("checkExpectation").removeAllListeners("clientError");
+  const runningBySocket = new WeakMap<Duplex, number>();
+  server.on("clientError", (error, socket) =>
+    runningBySocket.get(socket) ? socket.destroy() : rejectUnread(error, socket),
+  );
+  server.prependListener("request", ({ socket, url = "" }, response) => {
+    const count = (step: number): number => {
+      const running = (runningBySocket.get(socket) ?? 0) + step;
+      runningBySocket.set(socket, running);
+      return running;
+    };
+    if (count(1) > PIPELINED_MAX) socket.destroy();
+    response.once("close", () => count(-1));
+    // Headers that are set here also reach the errors of the HTTP layer.
+    response
+      .setHeader("x-content-type-options", "nosniff")
+      .setHeader("content-security-policy", "frame-ancestors 'self'");
+    if (/^\/sync($|\?)/.test(url)) for (const header of Object.entries(CORS_HEADERS)) response.setHeader(...header);
+  });
+};
+
+const UNREAD_STATUSES: Readonly<Record<string, number>> = { HPE_HEADER_OVERFLOW: 431, ERR_HTTP_REQUEST_TIMEOUT: 408 };
+
+/** Answers a request that cannot be parsed. Without the header, a browser would report a network failure. */
+const rejectUnread = (error: Error, socket: Duplex): void => {
+  const status = UNREAD_STATUSES[codeOf(error) ?? ""] ?? 400;
+  const headers = "access-control-allow-origin: *\r\ncontent-length: 0\r\nconnection: close";
+  if (socket.writable) socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${headers}\r\n\r\n`);
+  socket.destroy();
+};
+
+/** Closes the connection if a download is interrupted. The HTTP library would print a stack trace into the log. */
+const closingOnError = (response: Response, socket: Socket): Response => {
+  const reader = response.ok && response.body?.getReader();
+  if (!reader) return response;
+  reader.closed.catch(() => socket.destroy());
+  const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
+    const next = await reader.read().catch(() => void socket.destroy());
+    if (next && !next.done) controller.enqueue(next.value);
+    else controller.close();
+  };
+  const body = new ReadableStream({ pull, cancel: () => reader.cancel() }, { highWaterMark: 0 });
+  return new Response(body, { status: response.status, headers: response.headers });
+};

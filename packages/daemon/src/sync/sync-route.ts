@@ -1,0 +1,100 @@
+import type { SyncConfig } from "@concordat/config";
+import type { NodeFacts } from "@concordat/http-api/json";
+import { areaAttributeOf, type KindReplica, type Kinds, type Replica, systemClock } from "@concordat/replica";
+import { AbortScope, AREA } from "@concordat/replica/portable";
+import { kindsInForce } from "@concordat/replica/sync";
+import { createSync, type Rights } from "@concordat/sync";
+import { Login, Refusal, SyncProblem } from "@concordat/sync/internal";
+import type { Logger } from "../log/logger.js";
+
+export interface SyncParts {
+  readonly replica: Replica;
+  readonly logger: Logger;
+  readonly stopping: AbortSignal;
+  readonly onRefusal: (reason: string) => void;
+}
+
+/** Serves `/sync` under the rules in `server.toml`, with the kinds of the shared schema. */
+export class SyncRoute {
+  readonly #login: Login;
+  readonly #onUserByRequest = new WeakMap<Request, (user: string) => void>();
+  /** The handler is created once the schema has all kinds. */
+  #running: { readonly handle: (request: Request) => Promise<Response>; readonly scope: AbortScope } | undefined;
+
+  constructor(
+    private settings: SyncConfig,
+    directory: string,
+    private readonly parts: SyncParts,
+  ) {
+    const { logger, replica, stopping } = parts;
+    const onWarning = (message: string): void => logger.warn({ event: "issuer_keys_failed" }, message);
+    this.#login = new Login(settings, { clock: systemClock, directory, onWarning, signal: stopping });
+    // The parser cannot apply this default, because the cluster's sites may already use another attribute.
+    if (areaAttributeOf(replica) === undefined) replica.adjust({ area: AREA });
+  }
+
+  get facts(): Omit<NonNullable<NodeFacts["sync"]>, "certificate"> {
+    const { clockAheadMs, failure } = this.#login;
+    const { issuer, offlineGraceMs } = this.settings;
+    return { issuer, failure, offlineGraceMs, clockAheadMs, missingKinds: this.#missingKinds };
+  }
+
+  configure(next: SyncConfig): void {
+    if (JSON.stringify(namedKinds(next)) !== JSON.stringify(namedKinds(this.settings))) {
+      this.#running?.scope.abort();
+      this.#running = undefined;
+    }
+    this.settings = next;
+    this.#login.configure(next);
+  }
+
+  /** @param onUser is called as soon as the request's token has been accepted. */
+  async respond(request: Request, onUser: (user: string) => void): Promise<Response> {
+    if (this.#missingKinds.length > 0) {
+      this.parts.onRefusal("kinds_missing");
+      const message =
+        "The server's schema lacks some of the application's kinds. See `concordat status` on the server.";
+      return new SyncProblem("server_busy", message).toResponse();
+    }
+    this.#onUserByRequest.set(request, onUser);
+    this.#running ??= this.#start();
+    return this.#running.handle(request);
+  }
+
+  get #missingKinds(): string[] {
+    const { byName } = kindsInForce(this.parts.replica);
+    return namedKinds(this.settings).filter((kind) => !byName.has(kind));
+  }
+
+  #start() {
+    const { logger, replica, stopping } = this.parts;
+    const scope = new AbortScope([stopping]);
+    const handle = createSync(replica as KindReplica<Kinds>, {
+      rightsOf: (request) => this.#rightsOf(request),
+      kinds: namedKinds(this.settings),
+      signal: scope.signal,
+      onWarning: (message) => logger.warn({ event: "sync_warning" }, message),
+      onError: (err) => logger.error({ event: "sync_failed", err }, "failed to serve a client"),
+    });
+    return { handle, scope };
+  }
+
+  async #rightsOf(request: Request): Promise<Rights<Kinds>> {
+    try {
+      const rights = await this.#login.rightsOf(request);
+      this.#onUserByRequest.get(request)?.(rights.user);
+      return rights as Rights<Kinds>;
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      this.parts.onRefusal(error.reason);
+      // At a higher level, anybody could flood the log.
+      this.parts.logger.debug({ event: "sync_refused", reason: error.reason }, error.message);
+      throw error;
+    }
+  }
+}
+
+const namedKinds = ({ rights }: SyncConfig): string[] =>
+  [
+    ...new Set(Object.values(rights).flatMap(({ kinds = [], readOnlyKinds = [] }) => [...kinds, ...readOnlyKinds])),
+  ].sort();
