@@ -4,11 +4,19 @@ import { pnpm } from "./pnpm.mjs";
 
 const root = new URL("../..", import.meta.url);
 
-/**
- * Installs the dependencies of the packages that match the pnpm `filters`. By default, it installs everything except
- * DuckDB and the other versions of Node.js.
- */
-export const install = (filters = ["!@concordat/duckdb", "!@concordat/node-versions"]) =>
+/** The packages with large dependencies, by the test tier that needs them. */
+const OPTIONAL_PACKAGES = {
+  browser: "@concordat/example-web-till",
+  integration: "@concordat/duckdb",
+  long: "@concordat/node-versions",
+};
+
+/** Returns the pnpm filters that leave out the optional packages, unless one of `tiers` needs them. */
+export const filtersForTiers = (tiers) =>
+  Object.entries(OPTIONAL_PACKAGES).flatMap(([tier, name]) => (tiers.includes(tier) ? [] : `!${name}`));
+
+/** Installs the dependencies of the packages that match the pnpm `filters`. By default, it omits the optional packages. */
+export const install = (filters = filtersForTiers([])) =>
   pnpm(
     ...["install", "--frozen-lockfile", "--reporter=append-only", "--loglevel=warn"],
     ...filters.map((filter) => `--filter=${filter}`),

@@ -1,0 +1,50 @@
+import { openClient } from "./concordat.js";
+
+export const openSession = async ({ issuer, clientId, scope, kinds }) => {
+  const auth = new oidc.UserManager({
+    authority: issuer,
+    client_id: clientId,
+    scope,
+    redirect_uri: `${location.origin}/`,
+    post_logout_redirect_uri: `${location.origin}/`,
+    // After a sign-out during an outage, the issuer's cookie would sign the next person in as the previous user.
+    prompt: "login",
+    automaticSilentRenew: false,
+    requestTimeoutInSeconds: 10,
+    userStore: new oidc.WebStorageStateStore({ store: localStorage }),
+  });
+  if (new URLSearchParams(location.search).has("state"))
+    await auth.signinCallback().finally(() => history.replaceState(null, "", "/"));
+  const signIn = () => auth.signinRedirect();
+  const profile = (await auth.getUser())?.profile;
+  if (!profile) return { signIn };
+
+  // Without the lock, two tabs would use the same refresh token, and the issuer would sign both out.
+  const exclusively = (work) => navigator.locks.request("token", work);
+  const accessToken = ({ refresh }) =>
+    exclusively(async () => {
+      const saved = await auth.getUser();
+      if (saved?.profile.sub !== profile.sub) return undefined;
+      if (!refresh && !saved.expired) return saved.access_token;
+      const renewed = await auth
+        .signinSilent({ silentRequestTimeoutInSeconds: 10 })
+        .catch((error) => (error.error === "invalid_grant" ? auth.removeUser() : Promise.reject(error)));
+      return renewed?.access_token;
+    });
+  const db = await openClient({ url: "/sync", user: profile.sub, kinds, accessToken });
+
+  const signOut = async () => {
+    await exclusively(() => auth.removeUser());
+    // Unsent writes stay on the device until their user signs in again. The token is removed in either case.
+    await db
+      .close({ erase: true })
+      .catch((error) => (error.code === "unsent_writes" ? db.close() : Promise.reject(error)));
+    // Reading the issuer's keys shows whether it is reachable, so that the browser does not end up on an error page.
+    auth.metadataService.resetSigningKeys();
+    await auth.metadataService.getSigningKeys().then(
+      () => auth.signoutRedirect(),
+      () => location.reload(),
+    );
+  };
+  return { db, profile, signIn, signOut };
+};
