@@ -7,6 +7,7 @@ const PROGRAMS = {
   quick: {},
   integration: { openssl: "openssl", curl: "curl", jq: "jq", script: "bsdutils", sqlite3: "sqlite3", age: "age" },
   browser: {
+    openssl: "openssl",
     chromium: "chromium",
     "firefox-esr": "firefox-esr",
     WebKitWebDriver: "webkit2gtk-driver",

@@ -7,6 +7,7 @@ import { openRequestTargets } from "./request-targets.js";
 import { type FuzzFigures, RESIDENT_BYTES_MAX, runFuzz } from "./run-fuzz.js";
 import { openSyncTarget } from "./sync-target.js";
 import { TEXT_TARGETS } from "./text-targets.js";
+import { openTokenTarget } from "./token-target.js";
 import { WIRE_TARGETS } from "./wire-targets.js";
 
 const environment = process.env;
@@ -37,7 +38,12 @@ const table = (figures: readonly FuzzFigures[]): string =>
 it("every parser accepts or rejects any input without crashing, hanging or using excessive memory", {
   timeout: campaignTimeoutMs(environment.CONCORDAT_FUZZ_CASES),
 }, async () => {
-  const opened = [...(await openRequestTargets()), await openBackupTarget(), await openSyncTarget()];
+  const opened = [
+    ...(await openRequestTargets()),
+    await openBackupTarget(),
+    await openSyncTarget(),
+    await openTokenTarget(),
+  ];
   say(`fuzz: ${cases} cases from ${first} on, seed ${seed}`);
   const targets = [...WIRE_TARGETS, ...CERTIFICATE_TARGETS, ...CONFIG_TARGETS, ...TEXT_TARGETS, ...opened];
   const startedAtMs = performance.now();

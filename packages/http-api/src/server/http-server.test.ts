@@ -73,3 +73,20 @@ it("uses a longer idle timeout than the proxies listed in docs/guides/remote-cli
 it("ignores an unknown Expect header", async () => {
   expect((await answerTo(request("/", "Expect: wonders"))).status).toBe(200);
 });
+
+describe("pipelined requests", () => {
+  const keptAlive = "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n";
+
+  it("are all answered", async () => {
+    expect((await answerTo(keptAlive + request("/"))).body).toContain("HTTP/1.1 200");
+  });
+
+  it("no longer count as running once their connection has closed", async () => {
+    const hangUp = (): Promise<Response> => new Promise(() => socket.destroy());
+    const own = await listenHttp(hangUp, { host: "127.0.0.1", port: 0 }, "bindaddress");
+    const socket = connect(Number(own.address.split(":").at(-1)), "127.0.0.1", () => socket.write(keptAlive.repeat(3)));
+    await new Promise((resolve) => socket.once("close", resolve));
+    await expect(own.drain(2 ** 30)).resolves.toBeUndefined();
+    await own.close();
+  });
+});
