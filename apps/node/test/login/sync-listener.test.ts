@@ -63,7 +63,7 @@ it("refusals are counted by reason, and no part of a token is logged", async () 
 
 it("/sync allows every origin even in errors, and answers before it has read the body", async () => {
   const { issuer, port } = await serving();
-  const json = { "content-type": "application/json", "content-length": "2000000" };
+  const json = { "content-type": "application/json", "content-length": "9000000" };
   const cases = [
     [204, "OPTIONS", {}],
     [405, "PATCH", { "content-length": "0" }],

@@ -9,7 +9,7 @@ import type { ConnectionLimit } from "./connection-limit.js";
 /** A token that lists a few hundred groups takes about half of this. */
 const HEADER_BYTES_MAX = 32 * 1024;
 const HEADERS_TIMEOUT_MS = 10_000;
-/** The largest transaction takes almost this long at 16 kbit/s. */
+/** One megabyte takes almost this long at 16 kbit/s. */
 const REQUEST_TIMEOUT_MS = 600_000;
 /** A request can wait almost two minutes for replication and changes, and Caddy keeps a connection for two minutes. */
 const IDLE_TIMEOUT_MS = 130_000;
