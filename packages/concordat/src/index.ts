@@ -22,6 +22,8 @@ export { lmdbStorage } from "@concordat/storage-lmdb";
 export type { InspectedReplica, InspectOptions } from "@concordat/ui-server";
 export * from "./deprecated.js";
 export * from "./replica-api.js";
+export type { SharedReplicaOptions } from "./shared/shared-options.js";
+export { type SharedReplica, sharedReplica } from "./shared/shared-replica.js";
 
 /**
  * Replicates `replica` with other nodes over the network, as the daemon does.

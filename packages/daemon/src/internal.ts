@@ -1,2 +1,6 @@
+// Exports for sibling packages. They may change in any release.
+
 export type { KindsAnswer } from "./admin/rule-routes.js";
+export { rewordForApplication } from "./embedded/application-remedy.js";
+export { prepareAdmin } from "./embedded/embedded-admin.js";
 export { refuseUnusableSync } from "./reload/config-refusals.js";

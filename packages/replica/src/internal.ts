@@ -2,3 +2,4 @@
 
 export { findInternals, internalsOf } from "./internals/internals-of.js";
 export { isBackwardCursor } from "./query/order-position.js";
+export { RELEASE } from "./runtime/release.js";

@@ -6,6 +6,7 @@ import { CommandError, codeOf, EXIT_CODE, textLines } from "@concordat/system";
 import { connectToAdminSocket } from "@concordat/system/sockets";
 import { serverCommand } from "../terminal/server-command.js";
 import { actorHeader } from "./actor-header.js";
+import { isDataDirectory } from "./data-directory.js";
 import { parseAnswer } from "./parse-answer.js";
 import { plainGet } from "./plain-get.js";
 import { problemOf } from "./problem-of.js";
@@ -180,15 +181,18 @@ const readingFrom = async <T>(place: DaemonPlace, read: () => Promise<T>): Promi
   }
 };
 
+const START_APPLICATION =
+  "Start the application. It must use sharedReplica(), and accepts commands only after it has first used its database.";
+
 const connectionFailure = ({ config, file }: DaemonPlace, cause: unknown): unknown => {
-  const code = codeOf(cause);
-  switch (code) {
+  const owner = isDataDirectory(file) ? "application" : "daemon";
+  switch (codeOf(cause)) {
     case "ENOENT":
     case "ECONNREFUSED":
-      return new CommandError(`The daemon is not running: nothing is listening on ${config.adminBindPath}.`, {
+      return new CommandError(`The ${owner} is not running: nothing is listening on ${config.adminBindPath}.`, {
         exitCode: EXIT_CODE.daemonNotRunning,
         code: "daemon_not_running",
-        remedy: `To start it, run: ${serverCommand(file)}`,
+        remedy: owner === "application" ? START_APPLICATION : `To start it, run: ${serverCommand(file)}`,
         cause,
       });
     case "EACCES":
@@ -196,14 +200,14 @@ const connectionFailure = ({ config, file }: DaemonPlace, cause: unknown): unkno
       return new CommandError(`Permission denied: this user cannot access the admin socket ${config.adminBindPath}.`, {
         exitCode: EXIT_CODE.denied,
         code: "denied",
-        remedy: "Run the command as the user that runs the daemon.",
+        remedy: `Run the command as the user that runs the ${owner}.`,
         cause,
       });
     case "ECONNRESET":
     case "EPIPE":
-      return new CommandError("The daemon closed the connection because it was stopped or it crashed.", {
+      return new CommandError(`The ${owner} closed the connection because it was stopped or it crashed.`, {
         code: "daemon_gone",
-        remedy: "Check the daemon's log for the cause.",
+        remedy: `Check the ${owner}'s log for the cause.`,
         cause,
       });
     default:

@@ -4,17 +4,21 @@ import { giveToOwner, loadConfig, namedFile, readConfigFile, readRunningConfig }
 import type { Replica } from "@concordat/replica";
 import { CommandError, describeFailure, EXIT_CODE, type ExitCode, type Failure } from "@concordat/system";
 import { type DaemonClient, withDaemon } from "../client/daemon-client.js";
+import { directoryConfig, isDataDirectory } from "../client/data-directory.js";
 import { expectWholeArguments } from "../client/typed-text.js";
 import { type Answer, tell } from "../terminal/answer.js";
 import { errorPageOf } from "../terminal/error-page.js";
 import { printable } from "../terminal/printable.js";
 import { createTerminal, type Terminal } from "../terminal/terminal.js";
+import { expectApplicationCommand, explainForApplication } from "./application-limits.js";
 import { exampleHelp } from "./example-help.js";
 
 export interface CommandContext {
   readonly terminal: Terminal;
   /** The path of the configuration file, as the user typed it. */
   readonly file: string;
+  /** Whether `file` is the data directory of an application instead. */
+  readonly isApplication: boolean;
   /**
    * Loads the configuration file. If the file has errors, returns the configuration that the running node loaded
    * earlier. If no node is running either, throws a `CommandError` that lists the errors.
@@ -38,7 +42,10 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
   example: string,
   work: (context: CommandContext, options: Options & CommonOptions, ...values: Values) => Promise<Answer | ExitCode>,
 ): void => {
-  const config = command.createOption("-c, --config <file>", "The node's configuration file.");
+  const config = command.createOption(
+    "-c, --config <file>",
+    "The node's configuration file, or an application's data directory.",
+  );
   // An empty value is treated as unset, as it is for the other CONCORDAT_ variables.
   if (process.env.CONCORDAT_CONFIG !== "") config.env("CONCORDAT_CONFIG");
   command
@@ -51,7 +58,10 @@ export const defineCommand = <Values extends unknown[], Options extends OptionVa
       const options = (parameters.at(-1) as Command).optsWithGlobals() as Options & CommonOptions;
       const values = parameters.slice(0, -2) as Values;
       const typed = [...values, ...Object.values(options)].flat().filter((one) => typeof one === "string");
-      process.exitCode = await perform(options, typed, (context) => work(context, options, ...values));
+      process.exitCode = await perform(options, typed, (context) => {
+        if (context.isApplication) expectApplicationCommand(typedName(command), context.file);
+        return work(context, options, ...values);
+      });
     });
 };
 
@@ -65,14 +75,16 @@ const perform = async (
   work: (context: CommandContext) => Promise<Answer | ExitCode>,
 ): Promise<ExitCode> => {
   const terminal = createTerminal(json, namedFile(file));
+  const isApplication = isDataDirectory(file);
   let loaded: Promise<Config> | undefined;
   const loadConfig = (): Promise<Config> => {
-    loaded ??= configOf(file, terminal);
+    loaded ??= isApplication ? Promise.resolve(directoryConfig(file)) : configOf(file, terminal);
     return loaded;
   };
   const context: CommandContext = {
     terminal,
     file,
+    isApplication,
     loadConfig,
     withDaemon: async (talk) => {
       const config = await loadConfig();
@@ -90,12 +102,12 @@ const perform = async (
     const answer = await work(context);
     return typeof answer === "number" ? answer : await tell(terminal, answer);
   } catch (error) {
-    const failure = describeFailure(error);
+    const failure = describeFailure(isApplication ? explainForApplication(error) : error);
     printFailure(terminal, failure);
     return failure.exitCode;
   } finally {
     // Commands are often run as root, but the node must be able to read the resulting files as its own user.
-    if (process.getuid?.() === 0) await giveFilesToOwner(file);
+    if (process.getuid?.() === 0) await (isApplication ? giveToOwner(file) : giveFilesToOwner(file));
   }
 };
 
@@ -150,12 +162,12 @@ export const withDaemonOr = async <T>(
 
 /** Opens the database of a stopped node, holding the daemon's lock and without starting replication. */
 export const withStoppedReplica = async <T>(
-  { loadConfig }: CommandContext,
+  { file, isApplication, loadConfig }: CommandContext,
   work: (replica: Replica) => Promise<T>,
 ): Promise<T> => {
-  const { openStoppedReplica } = await import("@concordat/daemon/stopped");
+  const { openFolder, openStoppedReplica } = await import("@concordat/daemon/stopped");
   const config = await loadConfig();
-  const replica = await openStoppedReplica(config);
+  const replica = await (isApplication ? openFolder(file) : openStoppedReplica(config));
   if (replica === undefined)
     throw new CommandError(`There is no database in ${config.dbPath} yet.`, { code: "no_database" });
   try {

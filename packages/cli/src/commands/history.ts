@@ -200,7 +200,7 @@ const followTransactions = (listing: Listing): Promise<ExitCode> =>
       if (!signal.aborted) throw error;
     }
     if (signal.aborted) return EXIT_CODE.ok;
-    throw new CommandError("The daemon closed the feed, probably because it is shutting down.", {
+    throw new CommandError("The node closed the feed, probably because it is shutting down.", {
       code: "daemon_gone",
       remedy: "Run the command again with --since, so that no transaction is missed.",
     });

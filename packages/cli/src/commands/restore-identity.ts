@@ -20,7 +20,12 @@ export const restoreWithIdentity = async (
   const { readBackupHeader } = await import("@concordat/replica");
   const { identityToRestore, writeIdentityFiles } = await import("@concordat/daemon/stopped");
   const config = await context.loadConfig();
-  const identity = await identityToRestore(config, await readBackupHeader(createReadStream(file)));
+  const { origin, ...header } = await readBackupHeader(createReadStream(file));
+  // The origin of an application is in its code, so it cannot be compared with the origin in the backup.
+  const identity = await identityToRestore(
+    config,
+    origin === undefined || context.isApplication ? header : { ...header, origin },
+  );
   await expectStopped(context);
   const answer = await restoreContent();
   if (typeof answer === "number") return answer;

@@ -33,8 +33,8 @@ export const outcomeOf = async <Outcome>(
     if (line.kind !== "progress") return line as Outcome;
     onProgress({ entriesTotal: (line as JobProgress).entriesEstimate, ...(line as JobProgress) });
   }
-  throw new CommandError("The daemon ended the job without reporting an outcome.", {
-    remedy: "Check the daemon's log for the cause.",
+  throw new CommandError("The node ended the job without reporting an outcome.", {
+    remedy: "Check the node's log for the cause.",
   });
 };
 

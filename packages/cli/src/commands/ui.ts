@@ -1,9 +1,13 @@
 import type { Command } from "@commander-js/extra-typings";
+import type { Config } from "@concordat/config";
 import { namedFile } from "@concordat/daemon/files";
 import { commandText } from "@concordat/http-api/json";
 import { EXIT_CODE, type ExitCode } from "@concordat/system";
+import { isDaemonListening } from "@concordat/system/sockets";
 import type { ServedUi, UiSource } from "@concordat/ui-server";
 import { linkOfRunning, placeFileOf, replicaSource, serveUi } from "@concordat/ui-server";
+import { type DaemonClient, withDaemon } from "../client/daemon-client.js";
+import { directoryConfig } from "../client/data-directory.js";
 import type { Terminal } from "../terminal/terminal.js";
 import { usageError } from "../terminal/usage-error.js";
 import { openBrowser } from "../ui/open-browser.js";
@@ -13,7 +17,7 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
   const command = program
     .command("ui")
     .description("Serve the web UI to a browser on this machine until you press Ctrl-C. The printed link works once.")
-    .argument("[folder]", "The data directory of a stopped application, to browse instead of a node.")
+    .argument("[folder]", "The data directory of an application, to browse instead of a node.")
     .option("--port <number>", "The port on 127.0.0.1, or 0 for any free port. Defaults to the port used last time.")
     .option("--read-only", "Disable all changes in the web UI.")
     .option("--no-open", "Print the link without opening a browser.");
@@ -45,19 +49,22 @@ export const addUi = (program: Command, { uiDirectory }: { readonly uiDirectory:
       );
       return EXIT_CODE.ok;
     };
-    if (folder !== undefined) {
-      const { openFolder } = await import("@concordat/daemon/stopped");
-      const replica = await openFolder(folder);
-      const source = replicaSource(replica, { name: folder, isReadOnly });
-      return serve(source, placeOf(folder)).finally(() => replica.close());
-    }
-    return context.withDaemon(async (daemon) => {
-      // Fail here if the daemon is unavailable, rather than later in the browser.
+    const serveRunning = async (daemon: DaemonClient, file: string, { dbPath }: Config): Promise<ExitCode> => {
+      // Fail here if the node is unavailable, rather than later in the browser.
       await daemon.json({ method: "GET", path: "/livez" });
       const { nodeSource } = await import("../ui/node-source.js");
-      const source = nodeSource(daemon, { commandSuffix: commandSuffixOf(context.file), isReadOnly });
-      return serve(source, placeOf((await context.loadConfig()).dbPath));
-    });
+      return serve(nodeSource(daemon, { commandSuffix: commandSuffixOf(file), isReadOnly }), placeOf(dbPath));
+    };
+    const directory = folder ?? (context.isApplication ? context.file : undefined);
+    if (directory === undefined)
+      return context.withDaemon(async (daemon) => serveRunning(daemon, context.file, await context.loadConfig()));
+    const config = directoryConfig(directory);
+    if (await isDaemonListening(config.adminBindPath).catch(() => false))
+      return withDaemon({ file: directory, config }, (daemon) => serveRunning(daemon, directory, config));
+    const { openFolder } = await import("@concordat/daemon/stopped");
+    const replica = await openFolder(directory);
+    const source = replicaSource(replica, { name: directory, isReadOnly });
+    return serve(source, placeOf(directory)).finally(() => replica.close());
   });
 };
 

@@ -5,14 +5,14 @@ import { type CommandContext, isNotRunning } from "./command-context.js";
 
 /** Like `withDaemon`, but throws a descriptive `CommandError` if the configuration has no `[replication]` section. */
 export const withMembers = async <T>(
-  { loadConfig, withDaemon }: CommandContext,
+  { isApplication, loadConfig, withDaemon }: CommandContext,
   work: (daemon: DaemonClient) => Promise<T>,
 ): Promise<T> => {
   try {
     return await withDaemon(work);
   } catch (error) {
-    const hasNoSuchRoute = error instanceof DaemonProblem && error.status === 404;
-    if (hasNoSuchRoute || isNotRunning(error)) replicationOf(await loadConfig());
+    const hasNoSuchRoute = error instanceof DaemonProblem && error.code === "route_not_found";
+    if (hasNoSuchRoute || (isNotRunning(error) && !isApplication)) replicationOf(await loadConfig());
     throw error;
   }
 };

@@ -13,6 +13,7 @@ import { readMembership } from "../membership/membership-file.js";
 import { NodeNetwork } from "../network/node-network.js";
 import { expectOptions, type OptionChecks, PARSED_STRING } from "./option-checks.js";
 import { membersOf, type ReplicaMembers } from "./replica-members.js";
+import { rememberServedNode } from "./served-node.js";
 import { callerOrigin, originOf, partnerConfigs, type ServedPartner } from "./served-partner.js";
 
 export type { InviteOptions, SeenMember, SiteContact } from "@concordat/membership";
@@ -117,6 +118,7 @@ export const serve = async (replica: Replica, options: ServeOptions): Promise<Se
     network.startDialling();
     replica.setPartners(links.replace(membership.partnersBeside(partners)));
     await network.start({ warnings });
+    rememberServedNode(replica, { network, directory: resolve(options.directory) });
   } catch (error) {
     await close();
     throw error;

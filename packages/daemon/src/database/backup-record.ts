@@ -1,9 +1,9 @@
 import { dirname, join, resolve } from "node:path";
+import type { Logger } from "@concordat/cluster/node";
 import { latestBackups, type NodeBackup } from "@concordat/membership";
 import type { ServerUuid } from "@concordat/replica";
 import { readKeptFile, writeKeptFile } from "@concordat/system/files";
 import * as v from "valibot";
-import type { Logger } from "../log/logger.js";
 
 /** The last successful backup of this node, whether scheduled or manual. */
 export type OwnBackup = Omit<NodeBackup, "origin">;

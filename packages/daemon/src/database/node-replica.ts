@@ -7,19 +7,18 @@ import {
   openReplica,
   openUnmaintained,
   type Replica,
-  type ReplicaOptions,
   setRetention,
   whenDamaged,
 } from "@concordat/replica";
 import { StorageError } from "@concordat/storage";
 import { ensureDirectory } from "@concordat/storage/durable-files";
-import { formatEntries } from "@concordat/system";
 import type { Logger } from "../log/logger.js";
 import { replicaLog, type TellOfLink } from "../log/replica-log.js";
 import { SOFTWARE } from "../version.js";
 import { copyOfDatabase, isReadOnly } from "./database-copy.js";
 import type { DiscardedFiles } from "./discarded-files.js";
 import type { DiskSpace } from "./disk-space.js";
+import { keepDiscarded } from "./keep-discarded.js";
 import { liveSettings } from "./live-settings.js";
 import { hasNewClusterMark, removeNewClusterMark } from "./new-cluster-mark.js";
 import { nodeStorage } from "./node-storage.js";
@@ -93,22 +92,6 @@ export const openNodeReplica = async ({
   setRetention(replica, retention);
   return replica;
 };
-
-const keepDiscarded =
-  (files: DiscardedFiles, logger: Logger): NonNullable<ReplicaOptions["onDiscard"]> =>
-  async (discarded, cause) => {
-    if (cause === "removed") {
-      const { path, entries } = await files.writeRemoved(discarded);
-      const message = `removed ${formatEntries(entries)} that other nodes deleted while this node was offline, and saved a copy to ${path}`;
-      logger.info({ event: "removed_exported", path, entries }, message);
-      return;
-    }
-    const { path, entries } = await files.write(discarded);
-    logger.warn(
-      { event: "discarded_exported", path, entries },
-      `discarded changes to ${formatEntries(entries)} that only this node had, and saved them to ${path}`,
-    );
-  };
 
 /**
  * Opens the replica of a stopped node, without starting replication. Returns `undefined` if there is no database yet,

@@ -77,7 +77,7 @@ const unreadable = (file: string, cause: unknown): CommandError => {
       remedy: isMissing
         ? "Specify the file with --config or CONCORDAT_CONFIG, or create one: concordat init --origin repl://host:port"
         : code === "EISDIR"
-          ? "Pass the path of the server.toml file to --config, not its directory."
+          ? "Pass the path of a server.toml file to --config, or the data directory of an application."
           : "Check the file's permissions.",
       cause,
     },

@@ -146,7 +146,8 @@ const serverOf = (
 const listen = (server: Server | TlsServer, at: ListenAddress, key: string): Promise<void> =>
   new Promise((resolve, reject) => {
     server.once("error", (cause) => reject(cannotListen("path" in at ? at.path : formatAddress(at), key, cause)));
-    server.listen("path" in at ? { path: at.path } : { host: at.host, port: at.port }, resolve);
+    // Without `exclusive`, a worker of node:cluster would leave the socket to the primary process.
+    server.listen("path" in at ? { path: at.path, exclusive: true } : { host: at.host, port: at.port }, resolve);
   });
 
 const describeAddress = (server: Server | TlsServer, at: ListenAddress): string => {

@@ -2,6 +2,7 @@ import type { StorageError } from "@concordat/storage";
 import type { Replica } from "../api/replica.js";
 import { ReplicaError } from "../api/replica-error.js";
 import type { KindCalls } from "../handle/kind-calls.js";
+import type { ReplicaOptions } from "../handle/replica-options.js";
 import type { LossReports } from "../maintenance/salvage/loss-reports.js";
 import type { CacheSource } from "../query/cache-source.js";
 import type { Queries } from "../query/queries.js";
@@ -20,6 +21,8 @@ export type DomainRules = Pick<SchemaInForce, "applyKinds" | "breaksOf" | "state
 /** The parts of a replica that sibling packages use. Any member except `release` may change with the next release. */
 export interface ReplicaInternals {
   readonly release: string;
+  /** Aborts when the replica starts to close. */
+  readonly closing: AbortSignal;
   readonly queries: Queries;
   readonly memberLinks: MemberLinks;
   readonly lossReports: LossReports;
@@ -27,6 +30,10 @@ export interface ReplicaInternals {
   readonly damaged: Promise<StorageError>;
   /** Returns the API of each kind, by name. */
   kinds(): Readonly<Record<string, KindCalls>>;
+  /** Replaces the schema and the kinds, as if the replica had been opened with them. */
+  redeclare(options: Pick<ReplicaOptions, "attributes" | "kinds" | "unnamed">): Promise<void>;
+  /** Returns whether the caller is inside a transaction, and so must not wait for the write lock. */
+  isInTransaction(): boolean;
   domainRules(): DomainRules;
   inDeclaredOrder: SchemaInForce["inDeclaredOrder"];
   visitEntries(visitor: EntryVisitor): AsyncIterable<void>;

@@ -7,6 +7,8 @@ export type CommandErrorCode =
   | "failed"
   /** An option or argument is invalid for this command. */
   | "usage"
+  /** The command needs a daemon, but was given the data directory of an application. */
+  | "needs_daemon"
   /** The user pressed Ctrl-C, or the request was aborted. Nothing changed unless the message says so. */
   | "cancelled"
   /** `server.toml` has errors. `details` lists all of them. */

@@ -2,6 +2,7 @@ import { connect, type Socket } from "node:net";
 import { systemAbilities } from "@concordat/storage/operating-system";
 import { codeOf } from "../errors/describe-failure.js";
 import { connectToPipe, readPipeFile } from "./admin-pipe.js";
+import { socketAddress } from "./socket-address.js";
 
 /**
  * Connects to the admin socket at `path`. On Windows, `path` is a file that names a pipe. This function throws if that
@@ -10,7 +11,10 @@ import { connectToPipe, readPipeFile } from "./admin-pipe.js";
  * @internal
  */
 export const connectToAdminSocket = (path: string): Socket => {
-  if (systemAbilities().hasUnixSockets) return connect(path);
+  if (systemAbilities().hasUnixSockets) {
+    const [address, release] = socketAddress(path);
+    return connect(address).once("connect", release).once("close", release);
+  }
   const pipe = readPipeFile(path);
   if (pipe !== undefined) return connectToPipe(pipe);
   throw Object.assign(new Error(`${path} does not name a pipe.`), { code: "ECONNREFUSED" });

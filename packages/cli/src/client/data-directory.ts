@@ -1,0 +1,33 @@
+import { readdirSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { type Config, formatIssue, parseConfig } from "@concordat/config";
+import { badConfiguration } from "@concordat/daemon/files";
+import { codeOf } from "@concordat/system";
+
+/** The files that identify a data directory. */
+const DATA_FILE = /^(CURRENT|LOCK|concordat\.sock)$/;
+
+/**
+ * Returns whether `path` is the data directory of an application, which commands accept in place of a configuration file.
+ * An empty directory counts, so that a backup can be restored into it.
+ */
+export const isDataDirectory = (path: string): boolean => {
+  let isDirectory = false;
+  try {
+    isDirectory = statSync(path).isDirectory();
+    if (!isDirectory) return false;
+    const names = readdirSync(path).filter((name) => name !== "lost+found");
+    return names.length === 0 || (names.some((name) => DATA_FILE.test(name)) && !names.includes("server.toml"));
+  } catch (error) {
+    // The attempt to connect will explain that the directory belongs to another user.
+    return isDirectory && codeOf(error) === "EACCES";
+  }
+};
+
+/** Returns the configuration that a data directory implies. */
+export const directoryConfig = (path: string): Config => {
+  const options = { file: path, directory: resolve(path), socketPathBytesMax: Number.POSITIVE_INFINITY };
+  const result = parseConfig(Buffer.from('db_path = "."'), options);
+  if (result.ok) return result.config;
+  throw badConfiguration(path, result.errors.map(formatIssue));
+};

@@ -1,0 +1,22 @@
+import type { Replica } from "@concordat/replica";
+import { internalsOf } from "@concordat/replica/internal";
+import { hiddenProperty } from "@concordat/storage/internal";
+import type { NodeNetwork } from "../network/node-network.js";
+
+/** The network that `serve` has opened for a replica. */
+export interface ServedNode {
+  readonly network: NodeNetwork;
+  /** The directory of the node's identity. */
+  readonly directory: string;
+}
+
+/** This is a property of the internals, because all views of a replica share them. */
+const SERVED = hiddenProperty<object, ServedNode>("servedNode");
+
+export const rememberServedNode = (replica: Replica, node: ServedNode): void => SERVED.set(internalsOf(replica), node);
+
+/** Returns the open network of a replica, or `undefined` if the replica is not being served. */
+export const findServedNode = (replica: Replica): ServedNode | undefined => {
+  const node = SERVED.get(internalsOf(replica));
+  return node?.network.isClosed ? undefined : node;
+};

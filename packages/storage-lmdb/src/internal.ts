@@ -1,0 +1,3 @@
+// Exports for sibling packages. They may change in any release.
+
+export { checkBuildOutput, resolveLinks } from "./build-output.js";
