@@ -1,0 +1,42 @@
+import type { Client } from "concordat/client";
+import { useLiveQuery } from "concordat/client/react";
+import type { ReactNode } from "react";
+import { GUEST, type kinds } from "../../lib/kinds";
+import { NoteForm } from "../note-form";
+
+export const Notes = ({ db }: { readonly db: Client<typeof kinds> }): ReactNode => {
+  const { note } = db.kinds;
+  const entries = useLiveQuery(() => note.live({ orderBy: "text" }), [db])?.entries ?? [];
+  const { problem, rejected, unsent } = useLiveQuery(() => db.liveStatus(), [db]) ?? db.status();
+  const connection = problem?.code === "offline" ? "Offline" : (problem?.message ?? "Online");
+  const add = async (form: FormData): Promise<void> => {
+    await note.create({ area: GUEST.area, text: String(form.get("text")) });
+  };
+  return (
+    <>
+      <h1>Notes ({entries.length})</h1>
+      <NoteForm action={add} />
+      <p role="status">
+        {connection} ({unsent} unsent)
+      </p>
+      {rejected.map(({ id, message }) => (
+        <p key={id} role="alert">
+          {message}{" "}
+          <button type="button" onClick={() => db.discard(id)}>
+            Discard
+          </button>
+        </p>
+      ))}
+      <ul>
+        {entries.map(({ uuid, attributes }) => (
+          <li key={uuid}>
+            <span>{attributes.text}</span>
+            <button type="button" onClick={() => note.modify(uuid, { likes: { increment: 1 } })}>
+              Like ({attributes.likes})
+            </button>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+};
