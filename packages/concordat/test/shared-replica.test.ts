@@ -35,7 +35,10 @@ it("opens on demand, and once for all copies of the package and all paths to the
 
 it("forgets a failure and a closed replica, and lets onOpen get the replica", async () => {
   const listeners = process.listenerCount("SIGTERM");
-  const onOpen = vi.fn(async (): Promise<unknown> => (await getDb()).kinds.note.create({ text: "Seed" }));
+  const onOpen = vi.fn(
+    async (): Promise<unknown> =>
+      (await getDb()).transact(async (tx) => tx.kinds.note.create({ text: (await getDb()).serverUuid })),
+  );
   const getDb = share({ directory: temporaryFolder(), kinds, lockTimeoutMs: 0, onOpen });
   onOpen.mockRejectedValueOnce(new Error("The migration failed."));
   await expect(getDb()).rejects.toThrow("The migration failed.");

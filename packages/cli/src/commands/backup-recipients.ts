@@ -6,7 +6,7 @@ import type { BackupsAnswer } from "@concordat/daemon";
 import { readConfigFile, readRunningConfig } from "@concordat/daemon/files";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 import { usageError } from "../terminal/usage-error.js";
-import type { CommandContext } from "./command-context.js";
+import { type CommandContext, isNotRunning } from "./command-context.js";
 
 type Recipients = readonly string[] | undefined;
 
@@ -26,6 +26,12 @@ export const backupRecipients = async (
 
 const configuredRecipients = async (context: CommandContext): Promise<Recipients> => {
   const { file, loadConfig } = context;
+  if (context.isApplication) {
+    // An application has no recipients, but the directory may belong to a daemon.
+    if (await nodeAgrees(context, undefined).catch((error: unknown) => isNotRunning(error) || Promise.reject(error)))
+      return undefined;
+    throw usageError(`The node in ${file} encrypts its backups.`, "Pass its configuration file to --config.");
+  }
   const recipients = (await loadConfig()).backup?.recipients;
   const isValid = (await readConfigFile(file).catch(() => undefined))?.ok;
   if (!isValid && !(await mentionsExactly(file, recipients).catch(() => nodeAgrees(context, recipients))))

@@ -11,7 +11,7 @@ export type Library = typeof import("../../src/index.js") &
 
 /** Returns the name and the code of each file of the built library. */
 export const readLibrary = async (): Promise<(readonly [string, string])[]> => {
-  const names = (await readdir(DIST)).filter((name) => name.endsWith(".js") && name !== "cli.js");
+  const names = (await readdir(DIST)).filter((name) => name.endsWith(".js"));
   return Promise.all(names.map(async (name) => [name, await readFile(join(DIST, name), "utf8")] as const));
 };
 
