@@ -1,6 +1,6 @@
 import { type CsvError, type Options, Parser } from "csv-parse";
 import { parse } from "csv-parse/sync";
-import { DEFAULT_NULLS, literalCell } from "./cell.js";
+import { DEFAULT_NULLS, literalCell } from "../cell/cell.js";
 import { ENTRY_BYTES_MAX } from "./row.js";
 
 export interface CsvRow {

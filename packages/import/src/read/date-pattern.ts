@@ -1,4 +1,4 @@
-import { DEFAULT_NULLS, quoted, readCell } from "./cell.js";
+import { DEFAULT_NULLS, quoted, readCell } from "../cell/cell.js";
 import { UnclearFile } from "./import-options.js";
 
 /** The date format of one column. */

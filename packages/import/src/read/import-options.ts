@@ -1,4 +1,4 @@
-import type { DecimalSign } from "./local-number.js";
+import type { DecimalSign } from "../cell/local-number.js";
 
 /** The user-supplied options that describe a file's format. */
 export interface ImportOptions {

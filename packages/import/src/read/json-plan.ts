@@ -1,7 +1,7 @@
 import { TextError } from "@concordat/config";
 import { isJsonObject, isTagged, type Json } from "@concordat/json";
 import { forShell, optionValue } from "@concordat/system";
-import { jsonIn } from "./cell.js";
+import { jsonIn } from "../cell/cell.js";
 import { plainValues } from "./foreign-values.js";
 import { type ImportOptions, UnclearFile } from "./import-options.js";
 
