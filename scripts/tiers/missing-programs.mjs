@@ -14,7 +14,13 @@ const PROGRAMS = {
     "xvfb-run": "xvfb",
     xauth: "xauth",
   },
-  postgres: { initdb: "postgresql", pgbouncer: "pgbouncer", patroni: "patroni python3-etcd", etcd: "etcd-server" },
+  postgres: {
+    initdb: "postgresql",
+    pgbouncer: "pgbouncer",
+    patroni: "patroni python3-etcd",
+    etcd: "etcd-server",
+    sqlite3: "sqlite3",
+  },
   system: {
     caddy: "caddy",
     "mkfs.btrfs": "btrfs-progs",

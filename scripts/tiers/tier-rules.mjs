@@ -54,6 +54,7 @@ export const TIER_RULES = [
       "packages/storage-lmdb/src/{capacity,crash,directory-lock}",
       // These files take several seconds each.
       "packages/cluster/src/links/dial-partner",
+      "packages/import/src/read/composite-keys",
       "packages/membership/src/service/{member-capacity,site-rounds,stress}",
       "packages/membership/src/topology",
       "packages/simulator/src/kinds",

@@ -1,5 +1,6 @@
-export { type BackupSource, backupSource } from "./read/backup-source.js";
 export { DEFAULT_NULLS, quoted, shortened, writeCell } from "./cell/cell.js";
+export type { DecimalSign } from "./cell/local-number.js";
+export { type BackupSource, backupSource } from "./read/backup-source.js";
 export { compareFile } from "./read/compare-file.js";
 export { type Decision, decisionOf } from "./read/decision.js";
 export { remedyOf } from "./read/file-refusal.js";
@@ -15,7 +16,6 @@ export {
   type UploadReport,
 } from "./read/import-upload.js";
 export { jsonRow } from "./read/json-rows.js";
-export type { DecimalSign } from "./cell/local-number.js";
 export { unpacked } from "./read/open-bytes.js";
 export { type OpenedImport, type OpenOptions, openImport, type PlannedBytes, planBytes } from "./read/open-import.js";
 export { rowsOf } from "./read/plan.js";

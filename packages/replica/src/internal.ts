@@ -1,5 +1,7 @@
 // Exports for sibling packages. They may change in any release.
 
+export { isDayText } from "./api/date-value.js";
+export { offsetReader } from "./api/time-zone.js";
 export { findInternals, internalsOf } from "./internals/internals-of.js";
 export { isBackwardCursor } from "./query/order-position.js";
 export { RELEASE } from "./runtime/release.js";

@@ -31,7 +31,19 @@ const rejectLargeFile = (): never => {
 };
 
 const SWITCHES = ["dry-run", "no-key", "no-kind", "no-area", "restart", "replace", "bare"];
-const VALUES = ["name", "key", "kind", "area", "rows", "separator", "columns", "decimal", "text", "encoding"];
+const VALUES = [
+  "name",
+  "key",
+  "kind",
+  "area",
+  "rows",
+  "separator",
+  "columns",
+  "decimal",
+  "text",
+  "encoding",
+  "time-zone",
+];
 
 /** Parses the query parameters, which are named after the `concordat import` flags. */
 const uploadOptions = (parameters: URLSearchParams): UploadOptions => {
@@ -55,7 +67,7 @@ const uploadOptions = (parameters: URLSearchParams): UploadOptions => {
   return {
     name,
     dryRun: parameters.has("dry-run"),
-    key: negatable("key"),
+    key: negatable("key") && parameters.getAll("key"),
     kind: negatable("kind"),
     area: negatable("area"),
     restart: parameters.has("restart"),
@@ -67,6 +79,7 @@ const uploadOptions = (parameters: URLSearchParams): UploadOptions => {
       ?.split(",")
       .map((column) => column.trim()),
     decimal,
+    timeZone: get("time-zone"),
     text: parameters.getAll("text"),
     encoding: encoding && knownEncoding(encoding),
   };

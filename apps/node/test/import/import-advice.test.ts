@@ -75,3 +75,12 @@ it("the printed undo command works for an import from a pipe and for an import o
   await typeUndo(node, recovered);
   expect(await contentOf(node)).toEqual(before);
 });
+
+it("import and export warn about a repeated option only if it takes one value", async () => {
+  const node = await createNode();
+  await node.start();
+  const repeated = ({ stderr }: CommandResult) => stderr.match(/(?<=warning: )--\S+/g);
+  const options = "--kind a --kind b --key x --key y --columns y,x --columns x,y --text x --text y".split(" ");
+  expect(repeated(await node.runWith("1,2\n", "import", "-", ...options))).toEqual(["--kind", "--columns"]);
+  expect(repeated(await node.run("export", "--filter", "x pr", "--filter", "y pr"))).toEqual(["--filter"]);
+});

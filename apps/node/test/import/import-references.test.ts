@@ -55,7 +55,8 @@ it.skipIf(!sqlite)(
       .map(({ stderr }) => stderr)
       .join();
     expect(printed).toContain("1,200 values");
-    for (const command of printed.match(/schema set \S+ \S+/g) ?? []) await run(...command.split(" "));
+    expect(printed).toContain("schema set customer.id type=integer index");
+    for (const command of printed.match(/schema set .+/g) ?? []) await run(...command.split(" "));
     const filter = 'invoice[customer[town eq "Bern"]]';
     const totals = await run("entry", "totals", "--kind", "line", "--of", "amount", "--filter", filter);
 

@@ -58,6 +58,27 @@ it("a new rule waits for a confirmation, and the guide's queries cover archived 
   expect(await results()).toEqual([months, [{ orders: 3n, cents: 600n }]]);
 });
 
+it("the report and the Parquet export print the commands that declare missing types", async () => {
+  const node = await addOrderRule(await nodeWithOldOrders());
+  await node.json("schema", "set", "order.number", "index");
+  await node.json("schema", "set", "order.details", "type=json");
+  await node.json("schema", "set", "line.order", "reference=order", "belongs=cascade");
+  await node.json("schema", "set", "line.sku", "index");
+  await putOldOrder(node, { number: "A1" });
+  const adviceOf = async (...words: readonly string[]): Promise<string[]> => {
+    const { stdout, stderr } = await node.run(...words);
+    return [...((stdout + stderr).match(/schema set \S+ \S+/g) ?? [])].sort();
+  };
+  const command = "schema set order.number type=string";
+  expect(await adviceOf("retention")).toEqual(["schema set line.sku type=TYPE", command]);
+  expect(await adviceOf("export", "--parquet", "order")).toEqual([command]);
+  await node.stop();
+  expect(await adviceOf("export", "--parquet", "order")).toEqual([command]);
+  await node.start();
+  await node.json(...command.split(" "));
+  expect(await adviceOf("export", "--parquet", "order")).toEqual([]);
+});
+
 it("an empty mount point and another node's marker stop the job, even after a restart", async () => {
   const node = await addOrderRule(await nodeWithOldOrders());
   await node.json("retention", "run", "--yes");

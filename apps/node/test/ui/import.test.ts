@@ -44,6 +44,21 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
     expect((await node.status()).totals.liveEntries).toBe(2);
   });
 
+  it("imports with a composite key and a time zone", async () => {
+    const replica = await openReplica({ storage: memoryStorage(), attributes: { counted: { type: "date" } } });
+    onTestFinished(() => replica.close());
+    const page = await open(replica, "/import");
+    await choose(page, "stock.csv", "shop,sku,counted\nnorth,T1,2024-03-05 14:30\nnorth,C1,\nsouth,T1,\n");
+    await page.getByText(/has no time zone/).waitFor();
+    await page.getByText("File format", { exact: true }).click();
+    await page.getByLabel("Time zone").fill("UTC");
+    await page.getByLabel("Match rows to entries by").selectOption("shop");
+    await page.getByText(/has the same shop/).waitFor();
+    await page.getByLabel("Key column 2").selectOption("sku");
+    await page.getByRole("button", { name: "Create 3 entries" }).click();
+    await page.getByText(/created 3 entries/).waitFor();
+  });
+
   it("does not allow importing a file with a rejected row, and accepts the corrected file", async () => {
     const replica = await openReplica({ storage: memoryStorage(), attributes: { name: { required: true } } });
     onTestFinished(() => replica.close());

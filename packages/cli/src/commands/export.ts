@@ -3,6 +3,7 @@ import { filterCondition } from "@concordat/http-api/filter";
 import type { StatusJson } from "@concordat/http-api/json";
 import { entryLines, filterParameter } from "@concordat/http-api/json";
 import { tableOf } from "@concordat/import";
+import { untypedAttributes } from "@concordat/import/internal";
 import type { Replica } from "@concordat/replica";
 import { CommandError, EXIT_CODE } from "@concordat/system";
 import { interruptible } from "../terminal/interruptible.js";
@@ -10,6 +11,8 @@ import { reportProgress } from "../terminal/progress.js";
 import type { Terminal } from "../terminal/terminal.js";
 import { usageError } from "../terminal/usage-error.js";
 import { type CommandContext, defineCommand, withDaemonOr, withStoppedReplica } from "./command-context.js";
+import { watchRepeatedOptions } from "./repeated-options.js";
+import { fetchUntypedAttributes, untypedLines } from "./untyped-lines.js";
 
 export const addExport = (program: Command): void => {
   const command = program
@@ -31,7 +34,9 @@ export const addExport = (program: Command): void => {
         .default("point"),
     );
   const example = `concordat export > entries.ndjson\nconcordat export --csv > entries.csv\nconcordat export --parquet order > orders.parquet`;
+  const warnIfRepeated = watchRepeatedOptions(command);
   defineCommand(command, example, async (context, { filter, csv, decimal, parquet, salvage }) => {
+    warnIfRepeated(context.terminal);
     if (parquet !== undefined && csv) throw usageError("--parquet and --csv cannot be combined. Choose one format.");
     if (parquet !== undefined && process.stdout.isTTY)
       throw usageError("Parquet is a binary format. Redirect the output to a file.");
@@ -43,6 +48,7 @@ export const addExport = (program: Command): void => {
         const chunks = formed(() => entryLines(replica, parsed));
         return print(context.terminal, chunks, replica.status().totals.liveEntries, signal);
       }
+      for (const line of untypedLines(await untypedAttributes(replica, [parquet]))) context.terminal.say(line);
       const { parquetExport } = await import("@concordat/archive");
       return writeAll(context.terminal, parquetExport(replica, parquet, parsed && filterCondition(parsed)), signal);
     };
@@ -56,6 +62,7 @@ export const addExport = (program: Command): void => {
         context,
         async (daemon) => {
           if (parquet !== undefined) {
+            for (const line of untypedLines(await fetchUntypedAttributes(daemon, parquet))) context.terminal.say(line);
             const query = new URLSearchParams({ kind: parquet, ...(filter !== undefined && { filter }) });
             const chunks = daemon.bytes({ method: "GET", path: `/v1/admin/export/parquet?${query}`, signal });
             return writeAll(context.terminal, chunks, signal);

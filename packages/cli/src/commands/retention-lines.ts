@@ -2,6 +2,7 @@ import type { RetentionAnswer } from "@concordat/daemon";
 import type { RetentionReport, RetentionStatus } from "@concordat/replica";
 import { formatCount, formatEntries } from "@concordat/system";
 import { formatTable } from "../terminal/table.js";
+import { untypedLines } from "./untyped-lines.js";
 
 const HOLDS: readonly (readonly [keyof RetentionReport["held"], string])[] = [
   ["recent", "created, imported or restored recently (see `concordat retention run --include-recent`)"],
@@ -11,9 +12,12 @@ const HOLDS: readonly (readonly [keyof RetentionReport["held"], string])[] = [
   ["unsynced", "possibly renewed on another node"],
 ];
 
-export const retentionLines = ({ nowMs, rules }: RetentionAnswer): string[] => [
+export const retentionLines = ({ nowMs, rules, untyped = [] }: RetentionAnswer): string[] => [
   `Time on the node: ${timeText(nowMs)}`,
   ...rules.flatMap((rule) => ["", rule.kind, ...formatTable(ruleRows(rule)).map((line) => `  ${line}`)]),
+  ...(untyped.length > 0
+    ? ["", ...untypedLines(untyped), "Files that are already in the archive keep their encoding."]
+    : []),
 ];
 
 export const passLines = ({ kind, lastPass, message, waitsFor }: RetentionStatus): string[] => [

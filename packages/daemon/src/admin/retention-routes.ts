@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { Problem } from "@concordat/http-api";
-import type { Replica, RetentionReport, RetentionStatus } from "@concordat/replica";
+import { type UntypedAttribute, untypedAttributes } from "@concordat/import/internal";
+import { declaredKinds, type Replica, type RetentionReport, type RetentionStatus } from "@concordat/replica";
 import { Hono } from "hono";
 import * as v from "valibot";
 import { jobResponse } from "./job-response.js";
@@ -11,6 +12,8 @@ export interface RetentionAnswer {
   /** The time on the node's clock. */
   readonly nowMs: number;
   readonly rules: readonly RetentionReport[];
+  /** The attributes that are archived as JSON because they have no type. Nodes up to version 0.7.0 omit this field. */
+  readonly untyped?: readonly UntypedAttribute[];
 }
 
 /** The last line of the response to `POST /v1/admin/retention`. */
@@ -32,7 +35,8 @@ export const retentionRoutes = (replica: Replica, stopping: AbortSignal, dismiss
       includeRecent: c.req.query("includeRecent") === "true",
       forget: c.req.queries("forget"),
     });
-    return c.json({ nowMs: Date.now(), rules } satisfies RetentionAnswer);
+    const untyped = await untypedAttributes(replica, archivedKinds(replica, rules));
+    return c.json({ nowMs: Date.now(), rules, untyped } satisfies RetentionAnswer);
   });
   app.post("/retention", async (c) => {
     const options = await readBody(c.req.raw, RUN, '{"includeRecent": false, "takeOver": false}');
@@ -51,4 +55,14 @@ export const retentionRoutes = (replica: Replica, stopping: AbortSignal, dismiss
     );
   });
   return app;
+};
+
+/** Returns the kinds that the rules archive, including the kinds of their children. */
+const archivedKinds = (replica: Replica, rules: readonly RetentionReport[]): string[] => {
+  const kinds = new Set(rules.filter(({ archives }) => archives).map(({ kind }) => kind));
+  for (const parent of kinds)
+    for (const { name, schema, targets } of declaredKinds(replica))
+      if ([...targets].some(([attribute, target]) => target === parent && schema[attribute]?.belongs === "cascade"))
+        kinds.add(name);
+  return [...kinds];
 };

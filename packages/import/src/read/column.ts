@@ -1,7 +1,7 @@
 import { optionValue } from "@concordat/system";
 import { type Cell, type CellRules, type CellType, isAddress, quoted, readCell, truthOf } from "../cell/cell.js";
-import { UnclearFile } from "./import-options.js";
 import { type DecimalSign, localNumber } from "../cell/local-number.js";
+import { UnclearFile } from "./import-options.js";
 
 /** The state of a column while its cells are being read. */
 export interface Column extends CellRules {

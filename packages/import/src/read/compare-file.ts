@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { keyColumnsOf, keyFields } from "../write/import-request.js";
 import type { ImportTarget } from "./import-target.js";
 import type { OpenedImport } from "./open-import.js";
 import { type SendOptions, sendRows } from "./send.js";
@@ -28,7 +29,9 @@ export const compareFile = async (
   const sent = await sendRows(opened.rowsBefore(), { ...sending, request: { ...request, isPlan: true } });
   const spellings = [...sent.misfits.values()].flatMap((one) => ("spelling" in one ? one.spelling : []));
   if (opened.plan.kind !== "ldif" || opened.plan.spellings || spellings.length === 0) return { opened, sending, sent };
-  const key = spellings.find((name) => name.toLowerCase() === request.key?.toLowerCase()) ?? request.key;
+  const respell = (column: string): string =>
+    spellings.find((name) => name.toLowerCase() === column.toLowerCase()) ?? column;
+  const key = keyFields(keyColumnsOf(request).map(respell));
   const respelled = { ...opened, plan: { ...opened.plan, spellings } };
-  return compareFile(target, respelled, { request: { ...request, key, attempt: randomUUID() }, only });
+  return compareFile(target, respelled, { request: { ...request, ...key, attempt: randomUUID() }, only });
 };

@@ -1,4 +1,5 @@
 import { DEFAULT_NULLS, quoted, readCell } from "../cell/cell.js";
+import { TIME_SUFFIX } from "../cell/timestamp.js";
 import { UnclearFile } from "./import-options.js";
 
 /** The date format of one column. */
@@ -51,12 +52,15 @@ const dateConverter = (pattern: string): ((text: string) => string | undefined) 
     .replace("YYYY", "(?<year>\\d{4})")
     .replace("MM", `(?<month>${digits})`)
     .replace("DD", `(?<day>${digits})`);
-  const expression = new RegExp(`^${parts}(?:[ T](?<hour>[01]?\\d|2[0-3])(?<rest>(?::[0-5]\\d){1,2}))?$`);
+  const expression = new RegExp(
+    `^${parts}(?:[ T](?<hour>[01]?\\d|2[0-3])(?<rest>(?::[0-5]\\d){1,2}${TIME_SUFFIX.source}))?$`,
+  );
   return (text) => {
-    const { year, month = "", day = "", hour, rest } = expression.exec(text.trim())?.groups ?? {};
+    const { year, month = "", day = "", hour, rest, offset } = expression.exec(text.trim())?.groups ?? {};
     const iso = `${year}-${month.padStart(2, "0")}-${day.padStart(2, "0")}`;
     // Check the day, because `Date` rolls an invalid date such as 30 February over into March.
     if (year === undefined || new Date(iso).getUTCDate() !== Number(day)) return undefined;
-    return hour === undefined ? iso : `${iso} ${hour.padStart(2, "0")}${rest}`;
+    // A time with an offset is an instant, which is written in ISO 8601 as an export writes it.
+    return hour === undefined ? iso : `${iso}${offset ? "T" : " "}${hour.padStart(2, "0")}${rest}`;
   };
 };

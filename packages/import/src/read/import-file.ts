@@ -29,7 +29,7 @@ export interface FileImportResult {
   readonly skipped: { readonly changed: number; readonly deleted: number };
   /** The number of entries that were created by earlier imports of the same data set but are no longer in the file. */
   readonly missing: number;
-  /** Set if a JSON file has names that differ only in case from existing attributes. */
+  /** Set if the import may not be what was intended, for example because it replaces references with raw keys. */
   readonly warnings?: readonly string[];
 }
 

@@ -18,7 +18,12 @@ export interface ImportOptions {
   /** The columns of foreign keys, each with the kind and attribute that it refers to, as in `buyer=customer.number`. */
   readonly reference?: readonly string[] | undefined;
   readonly decimal?: DecimalSign | undefined;
-  /** The unquoted CSV cell values that represent a missing value. The defaults are `NULL` and `\N`. */
+  /** The IANA time zone of the times that have no offset, for attributes of type `date`. */
+  readonly timeZone?: string | undefined;
+  /**
+   * The unquoted CSV cell values that represent a missing value. The defaults are `NULL` and `\N`. A value of the form
+   * `parent=0` adds a marker for one column.
+   */
   readonly null?: readonly string[] | undefined;
 }
 

@@ -1,5 +1,5 @@
-import type { ColumnReference } from "../write/import-request.js";
 import { quoted } from "../cell/cell.js";
+import type { ColumnReference } from "../write/import-request.js";
 import { UnclearFile } from "./import-options.js";
 
 /**

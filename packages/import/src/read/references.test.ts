@@ -1,11 +1,7 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { type Kinds, openReplica, type Replica, type Uuid } from "@concordat/replica";
-import { memoryStorage } from "@concordat/storage";
-import { describe, expect, it, onTestFinished } from "vitest";
+import type { Kinds, Uuid } from "@concordat/replica";
+import { describe, expect, it } from "vitest";
 import { undoImport } from "../write/undo-import.js";
-import { type FileImportOptions, importFile } from "./import-file.js";
+import { openImporting as open } from "./testing/importing-replica.js";
 
 const KINDS: Kinds = {
   customer: { id: { type: "integer", unique: true } },
@@ -16,28 +12,6 @@ const KINDS: Kinds = {
 const CUSTOMERS = { kind: "customer", key: "id" };
 const INVOICES = { kind: "invoice", key: "id", reference: ["to=customer.id"] };
 const EMPLOYEES = { kind: "employee", key: "id", reference: ["to=employee.id"] };
-
-const open = async (kinds?: Kinds) => {
-  const directory = await mkdtemp(join(tmpdir(), "concordat-test-"));
-  const replica = (await openReplica({ storage: memoryStorage(), kinds })) as unknown as Replica;
-  onTestFinished(async () => {
-    await replica.close();
-    await rm(directory, { recursive: true });
-  });
-  const load = async (text: string, options: FileImportOptions) => {
-    const file = join(directory, `${options.kind}.csv`);
-    await writeFile(file, text);
-    return importFile(replica, file, options);
-  };
-  /** Maps the ID of each entry that has a reference to an attribute of its target. */
-  const links = async (name = "id") => {
-    const entries = new Map<unknown, Readonly<Record<string, unknown>>>();
-    for await (const { uuid, attributes } of replica.entries()) entries.set(uuid, attributes);
-    const referring = [...entries.values()].filter(({ to }) => to !== undefined);
-    return Object.fromEntries(referring.map(({ id, to }) => [id, entries.get(to)?.[name] ?? "dangling"]));
-  };
-  return { replica, load, links };
-};
 
 describe.each([
   ["declared", KINDS],
@@ -118,4 +92,87 @@ it("an invalid date is reported with its line", async () => {
   const { load } = await open();
   const file = 'sep=,\nnote,day\na,01/02/2026\n\n"b\nc",30/02/2026\n';
   await expect(load(file, { date: ["day=DD/MM/YYYY"] })).rejects.toThrow(/line 5 has/);
+});
+
+describe.each<[string, Kinds | undefined]>([
+  ["an index", { customer: { id: { index: true } } }],
+  ["a scan", undefined],
+])("a foreign key that is looked up by %s", (_, kinds) => {
+  const withCustomers = async (...ids: readonly string[]) => {
+    const importing = await open(kinds);
+    const lines = ids.map((id) => `{"id": ${id}, "name": ${JSON.stringify(id)}}\n`);
+    await importing.load(lines.join(""), { kind: "customer", bare: true });
+    return importing;
+  };
+
+  it.each([
+    ["1.000", "comma", "1000", ["1", '"1"']],
+    ["1.001", "comma", "1001", ["1.001"]],
+    ["1,000", "point", "1000", ["1"]],
+    ["1.000", "point", "1", ["1000"]],
+    ["1.000", undefined, '"1.000"', ["1", "1000"]],
+    ["1.125", undefined, "1.125", []],
+    ["4.10", undefined, "4.1", ['"4.1"']],
+    ["7", undefined, '"7"', ["7"]],
+    ["7.0", "comma", "7", ["70"]],
+    ["7.0", undefined, '"7"', []],
+    ["007", undefined, '"007"', ["7"]],
+    ["1234567890123456789", undefined, "1234567890123456789", ["1234567890123456788"]],
+    ["-1234567890123456789.0", undefined, "-1234567890123456789", []],
+  ] as const)("reads %s with the decimal separator %s as %s", async (cell, decimal, expected, others) => {
+    const { load, links } = await withCustomers(expected, ...others);
+    await load(`id;to\n9;${cell}\n`, { ...INVOICES, decimal });
+    expect(await links("name")).toEqual({ 9: expected });
+  });
+
+  it.each([
+    ["1.000", undefined, ["1", "1000"], "--decimal"],
+    ["1.000", undefined, ["1"], "--decimal"],
+    ["1.001", undefined, ["1.001", "1001"], "--decimal"],
+    ["1.000", "comma", ["1", '"1"'], "missing"],
+    ["Caf\u00e9", undefined, ['"Cafe\u0301"'], "Unicode"],
+    ["0", undefined, ["1"], "--null to=0"],
+  ] as const)("rejects %s with the decimal separator %s among %j", async (cell, decimal, ids, remedy) => {
+    const { load } = await withCustomers(...ids);
+    await expect(load(`id;to\n9;${cell}\n`, { ...INVOICES, decimal })).rejects.toMatchObject({
+      remedy: expect.stringContaining(remedy),
+    });
+  });
+});
+
+it.each([
+  [{ type: "uuid" }, "0190F6E4-7D2A-7C3E-9F00-3A5B8C1D2E4F"],
+  [{ type: "date" }, "2024-03-05 14:30:00+01"],
+  [{ type: "string", format: "day" }, "2024/03/05"],
+  [{ type: "integer" }, "1'000"],
+] as const)("a cell finds the value that %j stores for it, in the same file and in another", async (rules, cell) => {
+  const { load, links } = await open({ employee: { code: { ...rules, unique: true } } });
+  const reference = ["to=employee.code"];
+  await load(`id,code,to\n1,,${cell}\n2,${cell},\n`, { ...EMPLOYEES, reference });
+  await load(`id,to\n3,${cell}\n`, { ...INVOICES, reference });
+  expect(await links()).toEqual({ 1: 2, 3: 2 });
+});
+
+it("a null marker for one column leaves the other columns and the default markers alone", async () => {
+  const { load, links, values } = await open();
+  await load('id,to,debt,note\n1,0,0,"NULL"\n2,1,0,\n3,"0",NULL,\n4,,n/a,\n', {
+    ...EMPLOYEES,
+    null: ["to=0", "Debt=n/a"],
+  });
+  expect(await links()).toEqual({ 2: 1 });
+  expect(await values("id", "debt", "note")).toEqual(["1 0 NULL", "2 0 ", "3  ", "4  "]);
+});
+
+it.each([
+  ["1", "9"],
+  ["1", "10"],
+  ["0190f6e4-7d2a-7c3e-9f00-3a5b8c1d2e4f", "9"],
+])("warns about the raw key %s in invoice %s if --reference is forgotten", async (key, invoice) => {
+  const { load } = await open();
+  await load(`id,name\n${key},Ada\n`, CUSTOMERS);
+  await load(`id,to\n9,${key}\n`, INVOICES);
+  const file = `id,to\n${invoice},${key}\n`;
+  expect((await load(file, { ...INVOICES, dryRun: true })).warnings).toBeUndefined();
+  const { warnings } = await load(file, { kind: "invoice", dryRun: true });
+  expect(warnings).toEqual([expect.stringContaining("to=customer.")]);
 });

@@ -10,8 +10,8 @@ import {
   dryRunFailure,
   expectDecided,
   importFailure,
+  importWarnings,
   type MatchOptions,
-  spellingWarnings,
 } from "./refusals.js";
 import { sendRows } from "./send.js";
 import type { SentRows } from "./sent-rows.js";
@@ -66,6 +66,8 @@ export const runImport = async (target: ImportTarget, first: OpenedImport, optio
   const chosen = { ...sending.request, replaces, isPlan: dryRun, isTrial: dryRun };
   const rows = dryRun ? opened.rowsBefore() : rowsOf(opened.text, opened.plan);
   const sent = isNeedless ? plan : await sendRows(rows, { ...sending, request: chosen });
+  // If the first batch is rejected, only the comparison has received the suggestion.
+  sent.suggestedKey ??= plan.suggestedKey;
   const failure = dryRun ? dryRunFailure(name, sent) : importFailure(name, sent, false);
   if (failure) throw failure;
 
@@ -76,6 +78,6 @@ export const runImport = async (target: ImportTarget, first: OpenedImport, optio
     decision,
     sent,
     missing: plan.missing,
-    warnings: spellingWarnings(opened.plan, plan),
+    warnings: importWarnings(opened.plan, plan),
   };
 };

@@ -1,8 +1,8 @@
-import { foreignKeysIn, spellingsOf, targetKeyIn } from "../write/foreign-key.js";
 import type { ImportRequest } from "../write/import-request.js";
+import { referredRows } from "../write/referred-rows.js";
 import type { Row } from "./row.js";
 
-type Request = Pick<ImportRequest, "kind" | "references">;
+type Request = Pick<ImportRequest, "kind" | "references" | "decimal">;
 
 /**
  * Reorders the rows of a file that refers to its own rows, so that no batch refers to an entry of a later batch. Such a
@@ -16,7 +16,7 @@ export async function* targetsFirst(rows: AsyncIterable<Row>, request: Request):
     if (held.length > 0 || mayBeTarget(row)) held.push(row);
     else yield row;
   }
-  const targetsOf = targetFinder(held, request);
+  const targetsOf = referredRows(held, request);
   const sent = new Set<Row>();
   // A target comes after a row that refers to it only if the two rows are part of a cycle.
   const awaited = new Set<Row>();
@@ -27,22 +27,6 @@ export async function* targetsFirst(rows: AsyncIterable<Row>, request: Request):
     for (const target of targetsOf(row)) if (!sent.has(target)) awaited.add(target);
   }
 }
-
-/** Returns a function that lists the rows that a row refers to. */
-const targetFinder = (rows: readonly Row[], { kind, references = [] }: Request): ((row: Row) => Row[]) => {
-  const finders = references.map((reference) => {
-    const byKey = new Map<string, Row[]>();
-    for (const row of rows) {
-      const key = targetKeyIn(kind === undefined ? row.attributes : { ...row.attributes, kind }, reference);
-      if (key !== undefined && !byKey.get(key)?.push(row)) byKey.set(key, [row]);
-    }
-    return ({ attributes }: Row) =>
-      foreignKeysIn(attributes, reference)
-        .flatMap(spellingsOf)
-        .flatMap((key) => byKey.get(key) ?? []);
-  });
-  return (row) => finders.flatMap((find) => find(row));
-};
 
 /** Traverses the rows depth first. It uses its own stack, because a chain of references may be as long as the file. */
 function* inPostOrder(rows: readonly Row[], targetsOf: (row: Row) => Row[]): Generator<Row> {

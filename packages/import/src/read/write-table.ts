@@ -1,9 +1,9 @@
 import { strictTexts } from "@concordat/config";
 import { isJsonObject, isTagged, type Json, type JsonObject, parseTypedJson } from "@concordat/json";
 import { textLines } from "@concordat/system";
-import { printsOfColumn } from "../write/cells.js";
 import { writeCell, writePath } from "../cell/cell.js";
 import type { DecimalSign } from "../cell/local-number.js";
+import { printsOfColumn } from "../write/cells.js";
 
 /**
  * Converts exported NDJSON to CSV that `import` reads back unchanged, even after a spreadsheet has saved it. The input

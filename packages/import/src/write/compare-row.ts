@@ -18,6 +18,7 @@ import { type EntryLife, type EntryNote, standingAt } from "./entry-life.js";
 import { type LastWrite, showsEdit, verdictByTime } from "./exported-line.js";
 import type { ImportNotes } from "./import-notes.js";
 import type { ImportedRows, ImportRequest, ImportRow } from "./import-request.js";
+import type { DateOptions } from "./imported-date.js";
 import { isAboutOthers } from "./other-list.js";
 import { isCounter } from "./places.js";
 import { isEqual } from "./print.js";
@@ -52,7 +53,7 @@ interface NotedEntry {
   readonly note: EntryNote;
 }
 
-type KeyedRequest = ImportRequest & Pick<ImportedRows, "isKeyRemembered">;
+type KeyedRequest = ImportRequest & DateOptions & Pick<ImportedRows, "isKeyRemembered">;
 
 type Prints = Readonly<Record<string, string>>;
 
@@ -67,7 +68,7 @@ export const compareRow = (
   entry: NotedEntry,
 ): ComparedRow => {
   const { schema, attributes } = entry.life;
-  const row = withLacking(notes, typedRow(schema, given, attributes, request.texts), entry);
+  const row = withLacking(notes, typedRow(schema, given, attributes, request), entry);
   return new RowComparison(notes, request, row, entry).result();
 };
 

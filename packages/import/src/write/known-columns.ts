@@ -1,7 +1,8 @@
 import { attributesToJson, type Json } from "@concordat/json";
-import type { Replica } from "@concordat/replica";
+import type { Replica, Uuid } from "@concordat/replica";
 import { EntryRules } from "./entry-rules.js";
 import type { ColumnMisfit, ImportRow } from "./import-request.js";
+import { PROBED_UUIDS_MAX, uuidIn } from "./import-warnings.js";
 
 /**
  * The number of entries to sample when discovering which attributes exist. The limit bounds the cost in a large
@@ -12,13 +13,19 @@ const ENTRIES_MAX = 10_000;
 /** The value types found in each attribute, as returned by `typeOfValue`. */
 type AttributeTypes = Map<string, Set<string>>;
 
+interface Sample {
+  readonly types: AttributeTypes;
+  /** The first few UUIDs found in each attribute. */
+  readonly uuids: Map<string, Uuid[]>;
+}
+
 /** Compares a file's column names with the attributes that are declared in the schema or used by existing entries. */
 export class KnownColumns {
   /**
    * The attributes of the sampled entries of each kind. The key `undefined` maps to the attributes of all sampled
    * entries.
    */
-  #sampled: Promise<ReadonlyMap<Json | undefined, AttributeTypes>> | undefined;
+  #sampled: Promise<ReadonlyMap<Json | undefined, Sample>> | undefined;
 
   constructor(private readonly replica: Replica) {}
 
@@ -50,9 +57,16 @@ export class KnownColumns {
     return [...misfits.values()];
   }
 
+  /** Returns a function that lists a few of the UUIDs that the entries of a kind hold, by attribute. */
+  async storedUuids(): Promise<(kind: Json | undefined) => Iterable<readonly [string, readonly Uuid[]]>> {
+    this.#sampled ??= sample(this.replica);
+    const sampled = await this.#sampled;
+    return (kind) => sampled.get(kind)?.uuids ?? [];
+  }
+
   async #attributesOf(kind: string | undefined): Promise<AttributeTypes> {
     this.#sampled ??= sample(this.replica);
-    const known = new Map((await this.#sampled).get(kind));
+    const known = new Map((await this.#sampled).get(kind)?.types);
     for (const [name, { type, format }] of Object.entries(new EntryRules(this.replica).of({ kind: kind ?? null })))
       if (format === "day") known.set(name, new Set(["date"]));
       else if (typeof type === "string") known.set(name, new Set([type === "integer" ? "number" : type]));
@@ -86,16 +100,20 @@ const otherSpelling = (column: string, known: AttributeTypes): string | undefine
   return undefined;
 };
 
-const sample = async (replica: Replica): Promise<ReadonlyMap<Json | undefined, AttributeTypes>> => {
-  const byKind = new Map<Json | undefined, AttributeTypes>();
+const sample = async (replica: Replica): Promise<ReadonlyMap<Json | undefined, Sample>> => {
+  const byKind = new Map<Json | undefined, Sample>();
   let count = 0;
   for await (const entry of replica.entries()) {
     const attributes = attributesToJson(entry.attributes);
     for (const kind of typeof attributes.kind === "string" ? [undefined, attributes.kind] : [undefined]) {
-      const known: AttributeTypes = byKind.get(kind) ?? new Map();
-      byKind.set(kind, known);
-      for (const [name, value] of Object.entries(attributes))
-        known.set(name, (known.get(name) ?? new Set<string>()).add(typeOfValue(value)));
+      const { types, uuids }: Sample = byKind.get(kind) ?? { types: new Map(), uuids: new Map() };
+      byKind.set(kind, { types, uuids });
+      for (const [name, value] of Object.entries(attributes)) {
+        types.set(name, (types.get(name) ?? new Set<string>()).add(typeOfValue(value)));
+        const found = uuids.get(name) ?? [];
+        const uuid = found.length < PROBED_UUIDS_MAX && uuidIn(value);
+        if (uuid) uuids.set(name, [...found, uuid]);
+      }
     }
     if (++count === ENTRIES_MAX) break;
   }

@@ -54,7 +54,7 @@ export class RowUuid {
       if (key.finds(row, await notes.transaction.get(uuid))) live.push(uuid);
     const [only, other] = live;
     if (other) {
-      const message = `${key.column} cannot be the key, because several entries have the value ${looseText(key.valueIn(row))}.`;
+      const message = `${key.name} cannot be the key, because several entries have the value ${looseText(key.valueIn(row))}.`;
       throw new Problem("invalid_body", message);
     }
     if (only) return only;
@@ -80,7 +80,7 @@ export class RowUuid {
    */
   async #withoutKey(notes: ImportNotes): Promise<readonly Uuid[]> {
     const names = Object.keys(this.row.attributes);
-    const isFirst = this.row.isPart && names[0] === this.key.column && this.found !== undefined;
+    const isFirst = this.row.isPart && names[0] === this.key.name && this.found !== undefined;
     return isFirst && (await notes.hadKeyless(names)) ? notes.uuidsFrom(this.row.uuid.slice(0, 13)) : [];
   }
 
@@ -98,7 +98,7 @@ export class RowUuid {
     if (found.kind === "absent") return isOfList(listedAs, names);
     const note = await notes.of(uuid);
     const schema = notes.rules.of(row.attributes);
-    const known = names.filter((name) => name !== key.column && notes.lastPrints(note, name) !== undefined);
+    const known = names.filter((name) => !key.columns.includes(name) && notes.lastPrints(note, name) !== undefined);
     if (known.length === 0 && found.kind === "live") return false;
     if (known.length === 0) return listedAs === undefined || names.length === 1 || isOfList(listedAs, names);
     // In an LDIF import, a single value becomes an array as soon as another entry has several values for that

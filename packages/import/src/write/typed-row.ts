@@ -2,29 +2,32 @@ import { attributesToJson, isJsonObject, type Json, type JsonObject, mapMembers,
 import { type AttributeSchema, type Replica, type Schema, storedChange } from "@concordat/replica";
 import { exportedBase, isTree, memberOf, valueAt } from "./cells.js";
 import { EntryRules } from "./entry-rules.js";
-import type { ImportRow } from "./import-request.js";
+import type { ImportRequest, ImportRow } from "./import-request.js";
+import { type DateOptions, importedDate } from "./imported-date.js";
 import { WITHIN } from "./places.js";
 
 /**
  * Converts a row's values to the types that the entry would store. A CSV cell has no type of its own, so the first of
  * these that is available is used: the type that the cell was exported with, the type in the schema, or the type of the
- * value that the cell replaces. This function is pure.
+ * value that the cell replaces.
+ * The attributes in `options.texts` are kept as strings, unless their cells are unchanged since the export.
  *
- * @param texts the attributes whose cells are kept as strings, unless they are unchanged since the export
+ * @throws Problem `invalid_body` if a value is ambiguous
  */
 export const typedRow = (
   schema: Schema,
   row: ImportRow,
   current?: JsonObject,
-  texts: readonly string[] = [],
+  options: DateOptions & Pick<ImportRequest, "texts"> = {},
 ): ImportRow => {
+  const { texts = [], timeZone } = options;
   const base = exportedBase(row);
   if (!base && !current && !Object.keys(row.attributes).some((name) => schema[name]?.type ?? schema[name]?.merge))
     return row;
   const typedCell = (json: Json, cell: string, here: Json | undefined, rules: AttributeSchema | undefined): Json => {
     if (isTree(json))
       return mapMembers(json, (one, member) => typedCell(one, cell + WITHIN + member, memberOf(here, member), rules));
-    const other = otherReading(json, here);
+    const other = (rules?.type === "boolean" ? SQL_BOOLEANS.get(json) : undefined) ?? otherReading(json, here);
     if (other === undefined || base?.(cell, json)) return json;
     const type = rules?.type === "integer" ? "number" : (rules?.type ?? typeof here);
     return (typeof other === type && !texts.includes(cell.split(WITHIN, 1)[0] ?? "")) || base?.(cell, other)
@@ -42,11 +45,20 @@ export const typedRow = (
         `${name} is a set. Write its elements in the cell as a JSON array, such as ["a","b"].`,
       );
     const whole = isElement ? [json] : json;
-    if (rules?.format === "day") return storedDays(whole);
-    return rules?.type === "date" || rules?.type === "uuid" ? storedTexts(whole, rules.type) : whole;
+    // An export may contain a value that was written before its attribute became a date. It must still be importable.
+    const isStored = (): boolean => (row.since ?? row.state) !== undefined || base?.(name, given) === true;
+    if (rules?.type === "date" && (timeZone !== undefined || !isStored()))
+      return mapStrings(whole, (text) => importedDate(name, text, options));
+    return storedSpelling(whole, rules);
   });
   return { ...row, attributes };
 };
+
+/** PostgreSQL exports booleans as t and f. SQLite, MySQL and SQL Server export them as 1 and 0. */
+const SQL_BOOLEANS: ReadonlyMap<Json, boolean> = new Map<Json, boolean>([
+  ...["t", "1", 1].map((cell) => [cell, true] as const),
+  ...["f", "0", 0].map((cell) => [cell, false] as const),
+]);
 
 /** Converts a number or boolean to a string, or the reverse. */
 export const otherReading = (json: Json, here?: Json): Json | undefined => {
@@ -58,10 +70,9 @@ export const otherReading = (json: Json, here?: Json): Json | undefined => {
 
 const PLAIN = /^(?:true|false|-?(?:0|[1-9]\d{0,14})(?:\.\d+)?)$/;
 
-const storedTexts = (json: Json, type: "date" | "uuid"): Json => {
-  if (typeof json === "string") return storedChange(json, { type }) as string;
-  if (isJsonObject(json)) return mapMembers(json, (member) => storedTexts(member, type));
-  return Array.isArray(json) ? json.map((element) => storedTexts(element, type)) : json;
+const storedSpelling = (json: Json, { type, format }: AttributeSchema = {}): Json => {
+  if (format === "day") return mapStrings(json, (text) => text.replace(UNAMBIGUOUS_DAY, "$1-$2-$3"));
+  return type === "date" || type === "uuid" ? mapStrings(json, (text) => storedChange(text, { type }) as string) : json;
 };
 
 /**
@@ -70,10 +81,10 @@ const storedTexts = (json: Json, type: "date" | "uuid"): Json => {
  */
 const UNAMBIGUOUS_DAY = /^(\d{4})[-./](\d\d)[-./](\d\d)(?:[ T]00:00(?::00(?:\.0+)?)?)?$/;
 
-const storedDays = (json: Json): Json => {
-  if (typeof json === "string") return json.replace(UNAMBIGUOUS_DAY, "$1-$2-$3");
-  if (isJsonObject(json)) return mapMembers(json, storedDays);
-  return Array.isArray(json) ? json.map(storedDays) : json;
+const mapStrings = (json: Json, convert: (text: string) => string): Json => {
+  if (typeof json === "string") return convert(json);
+  if (isJsonObject(json)) return mapMembers(json, (member) => mapStrings(member, convert));
+  return Array.isArray(json) ? json.map((element) => mapStrings(element, convert)) : json;
 };
 
 const ENTRIES_MAX = 10_000;

@@ -42,7 +42,10 @@ export const liveRows = (replica: Replica, kind: string, condition?: FilterCondi
   const { constraints } = queries;
   const declared = constraints.declared.byName.get(kind);
   if (declared === undefined)
-    throw new ReplicaError("invalid_argument", `The kind ${JSON.stringify(kind)} is not declared. Check its name.`);
+    throw new ReplicaError(
+      "invalid_argument",
+      `The kind ${JSON.stringify(kind)} is not declared. Check its name, or declare its attributes with \`concordat schema set\`.`,
+    );
   if (condition) checkCondition(condition, constraints, declared);
   const pages = async function* (): LiveRows["pages"] {
     let after: string | undefined;

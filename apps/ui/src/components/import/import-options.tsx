@@ -1,6 +1,6 @@
 import type { UploadFormat } from "@concordat/import";
 import { useId, useRef } from "preact/hooks";
-import { choiceOf, type ImportChoices, withChoice } from "../../model/data/import-choices.js";
+import { choiceOf, choicesOf, type ImportChoices, withChoice } from "../../model/data/import-choices.js";
 import { AreaControl } from "../data/area-control.js";
 import { useData } from "../data/data-context.js";
 import { CheckField, SelectField, TextField } from "../form-field.js";
@@ -31,7 +31,8 @@ export const ImportOptions = ({ choices, format: latest, onChoices }: ImportOpti
   });
   const columns = format?.columns.map(({ name }) => name) ?? [];
   const [matchFlag, matchValue] = choices.find(([flag]) => ["key", "no-key", "restart"].includes(flag)) ?? [];
-  const texts = choices.flatMap(([flag, value]) => (flag === "text" ? value : []));
+  const texts = choicesOf(choices, "text");
+  const keys = choicesOf(choices, "key");
   return (
     <section class="import-options" aria-labelledby={id}>
       <h2 id={id}>Options</h2>
@@ -67,6 +68,23 @@ export const ImportOptions = ({ choices, format: latest, onChoices }: ImportOpti
       ) : (
         <TextField label="Match rows to entries by" placeholder="Detect automatically" {...bind("key")} />
       )}
+      {format?.type === "CSV" &&
+        keys.map((previous, at) => (
+          <SelectField
+            key={previous}
+            label={`Key column ${at + 2}`}
+            value={keys[at + 1] ?? ""}
+            choices={[
+              { value: "", label: "None" },
+              ...columns
+                .filter((name) => name === keys[at + 1] || !keys.includes(name))
+                .map((name) => ({ value: name, label: name })),
+            ]}
+            onValue={(name) =>
+              onChoices(withChoice(choices, "key", ...keys.slice(0, at + 1), name, ...keys.slice(at + 2)))
+            }
+          />
+        ))}
       <CheckField
         label="Overwrite later changes"
         hint="Use the file's values even for entries that were changed or deleted since the last import."
@@ -75,6 +93,11 @@ export const ImportOptions = ({ choices, format: latest, onChoices }: ImportOpti
       <details class="equivalents">
         <summary>File format</summary>
         <TextField label="Encoding (--encoding)" placeholder={format?.encoding ?? "utf-8"} {...bind("encoding")} />
+        <TextField
+          label="Time zone (--time-zone)"
+          hint="For times without an offset, such as Europe/Zurich or UTC."
+          {...bind("time-zone")}
+        />
         {format?.type !== "JSON" && (
           <>
             <TextField

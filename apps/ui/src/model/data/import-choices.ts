@@ -20,6 +20,10 @@ const ALTERNATIVES = [
 export const choiceOf = (choices: ImportChoices, flag: string): string | undefined =>
   choices.find(([one]) => one === flag)?.[1];
 
+/** Returns all values of a flag that can be repeated. */
+export const choicesOf = (choices: ImportChoices, flag: string): readonly string[] =>
+  choices.flatMap(([one, value]) => (one === flag ? value : []));
+
 /** Sets a flag, and removes the flags that conflict with it. If no values are given, the flag itself is removed too. */
 export const withChoice = (choices: ImportChoices, flag: string, ...values: readonly string[]): ImportChoices => {
   const replaced = ALTERNATIVES.find((group) => group.includes(flag)) ?? [flag];
@@ -69,7 +73,7 @@ export const remediesIn = (remedy: string | undefined): readonly ImportRemedy[] 
  */
 export const withRemedy = (choices: ImportChoices, remedy: ImportChoices): ImportChoices => {
   const others = remedy.filter(([flag]) => flag !== "text");
-  const replaced = others.reduce((all, [flag, value]) => withChoice(all, flag, value), choices);
+  const replaced = others.reduce((all, [flag]) => withChoice(all, flag, ...choicesOf(others, flag)), choices);
   return [...replaced, ...remedy.filter(([flag]) => flag === "text")];
 };
 

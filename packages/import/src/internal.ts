@@ -1,0 +1,3 @@
+export { importWarnings } from "./read/refusals.js";
+export { keyFields } from "./write/import-request.js";
+export { type UntypedAttribute, untypedAttributes } from "./write/untyped-attributes.js";
