@@ -45,7 +45,10 @@ describe.runIf(hasChromium)("importing a file in the web UI", () => {
   });
 
   it("imports with a composite key and a time zone", async () => {
-    const replica = await openReplica({ storage: memoryStorage(), attributes: { counted: { type: "date" } } });
+    const replica = await openReplica({
+      storage: memoryStorage(),
+      attributes: { shop: { type: "string" }, sku: { type: "string" }, counted: { type: "date" } },
+    });
     onTestFinished(() => replica.close());
     const page = await open(replica, "/import");
     await choose(page, "stock.csv", "shop,sku,counted\nnorth,T1,2024-03-05 14:30\nnorth,C1,\nsouth,T1,\n");

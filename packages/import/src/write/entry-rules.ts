@@ -39,13 +39,6 @@ export class EntryRules {
     return [[this.replica.schema], ...[...this.#schemas.keys()].map((kind) => [kind.schema, kind] as const)];
   }
 
-  /** Returns the attributes of each composite key (`uniqueWith`) that applies to an entry. */
-  compositeKeysOf(attributes: JsonObject): readonly (readonly string[])[] {
-    return Object.entries(this.of(attributes)).flatMap(([name, { uniqueWith }]) =>
-      uniqueWith ? [[...uniqueWith, name]] : [],
-    );
-  }
-
   /** Uses an index to find the entries that have any of `values`, optionally within one kind. */
   async entriesWith(name: string, values: readonly Json[], kind?: DeclaredKind): Promise<readonly Entry[]> {
     const found = new Map<Uuid, Entry>();
@@ -60,3 +53,7 @@ export class EntryRules {
     return [...found.values()];
   }
 }
+
+/** Returns the attributes of each composite key (`uniqueWith`) in a schema. */
+export const compositeKeysOf = (schema: Schema): readonly (readonly string[])[] =>
+  Object.entries(schema).flatMap(([name, { uniqueWith }]) => (uniqueWith ? [[...uniqueWith, name]] : []));

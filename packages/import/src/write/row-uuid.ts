@@ -54,7 +54,7 @@ export class RowUuid {
       if (key.finds(row, await notes.transaction.get(uuid))) live.push(uuid);
     const [only, other] = live;
     if (other) {
-      const message = `${key.name} cannot be the key, because several entries have the value ${looseText(key.valueIn(row))}.`;
+      const message = `${key.column} cannot be the key, because several entries have the value ${looseText(key.valueIn(row))}.`;
       throw new Problem("invalid_body", message);
     }
     if (only) return only;
@@ -80,7 +80,7 @@ export class RowUuid {
    */
   async #withoutKey(notes: ImportNotes): Promise<readonly Uuid[]> {
     const names = Object.keys(this.row.attributes);
-    const isFirst = this.row.isPart && names[0] === this.key.name && this.found !== undefined;
+    const isFirst = this.row.isPart && names[0] === this.key.column && this.found !== undefined;
     return isFirst && (await notes.hadKeyless(names)) ? notes.uuidsFrom(this.row.uuid.slice(0, 13)) : [];
   }
 
